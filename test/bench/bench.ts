@@ -112,9 +112,11 @@ async function measureRow(
     return await timeInTurns(taking, rounds, {
       run: async (peer, round) => {
         if (row.isFresh === true) await targets.read(reset)
+        targets.takeBusyMs?.()
         const cost = await runOnce(peer, job)
+        const busyMs = targets.takeBusyMs?.()
         say(`${row.title}, round ${round + 1}: ${peer.name} ${cost.wall.toFixed(2)} s`)
-        return cost
+        return busyMs === undefined ? cost : { ...cost, line: busyMs / 1000 }
       },
       gate: () => gate.add(targets, state),
     })

@@ -26,6 +26,8 @@ test('bytes come in their order, a round trip late, and the end comes too', asyn
   const tookMs = performance.now() - started
   assert.equal(received, words.join(''))
   assert.ok(tookMs >= roundTripMs * 2.5 - 2, `it took ${tookMs} ms`)
+  assert.ok(relay.takeBusyMs() >= roundTripMs * 2.5 - 2, 'the line was busy for as long')
+  assert.equal(relay.takeBusyMs(), 0)
   await relay.close()
   echo.close()
 })

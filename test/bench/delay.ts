@@ -5,6 +5,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 
 export interface Relay {
   readonly port: number
+  /** From the first caller's first packet to the last byte that came back, since it was asked last. */
+  takeBusyMs(): number
   close(): Promise<void>
 }
 
@@ -16,6 +18,8 @@ export interface Far {
 /** Relays a port of loopback to `far`, `roundTripMs` away. */
 export async function startRelay(far: Far, roundTripMs: number): Promise<Relay> {
   const open = new Set<Socket>()
+  let firstMs: number | undefined
+  let lastMs = 0
   const keep = (socket: Socket): void => {
     open.add(socket)
     // A reset is the end of this connection only.
@@ -26,6 +30,7 @@ export async function startRelay(far: Far, roundTripMs: number): Promise<Relay> 
     { allowHalfOpen: true, noDelay: true, pauseOnConnect: true },
     (near) => {
       keep(near)
+      firstMs ??= performance.now()
       // The kernel has greeted the caller at once; on a long line that takes three trips, and only
       // then does the far side speak.
       setTimeout(
@@ -35,6 +40,9 @@ export async function startRelay(far: Far, roundTripMs: number): Promise<Relay> 
           keep(away)
           carry(near, away, roundTripMs / 2)
           carry(away, near, roundTripMs / 2)
+          away.on('data', () => {
+            lastMs = performance.now() + roundTripMs / 2
+          })
           near.resume()
         },
         (roundTripMs / 2) * 3,
@@ -45,6 +53,11 @@ export async function startRelay(far: Far, roundTripMs: number): Promise<Relay> 
   await once(server, 'listening')
   return {
     port: (server.address() as AddressInfo).port,
+    takeBusyMs() {
+      const busyMs = lastMs - (firstMs ?? lastMs)
+      firstMs = undefined
+      return busyMs
+    },
     async close() {
       for (const socket of open) socket.destroy()
       server.close()

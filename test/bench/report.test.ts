@@ -36,6 +36,18 @@ test('a row that misses its goal says so', () => {
   assert.deepEqual(told(3).includes('3.0x | 3x: met'), true)
 })
 
+const toldOfOurs = (id: string, wall: number, more = {}): string => {
+  const costs = new Map([['cluster-os', cost(wall).map((each) => ({ ...each, ...more }))]])
+  return tell([{ id, title: 'A', date: '', machine: '', versions: '', peers: summarize(costs) }])
+}
+
+test('a goal in seconds is of the whole process, or of the line to a far host', () => {
+  assert.match(toldOfOurs('a50-agent', 3), /3 s: met/)
+  assert.match(toldOfOurs('a50-agent', 3.01), /3 s: \*\*missed/)
+  assert.match(toldOfOurs('a-50ms-agent', 1, { line: 0.8 }), /last result: met, 0.8 s/)
+  assert.match(toldOfOurs('a-50ms-agent', 1, { line: 0.81 }), /last result: \*\*missed/)
+})
+
 test('every row has an id and a title of its own', () => {
   assert.deepEqual(new Set(ROWS.map(({ id }) => id)).size, ROWS.length)
   assert.deepEqual(new Set(ROWS.map(({ title }) => title)).size, ROWS.length)

@@ -14,6 +14,8 @@ export const HEADING = '## Runs beside peers'
 
 export interface Cost {
   readonly wall: number
+  /** Seconds from the first packet to the last result, where a relay has seen them. */
+  readonly line?: number
   readonly cpu: number
   readonly peakMib: number
   readonly rc: number
@@ -24,6 +26,7 @@ interface Summary {
   readonly runs: number
   /** Seconds: median, least, most. */
   readonly wall: readonly [number, number, number]
+  readonly line?: number
   readonly cpu: number
   readonly peakMib: number
 }
@@ -54,11 +57,13 @@ export function summarize(costs: ReadonlyMap<string, readonly Cost[]>): Figures[
     [...costs].map(([name, list]): [string, Summary] => {
       const walls = list.map(({ wall }) => wall)
       const wall = [median(walls), Math.min(...walls), Math.max(...walls)].map(cents)
+      const lines = list.flatMap(({ line }) => line ?? [])
       return [
         name,
         {
           runs: list.length,
           wall: wall as [number, number, number],
+          ...(lines.length === 0 ? {} : { line: cents(median(lines)) }),
           cpu: cents(median(list.map(({ cpu }) => cpu))),
           peakMib: Math.round(median(list.map(({ peakMib }) => peakMib))),
         },
@@ -124,18 +129,26 @@ export function tell(all: readonly Figures[]): string {
 
 function tellRow({ id, title, peers }: Figures): string[] {
   const [ours] = Object.values(peers)
-  const goal = ROWS.find((row) => row.id === id)?.goal
-  return Object.entries(peers).map(([name, { runs, wall, cpu, peakMib }], position) => {
+  const { goal, goalSeconds } = ROWS.find((row) => row.id === id) ?? {}
+  return Object.entries(peers).map(([name, summary], position) => {
+    const { runs, wall, cpu, peakMib } = summary
     const [middle, least, most] = wall
     const ratio = middle / (ours?.wall[0] ?? Number.NaN)
     const times = position === 0 ? '' : `${ratio.toFixed(1)}x`
-    const verdict = name === 'mitogen' && goal !== undefined ? judge(ratio, goal) : ''
+    const beside = name === 'mitogen' && goal !== undefined ? judge(`${goal}x`, ratio >= goal) : ''
+    const verdict = position === 0 ? judgeSeconds(summary, goalSeconds) : beside
     const span = `${middle.toFixed(2)} (${least.toFixed(2)}, ${most.toFixed(2)})`
     const cells = [id, title, name, runs, span, cpu.toFixed(2), peakMib, times, verdict]
     return `| ${cells.join(' | ')} |`
   })
 }
 
-function judge(ratio: number, goal: number): string {
-  return ratio >= goal ? `${goal}x: met` : `${goal}x: **missed**`
+function judgeSeconds({ wall, line }: Summary, goal: number | undefined): string {
+  if (goal === undefined) return ''
+  if (line === undefined) return judge(`${goal} s`, wall[0] <= goal)
+  return `${judge(`${goal} s from first packet to last result`, line <= goal)}, ${line} s`
+}
+
+function judge(goal: string, isMet: boolean): string {
+  return `${goal}: ${isMet ? 'met' : '**missed**'}`
 }

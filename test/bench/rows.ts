@@ -20,6 +20,8 @@ export interface Row {
   readonly remark?: string
   /** The time of mitogen divided by ours is to be at least this. */
   readonly goal: number
+  /** Our median is to be at most this; of a far host, from the first packet to the last result. */
+  readonly goalSeconds?: number
 }
 
 const FAR = 'the round trip, by a relay on the controller that holds back both directions'
@@ -70,6 +72,7 @@ export const ROWS: readonly Row[] = [
     hasAgent: true,
     without: ['ansible, pipelined', 'pyinfra'],
     goal: 6,
+    goalSeconds: 0.6,
   },
   {
     id: 'a-50ms-agent',
@@ -80,6 +83,7 @@ export const ROWS: readonly Row[] = [
     without: ['ansible, pipelined', 'pyinfra'],
     remark: FAR,
     goal: 6,
+    goalSeconds: 0.8,
   },
   { id: 'b', title: 'B, 100 commands, 1 host', playbook: 'b', on: { nodes: 1 }, goal: 3 },
   {
@@ -143,6 +147,7 @@ export const ROWS: readonly Row[] = [
     remark:
       'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller',
     goal: 3,
+    goalSeconds: 3,
   },
 ]
 

@@ -18,6 +18,8 @@ export interface Targets {
   readonly all: readonly Target[]
   /** Runs on every target as root, beside the contenders' connections; outputs in their order. */
   read(script: string): Promise<readonly string[]>
+  /** Of those behind a line with delay; see delay.ts. */
+  takeBusyMs?(): number
   close(): Promise<void>
 }
 
@@ -94,7 +96,7 @@ export async function farTarget(node: TestNode, roundTripMs: number): Promise<Ta
   const relay = await startRelay({ host: node.ipv4, port: 22 }, roundTripMs)
   const read = async (script: string) => [await node.read(script)]
   const all = [{ name: node.name, address: '127.0.0.1', port: relay.port, node }]
-  return { all, read, close: () => relay.close() }
+  return { all, read, takeBusyMs: () => relay.takeBusyMs(), close: () => relay.close() }
 }
 
 function quote(text: string): string {
