@@ -2,6 +2,7 @@
 // while. Not here: what the messages say (words.ts).
 import type { Readable, Writable } from 'node:stream'
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
+import { afterReading } from '../sys/loop.ts'
 
 /** A play with its files; what is longer is a fault. */
 const FRAME_BYTES_MAX = 64 * 1024 * 1024
@@ -30,6 +31,18 @@ export function toFrame(message: unknown): Buffer {
 
 export function send(stream: Writable, message: unknown): void {
   stream.write(toFrame(message))
+}
+
+/**
+ * As `send`, in one write with all else of this turn of the loop: each write is a packet that the
+ * relay, sshd and the controller wake for, which costs them more than most tasks cost the host.
+ */
+export function sendTogether(stream: Writable, message: unknown): void {
+  if (stream.writableCorked === 0) {
+    stream.cork()
+    afterReading(() => stream.uncork())
+  }
+  send(stream, message)
 }
 
 /** Calls back for each message; `onFault` once for what is none, and then nothing more. */

@@ -30,7 +30,7 @@ import { World } from '../playbook/world.ts'
 import { systemClock, type Zone } from '../sys/clock.ts'
 import { randomFraction } from '../sys/random.ts'
 import { sentFiles } from './files.ts'
-import { receive, send } from './frames.ts'
+import { receive, sendTogether } from './frames.ts'
 import { fromGraph, toGraph } from './graph.ts'
 import { wordOf } from './leader.ts'
 import type { Order, OwnPart, Report, SharedPlay, Told } from './words.ts'
@@ -49,7 +49,7 @@ export function serveExecutor({ input, output, signal }: Service): Promise<void>
   const walks: Walk[] = []
   let play: SharedPlay | undefined
   let surroundings: Surroundings | undefined
-  const say = (report: Report): void => send(output, report)
+  const say = (report: Report): void => sendTogether(output, report)
   const begin = (order: Extract<Order, { begin: unknown }>): void => {
     if (play === undefined) return
     const own = fromGraph(order.begin, 'controller') as OwnPart

@@ -1,7 +1,7 @@
 // Seals what hosts and vaults have told, so that a journal that is copied away tells nothing:
 // AES-256-GCM with a key that lies beside the journals. Not here: which parts of an entry are
 // sealed (entry.ts), and vaults, which are for people's own secrets (vault/).
-import { createCipheriv, createDecipheriv } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { join } from 'node:path'
 import { ClusterError } from '../errors.ts'
 import { makeFolders, readTextIfThere, writeOnce } from '../sys/files.ts'
@@ -13,10 +13,11 @@ const NONCE_BYTES = 12
 const TAG_BYTES = 16
 
 export class Seal {
-  readonly #key: Buffer
+  /** A cipher is made of it ten times as fast as of bytes, and each task of each host needs one. */
+  readonly #key: KeyObject
 
   constructor(key: Buffer) {
-    this.#key = key
+    this.#key = createSecretKey(key)
   }
 
   /** `about` is not sealed, but what comes out is of no use with another. */

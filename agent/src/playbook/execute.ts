@@ -281,9 +281,9 @@ async function expandHomes(
   host: Host,
 ): Promise<Record<string, unknown>> {
   const expanded = { ...params }
-  for (const name of pathParams(module)) {
-    const value = params[name]
+  for (const [name, value] of Object.entries(params)) {
     if (typeof value !== 'string' || !/^~(\/|$)/.test(value)) continue
+    if (!pathParams(module).includes(name)) continue
     const { home } = await host.identity()
     expanded[name] = home + value.slice(1)
   }

@@ -18,7 +18,7 @@ export function playMagic(
     case 'play_hosts':
       // Who is still in the play depends on how the others fared.
       if (!mayReadOthers) throw new NeedsOthers(name)
-      return [...place.hosts]
+      return [...place.hosts()]
     case 'ansible_play_hosts_all':
       return [...place.allHosts]
     case 'ansible_play_batch':

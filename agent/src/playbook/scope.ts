@@ -28,7 +28,7 @@ export interface ScopeOptions {
   readonly special: ReadonlyMap<string, Value>
   /** inventory_hostname, groups, hostvars ... made when asked for. */
   readonly magic: (name: string) => Value | undefined
-  readonly magicNames: readonly string[]
+  readonly magicNames: Iterable<string>
   /** Whether a name that is found nowhere may be a fact that is still to be gathered. */
   readonly isMissingFact: (name: string) => boolean
   /** What a name is that is found nowhere, where check mode cannot know all names. */

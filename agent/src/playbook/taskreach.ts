@@ -44,7 +44,8 @@ export class TaskReach {
   reached(own: VariableScope) {
     const delegated = this.#delegate(own)
     const host = delegated ?? this.#host
-    return { delegated, reach: this.reach(host, own), target: this.#scopes.target(host) }
+    const target = this.#scopes.target(host)
+    return { delegated, reach: this.reach(host, own, target), target }
   }
 
   #delegate(own: VariableScope): string | undefined {
@@ -53,8 +54,7 @@ export class TaskReach {
     return str(render(placed.value, own.context))
   }
 
-  reach(host: string, own: VariableScope): Reach {
-    const scope = this.#scopes.target(host)
+  reach(host: string, own: VariableScope, scope = this.#scopes.target(host)): Reach {
     return this.#world.reach({ host, scope, task: this.#task, owner: this.#host, own })
   }
 }

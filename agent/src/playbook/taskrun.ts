@@ -112,15 +112,15 @@ export class TaskRun {
   /** on_unreachable, ignore_errors and ignore_unreachable. */
   judged(told: TaskResult): TaskResult {
     const result = this.#asFailure(told)
-    const scope = this.#runs.scope(this.#host, this.#task, new Map(), true)
     const keyword =
       result.status === 'failed'
         ? 'ignore_errors'
         : result.status === 'unreachable'
           ? 'ignore_unreachable'
           : undefined
-    if (keyword === undefined || !keywordTruth(this.#task, keyword, scope)) return result
-    return { ...result, isIgnored: true }
+    if (keyword === undefined) return result
+    const scope = this.#runs.scope(this.#host, this.#task, new Map(), true)
+    return keywordTruth(this.#task, keyword, scope) ? { ...result, isIgnored: true } : result
   }
 
   /** `on_unreachable: fail`: a rescue may take it, and it counts as the failures do. */

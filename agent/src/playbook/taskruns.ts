@@ -329,8 +329,12 @@ export class TaskRuns {
       files: this.filesOf(host),
       roles: [...this.#play.roles, ...this.#publicRoles],
     }
-    const alive = new Set(this.#hosts.survivors())
-    const inPlay = hosts.filter((name) => alive.has(name) || !batch.includes(name))
+    const survivors = this.#hosts.survivors()
+    // Each task of each host has several scopes, and few templates ask for this.
+    const inPlay = (): string[] => {
+      const alive = new Set(survivors)
+      return hosts.filter((name) => alive.has(name) || !batch.includes(name))
+    }
     return { play: this.#play, layers, batch, hosts: inPlay, allHosts: all }
   }
 

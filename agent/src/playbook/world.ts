@@ -37,7 +37,7 @@ export interface ScopePlace {
   readonly layers: PlayLayers
   readonly batch: readonly string[]
   /** Hosts of the play that are still in it. */
-  readonly hosts: readonly string[]
+  readonly hosts: () => readonly string[]
   readonly allHosts: readonly string[]
 }
 
@@ -48,7 +48,7 @@ export function wholePlay(
   files: PlayLayers['files'] = [],
 ): ScopePlace {
   const layers = { vars: play.layers.vars, files, roles: play.roles }
-  return { play, layers, batch: hosts, hosts, allHosts: hosts }
+  return { play, layers, batch: hosts, hosts: () => hosts, allHosts: hosts }
 }
 
 const MAGIC = new Set([
@@ -194,7 +194,7 @@ export class World {
       host,
       layers,
       special,
-      magicNames: [...MAGIC],
+      magicNames: MAGIC,
       magic: (name) =>
         MAGIC.has(name)
           ? this.#magic(name, host, place, task, mayReadOthers, () => scope)
