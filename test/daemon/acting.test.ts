@@ -6,7 +6,9 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { ActEvent } from '../../agent/src/commands/actreport.ts'
 import { answerActs, type UnitPort } from '../../agent/src/daemon/acting.ts'
+import { Settled } from '../../agent/src/daemon/settled.ts'
 import { type Head, LATER, type Lane } from '../../agent/src/gate/lane.ts'
 import type { Mux } from '../../agent/src/gate/mux.ts'
 import { isAlive, processStamp } from '../../agent/src/sys/process.ts'
@@ -21,6 +23,7 @@ const [FIRST, SECOND] = [72, 73].map((place) => memberAt(place).member.id) as [N
 const BASIS = 'a'.repeat(64)
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-acting-'))
+const settled = new Settled()
 
 let room: Room
 let gate: TestGate
@@ -30,7 +33,7 @@ let second: Mux
 let script: string
 /** What was started and stopped, in order. */
 let done: string[]
-/** Whether journals are to hear of each that was started. */
+/** Of each that was started, whether journals are spared it. */
 let quiet: boolean[]
 let clock: HandClock
 let stop: UnitPort['stop']
@@ -39,6 +42,7 @@ test.before(async () => {
   room = await openRoom(71, 72, 73)
   gate = await room.gate(71, { judge: () => undefined })
   answerActs(gate.gate.calls, {
+    settled,
     clock: {
       now: () => clock.now(),
       wall: () => clock.wall(),
@@ -112,7 +116,29 @@ test('its agent has the secret of the role before a unit starts, whose words do 
   assert.equal(done.at(-2), 'web is lent cc')
 })
 
+const WELL = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 3 } as const
+
+const saying = (event: ActEvent): string => `echo '${JSON.stringify(event)}'`
+
+test('journals hear of what follows a refusal, a failure, a rest or a drift', async () => {
+  const ends: ActEvent[] = [
+    { event: 'refused', reason: 'differs', message: 'another view' },
+    { ...WELL, failure: 'no disk' },
+    { event: 'settled', did: 'rested', isQuarantined: false, untilMs: 1, failure: 'no disk' },
+    WELL,
+    WELL,
+  ]
+  for (const end of ends) {
+    script = saying(end)
+    await read(act({ play: 8 }))
+  }
+  settled.forget('web')
+  await read(act({ play: 8 }))
+  assert.deepEqual(quiet, [false, false, false, false, true, false])
+})
+
 test('what came to its end before is gone through quietly, until it is by something else', async () => {
+  script = saying(WELL)
   const other = 'b'.repeat(64)
   for (const basis of [other, other, BASIS, BASIS]) await read(act({ basis, play: 7 }))
   script = 'exit 3'

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { text as textOf } from 'node:stream/consumers'
 import { answerActs } from '../../agent/src/daemon/acting.ts'
+import { Settled } from '../../agent/src/daemon/settled.ts'
 import type { Head, Lane } from '../../agent/src/gate/lane.ts'
 import type { Mux } from '../../agent/src/gate/mux.ts'
 import { systemClock } from '../../agent/src/sys/clock.ts'
@@ -20,6 +21,7 @@ test.before(async () => {
   room = await openRoom(81, 82)
   const gate = await room.gate(81, { judge: () => undefined })
   answerActs(gate.gate.calls, {
+    settled: new Settled(),
     clock: systemClock,
     command: (unit, words) => ['echo', unit, ...words],
     stop: () => Promise.resolve(),

@@ -6,6 +6,7 @@ import { GateRefusal, isLeft, type Lane } from '../gate/lane.ts'
 import { type Clock, systemClock, withLimit } from '../sys/clock.ts'
 import { streamProgram } from '../sys/pipe.ts'
 import { type RoleSecrets, readRoleSecret } from './rolesecrets.ts'
+import type { Settled } from './settled.ts'
 import { asUnit, QUIET, stopUnit } from './transient.ts'
 
 /** What a task is doing is ended first; see sys/pipe.ts for programs. */
@@ -22,7 +23,7 @@ export interface UnitPort {
   readonly clock: Clock
   /**
    * The command that does it; `words` are those of our command line. `isQuiet`: it changes nothing,
-   * or most likely finds nothing to do, as the same came to its end before; that is no news.
+   * or most likely finds nothing to do, as the same ended well before; that is no news.
    */
   readonly command: (
     unit: string,
@@ -35,6 +36,7 @@ export interface UnitPort {
 
 export interface ActingPort extends UnitPort {
   readonly secrets: Pick<RoleSecrets, 'take' | 'giveBack'>
+  readonly settled: Settled
   /** What its coordinator had not waited for has come to its end. */
   readonly onLate: (role: string) => void
 }
@@ -43,12 +45,11 @@ export interface ActingPort extends UnitPort {
 export function answerActs(calls: Calls, port: ActingPort): void {
   /** By role: over once all is that it had started. */
   const last = new Map<string, Promise<void>>()
-  const known = new Known()
   const answer = async (call: CoordinatorCall): Promise<void> => {
     const { role } = call.token
     // Its own end stops the unit, and is not to stop that of the next.
     const before = last.get(role)?.catch(() => undefined)
-    const own = Promise.resolve(before).then(() => act(call, port, known))
+    const own = Promise.resolve(before).then(() => act(call, port))
     last.set(role, own)
     try {
       await own
@@ -59,27 +60,7 @@ export function answerActs(calls: Calls, port: ActingPort): void {
   calls.add('act', { for: 'coordinators', answer })
 }
 
-/** By what each play was gone through last, where it came to its end. */
-class Known {
-  readonly #bases = new Map<string, string>()
-
-  /** Whether it is by the same as before. It may be broken off now, and is not known until it ends. */
-  begins(play: string, basis: string): boolean {
-    const isAgain = this.#bases.get(play) === basis
-    this.#bases.delete(play)
-    return isAgain
-  }
-
-  ended(play: string, basis: string): void {
-    this.#bases.set(play, basis)
-  }
-}
-
-async function act(
-  { ask, lane, token, fenced }: CoordinatorCall,
-  port: ActingPort,
-  known: Known,
-): Promise<void> {
+async function act({ ask, lane, token, fenced }: CoordinatorCall, port: ActingPort): Promise<void> {
   const { play, basis } = ask
   const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < PLAY_MOST
   const secret = readRoleSecret(ask['secret'])
@@ -97,13 +78,23 @@ async function act(
   const flags = ['--play', String(play), '--basis', basis]
   if (isCheck) flags.push('--check')
   if (ask['pressing'] === true) flags.push('--pressing')
-  const name = `${token.role} ${Number(play)}`
-  const isQuiet = isCheck || known.begins(name, basis)
+  const look = isCheck
+    ? undefined
+    : port.settled.begin(token.role, Number(play), `${token.term} ${basis}`)
   const words = ['act', token.role, ...flags]
-  const answering = answerByUnit(lane, unit, words, port, { signal: fenced, isQuiet })
+  const answering = answerByUnit(lane, unit, words, port, {
+    signal: fenced,
+    isQuiet: look?.isAgain ?? true,
+    onOutput: look?.hear,
+  })
   const end = await answering.finally(() => port.secrets.giveBack(token.role))
   if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
-  if (!isCheck) known.ended(name, basis)
+}
+
+interface AnswerOptions {
+  readonly signal?: AbortSignal
+  readonly isQuiet?: boolean
+  readonly onOutput?: ((bytes: Buffer) => void) | undefined
 }
 
 /**
@@ -115,7 +106,7 @@ export async function answerByUnit(
   unit: string,
   words: readonly string[],
   port: UnitPort,
-  { signal, isQuiet = false }: { readonly signal?: AbortSignal; readonly isQuiet?: boolean } = {},
+  { signal, isQuiet = false, onOutput }: AnswerOptions = {},
 ): Promise<string> {
   const { input, output, ending, kill } = streamProgram(port.command(unit, words, isQuiet))
   const isWanted = (): boolean => !lane.destroyed || (isLeft(lane) && signal?.aborted === false)
@@ -127,6 +118,7 @@ export async function answerByUnit(
   let end: string | undefined
   try {
     for await (const bytes of input) {
+      onOutput?.(bytes)
       if (lane.destroyed) continue
       if (!lane.write(bytes)) await withLimit(port.clock, lane.drained(), UNREAD_MS, isUnread)
     }

@@ -21,6 +21,7 @@ import type { ReadyRole, RoleBundles } from './rolebundles.ts'
 import { answerSecrets, RoleSecrets, revokedName } from './rolesecrets.ts'
 import { SystemdRoles } from './roleunits.ts'
 import { type AgentSettings, triedFolder } from './settings.ts'
+import { Settled } from './settled.ts'
 import { Watches } from './watches.ts'
 import { type Able, electedRoles, type RoleWork, roleWorks } from './work.ts'
 
@@ -45,6 +46,7 @@ export class Reconciling {
   readonly #mesh: Repeating
   readonly #cutOff: CutOff
   readonly #watches: Watches
+  readonly #settled = new Settled()
   readonly #clock: Clock
   readonly #cancels = new Set<() => void>()
   #isClosed = false
@@ -99,6 +101,7 @@ export class Reconciling {
     answerActs(port.gate.calls, {
       ...SYSTEMD_UNITS,
       secrets,
+      settled: this.#settled,
       onLate: (role) => void this.#tellLate(role),
     })
     this.#watches = new Watches(triedFolder(settings))
@@ -148,6 +151,7 @@ export class Reconciling {
 
   /** This machine is not as the role has left it; false where nobody could be told. */
   async drifted(role: string): Promise<boolean> {
+    this.#settled.forget(role)
     // Where the tunnels are gone nobody else can come to mend them.
     if (role === MESH) this.#mesh.again()
     return (await this.coordinating.tell('drifted', role)) === undefined
