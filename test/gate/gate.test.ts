@@ -1,7 +1,7 @@
 // Goal: members reach one another by one kept connection, and only while they are members. Method:
 // gates with an sshd each on loopback, asked as agents ask them.
 import assert from 'node:assert/strict'
-import { chmodSync, readFileSync, statSync } from 'node:fs'
+import { chmodSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { datesElsewhere } from '../../agent/src/daemon/dateselsewhere.ts'
@@ -63,6 +63,16 @@ test('its folder and socket are shared again once systemd has given them to root
   for (const path of [a.folder, join(a.folder, SOCKET)]) chmodSync(path, 0o700)
   a.gate.shareAgain()
   assert.deepEqual(modes(), [0o750, 0o660])
+})
+
+test('a socket that cannot be shared is told of until it is', () => {
+  const socket = join(a.folder, SOCKET)
+  renameSync(socket, `${socket}.away`)
+  a.gate.shareAgain()
+  renameSync(`${socket}.away`, socket)
+  assert.match(a.gate.failure ?? '', /cannot be shared with sshd/)
+  a.gate.shareAgain()
+  assert.equal(a.gate.failure, undefined)
 })
 
 test('many questions share one connection', async () => {

@@ -57,6 +57,9 @@ const DELAY_MS = 50
 const APART_MS = 300
 const APART_EACH_MS = 10
 
+/** What can fail, each by itself. */
+type Part = 'folder' | 'lists' | 'sshd'
+
 export class Gate {
   readonly calls: Calls
   readonly peers: Peers
@@ -70,8 +73,7 @@ export class Gate {
   #cancel: (() => void) | undefined
   /** What sshd is told is told in turn. */
   #telling: Promise<void> = Promise.resolve()
-  /** Of its lists, and of sshd. */
-  readonly #failures = new Map<'lists' | 'sshd', string>()
+  readonly #failures = new Map<Part, string>()
   #isOpen = false
 
   constructor(options: GateOptions) {
@@ -129,8 +131,9 @@ export class Gate {
     if (!this.#isOpen) return
     try {
       this.#share()
+      this.#failures.delete('folder')
     } catch (error) {
-      this.#fail('lists', 'cannot be shared with sshd', error)
+      this.#fail('folder', 'cannot be shared with sshd until the agent is restarted', error)
     }
   }
 
@@ -186,7 +189,7 @@ export class Gate {
     )
   }
 
-  #fail(part: 'lists' | 'sshd', what: string, error: unknown): void {
+  #fail(part: Part, what: string, error: unknown): void {
     const failure = `${what}: ${error instanceof Error ? error.message : String(error)}`
     this.#failures.set(part, failure)
     this.#options.log(`gate: ${failure}`)
