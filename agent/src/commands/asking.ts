@@ -76,10 +76,15 @@ export async function askIfThere<T>(
   try {
     return await askOnce<T>(request, flags, context)
   } catch (error) {
-    const { code } = ((error as ClusterError).cause ?? {}) as { code?: string }
-    if (code === 'ENOENT' || code === 'ECONNREFUSED') return undefined
+    if (isNoAgent(error)) return undefined
     throw error
   }
+}
+
+/** Whether a question has failed as no agent runs on this machine. */
+export function isNoAgent(error: unknown): boolean {
+  const { code } = ((error as ClusterError).cause ?? {}) as { code?: string }
+  return code === 'ENOENT' || code === 'ECONNREFUSED'
 }
 
 function failed(message: string): ClusterError {

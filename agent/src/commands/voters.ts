@@ -6,7 +6,7 @@ import { ClusterError } from '../errors.ts'
 import { refuseOverwrite } from '../identity/operator.ts'
 import { makeReset } from '../identity/papers.ts'
 import { parseNodeId } from '../wire/id.ts'
-import { askOnce } from './asking.ts'
+import { askOnce, isNoAgent } from './asking.ts'
 import type { CommandContext } from './context.ts'
 import { memberNamed } from './members.ts'
 import { handOut, nowS, type OperatingFlags, operatorFolder, operatorHand } from './operating.ts'
@@ -56,7 +56,8 @@ async function voterNamed(
     return await memberNamed(name, flags, context)
   } catch (error) {
     const id = parseNodeId(name)
-    if (id === undefined || !(error instanceof ClusterError) || error.code !== 'AGENT') throw error
+    if (id === undefined || !isNoAgent(error)) throw error
+    context.writeError(`no agent runs here to tell whether ${id} is a member that may coordinate\n`)
     return { id, hostname: '', mayCoordinate: true }
   }
 }
