@@ -1,10 +1,11 @@
 // Bundles the command line into one file, dist/cluster-os.mjs, and the agent into another, each
 // small so that it starts fast. Not here: packaging them as a .deb.
-import { chmodSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { build } from 'esbuild'
 import { programDigest } from './src/commands/digest.ts'
 import { DIGEST } from './src/commands/packaged.ts'
+import { writeAtomic } from './src/sys/files.ts'
 
 const root = resolve(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(resolve(root, 'package.json'), 'utf8')) as {
@@ -21,7 +22,7 @@ for (const [name, entry] of Object.entries(PROGRAMS))
   await bundle(entry, resolve(root, 'dist', name))
 // By it a controller knows whether a host has the very same program.
 const digest = programDigest(resolve(root, 'dist/cluster-os.mjs')) ?? ''
-writeFileSync(resolve(root, 'dist', DIGEST), `${digest}\n`)
+writeAtomic(resolve(root, 'dist', DIGEST), Buffer.from(`${digest}\n`), 0o644)
 
 /** Whoever reads the file meanwhile, as another build does, has all of it. */
 async function bundle(entry: string, target: string): Promise<void> {

@@ -68,6 +68,11 @@ if (runtime === undefined) {
 
 // Another build may be under way.
 const stage = join(ROOT, 'dist', `stage-${architecture}-${process.pid}`)
+rmSync(stage, { recursive: true, force: true })
+process.on('exit', () => {
+  for (const path of [stage, `${stage}.part`]) rmSync(path, { recursive: true, force: true })
+})
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1))
 const target = join(ROOT, 'dist', `cluster-os_${manifest.version}_${architecture}.deb`)
 const node = await runtimeFolder(runtime)
 await $`${process.execPath} agent/build.ts`
@@ -91,7 +96,6 @@ const part = `${stage}.part`
 // Threads cut the input at places that depend on the machine.
 await $({ env })`dpkg-deb --root-owner-group -Zxz -z1 --threads-max=1 --build ${stage} ${part}`
 renameSync(part, target)
-rmSync(stage, { recursive: true })
 const digest = createHash('sha256').update(readFileSync(target)).digest('hex')
 const mebibytes = Math.round(statSync(target).size / 2 ** 20)
 console.log(`package: ${relative(ROOT, target)} ${mebibytes} MiB sha256 ${digest}`)

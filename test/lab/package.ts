@@ -138,7 +138,7 @@ function testRemoving(test: Suite): void {
   test('a removed package leaves state and settings, and comes back as the same node', async () => {
     await apt(node(), 'remove cluster-os')
     assert.equal(await node().read('pgrep -c cluster-os || true'), '0')
-    assert.equal(await node().read(`systemctl list-units --no-legend 'cluster-os*'`), '')
+    assert.equal(await node().read(`systemctl list-units --no-legend 'cluster*os*'`), '')
     assert.equal(await failedUnits(node()), '')
     await node().read(`test -e ${SETTINGS} && test -d /var/lib/cluster-os/identity`)
     await apt(node(), `install ${DEB}`)
