@@ -8,3 +8,20 @@ const RESULT = process.env['CAMPAIGN_RESULT']
 export function tellTried(figures: Readonly<Record<string, number>>): void {
   if (RESULT !== undefined) writeFileSync(RESULT, JSON.stringify(figures))
 }
+
+/** Of a trial in several tests. Each is told at once: a campaign has it where a later one fails. */
+export class Figures {
+  readonly #found = new Map<string, number>()
+
+  add(figures: Readonly<Record<string, number>>): void {
+    for (const [name, value] of Object.entries(figures)) this.#found.set(name, value)
+    const rounded = [...this.#found].map(([name, value]) => [name, Math.round(value * 100) / 100])
+    tellTried(Object.fromEntries(rounded))
+  }
+
+  /** Those that are higher than their goals, in words. */
+  above(goals: Readonly<Record<string, number | undefined>>): string[] {
+    const missed = [...this.#found].filter(([name, value]) => value > (goals[name] ?? value))
+    return missed.map(([name, value]) => `${name} is ${value}, and is to be ${goals[name]} at most`)
+  }
+}

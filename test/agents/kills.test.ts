@@ -1,8 +1,8 @@
 // Goal: an agent that is killed at any step of its work on its disk is a working member at its next
 // start, as the same node, and uses no boot twice. Method: real agents on loopback addresses; one
 // of them, killed.ts, ends itself by SIGKILL at a step, of its first start, which has a seed, or of
-// a later one. COUNT says how many are drawn by SEED of all steps, or `all`. Not here: each step of the store
-// on a disk that ends (test/identity/store.test.ts); a power cut.
+// a later one. COUNT says how many are drawn by SEED of all steps, or `all`. Not here: each step of
+// the store on a disk that ends (test/identity/store.test.ts); a power cut.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -39,6 +39,7 @@ const LANES = COUNT === undefined ? 2 : 4
 
 interface Total {
   kills: number
+  working: number
   /** Points that a life did not come to, as not all of them have the same steps. */
   readonly missed: string[]
   readonly failures: string[]
@@ -87,9 +88,11 @@ async function killAll(lane: Lane, points: Readonly<Record<Life, string[]>>, tot
     for (const life of ['first', 'later'] as const) {
       const point = left(total) > 0 ? points[life].shift() : undefined
       try {
-        if (point !== undefined && (await lane.kill(node, point))) total.kills += 1
+        const isKilled = point !== undefined && (await lane.kill(node, point))
+        if (isKilled) total.kills += 1
         else if (point !== undefined) total.missed.push(`${life} life, ${point}`)
         await lane.recover(node)
+        if (isKilled) total.working += 1
       } catch (error) {
         total.failures.push(`${life} life, ${point}: ${(error as Error).message}`)
         break
@@ -102,7 +105,7 @@ const WANTED = COUNT === 'all' ? Number.POSITIVE_INFINITY : Number(COUNT ?? 12)
 const left = ({ kills }: Total): number => WANTED - kills
 
 test('an agent killed at a step of its work on its disk is a working member at the next start', async () => {
-  const total: Total = { kills: 0, missed: [], failures: [] }
+  const total: Total = { kills: 0, working: 0, missed: [], failures: [] }
   const [first] = lanes
   assert.ok(first)
   const steps = COUNT === undefined ? CHOSEN : await allSteps(first)
@@ -111,10 +114,10 @@ test('an agent killed at a step of its work on its disk is a working member at t
       ? { first: [...CHOSEN.first], later: [...CHOSEN.later] }
       : { first: shuffled(pointsOf(steps.first)), later: shuffled(pointsOf(steps.later)) }
   await Promise.all(lanes.map((lane) => killAll(lane, points, total)))
-  const { kills, missed, failures } = total
+  const { kills, working, missed, failures } = total
   tellTried({
     kills,
-    working: kills - failures.length,
+    working,
     missed: missed.length,
     failures: failures.length,
     steps: steps.first.length + steps.later.length,

@@ -1,6 +1,6 @@
-// Goal: an agent that systemd starts again and again says once what is wrong with its files, and
-// comes to life once they are mended. Method: the agent's process with settings that cannot be, as
-// a service and by hand.
+// Goal: an agent that systemd starts again and again does not say each second what is wrong with
+// its files, and ends, to be started, once they are mended. Method: the agent's process with
+// settings or a seed that cannot be, as a service and by hand.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -32,6 +32,20 @@ test('a service with settings that cannot be ends when they are mended', async (
   assert.deepEqual(await once(start(), 'exit'), [65, null])
   assert.equal(service.exitCode, null, 'it waits, as one that is started by hand does not')
   writeFileSync(file, 'mesh: false\n')
+  assert.deepEqual(await ended, [65, null])
+})
+
+test('a service with a damaged seed ends when another is there', async () => {
+  const places = ['identity', 'state', 'socket', 'seed'].map((name) => [name, join(folder, name)])
+  writeFileSync(file, JSON.stringify(Object.fromEntries(places)))
+  writeFileSync(join(folder, 'seed'), 'nonsense\n', { mode: 0o600 })
+  const service = start('--service')
+  const ended = once(service, 'exit')
+  const [said] = (await once(service.stderr, 'data')) as [Buffer]
+  assert.match(String(said), /cannot start: .*seed/)
+  assert.deepEqual(await once(start(), 'exit'), [65, null])
+  assert.equal(service.exitCode, null)
+  writeFileSync(join(folder, 'seed'), 'another seed\n')
   assert.deepEqual(await ended, [65, null])
 })
 

@@ -5,7 +5,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 
 export interface Relay {
   readonly port: number
-  /** From the first caller's first packet to the last byte that came back, since it was asked last. */
+  /** From the first packet to the last byte that came back, since it was asked last. */
   takeBusyMs(): number
   close(): Promise<void>
 }

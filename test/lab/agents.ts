@@ -138,12 +138,9 @@ export async function toldSince(one: TestNode, sinceS: number): Promise<ToldLine
     .filter(({ atMs }) => atMs / 1000 > sinceS)
 }
 
-/** Names of machines of which reports tell what has changed, as a member far from them shows it. */
-export async function changesSince(one: TestNode, sinceS: number): Promise<string[]> {
-  const changes = (await toldSince(one, sinceS)).filter(
-    ({ status, diff, message }) => status === 'changed' && (diff ?? message) !== undefined,
-  )
-  return changes.flatMap(({ host }) => host ?? [])
+/** What reports tell of changes, as a member far from them shows it. */
+export async function changesSince(one: TestNode, sinceS: number): Promise<ToldLine[]> {
+  return (await toldSince(one, sinceS)).filter(({ status }) => status === 'changed')
 }
 
 /** In the tunnels. */

@@ -106,10 +106,11 @@ const CAMPAIGNS: readonly Campaign[] = [
       RESTARTS: '10',
       SECONDS: '60',
     }),
-    row: ({ count, middle, slowest, idlePercent }) =>
+    row: ({ count, through, middle, slowest, meshSeconds, idlePercent }) =>
       `${count} coordinators lost in the middle of a run, in four ways: the next one acted after ` +
-      `${middle} s, the slowest after ${slowest} s; each run came to its end, and no ping between the ` +
-      `others was lost; with nothing to do an agent and its checks took ${idlePercent} % of a core`,
+      `${middle} s, the slowest after ${slowest} s; ${through} runs came to their end with no ping ` +
+      `between the others lost; the five had their mesh ${meshSeconds} s after the last start; with ` +
+      `nothing to do an agent and its checks took ${idlePercent} % of a core`,
   },
   {
     name: 'from one machine to five and back',
@@ -133,9 +134,10 @@ const CAMPAIGNS: readonly Campaign[] = [
     suite: 'members',
     file: 'test/agents/kills.test.ts',
     environment: (count) => ({ COUNT: count }),
-    row: ({ kills, working, steps }) =>
+    row: ({ kills, working, steps, missed }) =>
       `${working} of ${kills} were working members at the next start, as the same nodes; killed by ` +
-      `SIGKILL before, in and after each of the ${steps} steps of a first and a later start`,
+      `SIGKILL before, in or after ${steps} steps of a first and a later start; ${missed} more ` +
+      'moments did not come, as starts differ',
   },
   {
     name: 'fuzz of the decoders',

@@ -11,7 +11,7 @@ import { awaitPings } from '../../lab/pings.ts'
 import { labSuite } from '../harness.ts'
 import { quantile } from '../quantile.ts'
 import { seed } from '../seed.ts'
-import { tellTried } from '../tried.ts'
+import { Figures } from '../tried.ts'
 import {
   areLed,
   changesSince,
@@ -47,12 +47,10 @@ const SPLIT_MS = Number(process.env['SECONDS'] ?? 20) * 1000
 const NODES = 5
 /** From the loss of a coordinator to the first thing that the next one has done. */
 const FIRST_ACTION_MOST_S = 8
-/** In the middle of so many losses; a few say little of it. */
-const FIRST_ACTION_MIDDLE_S = 4
-const TELLING_COUNT = 30
+/** What a campaign, with the machine to itself, finds at most; a few rounds say little of it. */
+const GOALS = COUNT < 30 ? {} : { middle: 4, meshSeconds: 10, idlePercent: 1 }
 
-/** For the campaign, from all tests of this file. */
-const figures: Record<string, number> = {}
+const figures = new Figures()
 
 let lab: Started
 let desired: Desired
@@ -64,6 +62,7 @@ test.before(async () => {
   desired = new Desired(lab)
   const text = desired.operator.seed('nodes')
   await Promise.all(lab.nodes.map((one) => installAgent(one.container, deb, text, true)))
+  figures.add({ meshSeconds: (await awaitPings(lab.nodes, 60_000)) / 1000, through: 0 })
   await untilCoordinated()
   bundle = await desired.push('steps', lab.nodes[0] as TestNode)
   await putAsker(lab)
@@ -95,6 +94,16 @@ async function begin(word: string, by: TestNode, seconds: number | string = 0.4)
   const vars = `{steps_round: ${word}, steps_seconds: "${seconds}"}`
   await desired.apply(`roles: {steps: {bundle: ${bundle}, vars: ${vars}}}\n`, by)
 }
+
+test('status tells the same members, roles, coordinators and terms on each', async () => {
+  const status = "cluster-os status | grep -E '^(members|role) '"
+  await until('all tell the same', 10_000, async () => {
+    const [told = '', ...others] = new Set(
+      await Promise.all(lab.nodes.map((one) => one.read(status))),
+    )
+    return others.length === 0 && /5 alive.*mesh: node\d, term \d/s.test(told)
+  })
+})
 
 test('what an operator applies on one member comes about on all', async () => {
   await begin('first', lab.nodes[1] as TestNode)
@@ -134,38 +143,28 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
         if (Number.isFinite(acted)) seconds.push(acted - lostS)
         return Number.isFinite(acted)
       })
-      tell(seconds)
+      const [slowest, middle] = [Math.max(...seconds), quantile(seconds, 0.5)]
+      figures.add({ count: seconds.length, slowest, middle })
       await endPings(others)
     } catch (error) {
       // The tests that follow need it.
-      await loss.mend(lost).catch(() => undefined)
+      await loss.mend(lost, lostS).catch(() => undefined)
       throw error
     }
-    await loss.mend(lost)
+    await loss.mend(lost, lostS)
     // It is a member like others, and comes to its end too.
     await untilThrough(word, [lost], 90_000)
     await assertTold(lost, { word, sinceS, by, way })
     await clearPings(lost)
+    figures.add({ through: round + 1 })
   }
   // What was ended for the next coordinator has left a program running, and has not failed.
   for (const one of lab.nodes) {
     assert.equal(await one.read("systemctl list-units --failed --no-legend 'cluster-os-act-*'"), '')
   }
-  const { slowest, middle } = tell(seconds)
+  const slowest = Math.max(...seconds)
   assert.ok(slowest < FIRST_ACTION_MOST_S, `the next one took ${slowest} s`)
-  const isTelling = COUNT >= TELLING_COUNT
-  assert.ok(!isTelling || middle <= FIRST_ACTION_MIDDLE_S, `the next one took ${middle} s, mostly`)
 })
-
-/** How long the next ones took until now, which a campaign has also where a later round fails. */
-function tell(seconds: readonly number[]) {
-  const [slowest, middle] = [Math.max(...seconds), quantile(seconds, 0.5)]
-  const rounded = { middle: round2(middle), slowest: round2(slowest) }
-  tellTried(Object.assign(figures, { count: seconds.length, ...rounded }))
-  return { slowest, middle }
-}
-
-const round2 = (value: number): number => Math.round(value * 100) / 100
 
 test('of two halves the larger one goes on, the other keeps its tunnels and follows later', async () => {
   // Who was away a moment ago has no vote yet, and three voters may have their majority in the
@@ -214,12 +213,14 @@ test('what somebody changes on a machine is put back within a minute, and told',
   )
   await until('all of it is told, with what has changed', 60_000, async () => {
     const told = await changesSince(lab.nodes[4] as TestNode, beforeS)
-    return changed.every(({ one }) => told.includes(one.name))
+    return changed.every(({ one, shown }) =>
+      told.some((line) => line.host === one.name && shown in line),
+    )
   })
 })
 
 const CALM_S = 20
-/** What was just done is looked at again, and all is four times an hour: journals have that. */
+/** The coordinator may still come to look at what has just drifted: journals have that. */
 const CALM_TRIES = 2
 
 const latestRun = async (): Promise<string | undefined> => {
@@ -239,10 +240,10 @@ test('where nothing changes nothing is done, and no unit says a word', async () 
     said = (await Promise.all(lab.nodes.map((one) => unitsSaid(one, sinceS)))).join('')
     if (said === '') assert.equal(await latestRun(), run)
     const used = after.map((atEnd, at) => atEnd - (before[at] ?? 0))
-    Object.assign(figures, { idlePercent: round2((100 * Math.max(...used)) / seconds) })
+    figures.add({ idlePercent: (100 * Math.max(...used)) / seconds })
   }
-  tellTried(figures)
   assert.equal(said, '')
+  assert.deepEqual(figures.above(GOALS), [])
 })
 
 /** With a pause, or without. */

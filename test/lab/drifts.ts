@@ -1,36 +1,46 @@
 // What somebody does by hand on machines, each on one of its own, and what shows that it was put
 // back. Not here: waiting for that (coordinators.test.ts).
 
+interface Drift {
+  readonly what: string
+  readonly change: string
+  readonly isMended: string
+  /** Where a report has the difference: that of tunnels is what a command says. */
+  readonly shown: 'diff' | 'message'
+}
+
 /** Of a cluster of so many nodes whose last round of the role `steps` had this word. */
-export function driftsOf(
-  nodes: number,
-  word: string,
-): readonly { readonly what: string; readonly change: string; readonly isMended: string }[] {
+export function driftsOf(nodes: number, word: string): readonly Drift[] {
   return [
     {
       what: 'a peer taken out of a tunnel',
       change: 'wg set cos0 peer $(wg show cos0 peers | head -1) remove',
       isMended: `test $(wg show cos0 peers | wc -l) = ${nodes - 1}`,
+      shown: 'message',
     },
     {
       what: 'a file that is gone',
       change: 'rm /etc/cluster-os/wireguard/cos0.conf',
       isMended: 'test -e /etc/cluster-os/wireguard/cos0.conf',
+      shown: 'diff',
     },
     {
       what: 'a unit that is stopped',
       change: 'systemctl stop cos0',
       isMended: 'systemctl is-active cos0',
+      shown: 'diff',
     },
     {
       what: 'the mode of a file',
       change: 'chmod 777 /usr/local/sbin/cos0-mesh',
       isMended: 'test "$(stat -c %a /usr/local/sbin/cos0-mesh)" = 755',
+      shown: 'diff',
     },
     {
       what: 'a file of a role of the site',
       change: 'echo other > /var/lib/steps.begun',
       isMended: `grep -qx '${word}' /var/lib/steps.begun`,
+      shown: 'diff',
     },
   ]
 }

@@ -11,7 +11,7 @@ export interface Loss {
   readonly way: string
   /** Seconds since 1970 when it was lost. */
   lose(one: TestNode): Promise<number>
-  mend(one: TestNode): Promise<unknown>
+  mend(one: TestNode, lostS: number): Promise<unknown>
 }
 
 /** Runs a command on a node; when it was through. */
@@ -53,8 +53,8 @@ export const LOSSES: readonly Loss[] = [
       await put(one, Buffer.from(token), '/root/token')
       return at(one, `kill -STOP ${PID}`)
     },
-    mend: async (one) => {
-      await pause(systemClock, 30_000)
+    mend: async (one, lostS) => {
+      await pause(systemClock, Math.max(0, (lostS + 30) * 1000 - Date.now()))
       await one.read(`kill -CONT ${PID}`)
       await untilFenced(one)
     },

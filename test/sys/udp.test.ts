@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { systemClock } from '../../agent/src/sys/clock.ts'
 import { afterReading } from '../../agent/src/sys/loop.ts'
 import { openUdp } from '../../agent/src/sys/udp.ts'
+import { freePort } from '../daemon/running.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('sys/udp')
@@ -19,7 +20,7 @@ test('an address that no interface has is named, and where to look for it', asyn
 
 test('a datagram to all of an IPv4 network arrives', async () => {
   const heard = Promise.withResolvers<string>()
-  const port = 4000 + (process.pid % 20_000)
+  const port = await freePort()
   const udp = await openUdp({
     port,
     onDatagram: (_from, bytes) => heard.resolve(Buffer.from(bytes).toString()),
@@ -33,7 +34,7 @@ test('a datagram to all of an IPv4 network arrives', async () => {
 
 test('who stood still reads what has arrived before it decides that nothing has', async () => {
   const order: string[] = []
-  const port = 24_000 + (process.pid % 20_000)
+  const port = await freePort()
   const options = { port, address: '127.0.0.1', onDatagram: () => order.push('read') }
   const udp = await openUdp(options)
   const decided = Promise.withResolvers<void>()
