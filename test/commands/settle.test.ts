@@ -273,6 +273,31 @@ async function act(words: readonly string[]): Promise<ActEvent | undefined> {
   return JSON.parse(lines.at(-1) ?? '') as ActEvent
 }
 
+test('a play that also names groups which no member has is brought about', async () => {
+  writeFileSync(work.playbook, PLAYBOOK.replace('all', 'all:compute:!label_rack_a1'))
+  assert.equal(didOf(await settle(0)), 'ran')
+})
+
+/** Of the coordinator, where the only play has these hosts. */
+async function planned(hosts: string) {
+  writeFileSync(work.playbook, JSON.stringify([{ name: 'Only', hosts, tasks: [] }]))
+  work = { ...work, token: { role: 'web', term: 1, coordinator: member('a').id, certificate: '' } }
+  return callCli(['coordinate', 'web', '--check'], { environment })
+}
+
+test('a play whose machines are all away stops no round, and a plan names it', async () => {
+  for (const hosts of ['compute', 'gpu[0]']) {
+    const { exitCode, stdout } = await planned(hosts)
+    assert.equal(exitCode, 0, hosts)
+    assert.match(stdout, /the play Only.*no member is among its hosts/)
+  }
+})
+
+test('a round that cannot begin says why in its report', async () => {
+  const { stdout } = await planned('~(')
+  assert.match(stdout, /"failure":"no play can begin: .*no regular expression at .*site.yml:1:/)
+})
+
 /** What a coordinator may have taken for the basis, as it is told by a member's own agent. */
 const OTHERS: readonly [string, () => void][] = [
   ['other files', () => void (work = { ...work, bundle: 'c'.repeat(64) })],

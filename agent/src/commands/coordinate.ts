@@ -4,7 +4,7 @@
 // nothing that the next coordinator would need. Not here: when there is a round
 // (daemon/coordinating.ts).
 import type { RoleSecret } from '../daemon/rolesecrets.ts'
-import { ClusterError } from '../errors.ts'
+import { ClusterError, formatWhere } from '../errors.ts'
 import type { Peers } from '../gate/peers.ts'
 import { type Stage, stagesOf } from '../playbook/hosts.ts'
 import { loadPlaybook } from '../playbook/load.ts'
@@ -20,7 +20,7 @@ import { askOnce } from './asking.ts'
 import type { CommandContext } from './context.ts'
 import { keyringOf, runOptions, sourceOptionsOf } from './flags.ts'
 import { nodeIn } from './peershere.ts'
-import { openReport, type Report, writtenReport } from './rolereport.ts'
+import { openReport, type Report, type ReportBegin, writtenReport } from './rolereport.ts'
 import { type RoundView, type Visit, type VisitEnd, visit } from './visit.ts'
 
 export interface CoordinateFlags extends RoleFlags {
@@ -49,7 +49,7 @@ export async function coordinateCommand(
   }
   if (flags.prepared === true) {
     // What was gone through once takes little time when it counts.
-    await stagesFor(await viewOf(role, flags, context), context)
+    await stagesFor(await viewOf(role, flags, context), context).catch(() => undefined)
     const { isOurs } = await askOnce<{ isOurs: boolean }>({ ask: 'turn', role }, flags, context)
     if (!isOurs) return 0
   }
@@ -72,23 +72,21 @@ export async function coordinateCommand(
     })
   }
   const first = await look()
-  const { work, inventory, host, token } = first
-  const stages = await stagesFor(first, context)
-  const { peers, nodeOf } = waysTo(inventory, host)
+  const { peers, nodeOf } = waysTo(first.inventory, first.host)
   // Members end what they do for who does not ask any more.
   context.signal.addEventListener('abort', () => peers.close(), { once: true })
+  const members = [...first.inventory.hosts.keys()].map(nodeOf)
+  const report = isCheck
+    ? writtenReport(beginOf(first), context.write)
+    : openReport(beginOf(first), peers, members)
+  const stages = await stagesFor(first, context).catch(async (error: unknown) => {
+    await tellUnbegun(report, first.host, error)
+    peers.close()
+    throw error
+  })
+  if (isCheck) tellEmpty(report, first.host, stages)
   secret = await secretFor(first, machinesOf(stages).map(nodeOf), peers, context.signal)
   hasBegun = true
-  const begin = {
-    role,
-    term: token.term,
-    coordinator: token.coordinator,
-    hostname: hostName(),
-    config: work.config,
-  }
-  const report = isCheck
-    ? writtenReport(begin, context.write)
-    : openReport(begin, peers, [...inventory.hosts.keys()].map(nodeOf))
   const clock = systemClock
   const round = new Round({
     clock,
@@ -107,6 +105,28 @@ export async function coordinateCommand(
   }
 }
 
+function beginOf({ work, token }: Seen): ReportBegin {
+  const { role, term, coordinator } = token
+  return { role, term, coordinator, hostname: hostName(), config: work.config }
+}
+
+/** As a failure of the coordinator's own machine: its journal is not where people look. */
+async function tellUnbegun(report: Report, host: string, error: unknown): Promise<void> {
+  if (!(error instanceof ClusterError)) return
+  const place = error.where === undefined ? '' : ` at ${formatWhere(error.where)}`
+  const failure = `no play can begin: ${error.message}${place}; ${error.hint ?? 'mend the role'}`
+  report.note(host, { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 0, failure })
+  await report.end(EXIT_CODES.failed)
+}
+
+/** Its machines may be away, or a name may be mistyped: a person who asks can tell. */
+function tellEmpty(report: Report, host: string, stages: readonly Stage[]): void {
+  for (const { play } of stages.filter(({ batches }) => batches.length === 0)) {
+    const message = 'no member is among its hosts'
+    report.note(host, { event: 'task', task: `the play ${play.name}`, status: 'skipped', message })
+  }
+}
+
 /** The plays of a role's playbook, each with the members that it has. */
 async function stagesFor(
   { work, inventory }: View,
@@ -114,7 +134,7 @@ async function stagesFor(
 ): Promise<readonly Stage[]> {
   const keyring = await keyringOf({ verbosity: 0 }, context)
   const playbook = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, keyring))
-  const everywhere = fromEverywhere(inventory)
+  const everywhere = { ...fromEverywhere(inventory), isChanging: true }
   const options = await runOptions({ verbosity: 0 }, context, everywhere, keyring)
   return stagesOf(playbook, { ...options, report: () => undefined })
 }

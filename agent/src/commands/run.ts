@@ -78,7 +78,8 @@ export async function runCommand(
     for (const { file } of loaded) context.write(`playbook: ${file}\n`)
     return 0
   }
-  const inventory = await inventoryOf(flags, context, keyring)
+  const isChanging = flags.play !== undefined
+  const inventory = { ...(await inventoryOf(flags, context, keyring)), isChanging }
   const limit = flags.retry === true ? retryLimit(files, flags, inventory, context) : flags.limit
   const wishes = limit === undefined ? flags : { ...flags, limit }
   const isListing = flags.listTasks === true || flags.listHosts === true || flags.listTags === true

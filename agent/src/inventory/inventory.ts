@@ -53,6 +53,8 @@ export interface Inventory {
   readonly folders: readonly string[]
   /** Opens the vaults among its files of variables, which are read when a host is asked for. */
   readonly vault?: VaultReader
+  /** Hosts come and go, and groups with them: to name what is not there is no mistake. */
+  readonly isChanging?: boolean
 }
 
 /** Variables of one origin; a list of layers goes from the lowest precedence to the highest. */
