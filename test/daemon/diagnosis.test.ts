@@ -22,6 +22,7 @@ const HEALTHY: Symptoms = {
   addresses: ['10.0.0.1:4665'],
   interfaces: ['lo', 'eth0', 'docker0'],
   others: 2,
+  dead: [],
   isConflict: false,
   standing: 'admitted',
   receipts: 1,
@@ -50,6 +51,7 @@ function choosing(...interfaces: string[]): Pick<Symptoms, 'settings'> {
 const NO_PAPERS = { validFrom: undefined, validTo: undefined }
 
 const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
+  ['whose others have died', { others: 0, dead: ['b2'], uptimeMs: 0 }, /are dead, .*: b2$/],
   ['without an address', { addresses: [] }, /no interface .* eth0$/],
   [
     'with settings for interfaces of another machine',

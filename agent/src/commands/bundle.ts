@@ -83,7 +83,7 @@ function build(folder: string, flags: BundleFlags, context: CommandContext): num
     )
   }
   const file = flags.output ?? `${role.name}-${role.version}.bundle`
-  refuseOverwrite([resolve(file)], flags.force === true)
+  refuseOverwrite([resolve(file)], flags.force === true, 'raise the version in role.yml')
   writeAtomic(file, bytes, 0o644)
   const shown = escapeLine(file)
   context.write(

@@ -40,9 +40,9 @@ export async function statusCommand(flags: MembersFlags, context: CommandContext
 }
 
 /** `mesh: node2, term 3`. */
-function inShort({ role, coordinator, term }: RoleView): string {
+function inShort({ role, coordinator, term, isGone }: RoleView): string {
   if (coordinator === undefined) return `${role}: nobody`
-  return `${role}: ${nameOf(coordinator)}, term ${term}`
+  return `${role}: ${nameOf(coordinator)}${isGone === true ? ' (gone)' : ''}, term ${term}`
 }
 
 /** Looked for here, as the agent sees no folder of a person. */

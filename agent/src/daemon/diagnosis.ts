@@ -15,6 +15,8 @@ export interface Symptoms {
   readonly interfaces: readonly string[]
   /** Members that are alive, without this node. */
   readonly others: number
+  /** Names of members that it has known, and holds dead. */
+  readonly dead: readonly string[]
   readonly isConflict: boolean
   readonly standing: Standing
   readonly receipts: number
@@ -188,6 +190,7 @@ const RULES: readonly Rule[] = [
       mend: 'look at routes and at the firewall: ip route; nft list ruleset',
     }
   },
+  survivor,
   alone,
 ]
 
@@ -260,6 +263,16 @@ function clock({ dateS, datesElsewhereS, newestDateS }: Symptoms): Diagnosis | u
   return {
     what: `${here} that of another member ${utcText(one)}`,
     mend: more.length > 0 ? mend : 'set the one that is wrong; install chrony to keep it',
+  }
+}
+
+function survivor({ others, dead }: Symptoms): Diagnosis | undefined {
+  if (others > 0 || dead.length === 0) return undefined
+  return {
+    what: `all other members are dead, or this one is cut off from them: ${dead.join(', ')}`,
+    mend:
+      'see whether they run; where they are gone for good and cluster-os voters says that nobody ' +
+      'can be elected: cluster-os voters reset --to NODE',
   }
 }
 

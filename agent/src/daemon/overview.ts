@@ -19,7 +19,7 @@ import type { Memory } from './memory.ts'
 import { metricsText } from './metrics.ts'
 import { Recent } from './recent.ts'
 import type { RoleBundles } from './rolebundles.ts'
-import { type RolesView, rolesView } from './roles.ts'
+import { nameOf, type RolesView, rolesView } from './roles.ts'
 import { type AgentSettings, triedFolder } from './settings.ts'
 import { heardMembers, isCutOff, type MemberView, memberCounts, memberViews } from './view.ts'
 import { failuresOf, versionWarnings, warningsOf } from './warnings.ts'
@@ -133,6 +133,9 @@ export class Overview {
       addresses: addresses.map(addressKey),
       interfaces: interfaceNames(),
       others: others.length,
+      dead: this.members()
+        .filter(({ state }) => state === 'dead')
+        .map(nameOf),
       isConflict: status === 'conflict',
       ...paperSymptoms(book, nodeId),
       hostname,

@@ -16,6 +16,8 @@ export interface RoleView {
   readonly role: string
   /** Undefined while nobody was ever elected. */
   readonly coordinator?: Named
+  /** That one is not here, and no other was elected yet. */
+  readonly isGone?: true
   readonly term?: number
   /** Seconds since 1970. */
   readonly since?: number
@@ -43,10 +45,15 @@ export function rolesView(
 ): RolesView {
   const hostnameOf = (id: NodeId): string => gossip.roster.get(id)?.record.body.hostname ?? ''
   const { current } = core.electorate
-  const voters = (current?.voters ?? []).map((id) => {
+  const isThere = (id: NodeId): boolean => {
     const member = gossip.roster.get(id)
-    return { id, hostname: hostnameOf(id), isHere: member !== undefined && isHere(member) }
-  })
+    return member !== undefined && isHere(member)
+  }
+  const voters = (current?.voters ?? []).map((id) => ({
+    id,
+    hostname: hostnameOf(id),
+    isHere: isThere(id),
+  }))
   const there = new Set(voters.flatMap((voter) => (voter.isHere ? [voter.id] : [])))
   const roles = core.roles.map(({ name }): RoleView => {
     const body = core.mandates.of(name)?.body
@@ -59,6 +66,7 @@ export function rolesView(
     return {
       ...own,
       coordinator: { id: coordinator, hostname: hostnameOf(coordinator) },
+      ...(isThere(coordinator) ? {} : { isGone: true }),
       term,
       since,
       reason,

@@ -145,11 +145,15 @@ export function readKeyFile(file: string, kind: SealedKind, publicKey: Uint8Arra
 }
 
 /** Throws when any of these is there; asked before anything changes. */
-export function refuseOverwrite(files: readonly string[], isForced: boolean): void {
+export function refuseOverwrite(
+  files: readonly string[],
+  isForced: boolean,
+  instead = 'choose another name or place',
+): void {
   const there = isForced ? undefined : files.find((file) => entryAt(file) !== undefined)
   if (there === undefined) return
   throw new ClusterError('ADMISSION', `${there} is there already`, {
-    hint: 'choose another name or place; --force puts a new one there',
+    hint: `${instead}; --force puts a new one there`,
   })
 }
 

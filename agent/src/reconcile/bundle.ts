@@ -70,7 +70,7 @@ function roleOf(files: readonly TreeFile[], place: string): RoleFile {
   const missing = [role.playbook, role.watch].find((path) => path !== undefined && !find(path))
   if (missing !== undefined) {
     throw new ClusterError('BUNDLE', `${place} names ${missing}, which is not there`, {
-      hint: 'paths begin at the folder of the role',
+      hint: 'write it: paths begin at the folder of the role, and the playbook is site.yml unless said',
     })
   }
   if (role.watch !== undefined && find(role.watch)?.isExecutable === false) {

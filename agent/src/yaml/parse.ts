@@ -320,7 +320,7 @@ function refuseDuplicate(seen: Map<string, ScalarNode>, key: ScalarNode): void {
   throw yamlError(
     key.at,
     `the key "${key.text}" is given twice, in lines ${first.at.line} and ${key.at.line}`,
-    'remove one of the two',
+    'remove one of the two, or merge them',
   )
 }
 
