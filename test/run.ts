@@ -17,6 +17,8 @@ const PARALLEL = 2
  */
 const UNIT_LIMIT_SECONDS = 400
 const LAB_LIMIT_SECONDS = 900
+/** Small labs that mostly wait, the longest first; each other one has the machine to itself. */
+const WAITING_LABS = ['tunnels', 'pair', 'elections', 'growth']
 const root = resolve(import.meta.dirname, '..')
 
 interface Outcome {
@@ -43,9 +45,15 @@ async function main(): Promise<number> {
   const files = given.flatMap((path) => testFiles(resolve(path), lab || positionals.length > 0))
   const limitSeconds = Number(values.limit ?? (lab ? LAB_LIMIT_SECONDS : UNIT_LIMIT_SECONDS))
   const started = performance.now()
-  const outcomes = await inParallel(files, lab ? 1 : PARALLEL, (file) =>
-    runFile(file, values.name, limitSeconds),
-  )
+  const waiting = WAITING_LABS.map((name) => join(root, `test/lab/${name}.test.ts`))
+  // Of chosen files the first may have to start Docker and build the image.
+  const together = !lab ? files : positionals.length === 0 ? waiting : []
+  const alone = files.filter((file) => !together.includes(file))
+  const run = (file: string): Promise<Outcome> => runFile(file, values.name, limitSeconds)
+  const outcomes = [
+    ...(await inParallel(alone, 1, run)),
+    ...(await inParallel(together, PARALLEL, run)),
+  ]
   const passed = outcomes.reduce((sum, outcome) => sum + outcome.passed, 0)
   let failed = outcomes.reduce((sum, outcome) => sum + outcome.failed.length, 0)
   for (const { file, failed: texts } of outcomes) {

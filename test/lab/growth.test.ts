@@ -8,7 +8,7 @@ import { tellTried } from '../tried.ts'
 import { rolesOn, until } from './agents.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
-import { hasSteps } from './steps.ts'
+import { untilThrough } from './steps.ts'
 
 const COUNT = Number(process.env['COUNT'] ?? 2)
 
@@ -33,9 +33,7 @@ async function untilDone(some: readonly TestNode[], word: string): Promise<void>
   assert.ok(by !== undefined)
   const vars = `{steps_round: ${word}, steps_seconds: "0"}`
   await desired.apply(`roles: {steps: {bundle: ${bundle}, vars: ${vars}}}\n`, by)
-  await until(`${some.map(({ name }) => name).join()} have done ${word}`, 60_000, async () =>
-    (await Promise.all(some.map((one) => hasSteps(one, word)))).every(Boolean),
-  )
+  await untilThrough(word, some, 60_000)
 }
 
 async function votersIn(one: TestNode): Promise<readonly string[]> {

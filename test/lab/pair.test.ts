@@ -5,10 +5,10 @@ import assert from 'node:assert/strict'
 import type { RolesView } from '../../agent/src/daemon/roles.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
-import { until } from './agents.ts'
+import { until, untilThere } from './agents.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
-import { hasSteps } from './steps.ts'
+import { hasSteps, stepsEnded } from './steps.ts'
 
 const test = labSuite('lab/pair', { costSeconds: 85, timeoutMs: LAB_LIMIT_MS })
 
@@ -49,15 +49,10 @@ async function wish(word: string, by: TestNode): Promise<void> {
   await desired.apply(`roles:\n  ${roles.join('\n  ')}\n`, by)
 }
 
-const hasGreeting = async (one: TestNode, word: string): Promise<boolean> =>
-  (await one.sh(`grep -qx ${word} /etc/motd`)).exitCode === 0
+const greets = (word: string): string => `grep -qsx ${word} /etc/motd`
 
-const untilBoth = (one: TestNode, word: string): Promise<number> =>
-  until(
-    `${one.name} has done ${word}`,
-    60_000,
-    async () => (await hasGreeting(one, word)) && (await hasSteps(one, word)),
-  )
+const untilBoth = (one: TestNode, word: string): Promise<void> =>
+  untilThere(one, 60_000, `${greets(word)} && ${stepsEnded(word)}`)
 
 test('the death of who does not decide stops nothing', async () => {
   const voter = await voterIn(lab.nodes[0] as TestNode)
@@ -82,7 +77,11 @@ test('the death of who decides leaves the other its own, and a word of what to d
     return /nobody can be elected.*voters reset --to/.test(status)
   })
   await wish('left', other)
-  await until('it does its own part', 60_000, () => hasGreeting(other, 'left'))
+  await untilThere(other, 60_000, greets('left'))
+  assert.match(
+    (await other.sh('cluster-os doctor')).stdout,
+    new RegExp(`are dead.*: ${voter.name}`),
+  )
   assert.equal(await hasSteps(other, 'left'), false)
   assert.notEqual(await other.read('wg show cos0 peers'), '')
   await voter.start()
