@@ -34,6 +34,9 @@ function late({ world }: Stage, index = 3): Late {
   return { papers: [world.cluster.papers.operator, delegation, certificate], certificate }
 }
 
+/** While that seed was good: a receipt of another date is refused for its date alone. */
+const IN_TIME_S = START_S - 0.75 * WEEK_S
+
 const seedOf = (stage: Stage, index: number) => stage.node(index).machine.seed
 const accomplice = secretOf('accomplice')
 
@@ -41,8 +44,11 @@ type Forge = (stage: Stage, certificate: CertificateStatement) => Statement[]
 
 const FORGERIES: readonly [what: string, receipts: Forge][] = [
   ['no receipt at all', () => []],
-  ['a receipt by a stranger', ({ world }, one) => [receiptOf(world, accomplice, one)]],
-  ['a receipt by the node itself', (stage, one) => [receiptOf(stage.world, seedOf(stage, 3), one)]],
+  ['a receipt by a stranger', ({ world }, one) => [receiptOf(world, accomplice, one, IN_TIME_S)]],
+  [
+    'a receipt by the node itself',
+    (stage, one) => [receiptOf(stage.world, seedOf(stage, 3), one, IN_TIME_S)],
+  ],
   [
     'a receipt by another that the same seed let in too late',
     (stage, one) => {
@@ -51,7 +57,7 @@ const FORGERIES: readonly [what: string, receipts: Forge][] = [
         stage.node(4).id,
         delegationOf(stage.world, EXPIRED),
       )
-      return [friend, receiptOf(stage.world, seedOf(stage, 4), one)]
+      return [friend, receiptOf(stage.world, seedOf(stage, 4), one, IN_TIME_S)]
     },
   ],
   [
@@ -64,15 +70,15 @@ const FORGERIES: readonly [what: string, receipts: Forge][] = [
       )
       return [
         friend,
-        receiptOf(stage.world, seedOf(stage, 4), one),
-        receiptOf(stage.world, seedOf(stage, 3), friend),
+        receiptOf(stage.world, seedOf(stage, 4), one, IN_TIME_S),
+        receiptOf(stage.world, seedOf(stage, 3), friend, IN_TIME_S),
       ]
     },
   ],
   [
     'a receipt by a member that has the signature of another',
     (stage, one) => {
-      const good = receiptOf(stage.world, seedOf(stage, 1), one)
+      const good = receiptOf(stage.world, seedOf(stage, 1), one, IN_TIME_S)
       return [rewritten(stage.world, good, seedOf(stage, 3), (body) => body)]
     },
   ],
@@ -91,7 +97,7 @@ const FORGERIES: readonly [what: string, receipts: Forge][] = [
         seedOf(stage, 1),
         certificateOf(stage.world, stage.node(2).id),
       )
-      const mine = receiptOf(stage.world, seedOf(stage, 1), one)
+      const mine = receiptOf(stage.world, seedOf(stage, 1), one, IN_TIME_S)
       const bytes = new Uint8Array(mine.bytes)
       bytes.set(theirs.bytes.slice(-64), bytes.length - 64)
       return [{ ...mine, bytes }]
@@ -105,12 +111,12 @@ const FORGERIES: readonly [what: string, receipts: Forge][] = [
         stage.node(3).id,
         delegationOf(stage.world, { name: 'unseen' }),
       )
-      return [receiptOf(stage.world, seedOf(stage, 1), unseen)]
+      return [receiptOf(stage.world, seedOf(stage, 1), unseen, IN_TIME_S)]
     },
   ],
   [
     'a receipt for the certificate in the name of another node',
-    (stage, one) => [receiptOf(stage.world, seedOf(stage, 1), one, START_S, stage.node(4).id)],
+    (stage, one) => [receiptOf(stage.world, seedOf(stage, 1), one, IN_TIME_S, stage.node(4).id)],
   ],
   [
     'a receipt whose certificate was changed after it',
@@ -119,6 +125,7 @@ const FORGERIES: readonly [what: string, receipts: Forge][] = [
         stage.world,
         seedOf(stage, 1),
         certificateOf(stage.world, stage.node(3).id),
+        IN_TIME_S,
       )
       const bytes = new Uint8Array(good.bytes)
       bytes.set(Buffer.from(one.digest, 'hex'), 3 + 32)
@@ -161,9 +168,8 @@ for (const [what, receipts] of FORGERIES) {
 test('by the receipt of a member the same machine comes in, as it was accepted in time', () => {
   const stage = new Stage()
   const { papers, certificate } = late(stage)
-  const date = START_S - 0.75 * WEEK_S
   assert.equal(
-    stage.offers([...papers, receiptOf(stage.world, seedOf(stage, 1), certificate, date)]),
+    stage.offers([...papers, receiptOf(stage.world, seedOf(stage, 1), certificate, IN_TIME_S)]),
     3,
   )
 })
@@ -212,16 +218,16 @@ const revoked = (stage: Stage, index: number, date: number) =>
 for (const [what, dates] of [
   ['the second in which it was taken back', [100, 100]],
   ['a second after', [100, 101]],
-  ['a time that is far off', [100, 3650 * 86_400]],
+  ['a day after', [100, 86_400]],
 ] as const) {
   test(`a stolen member that was taken back lets nobody in by a receipt of ${what}`, () => {
     const stage = new Stage()
     const [takenBack, given] = dates
     stage.world.kill(stage.node(2))
-    stage.brings(revoked(stage, 2, START_S + takenBack))
+    stage.brings(revoked(stage, 2, IN_TIME_S + takenBack))
     stage.pass(2000)
     const { papers, certificate } = late(stage)
-    const receipt = receiptOf(stage.world, seedOf(stage, 2), certificate, START_S + given)
+    const receipt = receiptOf(stage.world, seedOf(stage, 2), certificate, IN_TIME_S + given)
     assert.equal(stage.offers([...papers, receipt]), 0)
   })
 }
@@ -229,10 +235,9 @@ for (const [what, dates] of [
 test('whom a stolen member accepted after the date of its taking back goes with it', () => {
   const stage = new Stage()
   const { papers, certificate } = late(stage)
-  const date = START_S - 0.75 * WEEK_S
-  const receipt = receiptOf(stage.world, seedOf(stage, 2), certificate, date)
+  const receipt = receiptOf(stage.world, seedOf(stage, 2), certificate, IN_TIME_S)
   assert.equal(stage.offers([...papers, receipt]), 3)
-  stage.brings(revoked(stage, 2, date - 50))
+  stage.brings(revoked(stage, 2, IN_TIME_S - 50))
   stage.pass(2000)
   const listed = [0, 1].map((index) => stage.node(index).gossip?.roster.get(stage.node(3).id))
   assert.ok(listed.every((member) => member === undefined || member.agreed === 'dead'))
