@@ -6,8 +6,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Elections } from '../../agent/src/daemon/elections.ts'
-import { keptPromises } from '../../agent/src/daemon/promises.ts'
+import { keepPromises, keptPromises } from '../../agent/src/daemon/promises.ts'
 import { makeReset } from '../../agent/src/identity/papers.ts'
+import { NONE } from '../../agent/src/wire/mandate.ts'
+import { makeStatement } from '../../agent/src/wire/statement.ts'
+import { suite as crypto } from '../../agent/src/wire/suite.ts'
 import { recordOf } from '../gossip/forge.ts'
 import { Stage } from '../gossip/stage.ts'
 import { suite } from '../harness.ts'
@@ -54,6 +57,20 @@ test('what is promised is on disk before all are to hold it', () => {
   elections.input({ kind: 'wake' })
   assert.deepEqual(told, ['hold'])
   assert.equal(keptPromises(folder).reset?.digest, statement.digest)
+})
+
+test('after a start a term below the one that was obeyed is still fenced', () => {
+  const folder = join(place, 'obeyed')
+  const stage = new Stage(3)
+  const obeyed = new Map([['mesh', { term: 5, candidate: stage.node(1).id }]])
+  keepPromises(folder, { links: [], ballots: new Map(), obeyed })
+  const coordinator = stage.node(2).id
+  const tenure = { role: 'mesh', term: 4, coordinator, since: 0, reason: 'vacant' } as const
+  const body = { ...tenure, genesis: NONE, version: 1, votes: [] }
+  const signer = { clusterId: CLUSTER_ID, sign: () => new Uint8Array(64) }
+  const old = makeStatement('mandate', body, signer, crypto)
+  const { elections } = electionsOn(stage, folder)
+  assert.deepEqual(elections.judge(old, coordinator), { kind: 'fenced', term: 5 })
 })
 
 test('who speaks only later versions of the protocol is not there for elections', () => {

@@ -173,6 +173,9 @@ for (const [name, make] of Object.entries(STATEMENTS)) {
     for (const node of scene.others) {
       scene.world.input(node, { kind: 'offered', statement, from: scene.liar.id })
       assert.deepEqual(node.election?.electorate.agreed, [])
+      assert.equal(node.election?.mandates.of(ROLE)?.body.term, scene.term)
+      if (statement.kind !== 'mandate') continue
+      assert.deepEqual(judged(scene, node, statement, statement.body.coordinator), ['unproven'])
     }
     scene.world.run(scene.world.nowMs + 10_000)
     assert.deepEqual(heldBy(scene), before)
@@ -207,6 +210,33 @@ test('a member obeys a mandate from its coordinator alone', () => {
   assert.ok(good !== undefined && member !== undefined)
   assert.deepEqual(judged(scene, member, good, liar.id), ['unproven'])
   assert.deepEqual(judged(scene, member, good, holder.id), ['accepted'])
+})
+
+test('a member obeys no second coordinator in one term', () => {
+  const scene = settled()
+  const { liar, holder, others, term } = scene
+  const good = holder.election?.mandates.of(ROLE)
+  assert.ok(good !== undefined)
+  const votes = others.map((one) => voteOf(one, { ...scene, role: ROLE, coordinator: liar.id }))
+  // Of two mandates of one term that with the lower digest is held.
+  const rivals = Array.from({ length: 999 }, (_, since) => mandate(scene, { term, votes, since }))
+  const rival = rivals.find(({ digest }) => digest < good.digest)
+  assert.deepEqual(judged(scene, holder, good, holder.id), ['accepted'])
+  assert.deepEqual(rival && judged(scene, holder, rival, liar.id), ['fenced'])
+})
+
+test('a member obeys nobody who may coordinate no more, whatever votes it has', () => {
+  const scene = settled()
+  const { world, liar, holder, others } = scene
+  const body = { ...scene, role: ROLE, term: scene.term + 1, coordinator: liar.id }
+  const elected = mandate(scene, { votes: others.map((one) => voteOf(one, body)) })
+  const well = { isHere: true, sinceMs: 0, isHealthy: true, roles: [] }
+  const without = (barred: string): unknown => {
+    const peers = world.nodes.map(({ id }) => ({ ...well, id, mayCoordinate: id !== barred }))
+    world.input(holder, { kind: 'peers', peers })
+    return judged(scene, holder, elected, liar.id)
+  }
+  assert.deepEqual([without(liar.id), without('nobody')], [['unproven'], ['accepted']])
 })
 
 test('a stranger is not heard', () => {
