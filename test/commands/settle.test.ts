@@ -212,6 +212,30 @@ test('a handler that a failed run has left runs with the next version of the rol
   assert.equal(read('log'), 'restarted\n')
 })
 
+test('a handler that is owed runs though the play went well before and nothing differs', async () => {
+  const check = '{command: "test ! -e {{ folder }}/broken", changed_when: false}'
+  activate('1.0.0', `${CHANGE}, ${check}`, RESTART)
+  await settle(1)
+  rmSync(join(folder, 'x'))
+  writeFileSync(join(folder, 'broken'), '')
+  await settle(1)
+  assert.equal(read('log'), 'restarted\n')
+  rmSync(join(folder, 'broken'))
+  await settle(1, { isPressing: true })
+  assert.equal(read('log'), 'restarted\nrestarted\n')
+})
+
+test('a run that was stopped is finished without the commands that were through', async () => {
+  const steps = ['one', 'two'].map((word) => `{shell: "echo ${word} >> {{ folder }}/log"}`)
+  activate('1.0.0', steps.join(), 'handlers: []')
+  await settle(1, {}, stoppedAt('"event":"result"'))
+  assert.equal(read('log'), 'one\n')
+  // Nobody goes on with the run of a process that still lives, as this one does.
+  cut((text) => text.replace(/"stamp":"[^"]*"/, '"stamp":""'))
+  await settle(1)
+  assert.equal(read('log'), 'one\ntwo\n')
+})
+
 test('a handler that the next version has no more is forgotten', async () => {
   activate('1.0.0', `${CHANGE}, {command: "false"}`, RESTART)
   await settle(1)
