@@ -45,9 +45,9 @@ const asked = (words: string, { agent }: Node = nodes[0]): Promise<string> =>
   done(`${words} --socket ${agent.socket}`)
 
 /** Looks until it holds; the limit of the test ends this. */
-async function untilRoles(holds: (view: RolesView) => boolean): Promise<RolesView> {
+async function untilRoles(holds: (view: RolesView) => boolean, on = nodes[0]): Promise<RolesView> {
   for (;;) {
-    const [view] = (await nodes[0].agent.ask({ ask: 'roles' })) as [RolesView]
+    const [view] = (await on.agent.ask({ ask: 'roles' })) as [RolesView]
     if (holds(view)) return view
     await pause(systemClock, 20)
   }
@@ -87,8 +87,19 @@ test('metrics are what Prometheus reads', async () => {
 const coordinatorOf = ({ roles }: RolesView): NodeId | undefined =>
   roles.find(({ role }) => role === 'voters')?.coordinator?.id
 
+const isLed = (view: RolesView): boolean => coordinatorOf(view) !== undefined
+
+/** Each may have begun by itself, before it has heard of the other. */
+async function untilAgreed(): Promise<RolesView> {
+  for (;;) {
+    const [one, other] = [await untilRoles(isLed), await untilRoles(isLed, nodes[1])]
+    if (coordinatorOf(one) === coordinatorOf(other)) return one
+    await pause(systemClock, 20)
+  }
+}
+
 test('a role goes to the node that a person names, where it is coordinated', async () => {
-  const before = coordinatorOf(await untilRoles((view) => coordinatorOf(view) !== undefined))
+  const before = coordinatorOf(await untilAgreed())
   const [here, there] = before === nodes[0].id ? nodes : [nodes[1], nodes[0]]
   const move = `role voters move ${there.id}`
   const { message } = await failed(`${move} --socket ${there.agent.socket}`)
@@ -99,7 +110,7 @@ test('a role goes to the node that a person names, where it is coordinated', asy
 })
 
 test('where the only voter is gone an operator names another, which is elected', async () => {
-  const { voters } = await untilRoles(({ version }) => version > 0)
+  const { voters } = await untilAgreed()
   const [gone, left] = voters[0]?.id === nodes[0].id ? nodes : [nodes[1], nodes[0]]
   await gone.agent.stop()
   nodes = [left, left]

@@ -64,6 +64,12 @@ const MEMBERS: readonly MemberView[] = [
 const ROLES: readonly RoleView[] = [
   { role: 'mesh', coordinator: { id: nodeIdOf(new Uint8Array(32)), hostname: 'node-b' }, term: 3 },
   { role: 'slurm' },
+  {
+    role: 'web',
+    coordinator: { id: nodeIdOf(new Uint8Array(32)), hostname: 'c' },
+    term: 1,
+    isGone: true,
+  },
 ]
 
 const FOUND: Diagnosis = { what: 'the agent was asked', mend: 'nothing' }
@@ -175,6 +181,7 @@ test('status warns as long as the root key lies on the member', async () => {
 test('status tells who coordinates each role, and in which term', async () => {
   const said = await withAgent((socket) => done(`status --socket ${socket}`))
   assert.match(said, /^role +mesh: node-b, term 3\nrole +slurm: nobody$/m)
+  assert.match(said, /^role +web: c \(gone\), term 1$/m)
 })
 
 test('member tells where its machine is in the overlay', async () => {
