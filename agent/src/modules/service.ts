@@ -4,7 +4,7 @@ import type { Change } from '../host/change.ts'
 import type { UnitState } from '../host/host.ts'
 import { quoteWords } from '../host/quote.ts'
 import { Unknown } from '../value/value.ts'
-import { defineModule, known, type ModuleContext, type Outcome } from './module.ts'
+import { type Diff, defineModule, known, type ModuleContext, type Outcome } from './module.ts'
 import { bool, choice, text } from './params.ts'
 
 /** What an unmasked unit is only the machine knows. */
@@ -131,9 +131,11 @@ function planStates(
 ): Outcome {
   let readings = first
   const changes: Change[] = []
+  const verbs: string[] = []
   let now = before
   const act = (verb: string, after: Partial<UnitState>, flags: readonly string[] = []): void => {
     now = { ...now, ...after }
+    verbs.push(verb)
     changes.push({
       ...systemctl([verb, ...flags, '--', name]),
       effects: [{ kind: 'unit', name, state: now }],
@@ -173,6 +175,7 @@ function planStates(
   return {
     changes: [...readings, ...changes],
     isChanged: changes.length > 0,
+    diffs: diffsOf(name, verbs),
     result: {
       name,
       ...(params.state === undefined
@@ -182,6 +185,23 @@ function planStates(
       status: statusFields(now),
     },
   }
+}
+
+/** What each verb of systemctl changes, in the words of a task; a restart leaves all as it was. */
+const MOVES: Readonly<Record<string, readonly [before: string, after: string]>> = {
+  start: ['state: stopped', 'state: started'],
+  stop: ['state: started', 'state: stopped'],
+  enable: ['enabled: false', 'enabled: true'],
+  disable: ['enabled: true', 'enabled: false'],
+  mask: ['masked: false', 'masked: true'],
+  unmask: ['masked: true', 'masked: false'],
+}
+
+function diffsOf(name: string, verbs: readonly string[]): Diff[] {
+  const moves = verbs.map((verb) => MOVES[verb]).filter((move) => move !== undefined)
+  if (moves.length === 0) return []
+  const side = (at: 0 | 1): string => moves.map((move) => `${move[at]}\n`).join('')
+  return [{ before: side(0), after: side(1), beforeHeader: name, afterHeader: name }]
 }
 
 function statusFields(unit: UnitState): Record<string, unknown> {

@@ -13,6 +13,7 @@
     {
       status: changed,
       changes: [systemctl disable -- cos0, systemctl stop -- cos0],
+      diffs: [{ before: "enabled: true\nstate: started\n", after: "enabled: false\nstate: stopped\n" }],
       after: { units: { cos0: { enabled: disabled, active: inactive } } },
     }
 - name: leaves a static unit enabled
