@@ -107,7 +107,8 @@ export class Driver {
 
   #setTimer(): void {
     const atMs = this.#gossip.wakeAtMs
-    if (atMs === undefined || atMs >= this.#timerAtMs) return
+    // Also to a later time: each ack ends a wait, and waking for nothing costs more than a timer.
+    if (atMs === undefined || atMs === this.#timerAtMs) return
     this.#cancelTimer()
     this.#timerAtMs = atMs
     const delayMs = Math.max(0, atMs - this.#clock.now()) + ROUNDING_MS

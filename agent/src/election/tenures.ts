@@ -167,6 +167,8 @@ export class Tenures {
       const lacksVote = highest !== undefined && highest < tenure.term
       if (lacksVote || !tenure.votes.has(from)) this.#askForVote(tenure, from)
     }
+    const haveAll = [...round.tallies.values()].every((tally) => tally.missing().length === 0)
+    if (haveAll && this.#round === round) this.#runtime.agenda.cancel('renew again')
   }
 
   #askForVote({ role, term, votes }: Tenure, from: NodeId): void {
