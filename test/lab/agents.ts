@@ -138,11 +138,6 @@ export async function toldSince(one: TestNode, sinceS: number): Promise<ToldLine
     .filter(({ atMs }) => atMs / 1000 > sinceS)
 }
 
-/** What reports tell of changes, as a member far from them shows it. */
-export async function changesSince(one: TestNode, sinceS: number): Promise<ToldLine[]> {
-  return (await toldSince(one, sinceS)).filter(({ status }) => status === 'changed')
-}
-
 /** In the tunnels. */
 export const overlayOf = (one: TestNode): Promise<string> =>
   one.read("ip -4 -o address show cos0 | sed 's,.* inet \\([^/]*\\).*,\\1,'")

@@ -14,7 +14,6 @@ import { seed } from '../seed.ts'
 import { Figures } from '../tried.ts'
 import {
   areLed,
-  changesSince,
   handOvers,
   lastSaid,
   put,
@@ -27,7 +26,7 @@ import {
   usedSeconds,
 } from './agents.ts'
 import { Desired } from './desired.ts'
-import { driftsOf } from './drifts.ts'
+import { driftsOf, untilTold } from './drifts.ts'
 import { putAsker } from './gate/asker.ts'
 import { LOSSES, type Loss } from './losses.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
@@ -36,6 +35,7 @@ import { assertHidden, untilShared } from './sharing.ts'
 import { actedAfter, assertOnce, assertTold, LINES, linesOn, untilThrough } from './steps.ts'
 
 const COUNT = Number(process.env['COUNT'] ?? 4)
+const IS_CAMPAIGN = COUNT >= 30
 const RESTARTS = Number(process.env['RESTARTS'] ?? 2)
 const test = labSuite('lab/coordinators', {
   costSeconds: 375,
@@ -48,7 +48,7 @@ const NODES = 5
 /** From the loss of a coordinator to the first thing that the next one has done. */
 const FIRST_ACTION_MOST_S = 8
 /** What a campaign, with the machine to itself, finds at most; a few rounds say little of it. */
-const GOALS = COUNT < 30 ? {} : { middle: 4, meshSeconds: 10, idlePercent: 1 }
+const GOALS = IS_CAMPAIGN ? { middle: 4, meshSeconds: 10, idlePercent: 1 } : {}
 
 const figures = new Figures()
 
@@ -211,15 +211,11 @@ test('what somebody changes on a machine is put back within a minute, and told',
       until(`${what} is put back`, 60_000, async () => (await one.sh(isMended)).exitCode === 0),
     ),
   )
-  await until('all of it is told, with what has changed', 60_000, async () => {
-    const told = await changesSince(lab.nodes[4] as TestNode, beforeS)
-    return changed.every(({ one, shown }) =>
-      told.some((line) => line.host === one.name && shown in line),
-    )
-  })
+  await untilTold(changed, lab.nodes[4] as TestNode, beforeS)
 })
 
-const CALM_S = 20
+/** A whole number of the times between two looks for drift (agent/package/watch). */
+const CALM_S = IS_CAMPAIGN ? 75 : 25
 /** The coordinator may still come to look at what has just drifted: journals have that. */
 const CALM_TRIES = 2
 

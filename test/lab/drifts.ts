@@ -1,5 +1,7 @@
 // What somebody does by hand on machines, each on one of its own, and what shows that it was put
-// back. Not here: waiting for that (coordinators.test.ts).
+// back. Not here: doing it (coordinators.test.ts).
+import { type ToldLine, toldSince, until } from './agents.ts'
+import type { TestNode } from './nodes.ts'
 
 interface Drift {
   readonly what: string
@@ -43,4 +45,31 @@ export function driftsOf(nodes: number, word: string): readonly Drift[] {
       shown: 'diff',
     },
   ]
+}
+
+/** Waits until a member shows each repair since then, with its difference. */
+export async function untilTold(
+  drifts: readonly (Drift & { readonly one: TestNode })[],
+  by: TestNode,
+  sinceS: number,
+): Promise<void> {
+  let lines: readonly ToldLine[] = []
+  const untold = () =>
+    drifts.filter(({ one, shown }) => {
+      return !lines.some(
+        (line) => line.host === one.name && line.status === 'changed' && shown in line,
+      )
+    })
+  await until(
+    'all of it is told, with what has changed',
+    60_000,
+    async () => {
+      lines = await toldSince(by, sinceS)
+      return untold().length === 0
+    },
+    async () =>
+      `not ${untold()
+        .map(({ what }) => what)
+        .join(', ')}: ${JSON.stringify(lines)}`,
+  )
 }
