@@ -30,7 +30,8 @@ const LIB = '/usr/lib/cluster-os'
 /** In place of systemd, for hosts that are a namespace each; idle until somebody asks. */
 const EXECUTOR =
   `[ ! -e ${LIB}/digest ] || systemd-socket-activate -l /run/cluster-os-executor/socket ` +
-  `${LIB}/node ${LIB}/cluster-os.mjs executor --listen >/dev/null 2>&1 & echo $! >>/run/bench-executors`
+  '$(sed -n s/^ExecStart=//p /usr/lib/systemd/system/cluster-os-executor.service) ' +
+  '>/dev/null 2>&1 & echo $! >>/run/bench-executors'
 
 /** What hosts on one node must not share: what playbooks make, and the leases of runs. */
 const OWN_FOLDERS = ['/srv', '/run/cluster-os', '/run/cluster-os-executor', '/tmp']

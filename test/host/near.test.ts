@@ -44,6 +44,10 @@ test.after(() => {
   rmSync(folder, { recursive: true })
 })
 
+test('it knows who it is as a shell does', async () => {
+  assert.deepEqual(await near.identity(), await real.identity())
+})
+
 const OWN = ['file', 'same', 'folder', 'link', 'broken', 'way', 'way/', 'nothing', 'file/below', '']
 const SYSTEM = ['/', '/etc/passwd', '/dev/null', '/tmp', '/etc/shadow']
 

@@ -2,14 +2,23 @@
 // itself, where a shell starts a program for each question. Answers are those of real.ts, to which
 // everything goes that is special. Not here: changes and commands, which are the shell's.
 import { createHash } from 'node:crypto'
+import { ownGid, ownUid } from '../sys/durable.ts'
 import { fileMark, readText } from '../sys/files.ts'
 import { contentAt, lookAt } from '../sys/look.ts'
 import type { Algorithm, FileState } from './host.ts'
 import { fileTypeOf } from './parse.ts'
+import { quoteWords } from './quote.ts'
 import { RealHost } from './real.ts'
 
 export class NearHost extends RealHost {
   #begun: Promise<unknown> | undefined
+
+  protected override whoScript(): string {
+    const [uid, gid] = [ownUid(), ownGid()]
+    const [user, group] = [nameOf('/etc/passwd', uid), nameOf('/etc/group', gid)]
+    if (user === undefined || group === undefined) return super.whoScript()
+    return `printf '%s\\n' ${uid} ${gid} ${quoteWords([user, group])}`
+  }
 
   override async stat(path: string, options: { follow?: boolean } = {}): Promise<FileState | null> {
     const state = (await this.#isPlain(path)) ? stateOf(path, options.follow === true) : undefined

@@ -54,10 +54,13 @@ export class RealHost implements Host {
   }
 
   identity(): Promise<Identity> {
-    this.#identity ??= this.ask('id -u; id -g; id -un; id -gn; umask; printf %s "$HOME"').then(
-      parseIdentity,
-    )
+    this.#identity ??= this.ask(`${this.whoScript()}; umask; printf %s "$HOME"`).then(parseIdentity)
     return this.#identity
+  }
+
+  /** Prints the numbers of user and group and then their names, a line each. */
+  protected whoScript(): string {
+    return 'id -u; id -g; id -un; id -gn'
   }
 
   async stat(path: string, options: { follow?: boolean } = {}): Promise<FileState | null> {

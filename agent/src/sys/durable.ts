@@ -140,6 +140,7 @@ const isFolder = (path: string): boolean =>
 
 /** Who we are to the file system. */
 export const ownUid = (): number => process.getuid?.() ?? 0
+export const ownGid = (): number => process.getgid?.() ?? 0
 
 /**
  * Gives a file or folder that is ours to a group that we are in, which its name finds; without such
