@@ -19,9 +19,8 @@ export class Figures {
     tellTried(Object.fromEntries(rounded))
   }
 
-  /** Those that are higher than their goals, in words. */
-  above(goals: Readonly<Record<string, number | undefined>>): string[] {
-    const missed = [...this.#found].filter(([name, value]) => value > (goals[name] ?? value))
-    return missed.map(([name, value]) => `${name} is ${value}, and is to be ${goals[name]} at most`)
+  /** Not rounded; NaN where it was not found. */
+  of(name: string): number {
+    return this.#found.get(name) ?? Number.NaN
   }
 }

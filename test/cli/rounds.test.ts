@@ -140,9 +140,8 @@ test('a coordinator that only looks tells it, also while its role is paused', as
   const lines = stdout.trimEnd().split('\n')
   assert.deepEqual(
     [exitCode, lines.map((line) => (JSON.parse(line) as { kind: string }).kind)],
-    [0, ['begin', 'event', 'end']],
+    [0, ['begin', 'end']],
   )
-  assert.match(stdout, /no member is among its hosts/)
 })
 
 test('roles tell who coordinates each, and who elects them', async () => {

@@ -309,16 +309,18 @@ async function planned(hosts: string) {
   return callCli(['coordinate', 'web', '--check'], { environment })
 }
 
-test('a play whose machines are all away stops no round, and a plan names it', async () => {
-  for (const hosts of ['compute', 'gpu[0]']) {
+test('a name that no member bears stops no round, and a plan tells it', async () => {
+  const cases = { compute: 'compute', 'gpu[0]': 'gpu[0]', 'gpu:!spare': 'spare' }
+  for (const [hosts, name] of Object.entries(cases)) {
     const { exitCode, stdout } = await planned(hosts)
     assert.equal(exitCode, 0, hosts)
-    assert.match(stdout, /the play Only.*no member is among its hosts/)
+    assert.ok(stdout.includes(`"hosts ${name}"`), stdout)
   }
 })
 
-test('a round that cannot begin says why in its report', async () => {
-  const { stdout } = await planned('~(')
+test('a round that cannot begin fails, and says why in its report', async () => {
+  const { exitCode, stdout } = await planned('~(')
+  assert.equal(exitCode, 2)
   assert.match(stdout, /"failure":"no play can begin: .*no regular expression at .*site.yml:1:/)
 })
 

@@ -51,7 +51,7 @@ function choosing(...interfaces: string[]): Pick<Symptoms, 'settings'> {
 const NO_PAPERS = { validFrom: undefined, validTo: undefined }
 
 const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
-  ['whose others have died', { others: 0, dead: ['b2'], uptimeMs: 0 }, /are dead, .*: b2$/],
+  ['whose others have died', { others: 0, dead: ['b2'] }, /are dead: b2; since then/],
   ['without an address', { addresses: [] }, /no interface .* eth0$/],
   [
     'with settings for interfaces of another machine',

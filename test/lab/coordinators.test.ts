@@ -48,9 +48,13 @@ const NODES = 5
 /** From the loss of a coordinator to the first thing that the next one has done. */
 const FIRST_ACTION_MOST_S = 8
 /** What a campaign, with the machine to itself, finds at most; a few rounds say little of it. */
-const GOALS = IS_CAMPAIGN ? { middle: 4, meshSeconds: 10, idlePercent: 1 } : {}
+const GOALS = { middle: 4, meshSeconds: 10, idlePercent: 1 }
 
 const figures = new Figures()
+
+function assertGoal(name: keyof typeof GOALS): void {
+  assert.ok(!IS_CAMPAIGN || figures.of(name) <= GOALS[name], `${name} is ${figures.of(name)}`)
+}
 
 let lab: Started
 let desired: Desired
@@ -96,6 +100,7 @@ async function begin(word: string, by: TestNode, seconds: number | string = 0.4)
 }
 
 test('status tells the same members, roles, coordinators and terms on each', async () => {
+  assertGoal('meshSeconds')
   const status = "cluster-os status | grep -E '^(members|role) '"
   await until('all tell the same', 10_000, async () => {
     const [told = '', ...others] = new Set(
@@ -164,6 +169,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
   }
   const slowest = Math.max(...seconds)
   assert.ok(slowest < FIRST_ACTION_MOST_S, `the next one took ${slowest} s`)
+  assertGoal('middle')
 })
 
 test('of two halves the larger one goes on, the other keeps its tunnels and follows later', async () => {
@@ -239,7 +245,7 @@ test('where nothing changes nothing is done, and no unit says a word', async () 
     figures.add({ idlePercent: (100 * Math.max(...used)) / seconds })
   }
   assert.equal(said, '')
-  assert.deepEqual(figures.above(GOALS), [])
+  assertGoal('idlePercent')
 })
 
 /** With a pause, or without. */

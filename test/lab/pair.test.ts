@@ -78,10 +78,7 @@ test('the death of who decides leaves the other its own, and a word of what to d
   })
   await wish('left', other)
   await untilThere(other, 60_000, greets('left'))
-  assert.match(
-    (await other.sh('cluster-os doctor')).stdout,
-    new RegExp(`are dead.*: ${voter.name}`),
-  )
+  await untilThere(other, 20_000, `cluster-os doctor | grep -q 'are dead: ${voter.name}'`)
   assert.equal(await hasSteps(other, 'left'), false)
   assert.notEqual(await other.read('wg show cos0 peers'), '')
   await voter.start()

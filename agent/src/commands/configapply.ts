@@ -2,7 +2,7 @@
 // the agent of this machine, which tells all members. Where no agent is the signed document becomes
 // a file, which is applied on a member without any key. Not here: what it may say
 // (reconcile/desired.ts).
-import { NOT_KEPT, UNKNOWN_SIGNER } from '../daemon/adding.ts'
+import { NOT_KEPT, UNKNOWN_OPERATOR } from '../daemon/adding.ts'
 import type { ConfigView } from '../daemon/desired.ts'
 import type { KeptDocument } from '../daemon/documents.ts'
 import { ClusterError } from '../errors.ts'
@@ -130,7 +130,7 @@ async function handIn(
   if (word === 'taken' || word === 'known') return
   if (word.startsWith(NOT_KEPT)) return context.writeError(`${word}\n`)
   throw new ClusterError('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
-    hint: word.includes(UNKNOWN_SIGNER)
+    hint: word.includes(UNKNOWN_OPERATOR)
       ? 'make the operator known first: cluster-os statement add operator.statement, from its folder'
       : 'look at what is in force now, and apply it again: cluster-os config diff FILE',
   })

@@ -79,12 +79,11 @@ export async function coordinateCommand(
   const report = isCheck
     ? writtenReport(beginOf(first), context.write)
     : openReport(beginOf(first), peers, members)
-  const stages = await stagesFor(first, context).catch(async (error: unknown) => {
-    await tellUnbegun(report, first.host, error)
+  const stages = await stagesTold(first, context, report, isCheck)
+  if (stages === undefined) {
     peers.close()
-    throw error
-  })
-  if (isCheck) tellEmpty(report, first.host, stages)
+    return EXIT_CODES.failed
+  }
   secret = await secretFor(first, machinesOf(stages).map(nodeOf), peers, context.signal)
   hasBegun = true
   const clock = systemClock
@@ -110,20 +109,33 @@ function beginOf({ work, token }: Seen): ReportBegin {
   return { role, term, coordinator, hostname: hostName(), config: work.config }
 }
 
-/** As a failure of the coordinator's own machine: its journal is not where people look. */
-async function tellUnbegun(report: Report, host: string, error: unknown): Promise<void> {
-  if (!(error instanceof ClusterError)) return
-  const place = error.where === undefined ? '' : ` at ${formatWhere(error.where)}`
-  const failure = `no play can begin: ${error.message}${place}; ${error.hint ?? 'mend the role'}`
-  report.note(host, { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 0, failure })
-  await report.end(EXIT_CODES.failed)
-}
-
-/** Its machines may be away, or a name may be mistyped: a person who asks can tell. */
-function tellEmpty(report: Report, host: string, stages: readonly Stage[]): void {
-  for (const { play } of stages.filter(({ batches }) => batches.length === 0)) {
-    const message = 'no member is among its hosts'
-    report.note(host, { event: 'task', task: `the play ${play.name}`, status: 'skipped', message })
+/**
+ * Undefined where no play can begin: the report ends with that, as a failure of this machine, whose
+ * journal is not where people look. A plan has names that nobody bears: they may be mistyped.
+ */
+async function stagesTold(
+  view: View,
+  context: CommandContext,
+  report: Report,
+  isCheck: boolean,
+): Promise<readonly Stage[] | undefined> {
+  const missing = new Set<string>()
+  try {
+    const stages = await stagesFor(view, context, (name) => missing.add(name))
+    for (const name of isCheck ? missing : []) {
+      const message = 'no member is called so, or in such a group'
+      report.note(view.host, { event: 'task', task: `hosts ${name}`, status: 'skipped', message })
+    }
+    return stages
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    const { message, where, hint = 'mend the role' } = error
+    const place = where === undefined ? '' : ` at ${formatWhere(where)}`
+    const failure = context.secrets.hide(`no play can begin: ${message}${place}; ${hint}`)
+    const tally = { changed: 0, unknown: 0, ok: 0, failure }
+    report.note(view.host, { event: 'settled', did: 'looked', ...tally })
+    await report.end(EXIT_CODES.failed)
+    return undefined
   }
 }
 
@@ -131,10 +143,11 @@ function tellEmpty(report: Report, host: string, stages: readonly Stage[]): void
 async function stagesFor(
   { work, inventory }: View,
   context: CommandContext,
+  onMissing: (name: string) => void = () => undefined,
 ): Promise<readonly Stage[]> {
   const keyring = await keyringOf({ verbosity: 0 }, context)
   const playbook = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, keyring))
-  const everywhere = { ...fromEverywhere(inventory), isChanging: true }
+  const everywhere = { ...fromEverywhere(inventory), onMissing }
   const options = await runOptions({ verbosity: 0 }, context, everywhere, keyring)
   return stagesOf(playbook, { ...options, report: () => undefined })
 }

@@ -78,8 +78,9 @@ export async function runCommand(
     for (const { file } of loaded) context.write(`playbook: ${file}\n`)
     return 0
   }
-  const isChanging = flags.play !== undefined
-  const inventory = { ...(await inventoryOf(flags, context, keyring)), isChanging }
+  const given = await inventoryOf(flags, context, keyring)
+  // A role goes on without machines that are away; its coordinator tells of them.
+  const inventory = flags.play === undefined ? given : { ...given, onMissing: () => undefined }
   const limit = flags.retry === true ? retryLimit(files, flags, inventory, context) : flags.limit
   const wishes = limit === undefined ? flags : { ...flags, limit }
   const isListing = flags.listTasks === true || flags.listHosts === true || flags.listTags === true

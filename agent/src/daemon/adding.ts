@@ -10,7 +10,6 @@ import { suite } from '../wire/suite.ts'
 export const IN_FORCE = ['taken', 'known']
 /** What is said instead of these where the disk has not taken it. */
 export const NOT_KEPT = 'in force, and gone once this machine stops'
-export const UNKNOWN_SIGNER = 'its signer is not known here'
 
 /**
  * `taken`, `known`, or why not; `take` has the book and all members hear of it, and says whether it
@@ -61,11 +60,11 @@ function reasonOf({ kind }: AdmissionStatement, added: NotTaken): string {
   }
 }
 
-const UNKNOWN_OPERATOR =
+export const UNKNOWN_OPERATOR =
   'is not known here yet: first add operator.statement, which lies beside the key of that operator'
 
 const MISSING: Readonly<Record<AdmissionStatement['kind'], string>> = {
-  operator: UNKNOWN_SIGNER,
+  operator: 'its signer is not known here',
   delegation: `the operator who made this seed ${UNKNOWN_OPERATOR}`,
   certificate: 'the seed that it rests on is not known here yet',
   receipt: 'the node that signed it, or the paper that it accepts, is not known here yet',

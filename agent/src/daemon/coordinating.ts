@@ -267,7 +267,7 @@ export class Coordinating {
     else round.again()
   }
 
-  /** Of a round that could not begin, or broke off, `cluster-os runs` tells nothing. */
+  /** Of a round whose unit did not start, or broke off, `cluster-os runs` tells nothing. */
   #told<T>(role: string, round: Promise<T>): Promise<T | false> {
     return round.catch((error: unknown) => {
       this.#port.log(`${role}: the round broke off error=${String(error)}`)

@@ -191,7 +191,6 @@ const RULES: readonly Rule[] = [
     }
   },
   survivor,
-  alone,
 ]
 
 function withoutAddress({ addresses, interfaces, settings }: Symptoms): Diagnosis | undefined {
@@ -266,13 +265,15 @@ function clock({ dateS, datesElsewhereS, newestDateS }: Symptoms): Diagnosis | u
   }
 }
 
-function survivor({ others, dead }: Symptoms): Diagnosis | undefined {
-  if (others > 0 || dead.length === 0) return undefined
+/** Who is alone and has known others: all that may keep it from them holds too. */
+function survivor(symptoms: Symptoms): Diagnosis | undefined {
+  const found = alone(symptoms)
+  if (found === undefined || symptoms.dead.length === 0) return found
   return {
-    what: `all other members are dead, or this one is cut off from them: ${dead.join(', ')}`,
+    what: `all other members are dead: ${symptoms.dead.join(', ')}; since then ${found.what}`,
     mend:
-      'see whether they run; where they are gone for good and cluster-os voters says that nobody ' +
-      'can be elected: cluster-os voters reset --to NODE',
+      'see whether they run; where they are gone for good and nobody can be elected: ' +
+      `cluster-os voters reset --to NODE; ${found.mend}`,
   }
 }
 

@@ -133,7 +133,7 @@ export class Gate {
       this.#share()
       this.#failures.delete('folder')
     } catch (error) {
-      this.#fail('folder', 'cannot be shared with sshd until the agent is restarted', error)
+      this.#fail('folder', 'cannot be shared with sshd until the agent is reloaded', error)
     }
   }
 

@@ -53,8 +53,8 @@ export interface Inventory {
   readonly folders: readonly string[]
   /** Opens the vaults among its files of variables, which are read when a host is asked for. */
   readonly vault?: VaultReader
-  /** Hosts come and go, and groups with them: to name what is not there is no mistake. */
-  readonly isChanging?: boolean
+  /** Where hosts and groups come and go: a name that is not there is told, and no mistake. */
+  readonly onMissing?: (name: string) => void
 }
 
 /** Variables of one origin; a list of layers goes from the lowest precedence to the highest. */

@@ -17,8 +17,8 @@ interface Term {
 /**
  * The hosts that the pattern names, or several together, in the order in which they name them; of a
  * group, in the order of the inventory. `localhost` is always there. Throws PATTERN for a name that
- * is unknown and a subscript beyond the end, unless the inventory `isChanging`; a known but empty
- * group and a glob may match nothing.
+ * is unknown and a subscript beyond the end, unless the inventory has `onMissing`; a known but
+ * empty group and a glob may match nothing.
  */
 export function matchPattern(
   inventory: Inventory,
@@ -89,7 +89,7 @@ function matchTerm(inventory: Inventory, term: Term): string[] {
   }
   const host = hosts.at(Number(index))
   if (host !== undefined) return [host]
-  if (inventory.isChanging === true) return []
+  if (isExcused(inventory, term.text)) return []
   throw new ClusterError('PATTERN', `"${term.text}" reaches beyond its ${hosts.length} hosts`, {
     where: term.at,
     hint: 'subscripts count from 0, and from -1 backwards',
@@ -119,12 +119,17 @@ function matchName(inventory: Inventory, name: string, term: Term): string[] {
   }
   if (hosts.length > 0 || groups.length > 0 || isRegex || isGlob) return [...new Set(hosts)]
   if (LOCAL_NAMES.has(name)) return [name]
-  if (inventory.isChanging === true) return []
+  if (isExcused(inventory, term.text)) return []
   const near = nearestName(inventory, name)
   throw new ClusterError('PATTERN', `no host or group is called "${name}"`, {
     where: term.at,
     hint: near === undefined ? knownNames(inventory) : `did you mean "${near}"?`,
   })
+}
+
+function isExcused({ onMissing }: Inventory, name: string): boolean {
+  onMissing?.(name)
+  return onMissing !== undefined
 }
 
 function knownNames(inventory: Inventory): string {
