@@ -215,6 +215,20 @@ test('who stood still takes nobody for dead before it has read what came meanwhi
   assert.equal(stage.listed(4), 5)
 })
 
+test('who stands still as long as a machine that is out of memory is not taken for dead', () => {
+  const stage = new Stage(5, { isTimersFirst: true })
+  for (let round = 0; round < 30; round++) {
+    stage.world.freeze(stage.node(4))
+    stage.pass(2600)
+    stage.world.thaw(stage.node(4))
+    stage.pass(30_130)
+  }
+  const deaths = stage.world.observed.filter(
+    ({ event }) => event.kind === 'member' && event.state === 'dead',
+  )
+  assert.equal(deaths.length, 0)
+})
+
 test('of two machines with one identity none is told again and again that it is behind', () => {
   const stage = new Stage(3)
   const node = stage.node(1)
@@ -307,7 +321,7 @@ test('who starts when those who accused a dead member are gone holds it dead too
   for (const index of [0, 1, 2, 3, 4]) {
     stage.world.input(stage.node(index), { kind: 'statements', statements })
   }
-  stage.pass(1000)
+  stage.pass(1500)
   assert.equal(stage.node(1).gossip?.roster.get(dead.id)?.agreed, 'dead')
   for (const gone of [0, 4]) stage.world.leave(stage.node(gone))
   for (const gone of [3, 5]) stage.world.kill(stage.node(gone))

@@ -27,8 +27,10 @@ export const ACCUSERS_LEAST = 2
 export const CONFIRMING_PROBERS = 6
 /**
  * Least time from the first accusation to death: a refutation needs two ways through the cluster.
+ * With the two probes before it that is 2.7 s of silence. A machine that is out of memory is silent
+ * for 2 s, until Linux takes back what the process it has killed still holds (OOM_REAPER_DELAY).
  */
-export const SUSPICION_LEAST_MS = 800
+export const SUSPICION_LEAST_MS = 1300
 /** A lone accuser holds a node dead in its own view after this time without another to accuse. */
 export const LONE_ACCUSER_MS = 10_000
 /** An accusation that finds no second accuser is forgotten. */
