@@ -32,6 +32,7 @@ const UNITS = [
   'cluster-os-gate.service',
   'cluster-os-mesh.service',
   'cluster-os-watch.service',
+  'cluster-os-resident.service',
   'cluster-os-executor.socket',
   'cluster-os-executor.service',
 ]
@@ -81,6 +82,7 @@ for (const name of PROGRAMS) put(join(ROOT, 'dist', name), `${LIB}/${name}`, 0o6
 put(join(ROOT, 'dist', DIGEST), `${LIB}/${DIGEST}`, 0o644)
 put(join(PARTS, 'relay'), `${LIB}/relay`, 0o755)
 put(join(PARTS, 'watch'), `${LIB}/watch`, 0o755)
+put(join(PARTS, 'resident'), `${LIB}/resident`, 0o755)
 put(join(PARTS, 'launcher'), 'usr/bin/cluster-os', 0o755)
 put(join(PARTS, 'gate'), `${LIB}/gate`, 0o755)
 for (const unit of UNITS) put(join(PARTS, unit), `usr/lib/systemd/system/${unit}`, 0o644)

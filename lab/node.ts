@@ -19,7 +19,7 @@ export interface NodeDescription {
 
 // NET_ADMIN and NET_RAW for links and ping, SYS_ADMIN for systemd's mounts, the others for what
 // units ask of their processes. SYS_RESOURCE is left out: some daemons do not have it to give.
-const CAPABILITIES = ['NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE', 'NET_RAW', 'SYS_NICE']
+const CAPABILITIES = ['NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE', 'NET_RAW', 'SYS_NICE', 'IPC_LOCK']
 
 /** Host part of a node's address; the lowest ten are left to the bridge. */
 const FIRST_HOST = 10

@@ -9,7 +9,7 @@ import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
 import { tellTried } from '../tried.ts'
 import { saidSince, untilAllList } from './agents.ts'
-import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
+import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const SECONDS = Number(process.env['SECONDS'] ?? 20)
 const NODES = 5
@@ -29,6 +29,9 @@ test.before(async () => {
   await Promise.all(lab.nodes.map((one) => putSeed(one.container, seed)))
   await Promise.all(lab.nodes.map((one) => one.read('systemctl start cluster-os')))
   await untilAllList(lab.nodes, lab.nodes, 40_000)
+  // What protects an agent must also protect the one that systemd starts in its place.
+  await lab.nodes[0]?.read('systemctl kill -s KILL cluster-os')
+  await untilAllList(lab.nodes, lab.nodes, 40_000)
 })
 
 test.after(async () => {
@@ -41,9 +44,19 @@ const MEMORY = '400m'
 const SPIN = 'while :; do :; done'
 const FILL = 'while :; do head -c 512M /dev/zero | tail >/dev/null; done'
 
+/** Code that runs for the first time is read then; an agent whose code is dropped has thousands. */
+const MAJOR_FAULTS_MOST = 200
+
+/** How often the agent has waited for a page from the disk. */
+async function majorFaults(one: TestNode): Promise<number> {
+  const agent = '$(systemctl show --property MainPID --value cluster-os)'
+  return Number(await one.read(`cut -d ' ' -f 12 /proc/${agent}/stat`))
+}
+
 test('with all cores spinning and memory short nobody is taken for dead', async () => {
   await pause(systemClock, 5000)
   const sinceS = Date.now() / 1000
+  const faultsBefore = await Promise.all(lab.nodes.map(majorFaults))
   const cores = cpus().map((_, core) => `systemd-run -q --unit spin${core} sh -c '${SPIN}'`)
   // The kernel ends what fills it, and the next begins.
   const filling = `systemd-run -q --unit fill -p OOMPolicy=continue sh -c '${FILL}'`
@@ -64,6 +77,10 @@ test('with all cores spinning and memory short nobody is taken for dead', async 
     deaths,
     lab.nodes.map(() => []),
   )
+  for (const [at, one] of lab.nodes.entries()) {
+    const faults = (await majorFaults(one)) - (faultsBefore[at] ?? 0)
+    assert.ok(faults <= MAJOR_FAULTS_MOST, `${one.name} read its agent's code ${faults} times`)
+  }
   await untilAllList(lab.nodes, lab.nodes, 10_000)
 })
 
