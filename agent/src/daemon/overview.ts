@@ -128,19 +128,18 @@ export class Overview {
     const datesElsewhereS = await datesElsewhere(others, gate.peers, clock)
     const { nodeId, addresses, status, roles, hostname } = gossip.record.body
     const run = this.roles().roles.flatMap(({ role }) => (role === VOTERS ? [] : [role]))
+    const members = this.members()
     return diagnose({
       settings: settings(),
       addresses: addresses.map(addressKey),
       interfaces: interfaceNames(),
       others: others.length,
-      dead: this.members()
-        .filter(({ state }) => state === 'dead')
-        .map(nameOf),
+      dead: members.filter(({ state }) => state === 'dead').map(nameOf),
       isConflict: status === 'conflict',
       ...paperSymptoms(book, nodeId),
       hostname,
       roles,
-      rolesOfAll: [...run, ...this.members().flatMap((member) => member.roles)],
+      rolesOfAll: [...run, ...members.flatMap((member) => member.roles)],
       dateS: Math.floor(clock.wall() / 1000),
       datesElsewhereS,
       ignored: this.#ignored.counts(),
