@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { localTransport } from '../../agent/src/host/local.ts'
-import { NearHost } from '../../agent/src/host/near.ts'
+import { localGroup, NearHost } from '../../agent/src/host/near.ts'
 import { RealHost } from '../../agent/src/host/real.ts'
 import { Session } from '../../agent/src/host/session.ts'
 import { suite } from '../harness.ts'
@@ -46,6 +46,23 @@ test.after(() => {
 
 test('it knows who it is as a shell does', async () => {
   assert.deepEqual(await near.identity(), await real.identity())
+})
+
+test('it knows groups as a shell does, by name and by number', async () => {
+  for (const name of ['root', 'adm', '0', 'roo', 'root:x', 'no-such-group']) {
+    assert.deepEqual(await near.group(name), await real.group(name), name)
+  }
+})
+
+test('a group is read from its file only where no other source has a say', () => {
+  const groups = 'staff:x:50:ann,bob\n7:x:8:\n'
+  const staff = { name: 'staff', gid: 50, members: ['ann', 'bob'] }
+  assert.deepEqual(localGroup('staff', 'group:  files systemd\n', groups), staff)
+  for (const order of ['group: sss files', 'group: files [SUCCESS=merge] sss', '#group: files']) {
+    assert.equal(localGroup('staff', order, groups), undefined, order)
+  }
+  for (const name of ['7', 'other'])
+    assert.equal(localGroup(name, 'group: files', groups), undefined)
 })
 
 const OWN = ['file', 'same', 'folder', 'link', 'broken', 'way', 'way/', 'nothing', 'file/below', '']

@@ -3,10 +3,10 @@
 // everything goes that is special. Not here: changes and commands, which are the shell's.
 import { createHash } from 'node:crypto'
 import { ownGid, ownUid } from '../sys/durable.ts'
-import { fileMark, readText } from '../sys/files.ts'
+import { fileMark, readText, readTextIfThere } from '../sys/files.ts'
 import { contentAt, lookAt } from '../sys/look.ts'
-import type { Algorithm, FileState } from './host.ts'
-import { fileTypeOf } from './parse.ts'
+import type { Algorithm, FileState, GroupState } from './host.ts'
+import { fileTypeOf, groupOfLine } from './parse.ts'
 import { quoteWords } from './quote.ts'
 import { RealHost } from './real.ts'
 
@@ -36,13 +36,32 @@ export class NearHost extends RealHost {
     return content === null ? null : createHash(algorithm).update(content).digest('hex')
   }
 
+  override async group(name: string): Promise<GroupState | null> {
+    await this.#begin()
+    const order = readTextIfThere('/etc/nsswitch.conf') ?? ''
+    return localGroup(name, order, readText('/etc/group')) ?? super.group(name)
+  }
+
   /** The shell comes first: it holds the host, or says who does. */
+  #begin(): Promise<unknown> {
+    return (this.#begun ??= this.ask(':'))
+  }
+
   async #isPlain(path: string): Promise<boolean> {
-    this.#begun ??= this.ask(':')
-    await this.#begun
+    await this.#begin()
     // Much below /proc is about who asks.
     return /^\/(?!proc(?:\/|$))[^\0]*[^\0/]$/.test(path)
   }
+}
+
+/**
+ * A group by the texts of nsswitch.conf(5) and group(5); undefined where only getent can tell: the
+ * file lacks it, another source comes first or is merged with it, or the name may be a number.
+ */
+export function localGroup(name: string, order: string, groups: string): GroupState | undefined {
+  if (!/^group:[ \t]+files(?:[ \t]+\w+)*[ \t]*$/m.test(order)) return undefined
+  const line = groups.split('\n').find((each) => each.split(':', 1)[0] === name) ?? ''
+  return /^[a-z_][\w-]*:[^:]*:\d+:[\w,.-]*$/i.test(line) ? groupOfLine(line) : undefined
 }
 
 function stateOf(path: string, isFollowed: boolean): FileState | null | undefined {

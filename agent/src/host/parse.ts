@@ -98,7 +98,11 @@ function parseAging(shadow: string): Aging {
 /** Reads `getent group`. */
 export function parseGroup(answer: ExecResult): GroupState | null {
   const line = answer.stdout.toString('utf8').split('\n')[0] ?? ''
-  if (answer.rc !== 0 || line === '') return null
+  return answer.rc !== 0 || line === '' ? null : groupOfLine(line)
+}
+
+/** Reads a line of group(5). */
+export function groupOfLine(line: string): GroupState {
   const [name = '', , gid = '', members = ''] = line.split(':')
   return { name, gid: Number(gid), members: members.split(',').filter((member) => member !== '') }
 }
