@@ -5,6 +5,7 @@ import { executorsOf } from '../executor/start.ts'
 import { escapeLine } from '../output/escape.ts'
 import type { RunOptions } from '../playbook/options.ts'
 import { pause, systemClock } from '../sys/clock.ts'
+import { runInBursts } from '../sys/engine.ts'
 import { removeFile, writeAtomic } from '../sys/files.ts'
 import { standardStreams } from '../sys/stdio.ts'
 import { serveInherited } from '../sys/unix.ts'
@@ -24,6 +25,7 @@ export async function executorCommand(
     await serveExecutor({ ...standardStreams(), signal })
     return 0
   }
+  runInBursts()
   const own = digestBeside(program)
   const use = { open: 0, endMs: systemClock.now() }
   const server = serveInherited((socket) => {
