@@ -47,6 +47,7 @@ const UNITS: readonly [string, readonly string[]][] = [
     'cluster-os.service',
     ['RuntimeDirectoryMode=0700', 'StateDirectoryMode=0700', 'UMask=0077', 'LimitCORE=0'],
   ],
+  ['cluster-os-resident.service', ['LimitCORE=0']],
   ['cluster-os-gate.service', ['UMask=0077', 'LimitCORE=0']],
   ['cluster-os-executor.service', ['LimitCORE=0']],
   ['cluster-os-executor.socket', ['SocketMode=0600', 'DirectoryMode=0700']],

@@ -75,8 +75,8 @@ function testInstalling(test: Suite): void {
 
   test('the agent has processors and memory where its machine is short of both', async () => {
     assert.equal(
-      await shown('cluster-os', 'Slice Nice OOMScoreAdjust MemoryMin'),
-      `MemoryMin=${96 * 2 ** 20} Nice=-10 OOMScoreAdjust=-900 Slice=clusteros.slice`,
+      await shown('cluster-os', 'Slice Nice OOMScoreAdjust MemoryMin MemorySwapMax'),
+      `MemoryMin=${96 * 2 ** 20} MemorySwapMax=0 Nice=-10 OOMScoreAdjust=-900 Slice=clusteros.slice`,
     )
     // What its slice lacks the service cannot have.
     assert.equal(

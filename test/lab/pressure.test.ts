@@ -47,16 +47,19 @@ const FILL = 'while :; do head -c 512M /dev/zero | tail >/dev/null; done'
 /** Code that runs for the first time is read then; an agent whose code is dropped has thousands. */
 const MAJOR_FAULTS_MOST = 200
 
-/** How often the agent has waited for a page from the disk. */
-async function majorFaults(one: TestNode): Promise<number> {
-  const agent = '$(systemctl show --property MainPID --value cluster-os)'
+/** How often a process of a node has waited for a page from the disk; fails when it is gone. */
+async function majorFaults([one, agent]: readonly [TestNode, string]): Promise<number> {
   return Number(await one.read(`cut -d ' ' -f 12 /proc/${agent}/stat`))
 }
 
 test('with all cores spinning and memory short nobody is taken for dead', async () => {
   await pause(systemClock, 5000)
   const sinceS = Date.now() / 1000
-  const faultsBefore = await Promise.all(lab.nodes.map(majorFaults))
+  const ask = 'systemctl show --property MainPID --value cluster-os'
+  const agents = await Promise.all(
+    lab.nodes.map(async (one) => [one, await one.read(ask)] as const),
+  )
+  const faultsBefore = await Promise.all(agents.map(majorFaults))
   const cores = cpus().map((_, core) => `systemd-run -q --unit spin${core} sh -c '${SPIN}'`)
   // The kernel ends what fills it, and the next begins.
   const filling = `systemd-run -q --unit fill -p OOMPolicy=continue sh -c '${FILL}'`
@@ -77,11 +80,18 @@ test('with all cores spinning and memory short nobody is taken for dead', async 
     deaths,
     lab.nodes.map(() => []),
   )
-  for (const [at, one] of lab.nodes.entries()) {
-    const faults = (await majorFaults(one)) - (faultsBefore[at] ?? 0)
-    assert.ok(faults <= MAJOR_FAULTS_MOST, `${one.name} read its agent's code ${faults} times`)
+  for (const [at, agent] of agents.entries()) {
+    const faults = (await majorFaults(agent)) - (faultsBefore[at] ?? 0)
+    assert.ok(faults <= MAJOR_FAULTS_MOST, `${agent[0].name} read its agent's code ${faults} times`)
   }
   await untilAllList(lab.nodes, lab.nodes, 10_000)
+})
+
+test('where nothing may be locked that is told, with what helps, and no unit fails', async () => {
+  const unable = '--property CapabilityBoundingSet= --property LimitMEMLOCK=64K'
+  const [one] = lab.nodes
+  const said = await one?.read(`systemd-run -q --pipe ${unable} /usr/lib/cluster-os/resident 2>&1`)
+  assert.match(said ?? '', /cannot be kept in memory .* IPC_LOCK/)
 })
 
 test.run()

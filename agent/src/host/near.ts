@@ -3,7 +3,7 @@
 // everything goes that is special. Not here: changes and commands, which are the shell's.
 import { createHash } from 'node:crypto'
 import { ownGid, ownUid } from '../sys/durable.ts'
-import { fileMark, readText, readTextIfThere } from '../sys/files.ts'
+import { fileMark, readText } from '../sys/files.ts'
 import { contentAt, lookAt } from '../sys/look.ts'
 import type { Algorithm, FileState, GroupState } from './host.ts'
 import { fileTypeOf, groupOfLine } from './parse.ts'
@@ -38,8 +38,9 @@ export class NearHost extends RealHost {
 
   override async group(name: string): Promise<GroupState | null> {
     await this.#begin()
-    const order = readTextIfThere('/etc/nsswitch.conf') ?? ''
-    return localGroup(name, order, readText('/etc/group')) ?? super.group(name)
+    const order = contentAt('/etc/nsswitch.conf')?.toString() ?? ''
+    const groups = contentAt('/etc/group')?.toString() ?? ''
+    return localGroup(name, order, groups) ?? super.group(name)
   }
 
   /** The shell comes first: it holds the host, or says who does. */

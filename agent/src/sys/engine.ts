@@ -10,8 +10,9 @@ import { setFlagsFromString } from 'node:v8'
 const LEAN = ['--no-maglev', '--no-sparkplug', '--optimize-for-size', '--max-semi-space-size=1']
 
 /**
- * A play is over before optimised code has paid for itself, unless it computes much; and a young
- * generation that grows costs a page fault for each new page.
+ * A play is over before optimised code has paid for itself, unless it computes much: V8 would
+ * optimise after 3,000 calls, which a few short plays reach. A young generation that grows
+ * costs a page fault for each new page.
  */
 const BURSTS = [
   '--no-maglev',
