@@ -1,8 +1,8 @@
-// Bundles the command line into one file, dist/cluster-os.mjs, and the agent into another, each
-// small so that it starts fast. Not here: packaging them as a .deb.
+// Bundles the command line into one file, dist/cluster-os.mjs, and the agent into another with its
+// loader, each small so that it starts fast. Not here: packaging them as a .deb.
 import { chmodSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
-import { build } from 'esbuild'
+import { build, type Plugin } from 'esbuild'
 import { programDigest } from './src/commands/digest.ts'
 import { DIGEST } from './src/commands/packaged.ts'
 import { writeAtomic } from './src/sys/files.ts'
@@ -11,10 +11,31 @@ const root = resolve(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(resolve(root, 'package.json'), 'utf8')) as {
   readonly version: string
 }
+const DAEMON = 'cluster-os-daemon.mjs'
 /** Each program with the file that it begins at. */
 const PROGRAMS = {
   'cluster-os.mjs': 'agent/src/main.ts',
-  'cluster-os-agent.mjs': 'agent/src/agentmain.ts',
+  'cluster-os-agent.mjs': 'agent/src/agentstart.ts',
+  [DAEMON]: 'agent/src/agentmain.ts',
+}
+
+/** Under another flag than it started with Node would compile its own library anew. */
+const LAZY_AGAIN = "require('node:v8').setFlagsFromString('--lazy')"
+
+const IMPORTS: Plugin = {
+  name: 'imports',
+  setup(bundler) {
+    bundler.onResolve({ filter: /\/agentmain\.ts$/ }, ({ kind }) =>
+      kind === 'dynamic-import' ? { path: `./${DAEMON}`, external: true } : undefined,
+    )
+    // To import a module of Node's is to load all that it would load on demand, as WebCrypto.
+    bundler.onResolve({ filter: /^(node:.*|assert|crypto|fs)$/ }, ({ kind, path }) =>
+      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
+    )
+    bundler.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = require('${path}')`,
+    }))
+  },
 }
 
 mkdirSync(resolve(root, 'dist'), { recursive: true })
@@ -39,6 +60,7 @@ async function bundle(entry: string, target: string): Promise<void> {
     define: { CLUSTER_OS_VERSION: JSON.stringify(version) },
     // ssh2 tries both natively and does without when they are missing.
     external: ['cpu-features', '*.node'],
+    plugins: [IMPORTS],
     banner: {
       // CommonJS packages need require; a plain `createRequire` would collide with zx's own import.
       js: [
@@ -47,6 +69,7 @@ async function bundle(entry: string, target: string): Promise<void> {
         'const require = __bundleRequire(import.meta.url)',
         'const __dirname = import.meta.dirname',
         'const __filename = import.meta.filename',
+        ...(entry === PROGRAMS[DAEMON] ? [LAZY_AGAIN] : []),
       ].join('\n'),
     },
     legalComments: 'none',

@@ -31,6 +31,7 @@ const LAYERS: Record<string, number> = {
   'cli.ts': 10,
   'main.ts': 11,
   'agentmain.ts': 11,
+  'agentstart.ts': 12,
 }
 
 /** Where in agent/src a package may be imported; elsewhere it has no business. */

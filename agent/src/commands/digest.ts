@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { fileKind, readFile } from '../sys/files.ts'
 
 /** The programs of a package, in the order in which they are summed. */
-export const PROGRAMS = ['cluster-os-agent.mjs', 'cluster-os.mjs']
+export const PROGRAMS = ['cluster-os-agent.mjs', 'cluster-os-daemon.mjs', 'cluster-os.mjs']
 
 /** SHA-256 in hexadecimal digits of both programs, or of the only one; undefined for a checkout. */
 export function programDigest(program: string): string | undefined {

@@ -4,28 +4,30 @@
 import { setFlagsFromString } from 'node:v8'
 
 /**
- * The optimising compiler stays, for floods; those between it and the interpreter fill memory for
- * code that runs a few times a second.
+ * The optimising compiler stays, for floods and long computations. By itself V8 calls it after
+ * hundreds of calls or turns of a loop, which a start or a short play reaches and never earns back.
  */
-const LEAN = ['--no-maglev', '--no-sparkplug', '--optimize-for-size', '--max-semi-space-size=1']
-
-/**
- * A play is over before optimised code has paid for itself, unless it computes much: V8 would
- * optimise after 3,000 calls, which a few short plays reach. A young generation that grows
- * costs a page fault for each new page.
- */
-const BURSTS = [
+const OPTIMISE_LATE = [
   '--no-maglev',
-  '--invocation-count-for-turbofan=100000',
-  '--semi-space-growth-factor=1',
+  '--minimum-invocations-before-optimization=10000',
+  '--invocation-count-for-osr=5000',
 ]
 
-/** Less memory for less speed. */
+/** Less memory for less speed: compiled code would fill it, and run a few times a second. */
 export function runLean(): void {
-  for (const flag of LEAN) setFlagsFromString(flag)
+  set([...OPTIMISE_LATE, '--no-sparkplug', '--optimize-for-size', '--max-semi-space-size=1'])
 }
 
-/** For work that comes now and then, and takes milliseconds. */
+/** For milliseconds of work now and then: a young generation that grows costs page faults. */
 export function runInBursts(): void {
-  for (const flag of BURSTS) setFlagsFromString(flag)
+  set([...OPTIMISE_LATE, '--semi-space-growth-factor=1'])
+}
+
+/** What is loaded from now on is compiled whole, not each function at its first call. */
+export function compileEagerly(): void {
+  set(['--no-lazy'])
+}
+
+function set(flags: readonly string[]): void {
+  for (const flag of flags) setFlagsFromString(flag)
 }
