@@ -41,7 +41,7 @@ verify: setup
 docs: setup
 	@$(RUNTIME) agent/docs.ts
 
-# build: the agent in one file, dist/cluster-os.mjs
+# build: the command line and the agent, bundled in dist/
 build: setup
 	@$(RUNTIME) agent/build.ts
 

@@ -1,9 +1,9 @@
-// Bundles the command line into one file, dist/cluster-os.mjs, and the agent into another with its
-// loader, each small so that it starts fast. Not here: packaging them as a .deb.
+// Bundles the command line into one file, dist/cluster-os.mjs, and the agent into two, a loader and
+// its body, each small so that it starts fast. Not here: packaging them as a .deb.
 import { chmodSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { build, type Plugin } from 'esbuild'
-import { programDigest } from './src/commands/digest.ts'
+import { type PROGRAMS, programDigest } from './src/commands/digest.ts'
 import { DIGEST } from './src/commands/packaged.ts'
 import { writeAtomic } from './src/sys/files.ts'
 
@@ -13,22 +13,24 @@ const { version } = JSON.parse(readFileSync(resolve(root, 'package.json'), 'utf8
 }
 const DAEMON = 'cluster-os-daemon.mjs'
 /** Each program with the file that it begins at. */
-const PROGRAMS = {
+const ENTRIES: Record<(typeof PROGRAMS)[number], string> = {
   'cluster-os.mjs': 'agent/src/main.ts',
   'cluster-os-agent.mjs': 'agent/src/agentstart.ts',
   [DAEMON]: 'agent/src/agentmain.ts',
 }
 
-/** Under another flag than it started with Node would compile its own library anew. */
+/** Before the body's first `require`: under the loader's flag Node compiles its library anew. */
 const LAZY_AGAIN = "require('node:v8').setFlagsFromString('--lazy')"
 
 const IMPORTS: Plugin = {
   name: 'imports',
   setup(bundler) {
+    // Only a file of its own is compiled after the loader has set its flag.
     bundler.onResolve({ filter: /\/agentmain\.ts$/ }, ({ kind }) =>
       kind === 'dynamic-import' ? { path: `./${DAEMON}`, external: true } : undefined,
     )
-    // To import a module of Node's is to load all that it would load on demand, as WebCrypto.
+    // To import a module of Node's is to load all that it would load on demand, such as WebCrypto.
+    // The bare names are those that node-ssh imports and that have such parts.
     bundler.onResolve({ filter: /^(node:.*|assert|crypto|fs)$/ }, ({ kind, path }) =>
       kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
     )
@@ -39,7 +41,7 @@ const IMPORTS: Plugin = {
 }
 
 mkdirSync(resolve(root, 'dist'), { recursive: true })
-for (const [name, entry] of Object.entries(PROGRAMS))
+for (const [name, entry] of Object.entries(ENTRIES))
   await bundle(entry, resolve(root, 'dist', name))
 // By it a controller knows whether a host has the very same program.
 const digest = programDigest(resolve(root, 'dist/cluster-os.mjs')) ?? ''
@@ -69,7 +71,7 @@ async function bundle(entry: string, target: string): Promise<void> {
         'const require = __bundleRequire(import.meta.url)',
         'const __dirname = import.meta.dirname',
         'const __filename = import.meta.filename',
-        ...(entry === PROGRAMS[DAEMON] ? [LAZY_AGAIN] : []),
+        ...(entry === ENTRIES[DAEMON] ? [LAZY_AGAIN] : []),
       ].join('\n'),
     },
     legalComments: 'none',

@@ -1,4 +1,4 @@
-// The agent's process, as systemd starts it: a program of its own, so that a machine that only
+// The agent's process, behind agentstart.ts: a program of its own, so that a machine that only
 // takes part does not carry the whole command line in memory. Not here: what the agent does
 // (daemon/).
 import { parseArgs } from 'node:util'

@@ -1,10 +1,11 @@
 // Goal: the product in one file does what the sources do. Method: it is built into dist and run by
 // the pinned Node, away from the sources.
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { PROGRAMS } from '../../agent/src/commands/digest.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('build/bundle', { timeoutMs: 60_000 })
@@ -15,7 +16,7 @@ const bundle = join(folder, 'cluster-os.mjs')
 
 test.before(() => {
   execFileSync(process.execPath, [join(root, 'agent/build.ts')], { stdio: 'ignore' })
-  copyFileSync(join(root, 'dist/cluster-os.mjs'), bundle)
+  for (const name of PROGRAMS) copyFileSync(join(root, 'dist', name), join(folder, name))
 })
 test.after(() => rmSync(folder, { recursive: true }))
 
@@ -41,6 +42,14 @@ test('the bundle runs a playbook, templates and a shell with it', () => {
   writeFileSync(join(folder, 'p.yml'), playbook.replace('dest: made', `dest: ${folder}/made`))
   run('run', 'p.yml')
   assert.equal(readFileSync(join(folder, 'made'), 'utf8'), 'linux\n')
+})
+
+test('the loader starts the agent, which is a file of its own', () => {
+  const [loader, settings] = [join(folder, 'cluster-os-agent.mjs'), join(folder, 'agent.yml')]
+  writeFileSync(settings, 'no_such_setting: 1\n')
+  const { stderr } = spawnSync(process.execPath, [loader, '--settings', settings])
+  assert.match(stderr.toString(), /agent: cannot start: .*no_such_setting/)
+  assert.doesNotMatch(readFileSync(loader, 'utf8'), /cannot start/)
 })
 
 test.run()

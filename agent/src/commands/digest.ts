@@ -5,9 +5,10 @@ import { dirname, join } from 'node:path'
 import { fileKind, readFile } from '../sys/files.ts'
 
 /** The programs of a package, in the order in which they are summed. */
-export const PROGRAMS = ['cluster-os-agent.mjs', 'cluster-os-daemon.mjs', 'cluster-os.mjs']
+/** Sorted, as in the package's archive. */
+export const PROGRAMS = ['cluster-os-agent.mjs', 'cluster-os-daemon.mjs', 'cluster-os.mjs'] as const
 
-/** SHA-256 in hexadecimal digits of both programs, or of the only one; undefined for a checkout. */
+/** SHA-256 in hexadecimal digits of all programs, or of the only one; undefined for a checkout. */
 export function programDigest(program: string): string | undefined {
   const folder = dirname(program)
   const files = PROGRAMS.map((name) => join(folder, name)).filter(
