@@ -145,4 +145,17 @@ test('a hint need not know that it is at that address', () => {
   assert.equal(known(late), 1)
 })
 
+test('who comes among many with a wrong clock, and is dead before its receipt, comes in', () => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const world = new World({ seed, nodes: 11 })
+    for (const node of world.nodes.slice(0, -1)) world.start(node)
+    world.run(3500)
+    world.node(10).wallOffsetS = 3650 * 86_400
+    world.start(world.node(10))
+    world.run(20_000)
+    const others = world.nodes.map(({ gossip }) => gossip?.roster.living().length)
+    assert.deepEqual(new Set(others), new Set([10]), `seed ${seed}`)
+  }
+})
+
 test.run()

@@ -9,7 +9,7 @@ import type { Greeter } from './greeter.ts'
 import type { Holdings } from './holdings.ts'
 import type { Inbox } from './inbox.ts'
 import type { Intake } from './intake.ts'
-import { isHere, type Roster } from './roster.ts'
+import { isHere, type Member, type Roster } from './roster.ts'
 import type { Runtime } from './runtime.ts'
 import type { Self } from './self.ts'
 import type { Storm } from './storm.ts'
@@ -28,6 +28,8 @@ interface Parts {
   readonly book: Book
   readonly storm: Storm
 }
+
+const isReceipt = ({ kind }: Statement): boolean => kind === 'receipt'
 
 export class Meetings {
   readonly #parts: Parts
@@ -52,12 +54,24 @@ export class Meetings {
     const member = this.#parts.roster.get(id)
     if (member === undefined) return
     this.#parts.inbox.remind(member)
+    if (before !== undefined && !wasHere) this.#giveReceipts(member, statements)
     if (!isAnswer) return
     // Who has just been met knows what we do not; the one who asked begins.
     const isFew = this.#parts.roster.count() <= 2
     if (isFew && another?.kind === 'record' && this.#ask(another)) return
     if (!wasHere || isFew || id === this.#another) this.#parts.sync.begin(member)
     if (id === this.#another) this.#another = undefined
+  }
+
+  /**
+   * A newcomer whose clock is wrong answers nobody until it has a receipt, and so may be dead by
+   * the time that one is signed; and the dead are told no news.
+   */
+  #giveReceipts(member: Member, brought: readonly Statement[]): void {
+    if (brought.some(isReceipt)) return
+    const statements = this.#parts.admission.statementsOf(member.id).filter(isReceipt)
+    if (statements.length === 0) return
+    this.#parts.runtime.tell(member, [{ type: 'statements', statements }])
   }
 
   /** For a member that says hello while many come: one that it may ask instead. */
