@@ -112,7 +112,6 @@ async function measureRow(
     return await timeInTurns(taking, rounds, {
       run: async (peer, round) => {
         if (row.isFresh === true) await targets.read(reset)
-        if (row.isWarmed === true && peer.name === OURS) await runOnce(peer, job)
         targets.takeBusyMs?.()
         const cost = await runOnce(peer, job)
         const busyMs = targets.takeBusyMs?.()

@@ -14,8 +14,6 @@ export interface Row {
   readonly hasAgent?: true
   /** Long rows are not repeated as often as ROUNDS= says. */
   readonly maxRounds?: number
-  /** Ours runs once untimed before its turn: that of its peer outlasts the page cache. */
-  readonly isWarmed?: boolean
   /** Who does not take part. */
   readonly without?: readonly PeerName[]
   /** How it was done and who is left out why, or why we lose; it stands above the table. */
@@ -144,13 +142,10 @@ export const ROWS: readonly Row[] = [
     playbook: 'a',
     on: { sshds: 50 },
     hasAgent: true,
-    isWarmed: true,
     maxRounds: 3,
     without: ['ansible, pipelined', 'pyinfra'],
     remark:
-      'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
-      'Ours runs once untimed before each turn: where the kernel drops pages that were idle for a ' +
-      "minute, mitogen's turn leaves Node to be read from the disk (3.5 s so, on 2026-12-25)",
+      'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller',
     goal: 3,
     goalSeconds: 3,
   },
