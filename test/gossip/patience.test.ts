@@ -17,8 +17,8 @@ const test = suite('gossip/patience')
 
 const noted = (): void => undefined
 
-/** Milliseconds from two accusations to the death of a member that was met then. */
-function diesAfter(metMs: number, isStorm: boolean): number {
+/** Milliseconds from the second of two accusations to the death of a member that was met then. */
+function diesAfter(metMs: number, isStorm: boolean, betweenMs = 0): number {
   const bench = new Bench(12)
   const world = new World({ seed: 3, nodes: 12 })
   const subject = bench.member(11)
@@ -37,6 +37,7 @@ function diesAfter(metMs: number, isStorm: boolean): number {
     const body = { accuser, subject: subject.id, boot, incarnation, since: 1000 }
     const signer = signerOf(world, world.node(index).machine.seed)
     suspicions.add(subject, makeStatement('accusation', body, signer, simSuite))
+    if (index === 1) bench.pass(betweenMs)
   }
   for (let ms = 0; ; ms += 100) {
     if (subject.agreed === 'dead') return ms
@@ -50,6 +51,10 @@ test('a newcomer of many has as much longer as answers take', () => {
 
 test('who was there long before them has not', () => {
   assert.equal(diesAfter(120_000, true), diesAfter(120_000, false))
+})
+
+test('who is accused a second time long after the first has time to answer', () => {
+  assert.ok(diesAfter(120_000, false, 14_000) > diesAfter(120_000, false) / 4)
 })
 
 test('one of a few that have just started together is found dead as soon as any other', () => {

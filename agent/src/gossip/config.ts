@@ -31,6 +31,11 @@ export const CONFIRMING_PROBERS = 6
  * for 2 s, until Linux takes back what the process it has killed still holds (OOM_REAPER_DELAY).
  */
 export const SUSPICION_LEAST_MS = 1300
+/**
+ * Share of that time that the accused has after the second accusation, however late it comes: the
+ * first may have been made behind a split. One that a confirming probe makes leaves more than this.
+ */
+export const SECONDED_SHARE = 1 / 3
 /** A lone accuser holds a node dead in its own view after this time without another to accuse. */
 export const LONE_ACCUSER_MS = 10_000
 /** An accusation that finds no second accuser is forgotten. */

@@ -8,6 +8,7 @@ import {
   ACCUSERS_LEAST,
   CONFIRMING_PROBERS,
   LONE_ACCUSER_MS,
+  SECONDED_SHARE,
   SUSPICION_FORGOTTEN_MS,
 } from './config.ts'
 import type { Pace } from './pace.ts'
@@ -18,7 +19,9 @@ import type { Storm } from './storm.ts'
 interface Suspicion {
   readonly boot: number
   readonly incarnation: number
-  sinceMs: number
+  readonly sinceMs: number
+  /** When the accusation came with which there were enough. */
+  secondedMs?: number
   readonly accusations: Map<NodeId, AccusationStatement>
   /** Since when nobody else has been there who could accuse. */
   aloneSinceMs: number | undefined
@@ -97,6 +100,7 @@ export class Suspicions {
     }
     if (accuser !== this.#self && !this.#hasPlace(suspicion, accusation.body)) return false
     suspicion.accusations.set(accuser, accusation)
+    if (this.#accusers(suspicion) >= ACCUSERS_LEAST) suspicion.secondedMs ??= nowMs
     this.#schedule(member)
     return true
   }
@@ -156,7 +160,9 @@ export class Suspicions {
     const suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined) return
     const windowMs = this.#pace.windowMs(this.#roster.count()) * this.#patience(member)
-    const atMs = Math.max(suspicion.sinceMs + windowMs, this.#runtime.moment.nowMs)
+    const { sinceMs, secondedMs = sinceMs } = suspicion
+    const { nowMs } = this.#runtime.moment
+    const atMs = Math.max(sinceMs + windowMs, secondedMs + SECONDED_SHARE * windowMs, nowMs)
     this.#runtime.agenda.set(`suspicion ${member.id}`, atMs, () => this.#decide(member))
   }
 
