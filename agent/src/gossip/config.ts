@@ -32,8 +32,9 @@ export const CONFIRMING_PROBERS = 6
  */
 export const SUSPICION_LEAST_MS = 1300
 /**
- * Share of that time that the accused has after the second accusation, however late it comes: the
- * first may have been made behind a split. One that a confirming probe makes leaves more than this.
+ * Share of the window that the accused has after the accusation with which two first count: the one
+ * before may have been made behind a split. Below 1 - PROBE_TIMEOUT_MS / SUSPICION_LEAST_MS, so
+ * that a crash which is confirmed at the usual pace is known no later.
  */
 export const SECONDED_SHARE = 1 / 3
 /** A lone accuser holds a node dead in its own view after this time without another to accuse. */

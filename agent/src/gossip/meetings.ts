@@ -5,6 +5,7 @@ import type { Book } from '../identity/book.ts'
 import type { NodeId } from '../wire/id.ts'
 import type { RecordStatement, Statement } from '../wire/statement.ts'
 import type { Admission } from './admission.ts'
+import type { Answers } from './answers.ts'
 import type { Greeter } from './greeter.ts'
 import type { Holdings } from './holdings.ts'
 import type { Inbox } from './inbox.ts'
@@ -21,6 +22,7 @@ interface Parts {
   readonly roster: Roster
   readonly greeter: Greeter
   readonly admission: Admission
+  readonly answers: Answers
   readonly holdings: Holdings
   readonly sync: Sync
   readonly intake: Intake
@@ -70,8 +72,7 @@ export class Meetings {
   #giveReceipts(member: Member, brought: readonly Statement[]): void {
     if (brought.some(isReceipt)) return
     const statements = this.#parts.admission.statementsOf(member.id).filter(isReceipt)
-    if (statements.length === 0) return
-    this.#parts.runtime.tell(member, [{ type: 'statements', statements }])
+    if (statements.length > 0) this.#parts.answers.giveStatements(member, statements)
   }
 
   /** For a member that says hello while many come: one that it may ask instead. */

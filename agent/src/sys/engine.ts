@@ -6,7 +6,7 @@ import { setFlagsFromString } from 'node:v8'
 /**
  * The optimising compiler stays, for floods and long computations. By itself V8 calls it after
  * hundreds of calls or turns of a loop, which a start or a short play reaches and never earns back.
- * The calls are a second of the flood in the goals; the turns ten times V8's own 500.
+ * The calls are one second of a flood of 10,000 datagrams; the turns ten times V8's own 500.
  */
 const OPTIMISE_LATE = [
   '--no-maglev',
