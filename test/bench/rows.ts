@@ -145,7 +145,9 @@ export const ROWS: readonly Row[] = [
     maxRounds: 3,
     without: ['ansible, pipelined', 'pyinfra'],
     remark:
-      'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller',
+      'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
+      'So it follows the speed of the machine, with little to spare: the same code had medians of ' +
+      '3.52 and 3.07 s in two earlier runs of 2026-12-25, in which mitogen took 96 and 118 s',
     goal: 3,
     goalSeconds: 3,
   },
