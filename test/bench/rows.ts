@@ -146,8 +146,8 @@ export const ROWS: readonly Row[] = [
     without: ['ansible, pipelined', 'pyinfra'],
     remark:
       'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
-      'So it follows the speed of the machine, with little to spare: the same code had medians of ' +
-      '3.52 and 3.07 s in two earlier runs of 2026-12-25, in which mitogen took 96 and 118 s',
+      'So it follows the speed of the machine, and mostly misses 3 s: the same code had medians of ' +
+      '3.52, 3.07 and 3.32 s in three other runs of 2026-12-25 (mitogen: 96, 118 and 92 s)',
     goal: 3,
     goalSeconds: 3,
   },
