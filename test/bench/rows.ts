@@ -147,7 +147,7 @@ export const ROWS: readonly Row[] = [
     remark:
       'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
       'So it follows the speed of the machine, and mostly misses 3 s: the same code had medians of ' +
-      '3.52, 3.07 and 3.32 s in three other runs of 2026-12-25 (mitogen: 96, 118 and 92 s)',
+      '3.52, 3.07 and 2.63 s in three other runs of 2026-12-25 (mitogen: 96, 118 and 81 s)',
     goal: 3,
     goalSeconds: 3,
   },
