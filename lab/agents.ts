@@ -15,6 +15,7 @@ import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { PROGRAMS } from '../agent/src/commands/digest.ts'
 import { ClusterError } from '../agent/src/errors.ts'
+import { AGENT_SOCKET } from '../agent/src/inventory/live.ts'
 import { $ } from './command.ts'
 import type { NodeDescription } from './node.ts'
 import { say } from './say.ts'
@@ -181,6 +182,11 @@ export async function nodesWithout(
   return found.flat()
 }
 
+/** What `cluster-os members` asks, for a fraction of the work of starting it. */
+const ASK_MEMBERS = `perl -MSocket -e 'socket(S, AF_UNIX, SOCK_STREAM, 0);
+  connect(S, pack_sockaddr_un("${AGENT_SOCKET}")) or exit 1;
+  alarm 10; syswrite S, qq({"ask":"members"}\\n); print <S>'`
+
 /** Waits until every node lists all of them as alive; milliseconds. */
 export async function awaitMembers(
   nodes: readonly NodeDescription[],
@@ -191,8 +197,7 @@ export async function awaitMembers(
     .toSorted()
     .join(', ')
   const startMs = performance.now()
-  // A question to an agent starts a program, which takes more of the processors than its joining;
-  // so does whatever is started many times a second.
+  // Whatever is started many times a second takes more of the processors than an agent's joining.
   const script = `journalctl -u cluster-os -o cat -n all -f | {
   seen=; count=0
   while test $count -lt ${nodes.length} && read -r what is how id _; do
@@ -200,17 +205,15 @@ export async function awaitMembers(
     case "$seen " in *" $id "*) ;; *) seen="$seen $id"; count=$((count + 1)) ;; esac
   done
   pkill -P $$ journalctl
-}`
+}
+${ASK_MEMBERS}`
   const seconds = Math.ceil(limitMs / 1000)
-  await Promise.all(
-    nodes.map(({ container }) => {
-      return $({ nothrow: true })`docker exec ${container} timeout ${seconds} sh -c ${script}`
-    }),
-  )
-  for (;;) {
-    const listed = await Promise.all(nodes.map(({ container }) => listedOn(container)))
+  for (let asked = script; ; asked = ASK_MEMBERS) {
+    const listed = await Promise.all(
+      nodes.map(({ container }) => listedOn(container, asked, seconds)),
+    )
     if (listed.every((list) => list === names)) return performance.now() - startMs
-    if (performance.now() - startMs > limitMs) {
+    if (asked === ASK_MEMBERS && performance.now() - startMs > limitMs) {
       const lists = listed.map((list, at) => `${nodes[at]?.name}: ${list || 'nobody'}`)
       const isOut = ({ name }: NodeDescription): boolean =>
         listed.filter((list) => list.split(', ').includes(name)).length < 2
@@ -227,10 +230,14 @@ export async function awaitMembers(
   }
 }
 
-async function listedOn(container: string): Promise<string> {
-  const asked = await $({ nothrow: true })`docker exec ${container} cluster-os members --json`
+async function listedOn(container: string, script: string, seconds: number): Promise<string> {
+  const limited = $({ nothrow: true })
+  const asked = await limited`docker exec ${container} timeout ${seconds} sh -c ${script}`
   if (asked.exitCode !== 0) return ''
-  const members = JSON.parse(asked.stdout) as { hostname: string; state: string }[]
+  const members = asked.stdout
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line) as { hostname: string; state: string })
   return members
     .filter(({ state }) => state === 'alive')
     .map(({ hostname }) => hostname)

@@ -2,6 +2,7 @@
 // IPv6. It asks the nodes themselves and knows nothing of the playbook that made the mesh. Each
 // tries by itself: a question from outside takes more of the processors than many pings, and they
 // are busy with the mesh.
+import { createInterface } from 'node:readline'
 import { ClusterError } from '../agent/src/errors.ts'
 import { $ } from './command.ts'
 
@@ -17,6 +18,8 @@ export interface Target {
 
 interface Addressed extends Target {
   readonly addresses: Readonly<Record<Family, string | undefined>>
+  /** Which of these addresses answer it. To be asked once: its visit ends with that. */
+  readonly reach: (addresses: readonly string[]) => Promise<ReadonlySet<string>>
 }
 
 export interface PingResult {
@@ -29,7 +32,7 @@ export async function pingAll(
   targets: readonly Target[],
   seconds = PING_LIMIT_SECONDS,
 ): Promise<PingResult> {
-  const nodes = await Promise.all(targets.map((target) => withAddresses(target, seconds)))
+  const nodes = await Promise.all(targets.map((target) => visit(target, seconds)))
   const width = Math.max(8, ...nodes.map((node) => node.name.length))
   const rows = nodes.map((node) => {
     const { IPv4 = 'no address', IPv6 = 'no address' } = node.addresses
@@ -39,7 +42,8 @@ export async function pingAll(
     await Promise.all(
       nodes.map(async (from) => {
         const others = nodes.filter((to) => to !== from)
-        return [from, await reachedFrom(from, others, seconds)] as const
+        const addresses = others.flatMap((to) => Object.values(to.addresses))
+        return [from, await from.reach(addresses.filter((one) => one !== undefined))] as const
       }),
     ),
   )
@@ -74,27 +78,28 @@ export async function awaitPings(targets: readonly Target[], limitMs: number): P
   )
 }
 
-async function withAddresses(target: Target, seconds: number): Promise<Addressed> {
-  const shown = `ip -o address show dev ${INTERFACE} scope global`
-  const isThere = `test -e /sys/class/net/${INTERFACE}`
-  const script = `until ${isThere} && ${shown} | grep ' inet6 '; do sleep 0.1; done; ${shown}`
-  const limited = $({ nothrow: true })
-  const { stdout } =
-    await limited`docker exec ${target.container} timeout ${seconds} sh -c ${script}`
-  const found = (kind: string) => new RegExp(` ${kind} ([0-9a-f.:]+)/`).exec(stdout)?.[1]
-  return { ...target, addresses: { IPv4: found('inet'), IPv6: found('inet6') } }
-}
+/** Starts no program while it waits. In that file 00 is the scope of a global address. */
+const AWAIT_ADDRESSES = `perl -e 'select undef, undef, undef, 0.1
+  until open(F, "/proc/net/if_inet6") && grep / 00 \\w+ +${INTERFACE}$/, <F>'
+ip -o address show dev ${INTERFACE} scope global`
+const PING = 'until ping -q -c 1 -i 0.2 -w 2 "$address" > /dev/null 2>&1; do sleep 0.2; done'
+const PING_EACH = `for address; do (${PING}; echo "$address") & done; wait`
+/** A line of its own addresses; then, for a line of others, a line of each that has answered. */
+const VISIT = `echo $(timeout $1 sh -c "$2"); read -r others; timeout $1 sh -c "$3" sh $others`
 
-/** Which addresses of others have answered a node. */
-async function reachedFrom(
-  from: Addressed,
-  others: readonly Addressed[],
-  seconds: number,
-): Promise<ReadonlySet<string>> {
-  const addresses = others.flatMap((to) => Object.values(to.addresses)).filter(Boolean)
-  const ping = 'until ping -q -c 1 -W 1 "$address" > /dev/null 2>&1; do sleep 0.1; done'
-  const script = `for address in ${addresses.join(' ')}; do (${ping}; echo "$address") & done; wait`
-  const limited = $({ nothrow: true })
-  const { stdout } = await limited`docker exec ${from.container} timeout ${seconds} sh -c ${script}`
-  return new Set(stdout.split('\n'))
+/** One way into a node for both questions, as each costs as much as all its pings. */
+async function visit(target: Target, seconds: number): Promise<Addressed> {
+  const words = [VISIT, 'sh', seconds, AWAIT_ADDRESSES, PING_EACH]
+  const piped = $({ nothrow: true, stdio: 'pipe' })
+  const child = piped`docker exec -i ${target.container} sh -c ${words}`
+  // A node that is gone reads nothing, and has reached nobody.
+  child.stdin.on('error', () => undefined)
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+  const own = String((await lines.next()).value)
+  const found = (kind: string) => new RegExp(` ${kind} ([0-9a-f.:]+)/`).exec(own)?.[1]
+  const reach: Addressed['reach'] = async (addresses) => {
+    child.stdin.end(`${addresses.join(' ')}\n`)
+    return new Set((await child).stdout.split('\n').slice(1).filter(Boolean))
+  }
+  return { ...target, addresses: { IPv4: found('inet'), IPv6: found('inet6') }, reach }
 }
