@@ -31,7 +31,8 @@ program(
 program(
   'wg',
   `case "$*" in
-  *latest-handshakes) echo "A $(date +%s)";;
+  *latest-handshakes) echo "A $(date +%s)"; tail -n +2 ${at('dump')} 2>&- | cut -f 1,5;;
+  *dump) cat ${at('dump')};;
   *allowed-ips) printf 'A\\t10.77.0.1/32\\nB\\t10.77.0.2/32\\n';;
   *listen-port) echo 51820;;
   set*) echo "$*" >${at('set')};;
@@ -106,6 +107,42 @@ test('who was heard stays where it spoke until its place is another', () => {
   const words = readFileSync(at('set'), 'utf8')
   assert.doesNotMatch(words, /endpoint 10\.1/)
   assert.match(words, /endpoint node-b:51820/)
+})
+
+test('routes that lack or are too many are told in one go, and the others not at all', () => {
+  setPeers({ A: ['10.1.0.5'], B: ['10.1.0.6'] })
+  program(
+    'ip',
+    `case "$*" in
+  '-4 route show'*) printf '10.77.0.1 scope link\\n10.77.0.9 scope link\\n';;
+  '-6 route show'*) echo 'fd00::9 metric 1024';;
+  '-batch -') sort >>${at('routed')};;
+esac`,
+  )
+  writeFileSync(at('routed'), '')
+  call('reload')
+  const told = ['del 10.77.0.9', 'del fd00::9', 'replace 10.77.0.2']
+  const lines = told.map((words) => `route ${words} dev cos0 proto static\n`)
+  assert.equal(readFileSync(at('routed'), 'utf8'), lines.join(''))
+})
+
+/** A line of `wg show cos0 dump`. */
+const peer = (key: string, shakenAt: number, heardBytes: number): string =>
+  `${key} (none) 10.1.0.5:7 10.77.0.1/32,fd00::1/128 ${shakenAt} ${heardBytes} 148 25`
+
+test('of two whose greetings have crossed the one with the lesser key greets again at once', () => {
+  setPeers({})
+  setNetwork({})
+  // This machine is B. C has crossed it, and so has A; D is not there, and E is well.
+  const peers = [peer('A', 0, 148), peer('C', 0, 148), peer('D', 0, 0), peer('E', 9, 180)]
+  writeFileSync(at('dump'), ['secret B 51820 off', ...peers, ''].join('\n').replaceAll(' ', '\t'))
+  call('reload')
+  rmSync(at('dump'))
+  assert.equal(
+    readFileSync(at('set'), 'utf8'),
+    'set cos0 peer C remove peer C endpoint 10.1.0.5:7 allowed-ips 10.77.0.1/32,fd00::1/128 ' +
+      'persistent-keepalive 25\n',
+  )
 })
 
 test.run()
