@@ -52,6 +52,14 @@ test('nodes that have a seed only reach one another over the mesh', async () => 
   await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
 })
 
+test('the first mesh is there for the next boot too, and systemd has not read all units for it', async () => {
+  assert.equal(await node(1).read('systemctl is-enabled cos0'), 'enabled')
+  assert.doesNotMatch(
+    await node(1).read('journalctl -o cat'),
+    /Reload.* requested.*cluster-os-mesh/,
+  )
+})
+
 test('the keys of the tunnels are those of the signed records', async () => {
   const members = await membersOn(node(1))
   const others = members
