@@ -25,12 +25,19 @@
     state: absent
   when: mesh_lacking.stdout | length > 0
 
+# A running agent has laid it ready, which saves the start of a program.
 - name: Make the private key on the host
-  shell: >-
-    umask 077 &&
-    {{ 'cluster-os key wireguard' if mesh_lacking.stdout | length > 0 else 'wg genkey' }}
-    > {{ mesh_folder }}/cos0.key.new &&
-    mv {{ mesh_folder }}/cos0.key.new {{ mesh_folder }}/cos0.key && echo made
+  shell: |
+    set -e
+    umask 077
+    own={{ mesh_lacking.stdout | quote }}
+    ready={{ mesh_ready_key | quote }}
+    if test -z "$own"; then wg genkey
+    elif test -e "$ready" && test "$own" = "$(wg pubkey < "$ready")"; then cat "$ready"
+    else cluster-os key wireguard
+    fi > {{ mesh_folder }}/cos0.key.new
+    mv {{ mesh_folder }}/cos0.key.new {{ mesh_folder }}/cos0.key
+    echo made
   args:
     creates: "{{ mesh_folder }}/cos0.key"
   register: mesh_key

@@ -9,6 +9,7 @@
 #   cluster_os_peers, cluster_os_node   of `-i cluster`: all members as their records tell them
 #   cluster_os_wireguard_key   of the same: the public half of the key that the host has to have
 mesh_folder: /etc/cluster-os/wireguard
+mesh_ready_key: /run/cluster-os/wireguard.key
 mesh_cluster: "{{ cluster_id | default('cluster-os') }}"
 mesh_cluster_hash: "{{ mesh_cluster | string | hash('sha256') }}"
 mesh_host_hash: "{{ (mesh_cluster ~ '/' ~ inventory_hostname) | hash('sha256') }}"

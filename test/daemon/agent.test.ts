@@ -1,15 +1,16 @@
 // Goal: an agent answers whatever it is asked, and ends only when it is told to. Method: the agent
 // itself, alone on loopback. Clusters of them are in test/lab/membership.
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { type AddressInfo, createServer } from 'node:net'
 import os, { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { LEFT_EXIT_CODE } from '../../agent/src/commands/agent.ts'
 import type { Diagnosis } from '../../agent/src/daemon/diagnosis.ts'
 import type { AgentSettings } from '../../agent/src/daemon/settings.ts'
 import type { MemberView } from '../../agent/src/daemon/view.ts'
+import { exchangeKeyOf } from '../../agent/src/identity/keys.ts'
 import { makeRevocation } from '../../agent/src/identity/papers.ts'
 import { Store } from '../../agent/src/identity/store.ts'
 import { askUnix } from '../../agent/src/sys/unix.ts'
@@ -25,6 +26,22 @@ test('an agent that was told to leave says so when it ends', async () => {
   assert.deepEqual(await agent.ask({ ask: 'leave' }), [{ left: true }])
   assert.equal(await agent.ended, 'left')
   await agent.stop()
+})
+
+test('the key of its tunnels lies ready for its own user, unless it is to make none', async () => {
+  const [agent, without] = [await startAgent(), await startAgent({ settings: { mesh: false } })]
+  const [file = '', none = ''] = [agent, without].map(({ socket }) =>
+    join(dirname(socket), 'wireguard.key'),
+  )
+  try {
+    const [self] = (await agent.ask({ ask: 'members' })) as MemberView[]
+    const secret = new Uint8Array(Buffer.from(readFileSync(file, 'utf8'), 'base64'))
+    assert.equal(Buffer.from(exchangeKeyOf(secret)).toString('base64'), self?.wireguardKey)
+    assert.equal(statSync(file).mode & 0o777, 0o600)
+    assert.ok(!existsSync(none))
+  } finally {
+    await Promise.all([agent.stop(), without.stop()])
+  }
 })
 
 test('an agent that was told to stop has not left', async () => {

@@ -36,7 +36,7 @@ async function make(vars: object = {}, ...args: string[]): Promise<[string, stri
   const { exitCode, rows, stdout, stderr } = await runLocal({
     plays: [
       {
-        vars: { mesh_folder: folder, ...vars },
+        vars: { mesh_folder: folder, mesh_ready_key: join(folder, 'ready'), ...vars },
         environment: { PATH: `${folder}:${process.env['PATH']}` },
         tasks: [{ import_tasks: TASKS }],
         handlers: [{ name: 'Reload cos0', debug: { msg: 'it has another key' } }],
@@ -74,6 +74,14 @@ test('where the record of the node is known it says which key that is', async ()
   become('two')
   assert.deepEqual(await make({ cluster_os_wireguard_key: 'ONE' }), ['one', []])
   assert.deepEqual(await make({ cluster_os_wireguard_key: 'TWO' }), ['two', [TAKEN, MADE]])
+})
+
+test('a key that the agent has laid ready is taken without a program, unless it is another', async () => {
+  writeFileSync(join(folder, 'ready'), 'one\n')
+  program('cluster-os', 'exit 1')
+  assert.deepEqual(await make({ cluster_os_wireguard_key: 'ONE' }), ['one', [MADE]])
+  become('two')
+  assert.deepEqual(await make(), ['two', [TAKEN, MADE]])
 })
 
 test.run()

@@ -2,10 +2,13 @@
 // playbooks/mesh.yml on this machine, as this process may touch no network. Not here: the playbook,
 // and the overlay's SSH (gating.ts).
 import { createHash } from 'node:crypto'
+import { dirname, join } from 'node:path'
 import type { Gossip } from '../gossip/core.ts'
+import { deriveKey } from '../identity/derive.ts'
+import { Store } from '../identity/store.ts'
 import { tunnelHosts } from '../inventory/live.ts'
 import type { Clock } from '../sys/clock.ts'
-import { fileKind } from '../sys/files.ts'
+import { fileKind, writeAtomic } from '../sys/files.ts'
 import { runProgram } from '../sys/process.ts'
 import { addressKey } from '../wire/address.ts'
 import type { NodeId } from '../wire/id.ts'
@@ -81,6 +84,21 @@ function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): str
     return isOut ? '' : [id, key, ipv4, ...hosts].join(' ')
   })
   return createHash('sha256').update(rows.toSorted().join('\n')).digest('hex')
+}
+
+/**
+ * The secret key of the tunnels, beside the socket, for tasks/wireguard/key.yml. To start a program
+ * that derives it is a third of a second of work before a machine's first mesh.
+ */
+export function layKey(settings: Pick<AgentSettings, 'mesh' | 'socket' | 'identity'>): void {
+  if (!settings.mesh) return
+  const seed = new Store(settings.identity).seed()
+  const text = `${Buffer.from(deriveKey(seed, 'wireguard').secret).toString('base64')}\n`
+  try {
+    writeAtomic(join(dirname(settings.socket), 'wireguard.key'), Buffer.from(text), 0o600)
+  } catch {
+    // The task starts that program then.
+  }
 }
 
 const UNIT = 'cluster-os-mesh.service'

@@ -15,7 +15,7 @@ import { Coordinating, type CoordinatingPort } from './coordinating.ts'
 import { CutOff, cutByUnit } from './cutoff.ts'
 import { type DesiredState, NOTHING_IN_FORCE } from './desired.ts'
 import type { Network } from './gating.ts'
-import { HEARD_MS, makeMesh, meshUnit } from './mesh.ts'
+import { HEARD_MS, layKey, makeMesh, meshUnit } from './mesh.ts'
 import type { Repeating } from './repeating.ts'
 import type { ReadyRole, RoleBundles } from './rolebundles.ts'
 import { answerSecrets, RoleSecrets, revokedName } from './rolesecrets.ts'
@@ -60,6 +60,7 @@ export class Reconciling {
       onReady: () => this.#rolesChanged(),
     })
     const run = meshUnit(settings)
+    layKey(settings)
     const mode = (): 'on' | 'paused' | 'off' => {
       const work = this.#works().find(({ role }) => role === MESH)
       if (work === undefined) return 'off'
