@@ -129,7 +129,7 @@
 - name: Bring cos0 up, now and at boot
   systemd:
     name: cos0.service
-    enabled: true
+    enabled: "{{ omit if mesh_is_new else true }}"
     state: started
     daemon_reload: "{{ mesh_unit is changed and not mesh_is_new }}"
   register: mesh_service
