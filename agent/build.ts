@@ -22,6 +22,8 @@ const ENTRIES: Record<(typeof PROGRAMS)[number], string> = {
 /** Before the body's first `require`: under the loader's flag Node compiles its library anew. */
 const LAZY_AGAIN = "require('node:v8').setFlagsFromString('--lazy')"
 
+const SSH_CIPHERS = resolve(root, 'agent/src/sys/ciphers.ts')
+
 const IMPORTS: Plugin = {
   name: 'imports',
   setup(bundler) {
@@ -29,6 +31,11 @@ const IMPORTS: Plugin = {
     bundler.onResolve({ filter: /\/agentmain\.ts$/ }, ({ kind }) =>
       kind === 'dynamic-import' ? { path: `./${DAEMON}`, external: true } : undefined,
     )
+    bundler.onResolve({ filter: /^crypto$/ }, ({ importer }) =>
+      importer.endsWith('/ssh2/lib/protocol/crypto.js') ? { path: SSH_CIPHERS } : undefined,
+    )
+    // Nobody here asks for ssh2's server, or for its agents of HTTP, which load all of TLS.
+    bundler.onLoad({ filter: /\/ssh2\/lib\/(http-agents|server)\.js$/ }, () => ({ contents: '' }))
     // To import a module of Node's is to load all that it would load on demand, such as WebCrypto.
     // The bare names are those that node-ssh imports and that have such parts.
     bundler.onResolve({ filter: /^(node:.*|assert|crypto|fs)$/ }, ({ kind, path }) =>

@@ -21,7 +21,23 @@ export function connectTcp(target: TcpTarget): Promise<Socket> {
       socket.off('error', reject)
       // An error between two listeners must not end the process; the close that follows tells.
       socket.on('error', () => undefined)
-      resolve(socket)
+      resolve(writingTogether(socket))
     })
   })
+}
+
+/**
+ * What is written in one go leaves in one segment. ssh2 writes a packet's length, body and tag one
+ * by one, and without Nagle's delay each would be sent, and wake the other side, by itself.
+ */
+function writingTogether(socket: Socket): Socket {
+  const write = socket.write.bind(socket) as (...parts: unknown[]) => boolean
+  socket.write = (...parts: unknown[]) => {
+    if (socket.writableCorked === 0) {
+      socket.cork()
+      process.nextTick(() => socket.uncork())
+    }
+    return write(...parts)
+  }
+  return socket
 }
