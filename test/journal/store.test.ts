@@ -143,6 +143,13 @@ test('runs that begin at the same moment for the first time have one key', async
   for (const sealed of seal) assert.equal(sealOf(shared).open(sealed, 'it'), 'text')
 })
 
+test('no two entries are sealed with one nonce', () => {
+  const seal = sealOf(join(folder, 'nonces'))
+  const sealed = Array.from({ length: 1000 }, () => seal.close('text', 'it'))
+  assert.equal(new Set(sealed).size, sealed.length)
+  for (const each of sealed) assert.equal(seal.open(each, 'it'), 'text')
+})
+
 test('handlers that are owed are kept by host and play until they are paid', async () => {
   const owed = new Owed(folder, '/p.yml')
   owed.note('play', 'a', ['restart', 'reload'])

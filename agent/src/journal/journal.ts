@@ -117,9 +117,12 @@ export class Journal {
   }
 
   finish(place: TaskPlace, title: string, status: string, outcome: Plain): void {
-    const sealed = this.#close(outcome, `done ${placeKey(place)}`)
+    const key = placeKey(place)
+    const sealed = this.#close(outcome, `done ${key}`)
+    const hasActed = this.#started.has(key)
     this.#add({ kind: 'done', at: placeWord(place), host: place.host, title, status, sealed })
-    this.#settleLater()
+    // What has only looked can look again: it comes to the disk before the next change, by `start`.
+    if (hasActed) this.#settleLater()
   }
 
   /** The items of a loop, as they were when it began. */

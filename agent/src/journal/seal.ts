@@ -11,10 +11,13 @@ const KEY_BYTES = 32
 /** Of a GCM nonce; chosen at random, as a key seals far fewer than 2^32 entries. */
 const NONCE_BYTES = 12
 const TAG_BYTES = 16
+/** Asking for randomness costs more than sealing does, whatever is asked for. */
+const NONCES_AT_ONCE = 256
 
 export class Seal {
   /** A cipher is made of it ten times as fast as of bytes, and each task of each host needs one. */
   readonly #key: KeyObject
+  #unused: Buffer = Buffer.alloc(0)
 
   constructor(key: Buffer) {
     this.#key = createSecretKey(key)
@@ -22,11 +25,17 @@ export class Seal {
 
   /** `about` is not sealed, but what comes out is of no use with another. */
   close(text: string, about: string): string {
-    const nonce = randomBuffer(NONCE_BYTES)
+    const nonce = this.#nonce()
     const cipher = createCipheriv('aes-256-gcm', this.#key, nonce)
     cipher.setAAD(Buffer.from(about))
     const body = Buffer.concat([cipher.update(text, 'utf8'), cipher.final()])
     return Buffer.concat([nonce, cipher.getAuthTag(), body]).toString('base64')
+  }
+
+  #nonce(): Buffer {
+    const all = this.#unused.length > 0 ? this.#unused : randomBuffer(NONCES_AT_ONCE * NONCE_BYTES)
+    this.#unused = all.subarray(NONCE_BYTES)
+    return all.subarray(0, NONCE_BYTES)
   }
 
   /** Throws JOURNAL when the text was not sealed by this key and about the same. */
