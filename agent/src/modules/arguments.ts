@@ -45,8 +45,8 @@ export function checkNames(module: Module, given: readonly string[]): ArgumentMi
     }
     seen.set(known, name)
   }
-  for (const [name, schema] of Object.entries(module.params.shape)) {
-    if (seen.has(name) || (schema as z.ZodType).safeParse(undefined).success) continue
+  for (const name of signatureOf(module).required) {
+    if (seen.has(name)) continue
     mistakes.push({
       name: undefined,
       message: `${module.name} needs the argument ${name}`,
@@ -113,6 +113,37 @@ export function metaOf(schema: z.ZodType): Record<string, unknown> {
   return { ...below, ...schema.meta() }
 }
 
+/** What a module's schema says, whatever is given. */
+interface Signature {
+  /** What arguments are that are not given. */
+  readonly defaults: Readonly<Record<string, unknown>>
+  readonly required: readonly string[]
+  /** Those that keep their Python types: a content that is a dict, a fact that is a float. */
+  readonly raw: ReadonlySet<string>
+}
+
+/** Found once: a task names three of its module's twenty arguments, on each host anew. */
+const signatures = new Map<Module, Signature>()
+
+function signatureOf(module: Module): Signature {
+  const known = signatures.get(module)
+  if (known !== undefined) return known
+  const defaults: Record<string, unknown> = {}
+  const required: string[] = []
+  const raw = new Set<string>()
+  for (const [name, schema] of Object.entries<z.ZodType>(module.params.shape)) {
+    const absent = schema.safeParse(undefined)
+    if (!absent.success) required.push(name)
+    // All tasks share it.
+    else if (absent.data !== undefined) defaults[name] = Object.freeze(absent.data)
+    const meta = metaOf(schema)
+    if (meta['type'] === 'raw' && !('pattern' in meta) && name !== 'mode') raw.add(name)
+  }
+  const signature = { defaults, required, raw }
+  signatures.set(module, signature)
+  return signature
+}
+
 export type ParsedArguments =
   | { readonly params: Record<string, unknown> }
   | { readonly unknown: Unknown }
@@ -120,36 +151,33 @@ export type ParsedArguments =
 
 /** Rendered arguments as the module takes them; an Unknown where it cannot take one is told. */
 export function parseArguments(module: Module, given: ReadonlyMap<string, Value>): ParsedArguments {
-  const plain: Record<string, unknown> = {}
-  const later: Record<string, Unknown> = {}
+  const { defaults, required, raw } = signatureOf(module)
+  const params = { ...defaults }
+  let mistake: ArgumentMistake | undefined
   for (const [name, value] of given) {
     const known = canonicalName(module, name)
     if (known === undefined) return { mistake: unknownName(module, name) }
+    const schema = schemaOf(module, known)
     const unknown = findUnknown(value)
-    if (unknown === undefined) plain[known] = passesAsIs(module, known) ? value : toPlain(value)
-    else if (module.isOpen === true) plain[known] = value
-    else if (module.unknownParams?.includes(known) === true) later[known] = unknown
-    else return { unknown }
+    if (unknown !== undefined && module.isOpen !== true) {
+      if (module.unknownParams?.includes(known) !== true) return { unknown }
+      params[known] = unknown
+    } else if (schema !== undefined) {
+      const isAsIs = raw.has(known) || unknown !== undefined
+      const parsed = schema.safeParse(isAsIs ? value : toPlain(value))
+      if (!parsed.success) mistake ??= mistakeOf(module, name, value, parsed.error)
+      params[known] = parsed.data
+    } else if (known !== '__proto__') {
+      params[known] = value
+    }
   }
-  const schema = module.isOpen === true ? module.params.loose() : module.params
-  const parsed = schema.safeParse({ ...plain, ...placeholders(later) })
-  if (parsed.success) return { params: { ...parsed.data, ...later } }
-  const name = String(parsed.error.issues[0]?.path[0] ?? '')
-  const missing = checkNames(module, [...given.keys()])[0]
-  if (missing !== undefined) return { mistake: missing }
-  return { mistake: mistakeOf(module, name, given.get(name) ?? null, parsed.error) }
+  if (mistake === undefined && required.every((name) => name in params)) return { params }
+  const first = checkNames(module, [...given.keys()])[0] ?? mistake
+  return first === undefined ? { params } : { mistake: first }
 }
 
-/** A raw value keeps its Python types: a content that is a dict, a fact that is a float. */
-function passesAsIs(module: Module, name: string): boolean {
-  const schema = module.params.shape[name]
-  if (schema === undefined) return module.isOpen === true
-  const meta = metaOf(schema as z.ZodType)
-  return meta['type'] === 'raw' && !('pattern' in meta) && name !== 'mode'
-}
-
-function placeholders(later: Record<string, Unknown>): Record<string, string> {
-  return Object.fromEntries(Object.keys(later).map((name) => [name, '']))
+function schemaOf({ params: { shape } }: Module, name: string): z.ZodType | undefined {
+  return Object.hasOwn(shape, name) ? (shape[name] as z.ZodType) : undefined
 }
 
 /** Paths of a module's arguments: those whose schema says so. */

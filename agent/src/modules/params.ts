@@ -6,18 +6,23 @@ import * as z from 'zod'
 const TRUE_WORDS = new Set(['y', 'yes', 'on', '1', 'true', 't', '1.0'])
 const FALSE_WORDS = new Set(['n', 'no', 'off', '0', 'false', 'f', '0.0'])
 
-/** A string; numbers and booleans are spelled as Python spells them. */
-export function text() {
-  return z.preprocess(spell, z.string()).meta({ type: 'str' })
+/**
+ * One schema for all arguments of a type. A schema never changes, and making them anew for a
+ * thousand arguments is a tenth of a short run.
+ */
+function shared<T>(make: () => T): () => T {
+  const schema = make()
+  return () => schema
 }
+
+/** A string; numbers and booleans are spelled as Python spells them. */
+export const text = shared(() => z.preprocess(spell, z.string()).meta({ type: 'str' }))
 
 /** A path on the host; `~` is the home of the user that the task works as. */
-export function path() {
-  return z.preprocess(spell, z.string().min(1)).meta({ type: 'path' })
-}
+export const path = shared(() => z.preprocess(spell, z.string().min(1)).meta({ type: 'path' }))
 
-export function bool() {
-  return z
+export const bool = shared(() =>
+  z
     .preprocess((value) => {
       if (typeof value === 'number') return value === 1 ? true : value === 0 ? false : value
       if (typeof value !== 'string') return value
@@ -25,35 +30,35 @@ export function bool() {
       if (TRUE_WORDS.has(word)) return true
       return FALSE_WORDS.has(word) ? false : value
     }, z.boolean())
-    .meta({ type: 'bool' })
-}
+    .meta({ type: 'bool' }),
+)
 
 /** What Ansible may need where files cannot be replaced at once; ours always are. */
 export function unsafeWrites() {
   return bool().default(false).describe('accepted; files are always written whole')
 }
 
-export function int() {
-  return z
+export const int = shared(() =>
+  z
     .preprocess((value) => {
       if (typeof value === 'string' && /^\s*[+-]?\d+\s*$/.test(value)) return Number(value)
       return value
     }, z.int())
-    .meta({ type: 'int' })
-}
+    .meta({ type: 'int' }),
+)
 
-export function float() {
-  return z
+export const float = shared(() =>
+  z
     .preprocess((value) => {
       if (typeof value === 'string' && value.trim() !== '') return Number(value)
       return value
     }, z.number())
-    .meta({ type: 'float' })
-}
+    .meta({ type: 'float' }),
+)
 
 /** A list of strings; `a,b` is two of them, a single number one. */
-export function words() {
-  return z
+export const words = shared(() =>
+  z
     .preprocess((value) => {
       if (typeof value === 'string') {
         return value === '' ? [] : value.split(',').map((word) => word.trim())
@@ -61,8 +66,8 @@ export function words() {
       if (Array.isArray(value)) return value.map(spell)
       return value === undefined || value === null ? value : [spell(value)]
     }, z.array(z.string()))
-    .meta({ type: 'list', elements: 'str' })
-}
+    .meta({ type: 'list', elements: 'str' }),
+)
 
 /** One of a few words. */
 export function choice<const T extends readonly [string, ...string[]]>(choices: T) {
@@ -70,23 +75,21 @@ export function choice<const T extends readonly [string, ...string[]]>(choices: 
 }
 
 /** Anything, as it is. */
-export function raw() {
-  return z.unknown().meta({ type: 'raw' })
-}
+export const raw = shared(() => z.unknown().meta({ type: 'raw' }))
 
 export function dict() {
   return z.record(z.string(), z.unknown()).meta({ type: 'dict' })
 }
 
 /** Permission bits: an octal number, its digits, or symbols; parsed by `parseMode`. */
-export function mode() {
-  return z
+export const mode = shared(() =>
+  z
     .union([z.int(), z.string()])
     .refine((value) => typeof value === 'number' || isModeText(value), {
       error: 'is not a mode: write it quoted, as "0644" or "u=rw,g=r,o="',
     })
-    .meta({ type: 'raw' })
-}
+    .meta({ type: 'raw' }),
+)
 
 function isModeText(value: string): boolean {
   return (
