@@ -178,8 +178,8 @@ test('a fact never says how to connect; what an author writes does', () => {
   for (const name of CONNECTION) {
     const variables = new HostVariables('h', [])
     variables.addFacts(new Map([[name, 'evil']]))
+    const layers = () => layersOf(variables, NO_PLAY, undefined, new Map())
     const reads = () => {
-      const layers = layersOf(variables, NO_PLAY, undefined, new Map())
       const context = {}
       const magic = { magic: () => undefined, magicNames: [], isMissingFact: () => false }
       return new VariableScope({ host: 'h1', layers, special: new Map(), ...magic, context })

@@ -142,6 +142,15 @@ test('a failure in a block goes to rescue and then to always', () => {
   assert.deepEqual(iteration.survivors, ['a', 'b'])
 })
 
+test('who is in the play is another as soon as a host has failed', () => {
+  const items = [makeTask([0], 'one'), makeTask([1], 'two')]
+  const iteration = new Iteration<string>(['a', 'b'], items, [], lenient)
+  iteration.handle({ kind: 'start' })
+  assert.deepEqual(iteration.present, ['a', 'b'])
+  iteration.handle({ kind: 'finished', host: 'a', outcome: outcome('failed') })
+  assert.deepEqual(iteration.present, ['b'])
+})
+
 test('a failure in rescue runs always and then goes outwards', () => {
   const block: Item = {
     kind: 'block',

@@ -102,12 +102,12 @@ export function reachLayers(name: string, reached: Reached, context: CommandCont
 
 /** As ssh would have them without the variables, keywords and flags of their own. */
 function sshOptions(host: string, scope: VariableScope, flags: Flags): SshOptions {
-  const variable = (...names: string[]): string | undefined => {
+  const variable = (names: readonly string[]): string | undefined => {
     const value = names.map((name) => scope.connection(name)).find((each) => each != null)
     return value === undefined || value === null ? undefined : str(value)
   }
   return resolveSshOptions(host, {
-    address: variable(...REACH.address),
+    address: variable(REACH.address),
     ...sshArgumentsOf(variable, flags),
   })
 }

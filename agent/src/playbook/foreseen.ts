@@ -13,7 +13,7 @@ const DEPTH_MAX = 5
 /** Names of files and roles that are written out need none. */
 const NO_SCOPE = new VariableScope({
   host: '',
-  layers: [],
+  layers: () => [],
   special: new Map(),
   magic: () => undefined,
   magicNames: [],

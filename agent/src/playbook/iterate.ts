@@ -53,6 +53,7 @@ export class Iteration<R> {
   #isBroken = false
   /** By `meta: end_play`, which is for the batches that follow too. */
   #isPlayOver = false
+  #present: readonly string[] | undefined
 
   constructor(
     hosts: readonly string[],
@@ -107,10 +108,9 @@ export class Iteration<R> {
     return this.#hosts.filter((host) => host.fate === undefined).map((host) => host.name)
   }
 
-  /** Survivors that have not left the play by `meta: end_host`. */
-  get present(): string[] {
-    const left = this.#hosts.filter((host) => host.fate === undefined && !host.hasLeft)
-    return left.map((host) => host.name)
+  /** Survivors that have not left by `meta: end_host`; kept until a host ends or is forgiven. */
+  get present(): readonly string[] {
+    return (this.#present ??= this.#hosts.filter(isPresent).map((host) => host.name))
   }
 
   fateOf(name: string): 'failed' | 'unreachable' | undefined {
@@ -157,6 +157,7 @@ export class Iteration<R> {
       host.task = task
       if (task === undefined) {
         host.activity = 'finished'
+        this.#present = undefined
         // A failure may leave the outermost block only once its `always` is through.
         if (host.cursor.isFailed) host.fate ??= 'failed'
         if (this.#force(host)) continue
@@ -258,6 +259,7 @@ export class Iteration<R> {
       }
     }
     if (task.args.free?.value === 'clear_host_errors') {
+      this.#present = undefined
       for (const other of this.#hosts) {
         other.fate = undefined
         other.losses.length = 0
@@ -275,7 +277,7 @@ export class Iteration<R> {
         this.#proceed(host)
       }
     }
-    this.#begin()
+    if (this.#policy.strategy === 'host_pinned') this.#begin()
     const front = this.#front()
     if (!this.#isLinear) {
       this.#report(undefined, effects)
@@ -364,15 +366,15 @@ export class Iteration<R> {
   #release(front: readonly number[], effects: Effect<R>[]): void {
     for (const host of this.#hosts) {
       const { task, activity } = host
-      if (task === undefined) continue
+      if (task === undefined || activity === 'running') continue
       const isAtFront = !this.#isLinear || comparePaths(task.path, front) === 0
       if (activity === 'waiting' && isAtFront) {
         host.activity = 'running'
         effects.push({ kind: 'release', host: host.name })
       } else if (activity === 'held' && (isAtFront || !task.isGated)) {
         // A run_once task is run by the first host; the others wait for its result.
-        const first = this.#hosts.find((other) => isSame(other.task, task))
-        if (this.#isRunOnce(task) && first !== host) continue
+        const isAtIt = (other: HostState<R>): boolean => isSame(other.task, task)
+        if (this.#isRunOnce(task) && this.#hosts.find(isAtIt) !== host) continue
         const isMaybe = task.isHandler && host.notified.get(handlerKey(task)) === 'maybe'
         host.activity = 'running'
         effects.push({ kind: 'run', host: host.name, task, isMaybe, isReleased: isAtFront })
@@ -385,6 +387,8 @@ export class Iteration<R> {
     effects.push({ kind: 'end', reason })
   }
 }
+
+const isPresent = (host: HostState<unknown>): boolean => host.fate === undefined && !host.hasLeft
 
 function isSame(a: Task | undefined, b: Task): boolean {
   return a !== undefined && comparePaths(a.path, b.path) === 0

@@ -71,7 +71,7 @@ export function reachOf(options: {
   defaults: ConnectionDefaults
 }): Reach {
   const { host, task, scope, own, defaults } = options
-  const variable = (...names: string[]): string | undefined => {
+  const variable = (names: readonly string[]): string | undefined => {
     for (const name of names) {
       const value = scope.connection(name)
       if (value !== undefined && value !== null) return str(value)
@@ -85,27 +85,26 @@ export function reachOf(options: {
   const isImplicitLocal = !options.isInInventory && LOCAL_NAMES.has(host)
   // As if the inventory had it with a variable of its own, which wins over keywords.
   const implied = isImplicitLocal ? 'local' : undefined
-  const wish =
-    variable(...REACH.connection) ?? implied ?? keyword('connection') ?? defaults.connection
-  const port = variable(...REACH.port) ?? keyword('port')
-  const timeout = variable(...REACH.timeout)
-  const isChecked = variable(...REACH.isHostKeyChecked)
+  const wish = variable(REACH.connection) ?? implied ?? keyword('connection') ?? defaults.connection
+  const port = variable(REACH.port) ?? keyword('port')
+  const timeout = variable(REACH.timeout)
+  const isChecked = variable(REACH.isHostKeyChecked)
   const connection = connectionOf(wish ?? 'ssh', task, host)
-  const user = variable(...REACH.user) ?? keyword('remote_user') ?? defaults.user
+  const user = variable(REACH.user) ?? keyword('remote_user') ?? defaults.user
   const login = connection === 'local' ? userName() : user
   return {
     host,
     owner: options.owner,
     connection,
     ssh: {
-      address: variable(...REACH.address),
+      address: variable(REACH.address),
       port: port === undefined ? undefined : Number(port),
       user,
-      keyFile: variable(...REACH.keyFile) ?? defaults.privateKey,
-      password: variable(...REACH.password) ?? defaults.password,
+      keyFile: variable(REACH.keyFile) ?? defaults.privateKey,
+      password: variable(REACH.password) ?? defaults.password,
       ...sshArgumentsOf(variable, defaults),
       isHostKeyChecked: isChecked === undefined ? defaults.isHostKeyChecked : isYes(isChecked),
-      isMember: variable('cluster_os_node') !== undefined,
+      isMember: variable(['cluster_os_node']) !== undefined,
       connectLimitMs: timeout === undefined ? defaults.connectLimitMs : Number(timeout) * 1000,
     },
     become: becomeOf(variable, keyword, { ...options, login }),
@@ -114,13 +113,13 @@ export function reachOf(options: {
 
 /** Arguments for ssh, of variables and what stands behind them, in the order in which they count. */
 export function sshArgumentsOf(
-  variable: (...names: string[]) => string | undefined,
+  variable: (names: readonly string[]) => string | undefined,
   defaults: { readonly sshArgs?: string | undefined; readonly sshCommonArgs?: string | undefined },
 ): Pick<SshWishes, 'firstArguments' | 'arguments'> {
-  const common = variable(...REACH.sshCommonArgs) ?? defaults.sshCommonArgs
-  const more = [common, variable(...REACH.sshExtraArgs)].filter((text) => text !== undefined)
+  const common = variable(REACH.sshCommonArgs) ?? defaults.sshCommonArgs
+  const more = [common, variable(REACH.sshExtraArgs)].filter((text) => text !== undefined)
   return {
-    firstArguments: variable(...REACH.sshArgs) ?? defaults.sshArgs,
+    firstArguments: variable(REACH.sshArgs) ?? defaults.sshArgs,
     arguments: more.join(' '),
   }
 }
@@ -137,7 +136,7 @@ function connectionOf(wish: string, task: Task, host: string): 'ssh' | 'local' {
 export const BECOME_METHODS = ['sudo', 'su', 'doas'] as const
 
 function becomeOf(
-  variable: (...names: string[]) => string | undefined,
+  variable: (names: readonly string[]) => string | undefined,
   keyword: (name: string) => string | undefined,
   options: {
     task: Task
@@ -147,7 +146,7 @@ function becomeOf(
   },
 ): Become | undefined {
   const { task, own, defaults } = options
-  const said = variable(...REACH.become)
+  const said = variable(REACH.become)
   const isWanted =
     said === undefined
       ? task.keywords.has('become')
@@ -156,7 +155,7 @@ function becomeOf(
       : isYes(said)
   if (!isWanted) return undefined
   const method =
-    variable(...REACH.becomeMethod) ?? keyword('become_method') ?? defaults.becomeMethod ?? 'sudo'
+    variable(REACH.becomeMethod) ?? keyword('become_method') ?? defaults.becomeMethod ?? 'sudo'
   const found = BECOME_METHODS.find((name) => name === method)
   if (found === undefined) {
     throw new ClusterError('KEYWORD_UNSUPPORTED', `become_method ${method} is not supported`, {
@@ -164,17 +163,17 @@ function becomeOf(
       hint: `use ${BECOME_METHODS.join(', ')}`,
     })
   }
-  const user = variable(...REACH.becomeUser) ?? keyword('become_user') ?? defaults.becomeUser
+  const user = variable(REACH.becomeUser) ?? keyword('become_user') ?? defaults.becomeUser
   // Becoming who one is needs nothing, as in Ansible: root on a host without sudo stays root.
   if ((user ?? 'root') === options.login) return undefined
-  const password = variable(...REACH.becomePassword)
+  const password = variable(REACH.becomePassword)
   const flags =
-    variable('ansible_become_flags', `ansible_${found}_flags`) ?? keyword('become_flags')
+    variable(['ansible_become_flags', `ansible_${found}_flags`]) ?? keyword('become_flags')
   return {
     method: found,
     user: user ?? 'root',
     password: password ?? defaults.becomePassword,
-    program: variable('ansible_become_exe', `ansible_${found}_exe`) ?? keyword('become_exe'),
+    program: variable(['ansible_become_exe', `ansible_${found}_exe`]) ?? keyword('become_exe'),
     flags: flags === undefined ? undefined : splitWords(flags),
   }
 }

@@ -23,7 +23,8 @@ export class NeedsFacts extends Error {
 
 export interface ScopeOptions {
   readonly host: string
-  readonly layers: readonly Layer[]
+  /** Highest first. Asked once, and by most scopes never: few keywords are templates. */
+  readonly layers: () => readonly Layer[]
   /** Loop items and the like: above everything. */
   readonly special: ReadonlyMap<string, Value>
   /** inventory_hostname, groups, hostvars ... made when asked for. */
@@ -41,6 +42,9 @@ export class VariableScope implements Scope {
   readonly #rendered = new Map<string, Value>()
   readonly #open: string[] = []
   #added: (name: string) => Found | undefined = () => undefined
+  #knownLayers: readonly Layer[] | undefined
+  #authorsLayers: readonly Layer[] | undefined
+  #context: TemplateContext | undefined
 
   constructor(options: ScopeOptions) {
     this.#options = options
@@ -60,7 +64,11 @@ export class VariableScope implements Scope {
   }
 
   get context(): TemplateContext {
-    return { ...this.#options.context, scope: this }
+    return (this.#context ??= { ...this.#options.context, scope: this })
+  }
+
+  get #layers(): readonly Layer[] {
+    return (this.#knownLayers ??= this.#options.layers())
   }
 
   /** Names below all layers, which `connection` does not ask. */
@@ -88,18 +96,18 @@ export class VariableScope implements Scope {
 
   names(): string[] {
     const names = new Set([...this.#options.special.keys(), ...this.#options.magicNames])
-    for (const layer of this.#options.layers) for (const name of layer.names()) names.add(name)
+    for (const layer of this.#layers) for (const name of layer.names()) names.add(name)
     return [...names]
   }
 
   /** A variable as it was written, with its origin. */
   find(name: string): Found | undefined {
-    const { special, magic, layers } = this.#options
+    const { special, magic } = this.#options
     const own = special.get(name)
     if (own !== undefined) return { value: own, origin: 'the loop', layer: 'loop' }
     const made = magic(name)
     if (made !== undefined) return { value: made, origin: 'the run', layer: 'magic variables' }
-    for (const layer of layers) {
+    for (const layer of this.#layers) {
       const found = layer.get(name)
       if (found !== undefined) return { ...found, layer: layer.name }
     }
@@ -110,7 +118,7 @@ export class VariableScope implements Scope {
   findAll(name: string): Found[] {
     const first = this.find(name)
     if (first === undefined) return []
-    const all = this.#options.layers.flatMap((layer): Found[] => {
+    const all = this.#layers.flatMap((layer): Found[] => {
       const found = layer.get(name)
       return found === undefined ? [] : [{ ...found, layer: layer.name }]
     })
@@ -121,9 +129,9 @@ export class VariableScope implements Scope {
 
   /** A variable that says how to connect: never from facts or registers. */
   connection(name: string): Value | undefined {
-    for (const layer of this.#options.layers) {
-      if (layer.isFromHost) continue
-      const found = layer.get(name)
+    const layers = (this.#authorsLayers ??= this.#layers.filter(({ isFromHost }) => !isFromHost))
+    for (let at = 0; at < layers.length; at += 1) {
+      const found = layers[at]?.get(name)
       if (found !== undefined) return render(found.value, this.context)
     }
     return undefined

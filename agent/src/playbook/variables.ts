@@ -40,10 +40,16 @@ export class HostVariables {
   wereFactsGathered = false
   /** Set once check mode cannot tell which variables a file brings: any name may be one of them. */
   mayHaveMore: Unknown | undefined
+  /** Views of the above, highest first: what tasks have made. */
+  readonly madeLayers: readonly Layer[]
+  /** Facts, and `ansible_local` and the like, under their full names. */
+  readonly factLayer: Layer
 
   constructor(host: string, inventory: readonly VarLayer[]) {
     this.host = host
     this.inventory = inventory
+    this.madeLayers = madeLayers(this)
+    this.factLayer = mapLayer('facts', this.facts, `fact of ${host}`, true)
   }
 
   setFact(name: string, value: Value, isHostMade: boolean): void {
@@ -94,11 +100,7 @@ function mapLayer(
   }
 }
 
-function staticLayer(layer: StaticLayer): Layer {
-  return placedLayer(layer.name, layer.vars, layer.isHostMade === true)
-}
-
-function placedLayer(name: string, vars: ReadonlyMap<string, Placed>, isHostMade = false): Layer {
+function staticLayer({ name, vars, isHostMade = false }: StaticLayer): Layer {
   return {
     name,
     isFromHost: false,
@@ -121,11 +123,6 @@ function inventoryLayer(layer: VarLayer): Layer {
   }
 }
 
-/** Facts, and `ansible_local` and the like, under their full names. */
-function factLayer(variables: HostVariables): Layer {
-  return mapLayer('facts', variables.facts, `fact of ${variables.host}`, true)
-}
-
 /** set_fact is an author's word; a register came from the host. */
 function madeLayers(variables: HostVariables): Layer[] {
   const { made, authored, host } = variables
@@ -142,6 +139,7 @@ function madeLayers(variables: HostVariables): Layer[] {
   return [
     pick(true, 'set_fact', `set_fact on ${host}`),
     pick(false, 'registered variables', `registered on ${host}`),
+    mapLayer('include_vars', variables.included, 'include_vars'),
   ]
 }
 
@@ -166,22 +164,24 @@ export function layersOf(
 ): Layer[] {
   const role = task?.role
   const otherRoles = play.roles.filter(({ vars }) => vars !== role?.vars).toReversed()
-  return [
-    placedLayer('extra vars', extra),
-    ...(task?.includeLayers.toReversed().map(staticLayer) ?? []),
-    ...(role === undefined ? [] : [staticLayer(role.params)]),
-    ...madeLayers(variables),
-    mapLayer('include_vars', variables.included, 'include_vars'),
-    ...(task?.layers.toReversed().map(staticLayer) ?? []),
-    ...(role === undefined ? [] : [staticLayer(role.vars)]),
-    ...otherRoles.flatMap(({ vars, given }) => [staticLayer(vars), staticLayer(given)]),
-    ...play.files.toReversed().map(staticLayer),
-    staticLayer(play.vars),
-    factLayer(variables),
-    ...variables.inventory.toReversed().map(inventoryLayer),
-    ...(role === undefined ? [] : [staticLayer(role.defaults)]),
-    ...otherRoles.map(({ defaults }) => staticLayer(defaults)),
-  ]
+  const layers: Layer[] = []
+  // Most are empty, and each would be asked for each name.
+  const add = (layer: StaticLayer | undefined): void => {
+    if (layer !== undefined && layer.vars.size > 0) layers.push(staticLayer(layer))
+  }
+  add({ name: 'extra vars', vars: extra })
+  task?.includeLayers.toReversed().forEach(add)
+  add(role?.params)
+  layers.push(...variables.madeLayers)
+  task?.layers.toReversed().forEach(add)
+  add(role?.vars)
+  otherRoles.flatMap(({ vars, given }) => [vars, given]).forEach(add)
+  play.files.toReversed().forEach(add)
+  add(play.vars)
+  layers.push(variables.factLayer, ...variables.inventory.toReversed().map(inventoryLayer))
+  add(role?.defaults)
+  for (const { defaults } of otherRoles) add(defaults)
+  return layers
 }
 
 /** `ansible_facts`: facts under their short names. */

@@ -188,11 +188,10 @@ export class World {
   ): VariableScope {
     const variables = this.variables(host)
     const { extraVars, isCheck, watch } = this.options
-    const all = layersOf(variables, place?.layers ?? NO_PLAY, task, extraVars)
-    const layers = watchedLayers(all, host, watch)
+    const play = place?.layers ?? NO_PLAY
     const scope: VariableScope = new VariableScope({
       host,
-      layers,
+      layers: () => watchedLayers(layersOf(variables, play, task, extraVars), host, watch),
       special,
       magicNames: MAGIC,
       magic: (name) =>
