@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ExecutorWish } from '../../agent/src/executor/start.ts'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { localZone, offsetText, pause, systemClock } from '../../agent/src/sys/clock.ts'
 import { callCli } from '../cli/call.ts'
 import { suite } from '../harness.ts'
 import { startSshd, type TestSshd } from '../host/sshd.ts'
@@ -132,6 +132,17 @@ test('what a host cannot know the controller does, and the host goes on', async 
     assert.equal(readFileSync(join(folder, 'said'), 'utf8'), 'from here')
     assert.equal(readFileSync(join(folder, 'word'), 'utf8'), 'of a file')
     assert.equal(readFileSync(join(folder, 'own'), 'utf8'), 'of k')
+    assert.deepEqual(left, [])
+  })
+})
+
+test("the name of the time zone is the controller's to tell", async () => {
+  const content = "{{ '%Z %z' | strftime }}"
+  const tasks = [{ name: 'zone', template: { src: 'zone.j2', dest: '{{ folder }}/zone' } }]
+  await within({ tasks, files: { 'zone.j2': content } }, async ({ folder, run, left }) => {
+    assert.deepEqual(await run(), { code: 0, said: ['h zone changed'] })
+    const { name, offsetMinutes } = localZone(systemClock.wall())
+    assert.equal(readFileSync(join(folder, 'zone'), 'utf8'), `${name} ${offsetText(offsetMinutes)}`)
     assert.deepEqual(left, [])
   })
 })

@@ -53,13 +53,13 @@ function placesOf({ action, args, searchFolders }: Task): string[] {
 
 /** Undefined for what is not sent: a folder, a vault, a large file. */
 function describe(path: string, kind: SentFile['kind'], files: AuthorFiles): SentFile | undefined {
-  const nothing = { path, kind, mode: undefined, stamp: undefined, zone: undefined }
+  const nothing = { path, kind, mode: undefined, stamp: undefined, offsetMinutes: undefined }
   if (kind === undefined) return { ...nothing, content: undefined }
   const content = kind === 'file' ? files.read(path) : undefined
   if (content === undefined || content.length > FILE_BYTES_MAX || isVault(content)) return undefined
   const stamp = files.stamp(path)
-  const zone = stamp && localZone(stamp.modifiedMs)
-  return { path, kind, mode: files.mode(path), stamp, zone, content }
+  const offsetMinutes = stamp && localZone(stamp.modifiedMs).offsetMinutes
+  return { path, kind, mode: files.mode(path), stamp, offsetMinutes, content }
 }
 
 /** Files as a host reads them. */

@@ -92,11 +92,11 @@ class Writer {
   }
 
   #thing(value: object): Thing {
-    if (value instanceof Tuple) return ['t', ...[...value].map((item) => this.#slot(item))]
-    if (Array.isArray(value)) return ['a', ...value.map((item) => this.#slot(item))]
-    if (value instanceof Map) {
-      return ['m', ...[...value].flatMap(([key, item]) => [this.#slot(key), this.#slot(item)])]
+    if (Object.getPrototypeOf(value) === Object.prototype) {
+      return isModule(value) ? ['M', value.name] : this.#object(value)
     }
+    if (value instanceof Map) return this.#dict(value)
+    if (Array.isArray(value)) return this.#list(value instanceof Tuple ? 't' : 'a', value)
     if (Buffer.isBuffer(value)) return ['b', value.toString('base64')]
     if (value instanceof Sealed) return ['secret']
     if (value instanceof Template) return ['T', this.#slot(value.source), this.#slot(value.origin)]
@@ -110,27 +110,36 @@ class Writer {
     if (value instanceof ClusterError) {
       return ['e', value.code, value.message, this.#slot(value.hint), this.#slot(value.where)]
     }
-    if (isModule(value)) return ['M', value.name]
-    if (Object.getPrototypeOf(value) !== Object.prototype) {
-      throw new Unsendable(value.constructor.name)
-    }
-    return this.#object(value)
+    throw new Unsendable(value.constructor.name)
+  }
+
+  #list(kind: string, list: readonly unknown[]): Thing {
+    const thing: [string, ...Slot[]] = [kind]
+    for (const item of list) thing.push(this.#slot(item))
+    return thing
+  }
+
+  #dict(dict: ReadonlyMap<unknown, unknown>): Thing {
+    const thing: [string, ...Slot[]] = ['m']
+    dict.forEach((item, key) => {
+      thing.push(this.#slot(key), this.#slot(item))
+    })
+    return thing
   }
 
   #object(value: object): Thing {
-    const entries = Object.entries(value)
-    const names = entries.map(([name]) => name)
+    const names = Object.keys(value)
     const word = names.join('\0')
     const shape = this.#knownShapes.get(word) ?? this.#shapes.push(names) - 1
     this.#knownShapes.set(word, shape)
-    const slots = entries.map(([name, item]) => {
-      const before = this.#isVariable
-      this.#isVariable ||= name === 'vars'
-      const slot = this.#slot(item)
-      this.#isVariable = before
-      return slot
-    })
-    return ['o', shape, ...slots]
+    const thing: [string, ...Slot[]] = ['o', shape]
+    const before = this.#isVariable
+    for (const name of names) {
+      this.#isVariable = before || name === 'vars'
+      thing.push(this.#slot((value as Record<string, unknown>)[name]))
+    }
+    this.#isVariable = before
+    return thing
   }
 }
 
@@ -159,11 +168,12 @@ class Reader {
 
   #value(slot: unknown): unknown {
     if (!Array.isArray(slot)) return slot
-    const [index] = slot as (number | undefined)[]
+    const index = slot[0] as number | undefined
     if (index === undefined) return undefined
-    if (this.#made.has(index)) return this.#made.get(index)
-    const [kind = '', ...parts] = this.#graph.things[index] ?? []
-    const made = this.#make(kind, parts, index)
+    const known = this.#made.get(index)
+    if (known !== undefined) return known
+    const thing = this.#graph.things[index] ?? ['']
+    const made = this.#make(thing[0], thing.slice(1), index)
     this.#made.set(index, made)
     return made
   }
@@ -236,12 +246,14 @@ class Reader {
     return dict
   }
 
-  #object([shape, ...parts]: readonly unknown[], index: number): object {
+  #object(parts: readonly unknown[], index: number): object {
     const made: Record<string, unknown> = {}
     this.#made.set(index, made)
-    for (const [at, name] of (this.#graph.shapes[Number(shape)] ?? []).entries()) {
+    const names = this.#graph.shapes[Number(parts[0])] ?? []
+    for (let at = 0; at < names.length; at += 1) {
+      const name = String(names[at])
       if (name === '__proto__') throw new Unsendable(name)
-      made[name] = this.#value(parts[at])
+      made[name] = this.#value(parts[at + 1])
     }
     return made
   }

@@ -80,7 +80,7 @@ export function sharedPlay(start: BatchStart): SharedPlay {
     factNames: [...sources.factNames()],
     machine: sources.files.machine(),
     files,
-    zone: files.length === 0 ? undefined : localZone(systemClock.wall()),
+    offsetMinutes: localZone(systemClock.wall()).offsetMinutes,
   }
 }
 

@@ -27,7 +27,7 @@ import { TaskRuns } from '../playbook/taskruns.ts'
 import type { Task } from '../playbook/tree.ts'
 import { HostVariables } from '../playbook/variables.ts'
 import { World } from '../playbook/world.ts'
-import { systemClock, type Zone } from '../sys/clock.ts'
+import { systemClock } from '../sys/clock.ts'
 import { randomFraction } from '../sys/random.ts'
 import { sentFiles } from './files.ts'
 import { receive, sendTogether } from './frames.ts'
@@ -144,12 +144,10 @@ class Walk implements Partner {
   }
 
   #outpost(): Outpost {
-    const { zone, files } = this.#play
+    const { offsetMinutes: offsetNow, files } = this.#play
     const aheadMs = this.#own.nowMs - systemClock.wall()
     const now = (): number => systemClock.wall() + aheadMs
-    const zones = new Map<number, Zone>()
-    for (const file of files)
-      if (file.stamp && file.zone) zones.set(file.stamp.modifiedMs, file.zone)
+    const offsets = new Map(files.map((file) => [file.stamp?.modifiedMs, file.offsetMinutes]))
     const once = <T>(what: string, tell: () => T): T => {
       // Two runners that ask for the same would get two answers.
       if (!this.#isTrying) throw new NeedsController(what)
@@ -160,9 +158,15 @@ class Walk implements Partner {
       now: () => once('the time', now),
       random: () => once('a random number', randomFraction),
       zone: (ms) => {
-        const known = zones.get(ms) ?? (Math.abs(ms - now()) < SAME_ZONE_MS ? zone : undefined)
-        if (known === undefined) throw new NeedsController('the time zone')
-        return known
+        const isNow = Math.abs(ms - now()) < SAME_ZONE_MS
+        const offsetMinutes = offsets.get(ms) ?? (isNow ? offsetNow : undefined)
+        if (offsetMinutes === undefined) throw new NeedsController('the time zone')
+        return {
+          offsetMinutes,
+          get name(): string {
+            throw new NeedsController('the name of the time zone')
+          },
+        }
       },
       transport: (reach) => this.#transport(reach),
     }

@@ -9,7 +9,6 @@ import type { Attempt } from '../playbook/execute.ts'
 import type { RunOptions } from '../playbook/options.ts'
 import type { Policy } from '../playbook/steps.ts'
 import type { Item, Placed, Play, StaticLayer } from '../playbook/tree.ts'
-import type { Zone } from '../sys/clock.ts'
 import { Float, isDict, OMIT, Timestamp, Undefined, Unknown, type Value } from '../value/value.ts'
 import type { Graph } from './graph.ts'
 
@@ -61,7 +60,8 @@ export interface SentFile {
   readonly kind: 'file' | 'folder' | 'other' | undefined
   readonly mode: number | undefined
   readonly stamp: { readonly owner: string; readonly modifiedMs: number } | undefined
-  readonly zone: Zone | undefined
+  /** Of the controller's zone when the file was changed. */
+  readonly offsetMinutes: number | undefined
   readonly content: Buffer | undefined
 }
 
@@ -82,7 +82,8 @@ export interface SharedPlay {
   readonly factNames: readonly string[]
   readonly machine: string
   readonly files: readonly SentFile[]
-  readonly zone: Zone | undefined
+  /** Of the controller's zone now. Its name is not sent: finding it takes longer than a play. */
+  readonly offsetMinutes: number
 }
 
 /** What one host is given. */

@@ -19,9 +19,12 @@ export function runLean(): void {
   set([...OPTIMISE_LATE, '--no-sparkplug', '--optimize-for-size', '--max-semi-space-size=1'])
 }
 
-/** For milliseconds of work now and then: a young generation that grows costs page faults. */
+/**
+ * For milliseconds of work now and then: a young generation that grows costs page faults, and a
+ * play calls its thousand functions too seldom for V8 to take them out of the interpreter.
+ */
 export function runInBursts(): void {
-  set([...OPTIMISE_LATE, '--semi-space-growth-factor=1'])
+  set([...OPTIMISE_LATE, '--semi-space-growth-factor=1', '--always-sparkplug'])
 }
 
 /** What is loaded from now on is compiled whole, not each function at its first call. */
