@@ -1,5 +1,5 @@
-// Bundles the command line into one file, dist/cluster-os.mjs, and the agent into two, a loader and
-// its body, each small so that it starts fast. Not here: packaging them as a .deb.
+// Bundles the command line, dist/cluster-os.mjs, and the agent, each into a loader and its body, so
+// that they start fast. Not here: packaging them as a .deb.
 import { chmodSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { build, type Plugin } from 'esbuild'
@@ -11,10 +11,12 @@ const root = resolve(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(resolve(root, 'package.json'), 'utf8')) as {
   readonly version: string
 }
+const COMMANDS = 'cluster-os-commands.mjs'
 const DAEMON = 'cluster-os-daemon.mjs'
 /** Each program with the file that it begins at. */
 const ENTRIES: Record<(typeof PROGRAMS)[number], string> = {
-  'cluster-os.mjs': 'agent/src/main.ts',
+  'cluster-os.mjs': 'agent/src/start.ts',
+  [COMMANDS]: 'agent/src/main.ts',
   'cluster-os-agent.mjs': 'agent/src/agentstart.ts',
   [DAEMON]: 'agent/src/agentmain.ts',
 }
@@ -79,6 +81,9 @@ async function bundle(entry: string, target: string): Promise<void> {
         'const __dirname = import.meta.dirname',
         'const __filename = import.meta.filename',
         ...(entry === ENTRIES[DAEMON] ? [LAZY_AGAIN] : []),
+        ...(entry === ENTRIES[COMMANDS]
+          ? [`if (import.meta.url.endsWith('?whole')) ${LAZY_AGAIN}`]
+          : []),
       ].join('\n'),
     },
     legalComments: 'none',

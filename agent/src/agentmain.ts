@@ -23,8 +23,14 @@ const abort = new AbortController()
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => abort.abort())
 
 const { values } = parseArgs({
-  options: { settings: { type: 'string' }, service: { type: 'boolean' } },
+  options: {
+    settings: { type: 'string' },
+    service: { type: 'boolean' },
+    load: { type: 'boolean' },
+  },
 })
+// For the package's postinst: Node has made of the program what it keeps.
+if (values.load === true) process.exit(0)
 const file = values.settings ?? SETTINGS_FILE
 const before = marks()
 try {

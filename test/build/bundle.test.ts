@@ -1,8 +1,16 @@
-// Goal: the product in one file does what the sources do. Method: it is built into dist and run by
+// Goal: the bundled product does what the sources do. Method: it is built into dist and run by
 // the pinned Node, away from the sources.
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { PROGRAMS } from '../../agent/src/commands/digest.ts'
@@ -42,6 +50,18 @@ test('the bundle runs a playbook, templates and a shell with it', () => {
   writeFileSync(join(folder, 'p.yml'), playbook.replace('dest: made', `dest: ${folder}/made`))
   run('run', 'p.yml')
   assert.equal(readFileSync(join(folder, 'made'), 'utf8'), 'linux\n')
+})
+
+test('for commands that walk plays all of the program is kept compiled, for others not', () => {
+  const keptBytes = (...words: readonly string[]): number => {
+    const cache = mkdtempSync(join(folder, 'cache-'))
+    execFileSync(process.execPath, [bundle, ...words], { env: { NODE_COMPILE_CACHE: cache } })
+    const files = readdirSync(cache, { recursive: true, encoding: 'utf8' })
+    return Math.max(...files.map((name) => statSync(join(cache, name)).size))
+  }
+  const programBytes = statSync(join(folder, 'cluster-os-commands.mjs')).size
+  assert.ok(keptBytes('run', '--help') > programBytes)
+  assert.ok(keptBytes('version') < programBytes)
 })
 
 test('the loader starts the agent, which is a file of its own', () => {

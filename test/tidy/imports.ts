@@ -31,6 +31,7 @@ const LAYERS: Record<string, number> = {
   'cli.ts': 10,
   'main.ts': 11,
   'agentmain.ts': 11,
+  'start.ts': 12,
   'agentstart.ts': 12,
 }
 
