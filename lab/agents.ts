@@ -182,16 +182,28 @@ export async function nodesWithout(
   return found.flat()
 }
 
+/** When systemd started the last of their agents, in milliseconds since 1970. */
+export async function lastStartMs(
+  nodes: readonly Pick<NodeDescription, 'container'>[],
+): Promise<number> {
+  const shown = 'systemctl show --timestamp=us+utc -P ExecMainStartTimestamp cluster-os.service'
+  const script = `date -d "$(${shown})" +%s%3N`
+  const said = await Promise.all(
+    nodes.map(({ container }) => $`docker exec ${container} sh -c ${script}`),
+  )
+  return Math.max(...said.map(({ stdout }) => Number(stdout)))
+}
+
 /** What `cluster-os members` asks, for a fraction of the work of starting it. */
 const ASK_MEMBERS = `perl -MSocket -e 'socket(S, AF_UNIX, SOCK_STREAM, 0);
   connect(S, pack_sockaddr_un("${AGENT_SOCKET}")) or exit 1;
   alarm 10; syswrite S, qq({"ask":"members"}\\n); print <S>'`
 
-/** Waits until every node lists all of them as alive; milliseconds. */
+/** Waits until every node lists all of them as alive. */
 export async function awaitMembers(
   nodes: readonly NodeDescription[],
   limitMs: number,
-): Promise<number> {
+): Promise<void> {
   const names = nodes
     .map(({ name }) => name)
     .toSorted()
@@ -212,7 +224,7 @@ ${ASK_MEMBERS}`
     const listed = await Promise.all(
       nodes.map(({ container }) => listedOn(container, asked, seconds)),
     )
-    if (listed.every((list) => list === names)) return performance.now() - startMs
+    if (listed.every((list) => list === names)) return
     if (asked === ASK_MEMBERS && performance.now() - startMs > limitMs) {
       const lists = listed.map((list, at) => `${nodes[at]?.name}: ${list || 'nobody'}`)
       const isOut = ({ name }: NodeDescription): boolean =>

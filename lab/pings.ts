@@ -63,12 +63,12 @@ export async function pingAll(
   return { lines: [...rows, ...totals], isComplete }
 }
 
-/** Waits until each reaches each, by both families; milliseconds. */
-export async function awaitPings(targets: readonly Target[], limitMs: number): Promise<number> {
+/** Waits until each reaches each, by both families. */
+export async function awaitPings(targets: readonly Target[], limitMs: number): Promise<void> {
   const startMs = performance.now()
   const { lines, isComplete } = await pingAll(targets, Math.ceil(limitMs / 1000))
   const ms = performance.now() - startMs
-  if (isComplete && ms <= limitMs) return ms
+  if (isComplete && ms <= limitMs) return
   throw new ClusterError(
     'LAB',
     `there is no whole mesh within ${limitMs} ms: ${lines.join('; ')}`,

@@ -3,7 +3,14 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { ClusterError } from '../agent/src/errors.ts'
-import { awaitMembers, ensurePackage, installAgent, nodesWithout, Operator } from './agents.ts'
+import {
+  awaitMembers,
+  ensurePackage,
+  installAgent,
+  lastStartMs,
+  nodesWithout,
+  Operator,
+} from './agents.ts'
 import { $ } from './command.ts'
 import {
   awaitRunning,
@@ -111,10 +118,18 @@ async function runByAgent(lab: Lab, nodes: readonly NodeDescription[]): Promise<
     const seed = operator.seed(`up-${Date.now()}`)
     await Promise.all(lacking.map(({ container }) => installAgent(container, deb, seed, true)))
   }
-  const ms = await awaitMembers(nodes, LISTED_WITHIN_MS)
-  say(`${nodes.length} agents list one another, ${(ms / 1000).toFixed(1)} s after the last start`)
-  const meshMs = ms + (await awaitPings(nodes, MESHED_WITHIN_MS))
-  say(`each reaches each over the mesh, ${(meshMs / 1000).toFixed(1)} s after the last start`)
+  await awaitMembers(nodes, LISTED_WITHIN_MS)
+  const listedMs = Date.now()
+  await awaitPings(nodes, MESHED_WITHIN_MS)
+  const meshedMs = Date.now()
+  if (lacking.length > 0) {
+    // Asked afterwards, so that asking takes nothing of the time that is told.
+    const startMs = await lastStartMs(nodes)
+    const after = (ms: number): string =>
+      `${((ms - startMs) / 1000).toFixed(1)} s after the last start`
+    say(`${nodes.length} agents list one another, ${after(listedMs)}`)
+    say(`each reaches each over the mesh, ${after(meshedMs)}`)
+  }
   const [first] = nodes
   if (first === undefined) return 0
   const password = await operator.moveTo(first.container)

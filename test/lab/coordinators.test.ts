@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { Dice } from '../../agent/src/gossip/dice.ts'
 import { pause, systemClock } from '../../agent/src/sys/clock.ts'
-import { ensurePackage, installAgent, newerPackage } from '../../lab/agents.ts'
+import { ensurePackage, installAgent, lastStartMs, newerPackage } from '../../lab/agents.ts'
 import { awaitPings } from '../../lab/pings.ts'
 import { labSuite } from '../harness.ts'
 import { quantile } from '../quantile.ts'
@@ -66,7 +66,9 @@ test.before(async () => {
   desired = new Desired(lab)
   const text = desired.operator.seed('nodes')
   await Promise.all(lab.nodes.map((one) => installAgent(one.container, deb, text, true)))
-  figures.add({ meshSeconds: (await awaitPings(lab.nodes, 60_000)) / 1000, through: 0 })
+  await awaitPings(lab.nodes, 60_000)
+  const meshedMs = Date.now()
+  figures.add({ meshSeconds: (meshedMs - (await lastStartMs(lab.nodes))) / 1000, through: 0 })
   await untilCoordinated()
   bundle = await desired.push('steps', lab.nodes[0] as TestNode)
   await putAsker(lab)
