@@ -92,7 +92,8 @@ export async function runCommand(
     keyring,
   )
   const step = flags.step === true ? stepper(context) : undefined
-  const options = step === undefined ? settled : { ...settled, step }
+  const own = { ...settled, isLocalNear: flags.play !== undefined }
+  const options = step === undefined ? own : { ...own, step }
   const playbooks = startedAt(loaded, flags, options).map((playbook) => onlyPlay(playbook, flags))
   try {
     for (const playbook of playbooks) checkPatterns(playbook, options)

@@ -49,6 +49,8 @@ export interface LinkOptions {
   readonly onIgnored?: (host: string, words: readonly string[]) => void
   /** The way to the machine that this process is on, where variables tell how others reach it. */
   readonly transport?: ((reach: Reach) => Transport) | undefined
+  /** Files of `connection: local` are looked at by this process, and not by programs. */
+  readonly isLocalNear?: boolean | undefined
   /** Of hosts that are reached otherwise than by an address. */
   readonly wayTo?: ((host: string) => SshWay | undefined) | undefined
 }
@@ -84,12 +86,17 @@ export class Links {
     let entry = link.sessions.get(user)
     if (entry === undefined) {
       const session = new Session(link.transport, reach.become, this.#leaseOf(reach))
-      const isNear = this.#options.transport !== undefined && reach.become === undefined
+      const isNear = this.#isOwn(reach) && reach.become === undefined
       const host = new (isNear ? NearHost : RealHost)(session, reach.host)
       entry = { owner: reach.owner, session, host }
       link.sessions.set(user, entry)
     }
     return entry.host
+  }
+
+  #isOwn({ connection }: Reach): boolean {
+    const { transport, isLocalNear } = this.#options
+    return transport !== undefined || (isLocalNear === true && connection === 'local')
   }
 
   /** Starts a program on the host, as the user who logs in there, with its streams as a channel. */

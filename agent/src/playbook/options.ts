@@ -32,6 +32,8 @@ export interface RunOptions {
   readonly connection: ConnectionDefaults
   /** Of hosts that are reached otherwise than by an address. */
   readonly wayTo?: ((host: string) => SshWay | undefined) | undefined
+  /** Files of `connection: local` are looked at by this process, and not by programs. */
+  readonly isLocalNear?: boolean | undefined
   /** The text of `ansible_managed`, when the settings have one. */
   readonly managed?: string | undefined
   /** The file of settings that was read. */

@@ -126,6 +126,7 @@ export class World {
       onIgnored: (host, words) => options.report({ kind: 'ignored', host, words }),
       transport: outpost?.transport,
       wayTo: options.wayTo,
+      isLocalNear: options.isLocalNear,
     })
     this.#playFolder = playFolder
     this.#lookupRun = {
