@@ -67,6 +67,11 @@ function testInstalling(test: Suite): void {
     assert.equal(await failedUnits(node()), '')
   })
 
+  test('both programs are compiled before their first start', async () => {
+    const kept = await node().read('find /var/cache/cluster-os/node -type f -size +500k | wc -l')
+    assert.equal(kept, '2')
+  })
+
   test('a seed that comes later starts the agent, which joins', async () => {
     await putSeed(node().container, operator.seed('second'))
     await untilAllList(lab.nodes, lab.nodes, LIMIT_MS)
