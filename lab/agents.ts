@@ -182,16 +182,26 @@ export async function nodesWithout(
   return found.flat()
 }
 
+type Nodes = readonly Pick<NodeDescription, 'container'>[]
+
 /** When systemd started the last of their agents, in milliseconds since 1970. */
-export async function lastStartMs(
-  nodes: readonly Pick<NodeDescription, 'container'>[],
-): Promise<number> {
+export function lastStartMs(nodes: Nodes): Promise<number> {
   const shown = 'systemctl show --timestamp=us+utc -P ExecMainStartTimestamp cluster-os.service'
-  const script = `date -d "$(${shown})" +%s%3N`
+  return latestMs(nodes, `date -d "$(${shown})" +%s.%N`)
+}
+
+/** When the last of them learnt of its last member, likewise. */
+export function lastListedMs(nodes: Nodes): Promise<number> {
+  const journal = 'journalctl -u cluster-os -o short-unix'
+  return latestMs(nodes, `${journal} | grep ': member: is alive ' | tail -n 1`)
+}
+
+/** What the script prints on each begins with seconds since 1970. */
+async function latestMs(nodes: Nodes, script: string): Promise<number> {
   const said = await Promise.all(
     nodes.map(({ container }) => $`docker exec ${container} sh -c ${script}`),
   )
-  return Math.max(...said.map(({ stdout }) => Number(stdout)))
+  return Math.max(...said.map(({ stdout }) => Number.parseFloat(stdout) * 1000))
 }
 
 /** What `cluster-os members` asks, for a fraction of the work of starting it. */
@@ -209,23 +219,10 @@ export async function awaitMembers(
     .toSorted()
     .join(', ')
   const startMs = performance.now()
-  // Whatever is started many times a second takes more of the processors than an agent's joining.
-  const script = `journalctl -u cluster-os -o cat -n all -f | {
-  seen=; count=0
-  while test $count -lt ${nodes.length} && read -r what is how id _; do
-    test "$what $is $how" = 'member: is alive' || continue
-    case "$seen " in *" $id "*) ;; *) seen="$seen $id"; count=$((count + 1)) ;; esac
-  done
-  pkill -P $$ journalctl
-}
-${ASK_MEMBERS}`
-  const seconds = Math.ceil(limitMs / 1000)
-  for (let asked = script; ; asked = ASK_MEMBERS) {
-    const listed = await Promise.all(
-      nodes.map(({ container }) => listedOn(container, asked, seconds)),
-    )
+  for (;;) {
+    const listed = await Promise.all(nodes.map(({ container }) => listedOn(container)))
     if (listed.every((list) => list === names)) return
-    if (asked === ASK_MEMBERS && performance.now() - startMs > limitMs) {
+    if (performance.now() - startMs > limitMs) {
       const lists = listed.map((list, at) => `${nodes[at]?.name}: ${list || 'nobody'}`)
       const isOut = ({ name }: NodeDescription): boolean =>
         listed.filter((list) => list.split(', ').includes(name)).length < 2
@@ -242,9 +239,8 @@ ${ASK_MEMBERS}`
   }
 }
 
-async function listedOn(container: string, script: string, seconds: number): Promise<string> {
-  const limited = $({ nothrow: true })
-  const asked = await limited`docker exec ${container} timeout ${seconds} sh -c ${script}`
+async function listedOn(container: string): Promise<string> {
+  const asked = await $({ nothrow: true })`docker exec ${container} sh -c ${ASK_MEMBERS}`
   if (asked.exitCode !== 0) return ''
   const members = asked.stdout
     .split('\n')

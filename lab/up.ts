@@ -7,6 +7,7 @@ import {
   awaitMembers,
   ensurePackage,
   installAgent,
+  lastListedMs,
   lastStartMs,
   nodesWithout,
   Operator,
@@ -36,6 +37,7 @@ const FIRST_NODES = 3
 const MOST_NODES = 50
 /** Agents that have just been installed on a small machine. */
 const LISTED_WITHIN_MS = 60_000
+const MESHED_SOON_SECONDS = 20
 const MESHED_WITHIN_MS = 180_000
 
 /**
@@ -118,18 +120,8 @@ async function runByAgent(lab: Lab, nodes: readonly NodeDescription[]): Promise<
     const seed = operator.seed(`up-${Date.now()}`)
     await Promise.all(lacking.map(({ container }) => installAgent(container, deb, seed, true)))
   }
-  await awaitMembers(nodes, LISTED_WITHIN_MS)
-  const listedMs = Date.now()
-  await awaitPings(nodes, MESHED_WITHIN_MS)
-  const meshedMs = Date.now()
-  if (lacking.length > 0) {
-    // Asked afterwards, so that asking takes nothing of the time that is told.
-    const startMs = await lastStartMs(nodes)
-    const after = (ms: number): string =>
-      `${((ms - startMs) / 1000).toFixed(1)} s after the last start`
-    say(`${nodes.length} agents list one another, ${after(listedMs)}`)
-    say(`each reaches each over the mesh, ${after(meshedMs)}`)
-  }
+  const meshedMs = await awaitCluster(nodes)
+  if (lacking.length > 0) await tellTimes(nodes, meshedMs)
   const [first] = nodes
   if (first === undefined) return 0
   const password = await operator.moveTo(first.container)
@@ -139,6 +131,28 @@ async function runByAgent(lab: Lab, nodes: readonly NodeDescription[]): Promise<
   return (
     spawnSync('docker', ['exec', first.container, ...command], { stdio: 'inherit' }).status ?? 1
   )
+}
+
+/**
+ * Waits for mesh and members; when each first reached each, in milliseconds since 1970. Agents are
+ * asked after the pings, as asking takes the processors that make the mesh, but soon enough to tell
+ * who is no member.
+ */
+async function awaitCluster(nodes: readonly NodeDescription[]): Promise<number> {
+  const { isComplete } = await pingAll(nodes, MESHED_SOON_SECONDS)
+  const soonMs = Date.now()
+  await awaitMembers(nodes, LISTED_WITHIN_MS)
+  if (isComplete) return soonMs
+  await awaitPings(nodes, MESHED_WITHIN_MS)
+  return Date.now()
+}
+
+async function tellTimes(nodes: readonly NodeDescription[], meshedMs: number): Promise<void> {
+  const [startMs, listedMs] = await Promise.all([lastStartMs(nodes), lastListedMs(nodes)])
+  const after = (ms: number): string =>
+    `${((ms - startMs) / 1000).toFixed(1)} s after the last start`
+  say(`${nodes.length} agents list one another, ${after(listedMs)}`)
+  say(`each reaches each over the mesh, ${after(meshedMs)}`)
 }
 
 function runSite(lab: Lab): number {
