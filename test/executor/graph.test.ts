@@ -83,6 +83,11 @@ test('a host sends no templates, modules or secrets, and no other shapes', () =>
   assert.throws(() => fromGraph(polluted, 'host'))
 })
 
+test('the keys of what a host tells are a list, and nothing that claims a length', () => {
+  const claiming = JSON.parse('{"root":[0],"things":[["o",0]],"shapes":[{"length":1000}]}')
+  assert.throws(() => fromGraph(claiming, 'host'), /a shape/)
+})
+
 test('a host tells no value that never ends', () => {
   const told = { task: '1', index: 0, what: 'try', error: undefined, facts: [] }
   const good = { kind: 'known', status: 'ok', diffs: [] }

@@ -250,6 +250,8 @@ class Reader {
     const made: Record<string, unknown> = {}
     this.#made.set(index, made)
     const names = this.#graph.shapes[Number(parts[0])] ?? []
+    // Anything else may claim any length.
+    if (!Array.isArray(names)) throw new Unsendable('a shape')
     for (let at = 0; at < names.length; at += 1) {
       const name = String(names[at])
       if (name === '__proto__') throw new Unsendable(name)
