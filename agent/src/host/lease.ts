@@ -58,8 +58,7 @@ export function leaseScript(wish: LeaseWish, isFollowing = true): string {
   const tries = Math.ceil(leaseLimitMs(wish) / 100)
   return [
     `cos_lease="$HOME/.cluster-os.lease"`,
-    // Who owns the list of accounts is root, and no program has to be started to ask.
-    `[ ! -O /etc/passwd ] && [ "$(id -u)" != 0 ] || { cos_lease=${folder}/lease`,
+    `[ "$(id -u)" != 0 ] || { cos_lease=${folder}/lease`,
     `[ -d ${folder} ] || mkdir -p -m 755 ${folder} 2>/dev/null; }`,
     `if ! command -v flock >/dev/null || ! ( : >>"$cos_lease" ) 2>/dev/null; then echo none; else`,
     `exec 9<>"$cos_lease"; read -r cos_l </proc/$$/stat; cos_l=\${cos_l##*) }; set -- $cos_l; cos_i=$4`,
