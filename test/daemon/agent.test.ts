@@ -8,6 +8,7 @@ import os, { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { LEFT_EXIT_CODE } from '../../agent/src/commands/agent.ts'
 import type { Diagnosis } from '../../agent/src/daemon/diagnosis.ts'
+import { layKey } from '../../agent/src/daemon/mesh.ts'
 import type { AgentSettings } from '../../agent/src/daemon/settings.ts'
 import type { MemberView } from '../../agent/src/daemon/view.ts'
 import { exchangeKeyOf } from '../../agent/src/identity/keys.ts'
@@ -28,19 +29,22 @@ test('an agent that was told to leave says so when it ends', async () => {
   await agent.stop()
 })
 
-test('the key of its tunnels lies ready for its own user, unless it is to make none', async () => {
-  const [agent, without] = [await startAgent(), await startAgent({ settings: { mesh: false } })]
-  const [file = '', none = ''] = [agent, without].map(({ socket }) =>
-    join(dirname(socket), 'wireguard.key'),
-  )
+test("the key of its tunnels lies ready in the unit's folder alone, for its own user", async () => {
+  const agent = await startAgent()
+  const folder = dirname(agent.socket)
+  const file = join(folder, 'wireguard.key')
+  const settings = { mesh: true, socket: agent.socket, identity: join(folder, 'identity') }
   try {
+    layKey({ ...settings, mesh: false }, folder)
+    layKey({ ...settings, socket: '/elsewhere/agent.sock' }, folder)
+    assert.ok(!existsSync(file))
+    layKey(settings, folder)
     const [self] = (await agent.ask({ ask: 'members' })) as MemberView[]
     const secret = new Uint8Array(Buffer.from(readFileSync(file, 'utf8'), 'base64'))
     assert.equal(Buffer.from(exchangeKeyOf(secret)).toString('base64'), self?.wireguardKey)
     assert.equal(statSync(file).mode & 0o777, 0o600)
-    assert.ok(!existsSync(none))
   } finally {
-    await Promise.all([agent.stop(), without.stop()])
+    await agent.stop()
   }
 })
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import type { Gossip } from '../gossip/core.ts'
 import { deriveKey } from '../identity/derive.ts'
 import { Store } from '../identity/store.ts'
-import { tunnelHosts } from '../inventory/live.ts'
+import { AGENT_SOCKET, tunnelHosts } from '../inventory/live.ts'
 import type { Clock } from '../sys/clock.ts'
 import { fileKind, writeAtomic } from '../sys/files.ts'
 import { runProgram } from '../sys/process.ts'
@@ -87,15 +87,19 @@ function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): str
 }
 
 /**
- * The secret key of the tunnels, beside the socket, for tasks/wireguard/key.yml. To start a program
- * that derives it is a third of a second of work before a machine's first mesh.
+ * The secret key of the tunnels, for tasks/wireguard/key.yml: to start a program that derives it is
+ * a third of a second of work before a machine's first mesh. Only into the unit's own `folder`,
+ * which is on no disk and goes with the agent, and only by the agent whose socket is there.
  */
-export function layKey(settings: Pick<AgentSettings, 'mesh' | 'socket' | 'identity'>): void {
-  if (!settings.mesh) return
+export function layKey(
+  settings: Pick<AgentSettings, 'mesh' | 'socket' | 'identity'>,
+  folder = dirname(AGENT_SOCKET),
+): void {
+  if (!settings.mesh || dirname(settings.socket) !== folder) return
   const seed = new Store(settings.identity).seed()
   const text = `${Buffer.from(deriveKey(seed, 'wireguard').secret).toString('base64')}\n`
   try {
-    writeAtomic(join(dirname(settings.socket), 'wireguard.key'), Buffer.from(text), 0o600)
+    writeAtomic(join(folder, 'wireguard.key'), Buffer.from(text), 0o600)
   } catch {
     // The task starts that program then.
   }
