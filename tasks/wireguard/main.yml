@@ -47,8 +47,7 @@
     fi
     for kind in root match; do ip -4 route show $kind 10.{{ mesh_network }}.0.0/16; done |
       sed '/^default/d; / dev cos0 /d; s/^/route: /'
-    test -e /etc/systemd/system/cos0.service || test -e /sys/class/net/cos0 ||
-      test ! -d /etc/systemd/system/multi-user.target.wants || echo 'unit: new'
+    test -e /etc/systemd/system/cos0.service || test -e /sys/class/net/cos0 || echo 'unit: new'
     cat {{ mesh_folder }}/cos0.conf 2>/dev/null || true
   check_mode: false
   changed_when: false
@@ -115,24 +114,19 @@
     mode: '0644'
   register: mesh_unit
 
-# As `systemctl enable` does, which has systemd read all its units anew: that is more work than all
-# other tasks together, and a unit that it has never seen it reads by itself.
-- name: Have cos0 come up at boot
-  file:
-    src: /etc/systemd/system/cos0.service
-    dest: /etc/systemd/system/multi-user.target.wants/cos0.service
-    state: link
-    force: true
-    follow: false
-  when: mesh_is_new
-
-- name: Bring cos0 up, now and at boot
+# A unit that it has never seen systemd reads by itself.
+- name: Bring cos0 up
   systemd:
     name: cos0.service
-    enabled: "{{ omit if mesh_is_new else true }}"
     state: started
     daemon_reload: "{{ mesh_unit is changed and not mesh_is_new }}"
   register: mesh_service
+
+# Afterwards, as it has systemd read all its units anew: more work than all other tasks together.
+- name: Have cos0 come up at boot
+  systemd:
+    name: cos0.service
+    enabled: true
 
 # Somebody may have changed the tunnels and not the file.
 - name: Compare the tunnels with the file

@@ -52,12 +52,12 @@ test('nodes that have a seed only reach one another over the mesh', async () => 
   await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
 })
 
-test('the first mesh is there for the next boot too, and systemd has not read all units for it', async () => {
-  assert.equal(await node(1).read('systemctl is-enabled cos0'), 'enabled')
-  assert.doesNotMatch(
-    await node(1).read('journalctl -o cat'),
-    /Reload.* requested.*cluster-os-mesh/,
-  )
+test('the first mesh waits for no reload of systemd, and is there at the next boot too', async () => {
+  await until('cos0 is enabled', MESHED_WITHIN_MS, async () => {
+    return (await node(1).sh('systemctl is-enabled cos0')).stdout === 'enabled\n'
+  })
+  const before = await node(1).read("journalctl -o cat | sed '/^Started cos0/q'")
+  assert.doesNotMatch(before, /Reload.* requested.*cluster-os-mesh/)
 })
 
 test('the keys of the tunnels are those of the signed records', async () => {
