@@ -83,7 +83,8 @@ function pyinfraArgv({ playbook, isPlan }: Job): readonly string[] {
 
 function writeConfigs(folder: string): void {
   mkdirSync(folder, { recursive: true })
-  const common = `[defaults]\nforks = ${FORKS}\nretry_files_enabled = False\n`
+  // Fifty Pythons that start on two cores may take longer than the ten seconds of the default.
+  const common = `[defaults]\nforks = ${FORKS}\nretry_files_enabled = False\ntimeout = 120\n`
   const ssh = '[ssh_connection]\npipelining = True\n'
   const plugins = '/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy'
   writeFileSync(join(folder, 'pipelined.cfg'), common + ssh)
