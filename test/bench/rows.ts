@@ -146,8 +146,9 @@ export const ROWS: readonly Row[] = [
     without: ['ansible, pipelined', 'pyinfra'],
     remark:
       'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
-      'So it follows the speed of the machine, and mostly misses 3 s: the same code had medians of ' +
-      '3.52, 3.07 and 2.63 s in three other runs of 2026-12-25 (mitogen: 96, 118 and 81 s)',
+      'So it follows the speed of the machine, and misses 3 s. An earlier version had medians of 2.6 ' +
+      'to 3.5 s where mitogen had 81 to 118 s. This one takes 0.81 of its time (5.8 and 7.2 s, six ' +
+      'runs in turns), and has been timed only on a machine half as fast',
     goal: 3,
     goalSeconds: 3,
   },
