@@ -73,14 +73,14 @@ export function checkValue(
   value: Value,
 ): ArgumentMistake | undefined {
   const known = canonicalName(module, name)
-  const schema = known === undefined ? undefined : module.params.shape[known]
+  const schema = known === undefined ? undefined : schemaOf(module, known)
   if (schema === undefined) return undefined
-  const parsed = (schema as z.ZodType).safeParse(toPlain(value))
+  const parsed = schema.safeParse(toPlain(value))
   return parsed.success ? undefined : mistakeOf(module, name, value, parsed.error)
 }
 
 function mistakeOf(module: Module, name: string, value: Value, error: z.ZodError): ArgumentMistake {
-  const schema = module.params.shape[canonicalName(module, name) ?? name] as z.ZodType | undefined
+  const schema = schemaOf(module, canonicalName(module, name) ?? name)
   const meta = schema === undefined ? undefined : metaOf(schema)
   const choices = meta?.['choices'] as readonly string[] | undefined
   const shown = JSON.stringify(toPlain(value))
@@ -171,8 +171,8 @@ export function parseArguments(module: Module, given: ReadonlyMap<string, Value>
       params[known] = value
     }
   }
-  if (mistake === undefined && required.every((name) => name in params)) return { params }
-  const first = checkNames(module, [...given.keys()])[0] ?? mistake
+  const isWrong = mistake !== undefined || !required.every((name) => name in params)
+  const first = isWrong ? (checkNames(module, [...given.keys()])[0] ?? mistake) : undefined
   return first === undefined ? { params } : { mistake: first }
 }
 
