@@ -6,7 +6,7 @@ import { $ } from '../../lab/command.ts'
 import { say } from '../../lab/say.ts'
 import { ROOT } from '../../lab/site.ts'
 import { type Started, startNodes } from '../lab/nodes.ts'
-import { type Job, OURS, ownCommand, type Peer, preparePeers, versions } from './peers.ts'
+import { type Job, LOGINS, OURS, ownCommand, type Peer, preparePeers, versions } from './peers.ts'
 import { type Cost, type Figures, keepFigures, machine, summarize, tell } from './report.ts'
 import { GROUNDS, ROWS, type Row } from './rows.ts'
 import { EqualStates, timeInTurns } from './states.ts'
@@ -91,7 +91,9 @@ async function measureRow(
   peers: readonly Peer[],
   wishedRounds: number,
 ): Promise<Costs> {
-  const taking = peers.filter(({ name }) => row.without?.includes(name) !== true)
+  const taking = peers.filter(({ name }) =>
+    name === LOGINS ? row.isBesideLogins === true : row.without?.includes(name) !== true,
+  )
   const rounds = Math.min(wishedRounds, row.maxRounds ?? wishedRounds)
   const folder = join(lab.lab.folder, 'bench')
   const { playbook, isPlan = false } = row

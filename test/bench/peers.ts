@@ -1,5 +1,5 @@
 // Who is timed: this engine, ansible-core pipelined and with mitogen, and pyinfra in an environment
-// of its own. Not here: on which hosts and what (rows.ts).
+// of its own; and logins that do nothing. Not here: on which hosts and what (rows.ts).
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'
@@ -13,9 +13,10 @@ const PYINFRA_FOLDER = join(ROOT, '.cache/bench', `pyinfra-${PYINFRA}`)
 const FORKS = '50'
 
 export const OURS = 'cluster-os'
+export const LOGINS = 'ssh true'
 
 /** The names are headings of the table. */
-export type PeerName = typeof OURS | 'mitogen' | 'ansible, pipelined' | 'pyinfra'
+export type PeerName = typeof OURS | typeof LOGINS | 'mitogen' | 'ansible, pipelined' | 'pyinfra'
 
 export interface Job {
   readonly playbook: 'a' | 'b' | 'e'
@@ -48,6 +49,7 @@ export async function preparePeers(folder: string, hosts: string): Promise<reado
   return [
     // As the launcher of the package says it.
     { name: OURS, argv: ownArgv, env: { NODE_COMPILE_CACHE: join(folder, 'node') } },
+    { name: LOGINS, argv: loginsArgv, env: { BENCH_HOSTS: hosts } },
     { name: 'mitogen', argv: ansibleArgv, env: { ANSIBLE_CONFIG: join(folder, 'mitogen.cfg') } },
     {
       name: 'ansible, pipelined',
@@ -69,6 +71,8 @@ function ownArgv({ playbook, isPlan, inventory, folder }: Job): readonly string[
   if (!isPlan) return ownCommand('run', ...words)
   return ownCommand('plan', ...words, '-o', join(folder, 'plan.json'))
 }
+
+const loginsArgv = (): readonly string[] => ['/usr/bin/python3', join(BENCH, 'logins.py')]
 
 function ansibleArgv({ playbook, isPlan, inventory }: Job): readonly string[] {
   const check = isPlan ? ['--check'] : []

@@ -16,6 +16,8 @@ export interface Row {
   readonly maxRounds?: number
   /** Who does not take part. */
   readonly without?: readonly PeerName[]
+  /** Logins that do nothing are timed too, to tell what SSH alone costs. For converged hosts. */
+  readonly isBesideLogins?: true
   /** How it was done and who is left out why, or why we lose; it stands above the table. */
   readonly remark?: string
   /** The time of mitogen divided by ours is to be at least this. */
@@ -144,6 +146,7 @@ export const ROWS: readonly Row[] = [
     hasAgent: true,
     maxRounds: 3,
     without: ['ansible, pipelined', 'pyinfra'],
+    isBesideLogins: true,
     remark:
       'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
       'So it follows the speed of the machine, and misses 3 s. An earlier version had medians of 2.6 ' +
