@@ -110,6 +110,16 @@ test('what differs is changed and told, and then it is looked at only', async ()
   assert.equal(read('file'), 'one')
 })
 
+test("a member's own files are looked at without starting a program for each", async () => {
+  await settle(0)
+  const before = await settle(0, { isCheck: true })
+  const path = process.env['PATH']
+  writeFileSync(join(folder, 'stat'), '#!/bin/sh\nexit 2\n', { mode: 0o755 })
+  process.env['PATH'] = `${folder}:${path}`
+  const after = await settle(0, { isCheck: true }).finally(() => (process.env['PATH'] = path))
+  assert.deepEqual(after, before)
+})
+
 test('a look changes nothing, and tells what would change', async () => {
   const [end, ...tasks] = await settle(0, { isCheck: true })
   const task = tasks.at(-1)

@@ -19,6 +19,7 @@ import { ClusterError } from '../../agent/src/errors.ts'
 import { Owed } from '../../agent/src/journal/owed.ts'
 import { Runs } from '../../agent/src/journal/runs.ts'
 import { sealOf } from '../../agent/src/journal/seal.ts'
+import { afterReading } from '../../agent/src/sys/loop.ts'
 import { fromExact, toExact } from '../../agent/src/value/exact.ts'
 import type { Plain } from '../../agent/src/value/plain.ts'
 import { repr } from '../../agent/src/value/python.ts'
@@ -141,6 +142,21 @@ test('runs that begin at the same moment for the first time have one key', async
   writeFileSync(gate, '')
   const seal = await Promise.all(said.map(async (words) => String((await words.next()).value)))
   for (const sealed of seal) assert.equal(sealOf(shared).open(sealed, 'it'), 'text')
+})
+
+test('the end of a task goes to the disk at once where it has acted, and only there', async () => {
+  const journal = begin(fresh(), 1_000_000)
+  const isFlushed = async (host: string): Promise<boolean> => {
+    await journal.start(place)
+    // The flush of the start counts until its turn of the loop is over.
+    await new Promise<void>(afterReading)
+    journal.finish({ ...place, host }, 'one', 'ok', {})
+    await Promise.resolve()
+    return process.getActiveResourcesInfo().includes('FSReqCallback')
+  }
+  assert.equal(await isFlushed('has only looked'), false)
+  assert.equal(await isFlushed(place.host), true)
+  await journal.close()
 })
 
 test('no two entries are sealed with one nonce', () => {
