@@ -178,17 +178,21 @@ function bounds(): Checker {
 /**
  * Terms are not used up by those who cannot win; those of one role raise the others with the
  * voters. A few come to nothing, as a fault falls into their election; of hundreds no more than one
- * in ten.
+ * in ten. Other roles pass over the term after that of a proposal of voters, by the rule for
+ * `highest` in PROTOCOL.md: nobody has asked for that one.
  */
 function thrift(): Checker {
-  let count = 0
+  let [count, passedOver] = [0, 0]
+  let top = { role: '', term: 0 }
   return {
     name: 'thrift',
     event(_, _node, event) {
       if (event.kind !== 'elected') return undefined
       count += 1
       const { term } = event.mandate.body
-      return term > count + Math.max(10, count / 10)
+      if (top.role === 'voters' && event.role !== 'voters' && term === top.term + 2) passedOver += 1
+      if (term > top.term) top = { role: event.role, term }
+      return term - passedOver > count + Math.max(10, count / 10)
         ? `term ${term} of ${event.role} after ${count} elections`
         : undefined
     },
