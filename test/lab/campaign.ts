@@ -215,8 +215,8 @@ for (const { name, suite, file, row, environment } of CAMPAIGNS) {
   const figures = JSON.parse(readFileSync(result, 'utf8')) as Record<string, number>
   rmSync(result)
   const date = new Date().toISOString().slice(0, 10)
-  // Most tests count nothing but what they have tried: one that failed has failed once.
-  const failures = figures['failures'] ?? (status === 0 ? 0 : 1)
+  // What a test counts is of its own trials: another one of the same file may have failed.
+  const failures = Math.max(figures['failures'] ?? 0, status === 0 ? 0 : 1)
   const line = `| ${name} | ${row(figures)} | ${failures} | ${seed} | ${date} |`
   console.log(line)
   if (process.argv.includes('--write')) {
