@@ -36,8 +36,8 @@
 
 - import_tasks: key.yml
 
-# The public half, routes that the overlay would hide, whether the unit is new, and the peers known
-# until now.
+# The public half, routes that the overlay would hide, whether the unit is new or has lost its
+# interface, and the peers known until now.
 - name: Ask the host
   shell: | # noqa risky-shell-pipe
     set -e
@@ -48,6 +48,10 @@
     for kind in root match; do ip -4 route show $kind 10.{{ mesh_network }}.0.0/16; done |
       sed '/^default/d; / dev cos0 /d; s/^/route: /'
     test -e /etc/systemd/system/cos0.service || test -e /sys/class/net/cos0 || echo 'unit: new'
+    case $(ip -o address show dev cos0 up scope global 2>/dev/null) in
+      *' inet '*' inet6 '*) ;;
+      *) test ! -e /run/cos0.endpoints || ! systemctl -q is-active cos0 || echo 'unit: broken' ;;
+    esac
     cat {{ mesh_folder }}/cos0.conf 2>/dev/null || true
   check_mode: false
   changed_when: false
@@ -114,11 +118,12 @@
     mode: '0644'
   register: mesh_unit
 
-# A unit that it has never seen systemd reads by itself.
+# A unit that it has never seen systemd reads by itself. One whose interface somebody has deleted,
+# taken down or left without addresses is still active for it.
 - name: Bring cos0 up
   systemd:
     name: cos0.service
-    state: started
+    state: "{{ 'restarted' if mesh_is_broken else 'started' }}"
     daemon_reload: "{{ mesh_unit is changed and not mesh_is_new }}"
   register: mesh_service
 

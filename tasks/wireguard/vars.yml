@@ -67,6 +67,7 @@ mesh_checks:
 mesh_public_key: "{{ (mesh_found | select('match', 'key: ') | list | first | default(''))[5:] }}"
 mesh_overlaps: "{{ mesh_found | select('match', 'route: ') | list }}"
 mesh_is_new: "{{ 'unit: new' in mesh_found }}"
+mesh_is_broken: "{{ 'unit: broken' in mesh_found }}"
 mesh_found: "{{ mesh_probe.stdout_lines }}"
 
 # How the others know this host. A host that cannot be asked in this run keeps the lines that its

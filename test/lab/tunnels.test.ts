@@ -11,7 +11,7 @@ import { labSuite } from '../harness.ts'
 import { assertNoneLost, membersOn, overlayOf, put, until, untilThere } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/tunnels', { costSeconds: 110, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/tunnels', { costSeconds: 140, timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 4
 /** Seconds on a good machine; one with much else to do takes minutes. */
@@ -67,6 +67,16 @@ test('the keys of the tunnels are those of the signed records', async () => {
     .map(({ wireguardKey = '' }) => wireguardKey)
   const peers = await node(1).read('wg show cos0 peers')
   assert.deepEqual(peers.split('\n').toSorted(), others.toSorted())
+})
+
+test('an interface that somebody has deleted, taken down or left bare is made again', async () => {
+  const said = await node(1).read('ip link del cos0; cluster-os doctor || true')
+  assert.match(said, /interface cos0 is gone/)
+  await node(2).read('ip link set cos0 down')
+  await node(3).read('ip -4 address flush dev cos0')
+  const isWhole = 'test $(ip -o address show dev cos0 up scope global | wc -l) = 2'
+  await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, 60_000, isWhole)))
+  await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
 })
 
 test('who joins gets its tunnels, and one that is in use loses nothing meanwhile', async () => {

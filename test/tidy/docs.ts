@@ -76,7 +76,7 @@ export function lockFile(files: readonly SourceFile[]): Finding[] {
  * Eight minutes for runs on nodes, ten for members and what they elect, five for what coordinators
  * do, four for the package, three for tunnels and gates.
  */
-const LAB_BUDGET_SECONDS = 1850
+const LAB_BUDGET_SECONDS = 1880
 
 /** Lab tests say what they cost, and together they stay within the budget. */
 export function labCosts(files: readonly SourceFile[]): Finding[] {

@@ -4,7 +4,7 @@
 import type { Diagnosis } from '../daemon/diagnosis.ts'
 import type { MemberView } from '../daemon/view.ts'
 import { systemClock } from '../sys/clock.ts'
-import { fileStamp } from '../sys/files.ts'
+import { fileKind, fileStamp } from '../sys/files.ts'
 import { runProgram } from '../sys/process.ts'
 import type { AskFlags } from './asking.ts'
 import type { CommandContext } from './context.ts'
@@ -19,15 +19,22 @@ const RECENT_S = 180
 const LIMIT_MS = 10_000
 const NAMES_MOST = 5
 
-const TUNNELS =
-  'test ! -e /sys/class/net/cos0 || { wg show cos0 listen-port; wg show cos0 latest-handshakes; }'
+const INTERFACE = '/sys/class/net/cos0'
+const TUNNELS = 'wg show cos0 listen-port; wg show cos0 latest-handshakes'
+
+const GONE: Diagnosis = {
+  what: 'this machine has had tunnels, and their interface cos0 is gone',
+  mend: 'the agent makes it again within a minute; else journalctl -u cos0 says why not',
+}
 
 export async function silentTunnels(
   flags: AskFlags,
   context: CommandContext,
 ): Promise<readonly Diagnosis[]> {
   const nowMs = systemClock.wall()
-  if (nowMs - (fileStamp(TOLD)?.modifiedMs ?? 0) < SETTLING_MS) return []
+  const told = fileStamp(TOLD)
+  if (fileKind(INTERFACE) === undefined) return told === undefined ? [] : [GONE]
+  if (nowMs - (told?.modifiedMs ?? 0) < SETTLING_MS) return []
   const { stdout } = await runProgram(['sh', '-c', TUNNELS], { timeoutMs: LIMIT_MS })
   return silentAmong(await askMembers(flags, context), stdout, nowMs / 1000)
 }
