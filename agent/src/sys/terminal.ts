@@ -50,9 +50,15 @@ function readAnswer(question: string, isHidden: boolean): Promise<string> {
   const output = isHidden ? silent : process.stderr
   const reader = createInterface({ input: process.stdin, output, terminal: true })
   process.stderr.write(question)
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
+    // Ctrl-D and Ctrl-C close it.
+    const unanswered = (): void => {
+      process.stderr.write('\n')
+      reject(new ClusterError('USAGE', 'the question was not answered', { hint: 'start it again' }))
+    }
+    reader.once('close', unanswered)
     reader.question('', (answer) => {
-      reader.close()
+      reader.off('close', unanswered).close()
       if (isHidden) process.stderr.write('\n')
       resolve(answer)
     })
