@@ -183,20 +183,28 @@ function bounds(): Checker {
  */
 function thrift(): Checker {
   let [count, passedOver] = [0, 0]
-  let top = { role: '', term: 0 }
+  let highest = 0
   return {
     name: 'thrift',
-    event(_, _node, event) {
+    event(world, _node, event) {
       if (event.kind !== 'elected') return undefined
       count += 1
       const { term } = event.mandate.body
-      if (top.role === 'voters' && event.role !== 'voters' && term === top.term + 2) passedOver += 1
-      if (term > top.term) top = { role: event.role, term }
+      const isLeap = event.role !== 'voters' && term === highest + 2
+      if (isLeap && wasAgreedIn(world, highest)) passedOver += 1
+      highest = Math.max(highest, term)
       return term - passedOver > count + Math.max(10, count / 10)
         ? `term ${term} of ${event.role} after ${count} elections`
         : undefined
     },
   }
+}
+
+/** Whether somebody has agreed to a set of voters that was proposed in this term. */
+function wasAgreedIn(world: ElectionWorld, term: number): boolean {
+  return world.nodes
+    .flatMap(({ held, election }) => [...held.values(), ...(election?.electorate.agreed ?? [])])
+    .some((statement) => statement.kind === 'voters' && statement.body.term === term)
 }
 
 export const CHECKERS: readonly (() => Checker)[] = [
