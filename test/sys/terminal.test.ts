@@ -1,39 +1,69 @@
-// Goal: a question at a terminal ends with its answer, or with an error that says so. Method: a
-// program that asks, on the pseudo-terminal of script(1).
+// Goal: a question at a terminal ends with its answer, or with an error that says so. Method: the
+// command line on the pseudo-terminal of script(1).
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
 import { quoteWords } from '../../agent/src/host/quote.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('sys/terminal')
 
-const ASKING = `
-import { askSecret } from '${new URL('../../agent/src/sys/terminal.ts', import.meta.url).href}'
-console.log(await askSecret('Password: ').then((said) => said.length, (error) => error.message))`
+const CLI = resolve(import.meta.dirname, '../../agent/src/main.ts')
+const folder = mkdtempSync(join(tmpdir(), 'cluster-os-terminal-'))
 
-/** What the terminal shows when these keys are pressed at the question. */
-async function shownAfter(keys: string): Promise<string> {
-  const command = quoteWords([process.execPath, '--input-type=module', '-e', ASKING])
-  const child = spawn('script', ['-qc', command, '/dev/null'])
-  let shown = ''
-  child.stdout.on('data', (chunk: Buffer) => {
-    const wasAsked = shown.includes('Password: ')
-    shown += chunk.toString()
-    if (!wasAsked && shown.includes('Password: ')) child.stdin.write(keys)
-  })
-  await once(child, 'close')
-  return shown
-}
-
-test('a password is read, and not shown', async () => {
-  assert.match(await shownAfter('secret\r'), /^Password: \s+\S*6\S*\s+$/)
+test.after(() => {
+  rmSync(folder, { recursive: true })
 })
 
-for (const [name, key] of Object.entries({ 'Ctrl-D': '\x04', 'Ctrl-C': '\x03' })) {
-  test(`${name} leaves the question unanswered, which is told`, async () => {
-    assert.match(await shownAfter(key), /the question was not answered/)
+const PLAYBOOK = `
+- hosts: localhost
+  gather_facts: false
+  tasks:
+    - pause: {prompt: Password, echo: false}
+      register: asked
+      ignore_errors: true
+    - debug: {msg: "{{ asked.user_input | default('') | length }} letters"}
+`
+
+/** What the terminal shows, and the exit code, when these keys are pressed at the question. */
+async function pressing(keys: string, words: readonly string[]) {
+  const command = `exec ${quoteWords([process.execPath, CLI, ...words])}`
+  const env = { PATH: process.env['PATH'], HOME: folder }
+  const child = spawn('script', ['-qec', command, '/dev/null'], { env, cwd: folder })
+  let shown = ''
+  child.stdout.on('data', (chunk: Buffer) => {
+    const wasAsked = /password/i.test(shown)
+    shown += chunk.toString()
+    if (!wasAsked && /password/i.test(shown)) child.stdin.write(keys)
   })
+  const [exitCode] = (await once(child, 'close')) as [number]
+  return { shown, exitCode }
 }
+
+function atPause(keys: string) {
+  writeFileSync(join(folder, 'play.yml'), PLAYBOOK)
+  return pressing(keys, ['run', 'play.yml', '-i', 'localhost,', '-c', 'local'])
+}
+
+test('a hidden answer is read, and not shown', async () => {
+  const { shown } = await atPause('secret\r')
+  assert.match(shown, /6 letters/)
+  assert.doesNotMatch(shown, /secret/)
+})
+
+test('Ctrl-C at a question ends the run, though its task may fail', async () => {
+  const { shown, exitCode } = await atPause('\x03')
+  assert.doesNotMatch(shown, /letters/)
+  assert.equal(exitCode, 130)
+})
+
+test('Ctrl-D leaves a question unanswered, which is told', async () => {
+  const { shown, exitCode } = await pressing('\x04', ['cluster', 'init', '--name', 'lab'])
+  assert.match(shown, /the question was not answered/)
+  assert.equal(exitCode, 1)
+})
 
 test.run()

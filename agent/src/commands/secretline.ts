@@ -46,7 +46,8 @@ async function ask(
   try {
     return await context.askSecret(question)
   } catch (error) {
-    if (!(error instanceof ClusterError) || error.code !== 'USAGE') throw error
+    const isUnasked = error instanceof ClusterError && error.code === 'USAGE'
+    if (!isUnasked || context.isInputTerminal) throw error
     throw new ClusterError('USAGE', `cannot ask for the password of the ${what}`, {
       hint: `run it on a terminal, or name a file with the password: ${flag} FILE`,
       cause: error,

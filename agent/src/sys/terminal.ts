@@ -10,7 +10,7 @@ export async function readInput(): Promise<Buffer> {
   return Buffer.concat(chunks)
 }
 
-/** Asks and reads a line without showing it. USAGE where there is no terminal to ask. */
+/** Asks and reads a line without showing it. USAGE where there is no terminal, or no answer. */
 export function askSecret(question: string): Promise<string> {
   if (!process.stdin.isTTY) {
     return Promise.reject(
@@ -51,7 +51,11 @@ function readAnswer(question: string, isHidden: boolean): Promise<string> {
   const reader = createInterface({ input: process.stdin, output, terminal: true })
   process.stderr.write(question)
   return new Promise((resolve, reject) => {
-    // Ctrl-D and Ctrl-C close it.
+    // While it reads keys the terminal sends no signal for Ctrl-C; Ctrl-D closes it by itself.
+    reader.once('SIGINT', () => {
+      process.emit('SIGINT')
+      reader.close()
+    })
     const unanswered = (): void => {
       process.stderr.write('\n')
       reject(new ClusterError('USAGE', 'the question was not answered', { hint: 'start it again' }))
