@@ -37,7 +37,8 @@
 - import_tasks: key.yml
 
 # The public half, routes that the overlay would hide, whether the unit is new or has lost its
-# interface, and the peers known until now.
+# interface, and the peers known until now. Where IPv6 was switched off no new interface would come
+# up, so the old one is kept for its IPv4.
 - name: Ask the host
   shell: | # noqa risky-shell-pipe
     set -e
@@ -50,7 +51,8 @@
     test -e /etc/systemd/system/cos0.service || test -e /sys/class/net/cos0 || echo 'unit: new'
     case $(ip -o address show dev cos0 up scope global 2>/dev/null) in
       *' inet '*' inet6 '*) ;;
-      *) test ! -e /run/cos0.endpoints || ! systemctl -q is-active cos0 || echo 'unit: broken' ;;
+      *) test ! -e /etc/systemd/system/cos0.service || ! systemctl -q is-active cos0 ||
+        grep -qsx 1 /proc/sys/net/ipv6/conf/default/disable_ipv6 || echo 'unit: broken' ;;
     esac
     cat {{ mesh_folder }}/cos0.conf 2>/dev/null || true
   check_mode: false

@@ -70,12 +70,13 @@ test('the keys of the tunnels are those of the signed records', async () => {
 })
 
 test('an interface that somebody has deleted, taken down or left bare is made again', async () => {
-  const said = await node(1).read('ip link del cos0; cluster-os doctor || true')
-  assert.match(said, /interface cos0 is gone/)
+  // A run that is still going may have made it again by then.
+  const said = await node(1).read('ip link del cos0; cluster-os doctor; ls /sys/class/net')
+  assert.match(said, /interface cos0 is gone|^cos0$/m)
   await node(2).read('ip link set cos0 down')
   await node(3).read('ip -4 address flush dev cos0')
   const isWhole = 'test $(ip -o address show dev cos0 up scope global | wc -l) = 2'
-  await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, 60_000, isWhole)))
+  await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, MESHED_WITHIN_MS, isWhole)))
   await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
 })
 

@@ -43,7 +43,9 @@ esac`,
 function setNetwork(routes: Readonly<Record<string, string>>, neighbours = ''): void {
   const cases = Object.entries(routes).map(([host, way]) => `*' ${host}') echo "${host} ${way}";;`)
   const answers = `while read -r asked; do case "$asked" in ${cases.join(' ')} esac; done`
-  program('ip', `case "$*" in *batch*) ${answers};; *neigh*) printf "${neighbours}";; esac`)
+  const others = `*neigh*) printf "${neighbours}";; *address*) cat ${at('addresses')};;`
+  program('ip', `case "$*" in *batch*) ${answers};; ${others} esac`)
+  writeFileSync(at('addresses'), '3: cos0 inet 10.77.0.9/32\n3: cos0 inet6 fd00::9/128\n')
 }
 
 /** Members by their keys, with their places. */
@@ -83,6 +85,16 @@ test('a tunnel goes to the first address on a network of this machine, or else t
   setNetwork({ '10.1.0.5': NEAR, '10.2.0.5': NEAR })
   assert.equal(call('differences'), 'A 10.1.0.5:51820\nA 10.2.0.5:51820\n')
   assert.deepEqual(placesTold(), ['A 10.1.0.5:51820', 'B 10.1.0.6:51820'])
+})
+
+test('an interface that is gone, or lacks one of its addresses, is a difference', () => {
+  setPeers({ A: ['10.1.0.5'], B: ['10.1.0.6'] })
+  setNetwork({})
+  placesTold()
+  for (const left of ['', '3: cos0 inet 10.77.0.9/32\n', '3: cos0 inet6 fd00::9/128\n']) {
+    writeFileSync(at('addresses'), left)
+    assert.equal(call('differences'), 'cos0 is gone, down or without its addresses\n')
+  }
 })
 
 test('an address of one link has the interface by which it was heard, and keeps it', () => {

@@ -73,8 +73,8 @@ export function lockFile(files: readonly SourceFile[]): Finding[] {
 }
 
 /**
- * Eight minutes for runs on nodes, ten for members and what they elect, five for what coordinators
- * do, four for the package, three for tunnels and gates.
+ * Eight minutes for runs on nodes, ten for members and what they elect, six for what coordinators
+ * do, four for the package, a good three for tunnels and gates.
  */
 const LAB_BUDGET_SECONDS = 1880
 

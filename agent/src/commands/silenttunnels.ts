@@ -1,6 +1,7 @@
 // Members that are alive and that no tunnel reaches, for cluster-os doctor: a firewall that lets
-// gossip through, and WireGuard not, leaves them without a gate and without roles. Tunnels are told
-// of to root alone, who asks here. Not here: what the agent knows (daemon/diagnosis.ts).
+// gossip through, and WireGuard not, leaves them without a gate and without roles. So does an
+// interface that is gone. Tunnels are told of to root alone, who asks here. Not here: what the
+// agent knows (daemon/diagnosis.ts).
 import type { Diagnosis } from '../daemon/diagnosis.ts'
 import type { MemberView } from '../daemon/view.ts'
 import { systemClock } from '../sys/clock.ts'
