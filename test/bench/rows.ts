@@ -151,7 +151,7 @@ export const ROWS: readonly Row[] = [
       'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
       'So it follows the speed of the machine, and misses 3 s. An earlier version had medians of 2.6 ' +
       'to 3.5 s where mitogen had 81 to 118 s. This one takes 0.81 of its time (5.8 and 7.2 s, six ' +
-      'runs in turns), and has been timed only on a machine half as fast',
+      'runs in turns), and 3.68 s where mitogen had 120; the row is of a slower hour',
     goal: 3,
     goalSeconds: 3,
   },
