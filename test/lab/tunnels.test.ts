@@ -104,9 +104,8 @@ test('who comes back with another identity has tunnels by the key of that one', 
 })
 
 test('nobody keeps a tunnel to who was revoked', async () => {
-  const revoked = (await membersOn(node(1))).find(
-    ({ hostname, state }) => hostname === node(4).name && state === 'alive',
-  )
+  // Others may still have the identity that it had before as alive, under the same name.
+  const revoked = (await membersOn(node(4))).find(({ isSelf }) => isSelf)
   assert.ok(revoked !== undefined)
   const statement = operator.revoke(['revoke', revoked.id])
   const add = 'base64 -d > /root/r && cluster-os statement add /root/r'
