@@ -48,12 +48,15 @@
     fi
     for kind in root match; do ip -4 route show $kind 10.{{ mesh_network }}.0.0/16; done |
       sed '/^default/d; / dev cos0 /d; s/^/route: /'
-    test -e /etc/systemd/system/cos0.service || test -e /sys/class/net/cos0 || echo 'unit: new'
-    case $(ip -o address show dev cos0 up scope global 2>/dev/null) in
-      *' inet '*' inet6 '*) ;;
-      *) test ! -e /etc/systemd/system/cos0.service || ! systemctl -q is-active cos0 ||
-        grep -qsx 1 /proc/sys/net/ipv6/conf/default/disable_ipv6 || echo 'unit: broken' ;;
-    esac
+    if test -e /etc/systemd/system/cos0.service; then
+      case $(ip -o address show dev cos0 up scope global 2>/dev/null) in
+        *' inet '*' inet6 '*) ;;
+        *) ! systemctl -q is-active cos0 ||
+          grep -qsx 1 /proc/sys/net/ipv6/conf/default/disable_ipv6 || echo 'unit: broken' ;;
+      esac
+    else
+      test -e /sys/class/net/cos0 || echo 'unit: new'
+    fi
     cat {{ mesh_folder }}/cos0.conf 2>/dev/null || true
   check_mode: false
   changed_when: false
