@@ -87,6 +87,14 @@ test('a tunnel goes to the first address on a network of this machine, or else t
   assert.deepEqual(placesTold(), ['A 10.1.0.5:51820', 'B 10.1.0.6:51820'])
 })
 
+test('a peer that only the file has, or only the interface, is a difference', () => {
+  setPeers({ A: ['10.1.0.5'], C: ['10.1.0.7'] })
+  setNetwork({})
+  placesTold()
+  const differences = call('differences').trim().split('\n')
+  assert.deepEqual(differences.toSorted(), ['B 10.77.0.2/32', 'C 10.77.0.2/32'])
+})
+
 test('an interface that is gone, or lacks one of its addresses, is a difference', () => {
   setPeers({ A: ['10.1.0.5'], B: ['10.1.0.6'] })
   setNetwork({})

@@ -14,6 +14,8 @@ import { digestBeside, RUNNING } from './packaged.ts'
 
 /** Runs come in rows: a person tries again, a coordinator looks again. */
 const IDLE_LIMIT_MS = 10 * 60_000
+/** Each waking counts against what an idle node may use. */
+const LOOK_EVERY_MS = 60_000
 
 export async function executorCommand(
   { isListening }: { readonly isListening: boolean },
@@ -27,25 +29,28 @@ export async function executorCommand(
   }
   runInBursts()
   const own = digestBeside(program)
-  const use = { open: 0, endMs: systemClock.now() }
+  const use = { open: new Set<Promise<void>>(), endMs: systemClock.now() }
   const server = serveInherited((socket) => {
     // A package that was replaced has another by now.
     if (own === undefined || digestBeside(program) !== own) return socket.destroy()
-    use.open += 1
     socket.write(`${own}\n`)
-    void serveExecutor({ input: socket, output: socket, signal }).then(() => {
-      use.open -= 1
+    const served = serveExecutor({ input: socket, output: socket, signal }).then(() => {
+      use.open.delete(served)
       use.endMs = systemClock.now()
       socket.end()
     })
+    use.open.add(served)
     return undefined
   })
   writeAtomic(RUNNING, Buffer.alloc(0), 0o600)
-  while (!signal.aborted && (use.open > 0 || systemClock.now() - use.endMs < IDLE_LIMIT_MS)) {
-    await pause(systemClock, 1000)
+  const stopped = new Promise((resolve) => signal.addEventListener('abort', resolve))
+  const isNeeded = (): boolean => use.open.size > 0 || systemClock.now() - use.endMs < IDLE_LIMIT_MS
+  while (!signal.aborted && isNeeded()) {
+    await Promise.race([pause(systemClock, LOOK_EVERY_MS), stopped])
   }
   removeFile(RUNNING)
   server.close()
+  await Promise.all(use.open)
   return 0
 }
 

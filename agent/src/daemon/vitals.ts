@@ -10,7 +10,7 @@ import {
   gpus,
   hasNvidia,
   interfaceSpeeds,
-  loadPerCore,
+  load,
   memoryBytes,
   memoryLeft,
   nvidiaMemory,
@@ -35,6 +35,8 @@ export class Vitals {
   readonly #hardware: (gpuMemory: ReadonlyMap<string, number>) => Hardware
   #labels: Readonly<Record<string, string>>
   #details: Uint8Array
+  /** As of the last look: counting them reads a file of each. */
+  #cores = 1
   readonly #health = new Steady<Health>(STEADY)
   /** Once it was told: the answer takes a second and does not change. */
   #gpuMemory: ReadonlyMap<string, number> | undefined
@@ -59,7 +61,9 @@ export class Vitals {
   }
 
   #look(): Uint8Array {
-    return detailsOf({ ...this.#hardware(this.#gpuMemory ?? new Map()), labels: this.#labels })
+    const hardware = this.#hardware(this.#gpuMemory ?? new Map())
+    this.#cores = Math.max(hardware.processor.cores, 1)
+    return detailsOf({ ...hardware, labels: this.#labels })
   }
 
   /** `isTilted`: this process stood still a moment ago. */
@@ -72,7 +76,7 @@ export class Vitals {
     }
     const health = healthOf(
       {
-        loadPerCore: loadPerCore(),
+        loadPerCore: load() / this.#cores,
         memoryLeft: memoryLeft(),
         diskLeft: diskLeft('/var'),
         failedUnits: this.#failedUnits,

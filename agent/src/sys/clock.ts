@@ -1,5 +1,5 @@
 // Time, the only way to it. Not here: simulated time, which lives beside the simulator.
-import { uptime } from 'node:os'
+import { openSync, readSync } from 'node:fs'
 
 export interface Clock {
   /** Milliseconds of a clock that never goes back; its zero means nothing. */
@@ -52,8 +52,16 @@ export function offsetText(minutes: number): string {
 /** 24.8 days; Node fires a timer that is set for longer at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 
+/** Kept open: an idle agent asks ten times a second, and opening costs more than reading. */
+let uptimeFile: number | undefined
+const uptimeText = Buffer.alloc(32)
+
 /** Milliseconds since the machine started, time that it slept included, in steps of ten. */
-export const sinceBoot = (): number => uptime() * 1000
+export function sinceBoot(): number {
+  uptimeFile ??= openSync('/proc/uptime', 'r')
+  const length = readSync(uptimeFile, uptimeText, 0, uptimeText.length, 0)
+  return Number.parseFloat(uptimeText.toString('latin1', 0, length)) * 1000
+}
 
 export const systemClock: Clock = {
   now: () => performance.now(),
