@@ -24,8 +24,9 @@ import type { DesiredState } from './desired.ts'
 import { Driver } from './driver.ts'
 import { Elections } from './elections.ts'
 import { Figures } from './figures.ts'
-import { makeGate, type Network, overlayAddresses, overlayLink, withOverlay } from './gating.ts'
+import { makeGate, type Network, overlayAddresses, withOverlay } from './gating.ts'
 import { linksBy } from './links.ts'
+import { LinkWatch } from './linkwatch.ts'
 import { makeGossip, placesOf } from './making.ts'
 import { Memory, rememberPlaces } from './memory.ts'
 import { logLine, timedEvent } from './news.ts'
@@ -50,10 +51,6 @@ export interface AgentPort {
   readonly digest: Uint8Array
 }
 
-/**
- * Addresses are looked at this often: a new one is known to all a second or two after it is there.
- */
-const LINKS_INTERVAL_MS = 1000
 const VITALS_INTERVAL_MS = 5000
 /** A view that stays so long is the cluster's. */
 const CONVERGED_MS = 2000
@@ -95,6 +92,11 @@ class Agent implements ControlPort {
   readonly #reconciling: Reconciling
   readonly #listeners = new Set<(event: TimedEvent) => void>()
   readonly #cancels = new Set<() => void>()
+  readonly #links = new LinkWatch({
+    clock: this.#clock,
+    choice: () => [this.#settings.interfaces, this.#settings.advertise],
+    changed: (found, overlay) => this.#setLinks(found, overlay),
+  })
   #stage: Stage = 'init'
   #driver: Driver | undefined
   #elections: Elections | undefined
@@ -102,8 +104,6 @@ class Agent implements ControlPort {
   #control: UnixServer | undefined
   #end: () => void = () => undefined
   #changedMs = 0
-  /** Addresses and settings as they were looked at last. */
-  #seenLinks = ''
   #isClosing = false
 
   constructor(settings: AgentSettings, port: AgentPort) {
@@ -184,7 +184,7 @@ class Agent implements ControlPort {
     if (signal.aborted) return this.close()
     signal.addEventListener('abort', () => void this.close())
     this.#enter('join')
-    this.#lookAtLinks()
+    this.#links.look()
     this.#lookAtVitals()
     this.#driver?.input({ kind: 'start' })
     this.#reconciling.start()
@@ -200,7 +200,10 @@ class Agent implements ControlPort {
     }
     this.#udp = await bySetting('port', () => openUdp(options))
     this.#driver = new Driver(this.#gossip, this.#udp, this.#clock, {
-      afterReading,
+      afterReading: (wake) => {
+        afterReading(wake)
+        this.#links.lookIfDue()
+      },
       keepBoot: (boot) => this.#store.keepBoot(boot),
       keep: (papers) => {
         this.#memory.changed()
@@ -307,16 +310,6 @@ class Agent implements ControlPort {
     })
   }
 
-  #lookAtLinks(): void {
-    const found = interfaceAddresses()
-    const { interfaces, advertise } = this.#settings
-    const overlay = overlayLink()
-    const seen = JSON.stringify([found, overlay, interfaces, advertise])
-    if (seen !== this.#seenLinks) this.#setLinks(found, overlay)
-    this.#seenLinks = seen
-    this.#every(LINKS_INTERVAL_MS, () => this.#lookAtLinks())
-  }
-
   #setLinks(found: readonly InterfaceAddress[], overlay: number): void {
     this.#gate.setAddresses(overlayAddresses(found), overlay)
     const before = this.#gossip.record.body.addresses.map(addressKey).join()
@@ -385,6 +378,7 @@ class Agent implements ControlPort {
     if (this.#isClosing) return
     this.#isClosing = true
     for (const cancel of this.#cancels) cancel()
+    this.#links.close()
     this.#elections?.close()
     this.#reconciling.close()
     this.#memory.write()

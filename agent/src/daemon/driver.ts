@@ -9,6 +9,7 @@ import type { Clock } from '../sys/clock.ts'
 import type { UdpAddress, UdpPort } from '../sys/udp.ts'
 import { type Address, makeAddress } from '../wire/address.ts'
 import type { AdmissionStatement } from '../wire/statement.ts'
+import { Alarm } from './alarm.ts'
 import { GROUP, isLinkLocal } from './links.ts'
 import { Scopes } from './scopes.ts'
 
@@ -33,8 +34,7 @@ export class Driver {
   readonly #clock: Clock
   readonly #port: DriverPort
   readonly #scopes: Scopes
-  #cancelTimer: () => void = () => undefined
-  #timerAtMs = Number.POSITIVE_INFINITY
+  readonly #alarm: Alarm
   #isClosed = false
   sentDatagrams = 0
   sentBytes = 0
@@ -44,6 +44,11 @@ export class Driver {
     this.#udp = udp
     this.#clock = clock
     this.#port = port
+    this.#alarm = new Alarm(
+      clock,
+      () => clock.now(),
+      () => port.afterReading(() => this.input({ kind: 'wake' })),
+    )
     this.#scopes = new Scopes((host) =>
       [...gossip.roster.all()].some(({ via }) => via?.host === host),
     )
@@ -53,7 +58,8 @@ export class Driver {
   input(input: Input): boolean {
     if (this.#isClosed) return false
     for (const effect of this.#gossip.handle(input, this.#moment())) this.#carryOut(effect)
-    this.#setTimer()
+    const { wakeAtMs } = this.#gossip
+    if (wakeAtMs !== undefined) this.#alarm.set(wakeAtMs + ROUNDING_MS)
     return true
   }
 
@@ -71,7 +77,7 @@ export class Driver {
 
   close(): void {
     this.#isClosed = true
-    this.#cancelTimer()
+    this.#alarm.cancel()
   }
 
   #moment(): Moment {
@@ -103,18 +109,5 @@ export class Driver {
     this.#udp.send({ ...to, host }, bytes)
     this.sentDatagrams++
     this.sentBytes += bytes.length
-  }
-
-  #setTimer(): void {
-    const atMs = this.#gossip.wakeAtMs
-    // Also to a later time: each ack ends a wait, and waking for nothing costs more than a timer.
-    if (atMs === undefined || atMs === this.#timerAtMs) return
-    this.#cancelTimer()
-    this.#timerAtMs = atMs
-    const delayMs = Math.max(0, atMs - this.#clock.now()) + ROUNDING_MS
-    this.#cancelTimer = this.#clock.after(delayMs, () => {
-      this.#timerAtMs = Number.POSITIVE_INFINITY
-      this.#port.afterReading(() => this.input({ kind: 'wake' }))
-    })
   }
 }

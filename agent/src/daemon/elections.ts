@@ -12,6 +12,7 @@ import { randomBuffer } from '../sys/random.ts'
 import type { NodeId } from '../wire/id.ts'
 import type { MandateStatement, Signer } from '../wire/statement.ts'
 import { suite } from '../wire/suite.ts'
+import { Alarm } from './alarm.ts'
 import { keepPromises, keptPromises, leftIn } from './promises.ts'
 
 export interface ElectionsPort extends Signer {
@@ -45,8 +46,7 @@ export class Elections {
   readonly #self: NodeId
   /** Since when each member was here, or gone. */
   readonly #since = new Map<NodeId, { readonly isHere: boolean; readonly sinceMs: number }>()
-  #cancelTimer: () => void = () => undefined
-  #timerAtMs = Number.POSITIVE_INFINITY
+  readonly #alarm: Alarm
   #cancelLook: (() => void) | undefined
   /** On no disk yet. */
   #unkept: Promises | undefined
@@ -63,6 +63,9 @@ export class Elections {
 
   constructor(port: ElectionsPort) {
     this.#port = port
+    this.#alarm = new Alarm(port.clock, sinceBoot, () =>
+      port.afterReading(() => this.input({ kind: 'wake' })),
+    )
     this.#self = port.gossip.record.body.nodeId
     const { book, folder, clusterId } = port
     const delegation = book.chainOf(this.#self)?.delegation.body
@@ -89,7 +92,8 @@ export class Elections {
     if (this.#isClosed) return
     for (const effect of this.core.handle(input, this.#moment())) this.#carryOut(effect)
     this.#isKept()
-    this.#setTimer()
+    const { wakeAtMs } = this.core
+    if (wakeAtMs !== undefined) this.#alarm.set(wakeAtMs + ROUNDING_MS)
   }
 
   /** Members have changed. */
@@ -153,7 +157,7 @@ export class Elections {
   close(): void {
     this.input({ kind: 'resign' })
     this.#isClosed = true
-    this.#cancelTimer()
+    this.#alarm.cancel()
     this.#cancelLook?.()
   }
 
@@ -269,17 +273,5 @@ export class Elections {
     this.#isFailing = false
     for (const effect of this.#withheld.splice(0)) tell(effect)
     return true
-  }
-
-  #setTimer(): void {
-    const atMs = this.core.wakeAtMs
-    if (atMs === undefined || atMs === this.#timerAtMs) return
-    this.#cancelTimer()
-    this.#timerAtMs = atMs
-    const delayMs = Math.max(0, atMs - sinceBoot()) + ROUNDING_MS
-    this.#cancelTimer = this.#port.clock.after(delayMs, () => {
-      this.#timerAtMs = Number.POSITIVE_INFINITY
-      this.#port.afterReading(() => this.input({ kind: 'wake' }))
-    })
   }
 }

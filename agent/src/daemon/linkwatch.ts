@@ -1,0 +1,56 @@
+// Notices when this machine's addresses or its overlay interface have changed. Node cannot be told
+// of that by the kernel, so it looks. Not here: which addresses members may use (links.ts).
+import type { Clock } from '../sys/clock.ts'
+import { type InterfaceAddress, interfaceAddresses } from '../sys/interfaces.ts'
+import { Alarm } from './alarm.ts'
+import { overlayLink } from './gating.ts'
+
+/** A new address is known to all a second or two after it is there. */
+const INTERVAL_MS = 1000
+/** A look comes so much sooner or later to share a waking with gossip's probes, as frequent. */
+const SLACK_MS = 100
+
+export interface LinkWatchPort {
+  readonly clock: Clock
+  /** What else decides which addresses are used: its change counts as theirs. */
+  readonly choice: () => unknown
+  /** At the first look too; `overlay` is the number of that interface. */
+  readonly changed: (found: readonly InterfaceAddress[], overlay: number) => void
+}
+
+export class LinkWatch {
+  readonly #port: LinkWatchPort
+  readonly #alarm: Alarm
+  #seen = ''
+  #dueMs = Number.POSITIVE_INFINITY
+
+  constructor(port: LinkWatchPort) {
+    this.#port = port
+    this.#alarm = new Alarm(
+      port.clock,
+      () => port.clock.now(),
+      () => this.look(),
+    )
+  }
+
+  /** Now, and from now on. */
+  look(): void {
+    const found = interfaceAddresses()
+    const overlay = overlayLink()
+    const seen = JSON.stringify([found, overlay, this.#port.choice()])
+    if (seen !== this.#seen) this.#port.changed(found, overlay)
+    this.#seen = seen
+    this.#dueMs = this.#port.clock.now() + INTERVAL_MS
+    this.#alarm.set(this.#dueMs + SLACK_MS)
+  }
+
+  /** For whoever is awake anyway. */
+  lookIfDue(): void {
+    if (this.#port.clock.now() >= this.#dueMs - SLACK_MS) this.look()
+  }
+
+  close(): void {
+    this.#dueMs = Number.POSITIVE_INFINITY
+    this.#alarm.cancel()
+  }
+}
