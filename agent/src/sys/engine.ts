@@ -14,9 +14,9 @@ const OPTIMISE_LATE = [
   '--invocation-count-for-osr=5000',
 ]
 
-/** Less memory for less speed: compiled code would fill it, and run a few times a second. */
+/** Less memory for less speed. The baseline compiler stays: it spares an idle agent a twelfth. */
 export function runLean(): void {
-  set([...OPTIMISE_LATE, '--no-sparkplug', '--optimize-for-size', '--max-semi-space-size=1'])
+  set([...OPTIMISE_LATE, '--optimize-for-size', '--max-semi-space-size=1'])
 }
 
 /**
