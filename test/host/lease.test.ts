@@ -67,6 +67,13 @@ test('a second run is refused and told who holds the host', async () => {
   assert.equal(unheld, 0)
 })
 
+test('a host where the lease cannot be written is worked with all the same, and named', async () => {
+  mkdirSync(leaseFile('unwritable'), { recursive: true })
+  const before = unheld
+  assert.equal((await shell('unwritable', 'one', 'p1').ask()).stdout.toString(), 'here\n')
+  assert.equal(unheld, before + 1)
+})
+
 test('the shells of one run share its lease', async () => {
   const shells = [1, 2, 3].map(() => shell('shared', 'one', 'p1'))
   const answers = await Promise.all(shells.map((each) => each.ask()))

@@ -58,9 +58,10 @@ export function leaseScript(wish: LeaseWish, isFollowing = true): string {
   const tries = Math.ceil(leaseLimitMs(wish) / 100)
   return [
     `cos_lease="$HOME/.cluster-os.lease"`,
-    `[ "$(id -u)" != 0 ] || { cos_lease=${folder}/lease`,
+    // Who owns that file is root, and has no need of a program to learn it.
+    `! { [ -O /etc/passwd ] || [ "$(id -u)" = 0 ]; } 2>&- || { cos_lease=${folder}/lease`,
     `[ -d ${folder} ] || mkdir -p -m 755 ${folder} 2>/dev/null; }`,
-    `if ! command -v flock >/dev/null || ! ( : >>"$cos_lease" ) 2>/dev/null; then echo none; else`,
+    `if ! command -v flock >/dev/null || ! true 2>/dev/null >>"$cos_lease"; then echo none; else`,
     `exec 9<>"$cos_lease"; read -r cos_l </proc/$$/stat; cos_l=\${cos_l##*) }; set -- $cos_l; cos_i=$4`,
     'cos_n=0; while :; do',
     `if flock -n 9; then echo ${holder} $cos_i ${words} >"$cos_lease"; echo held; break; fi`,
