@@ -38,6 +38,14 @@ const IMPORTS: Plugin = {
     )
     // Nobody here asks for ssh2's server, or for its agents of HTTP, which load all of TLS.
     bundler.onLoad({ filter: /\/ssh2\/lib\/(http-agents|server)\.js$/ }, () => ({ contents: '' }))
+    // Unasked, ssh2 has sshd sign with each of its host keys after a login. We have no use for that
+    // proof, and there is no option: a request of an unknown name is passed over.
+    bundler.onLoad(
+      { filter: /\/ssh2\/lib\/(client|protocol\/handlers\.misc)\.js$/ },
+      ({ path }) => ({
+        contents: readFileSync(path, 'utf8').replace("case 'hostkeys-00@openssh.com':", "case '':"),
+      }),
+    )
     // To import a module of Node's is to load all that it would load on demand, such as WebCrypto.
     // The bare names are those that node-ssh imports and that have such parts.
     bundler.onResolve({ filter: /^(node:.*|assert|crypto|fs)$/ }, ({ kind, path }) =>

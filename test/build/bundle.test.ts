@@ -64,6 +64,12 @@ test('for commands that walk plays all of the program is kept compiled, for othe
   assert.ok(keptBytes('version') < programBytes)
 })
 
+test('the bundle does not take up the offer of an sshd to prove all its host keys', () => {
+  const commands = readFileSync(join(folder, 'cluster-os-commands.mjs'), 'utf8')
+  assert.ok(commands.includes('case"no-more-sessions@openssh.com"'), 'so are requests told apart')
+  assert.ok(!commands.includes('case"hostkeys-00@openssh.com"'))
+})
+
 test('the loader starts the agent, which is a file of its own', () => {
   const [loader, settings] = [join(folder, 'cluster-os-agent.mjs'), join(folder, 'agent.yml')]
   writeFileSync(settings, 'no_such_setting: 1\n')
