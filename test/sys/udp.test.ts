@@ -32,6 +32,22 @@ test('a datagram to all of an IPv4 network arrives', async () => {
   await udp.close()
 })
 
+test('last words arrive, though the socket is closed right after them', async () => {
+  const heard = Promise.withResolvers<string>()
+  const [address, port] = ['127.0.0.1', await freePort()]
+  const hearer = await openUdp({
+    port,
+    address,
+    onDatagram: (_from, bytes) => heard.resolve(Buffer.from(bytes).toString()),
+  })
+  const speaker = await openUdp({ port: 0, address, onDatagram: () => undefined })
+  speaker.send({ family: 4, host: address, port }, Buffer.from('resign'))
+  await speaker.close()
+  hearer.send({ family: 4, host: address, port }, Buffer.from('nothing came before'))
+  assert.equal(await heard.promise, 'resign')
+  await hearer.close()
+})
+
 test('who stood still reads what has arrived before it decides that nothing has', async () => {
   const order: string[] = []
   const port = await freePort()

@@ -71,7 +71,8 @@ function open(family: 4 | 6, { port, address, onDatagram }: UdpOptions): Promise
       type: family === 4 ? 'udp4' : 'udp6',
       ipv6Only: family === 6,
       recvBufferSize: BUFFER_BYTES,
-      // Hosts are addresses here, and Node's look-up would hold each datagram back for a tick.
+      // Hosts are addresses here, and Node's look-up would hold each datagram back for a tick:
+      // what is said just before the socket is closed would be lost.
       lookup: (host, _options, found) => found(null, host, family),
     })
     socket.once('error', (error) => {
