@@ -73,7 +73,8 @@ test('an interface that somebody has deleted, taken down or left bare is made ag
   // A run that is still going may have made it again by then.
   const said = await node(1).read('ip link del cos0; cluster-os doctor; ls /sys/class/net')
   assert.match(said, /interface cos0 is gone|^cos0$/m)
-  await node(2).read('ip link set cos0 down')
+  const down = await node(2).read('ip link set cos0 down; cluster-os doctor; ip link show cos0 up')
+  assert.match(down, /interface cos0 is down|cos0: </)
   await node(3).read('ip -4 address flush dev cos0')
   const isWhole = 'test $(ip -o address show dev cos0 up scope global | wc -l) = 2'
   await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, MESHED_WITHIN_MS, isWhole)))

@@ -91,7 +91,9 @@ function withoutAgent(flags: DoctorFlags): Diagnosis[] {
   return [
     {
       what: 'the agent does not run, or does not answer on its socket',
-      mend: 'systemctl restart cluster-os; journalctl -u cluster-os may say why',
+      mend:
+        'after cluster-os leave that is as it should be; else, or to come back: ' +
+        'systemctl restart cluster-os; journalctl -u cluster-os may say why',
     },
   ]
 }

@@ -41,7 +41,7 @@ export async function rolesRun(
 
 /** Why there was an election. */
 const REASONS: Readonly<Record<string, string>> = {
-  vacant: 'nobody had it',
+  vacant: 'no coordinator was known',
   lost: 'its coordinator was gone',
   resigned: 'its coordinator gave it up',
   moved: 'it was handed over',

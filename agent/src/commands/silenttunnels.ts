@@ -1,11 +1,11 @@
 // Members that are alive and that no tunnel reaches, for cluster-os doctor: a firewall that lets
 // gossip through, and WireGuard not, leaves them without a gate and without roles. So does an
-// interface that is gone. Tunnels are told of to root alone, who asks here. Not here: what the
-// agent knows (daemon/diagnosis.ts).
+// interface that is gone or down. Tunnels are told of to root alone, who asks here. Not here: what
+// the agent knows (daemon/diagnosis.ts).
 import type { Diagnosis } from '../daemon/diagnosis.ts'
 import type { MemberView } from '../daemon/view.ts'
 import { systemClock } from '../sys/clock.ts'
-import { fileKind, fileStamp } from '../sys/files.ts'
+import { fileStamp, readTextIfThere } from '../sys/files.ts'
 import { runProgram } from '../sys/process.ts'
 import type { AskFlags } from './asking.ts'
 import type { CommandContext } from './context.ts'
@@ -20,13 +20,15 @@ const RECENT_S = 180
 const LIMIT_MS = 10_000
 const NAMES_MOST = 5
 
-const INTERFACE = '/sys/class/net/cos0'
+const FLAGS = '/sys/class/net/cos0/flags'
+/** Among them; netdevice(7). */
+const IFF_UP = 1
 const TUNNELS = 'wg show cos0 listen-port; wg show cos0 latest-handshakes'
 
-const GONE: Diagnosis = {
-  what: 'this machine has had tunnels, and their interface cos0 is gone',
+const broken = (how: 'gone' | 'down'): Diagnosis => ({
+  what: `this machine has had tunnels, and their interface cos0 is ${how}`,
   mend: 'the agent makes it again within a minute; else journalctl -u cos0 says why not',
-}
+})
 
 export async function silentTunnels(
   flags: AskFlags,
@@ -34,7 +36,10 @@ export async function silentTunnels(
 ): Promise<readonly Diagnosis[]> {
   const nowMs = systemClock.wall()
   const told = fileStamp(TOLD)
-  if (fileKind(INTERFACE) === undefined) return told === undefined ? [] : [GONE]
+  const state = readTextIfThere(FLAGS)
+  if ((Number(state ?? 0) & IFF_UP) === 0) {
+    return told === undefined ? [] : [broken(state === undefined ? 'gone' : 'down')]
+  }
   if (nowMs - (told?.modifiedMs ?? 0) < SETTLING_MS) return []
   const { stdout } = await runProgram(['sh', '-c', TUNNELS], { timeoutMs: LIMIT_MS })
   return silentAmong(await askMembers(flags, context), stdout, nowMs / 1000)

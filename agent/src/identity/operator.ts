@@ -152,7 +152,7 @@ export function refuseOverwrite(
 ): void {
   const there = isForced ? undefined : files.find((file) => entryAt(file) !== undefined)
   if (there === undefined) return
-  throw new ClusterError('ADMISSION', `${there} is there already`, {
+  throw new ClusterError('USAGE', `${there} is there already`, {
     hint: `${instead}; --force puts a new one there`,
   })
 }
