@@ -67,7 +67,7 @@ test('a second run is refused and told who holds the host', async () => {
   assert.equal(unheld, 0)
 })
 
-test('a host where the lease cannot be written is worked with all the same, and named', async () => {
+test('a host where the lease cannot be written is worked with, and named', async () => {
   mkdirSync(leaseFile('unwritable'), { recursive: true })
   const before = unheld
   assert.equal((await shell('unwritable', 'one', 'p1').ask()).stdout.toString(), 'here\n')

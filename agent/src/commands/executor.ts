@@ -16,6 +16,8 @@ import { digestBeside, RUNNING } from './packaged.ts'
 const IDLE_LIMIT_MS = 10 * 60_000
 /** Each waking counts against what an idle node may use. */
 const LOOK_EVERY_MS = 60_000
+/** For plays under way to end what they have started, once this process is told to end. */
+const END_MS = 5000
 
 export async function executorCommand(
   { isListening }: { readonly isListening: boolean },
@@ -50,7 +52,7 @@ export async function executorCommand(
   }
   removeFile(RUNNING)
   server.close()
-  await Promise.all(use.open)
+  await Promise.race([Promise.all(use.open), pause(systemClock, END_MS)])
   return 0
 }
 

@@ -16,7 +16,7 @@ export class Alarm {
     this.#ring = ring
   }
 
-  /** Instead of the time before, an earlier or a later one. */
+  /** Rings at this time and not at the one that was set before, be that earlier or later. */
   set(atMs: number): void {
     if (atMs === this.#atMs) return
     // Node wakes at the time of a cancelled timer all the same, unless another has fired since.

@@ -7,7 +7,7 @@ import { overlayLink } from './gating.ts'
 
 /** A new address is known to all a second or two after it is there. */
 const INTERVAL_MS = 1000
-/** A look comes so much sooner or later to share a waking with gossip's probes, as frequent. */
+/** Gossip wakes once a second too: a look may be so early or so late to share that waking. */
 const SLACK_MS = 100
 
 export interface LinkWatchPort {

@@ -58,8 +58,8 @@ export function leaseScript(wish: LeaseWish, isFollowing = true): string {
   const tries = Math.ceil(leaseLimitMs(wish) / 100)
   return [
     `cos_lease="$HOME/.cluster-os.lease"`,
-    // Who owns that file is root, and has no need of a program to learn it.
-    `! { [ -O /etc/passwd ] || [ "$(id -u)" = 0 ]; } 2>&- || { cos_lease=${folder}/lease`,
+    // The owner of both is root, which spares starting `id`.
+    `! { [ -O / -a -O /etc/passwd ] || [ "$(id -u)" = 0 ]; } 2>&- || { cos_lease=${folder}/lease`,
     `[ -d ${folder} ] || mkdir -p -m 755 ${folder} 2>/dev/null; }`,
     `if ! command -v flock >/dev/null || ! true 2>/dev/null >>"$cos_lease"; then echo none; else`,
     `exec 9<>"$cos_lease"; read -r cos_l </proc/$$/stat; cos_l=\${cos_l##*) }; set -- $cos_l; cos_i=$4`,

@@ -1,5 +1,6 @@
 // Time, the only way to it. Not here: simulated time, which lives beside the simulator.
 import { openSync, readSync } from 'node:fs'
+import { uptime } from 'node:os'
 
 export interface Clock {
   /** Milliseconds of a clock that never goes back; its zero means nothing. */
@@ -58,9 +59,14 @@ const uptimeText = Buffer.alloc(32)
 
 /** Milliseconds since the machine started, time that it slept included, in steps of ten. */
 export function sinceBoot(): number {
-  uptimeFile ??= openSync('/proc/uptime', 'r')
-  const length = readSync(uptimeFile, uptimeText, 0, uptimeText.length, 0)
-  return Number.parseFloat(uptimeText.toString('latin1', 0, length)) * 1000
+  try {
+    uptimeFile ??= openSync('/proc/uptime', 'r')
+    const length = readSync(uptimeFile, uptimeText, 0, uptimeText.length, 0)
+    return Number.parseFloat(uptimeText.toString('latin1', 0, length)) * 1000
+  } catch {
+    // In a container lxcfs may serve the file, and be restarted. Node has other ways to ask.
+    return uptime() * 1000
+  }
 }
 
 export const systemClock: Clock = {
