@@ -148,10 +148,10 @@ export const ROWS: readonly Row[] = [
     without: ['ansible, pipelined', 'pyinfra'],
     isBesideLogins: true,
     remark:
-      'as a50, with an executor in each of the 50 namespaces, all on the cores of the controller. ' +
-      'So it follows the speed of the machine, and misses 3 s. An earlier version had medians of 2.6 ' +
-      'to 3.5 s where mitogen had 81 to 118 s. This one takes 0.81 of its time (5.8 and 7.2 s, six ' +
-      'runs in turns), and 3.68 s where mitogen had 120; the row is of a slower hour',
+      'as a50, with an executor in each of the 50 namespaces, all on the cores of the ' +
+      "controller. `ssh true` is 50 logins at once by OpenSSH's client that do nothing: we " +
+      'take twice their time, and so meet 3 s only while the machine is fast. The row is of ' +
+      'such an hour; 80 minutes later we took 4.22 s, the logins 2.14 and mitogen 142',
     goal: 3,
     goalSeconds: 3,
   },
