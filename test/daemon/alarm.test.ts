@@ -11,8 +11,7 @@ const test = suite('daemon/alarm')
 test('an alarm rings at the time that was set last, and can be set to it again', async () => {
   const clock = handClock()
   const rung: number[] = []
-  const now = (): number => clock.now()
-  const alarm = new Alarm(clock, now, () => rung.push(now()))
+  const alarm = new Alarm(clock, () => rung.push(clock.now()))
   for (const atMs of [300, 1000, 700]) alarm.set(atMs)
   await clock.pass(2000)
   alarm.set(700)

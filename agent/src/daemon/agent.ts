@@ -91,7 +91,6 @@ class Agent implements ControlPort {
   readonly #figures = new Figures()
   readonly #reconciling: Reconciling
   readonly #listeners = new Set<(event: TimedEvent) => void>()
-  readonly #cancels = new Set<() => void>()
   readonly #links = new LinkWatch({
     clock: this.#clock,
     choice: () => [this.#settings.interfaces, this.#settings.advertise],
@@ -103,6 +102,7 @@ class Agent implements ControlPort {
   #udp: UdpPort | undefined
   #control: UnixServer | undefined
   #end: () => void = () => undefined
+  #cancelVitals: () => void = () => undefined
   #changedMs = 0
   #isClosing = false
 
@@ -327,15 +327,7 @@ class Agent implements ControlPort {
     const { health, details } = this.#vitals.measure(this.#gossip.isTilted)
     this.#driver?.input({ kind: 'publish', particulars: { ...particulars, health }, details })
     if (particulars.overlayIpv4 !== claimed) this.#reconciling.membersChanged()
-    this.#every(VITALS_INTERVAL_MS, () => this.#lookAtVitals())
-  }
-
-  #every(delayMs: number, action: () => void): void {
-    const cancel = this.#clock.after(delayMs, () => {
-      this.#cancels.delete(cancel)
-      action()
-    })
-    this.#cancels.add(cancel)
+    this.#cancelVitals = this.#clock.after(VITALS_INTERVAL_MS, () => this.#lookAtVitals())
   }
 
   #event(event: GossipEvent): void {
@@ -377,7 +369,7 @@ class Agent implements ControlPort {
   async close(): Promise<void> {
     if (this.#isClosing) return
     this.#isClosing = true
-    for (const cancel of this.#cancels) cancel()
+    this.#cancelVitals()
     this.#links.close()
     this.#elections?.close()
     this.#reconciling.close()

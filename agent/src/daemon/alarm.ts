@@ -10,7 +10,7 @@ export class Alarm {
   #cancel: () => void = () => undefined
 
   /** Times are milliseconds by `now`, which need not be the clock that counts the wait. */
-  constructor(clock: Clock, now: () => number, ring: () => void) {
+  constructor(clock: Clock, ring: () => void, now = (): number => clock.now()) {
     this.#clock = clock
     this.#now = now
     this.#ring = ring

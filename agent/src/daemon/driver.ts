@@ -44,11 +44,7 @@ export class Driver {
     this.#udp = udp
     this.#clock = clock
     this.#port = port
-    this.#alarm = new Alarm(
-      clock,
-      () => clock.now(),
-      () => port.afterReading(() => this.input({ kind: 'wake' })),
-    )
+    this.#alarm = new Alarm(clock, () => port.afterReading(() => this.input({ kind: 'wake' })))
     this.#scopes = new Scopes((host) =>
       [...gossip.roster.all()].some(({ via }) => via?.host === host),
     )

@@ -63,9 +63,8 @@ export class Elections {
 
   constructor(port: ElectionsPort) {
     this.#port = port
-    this.#alarm = new Alarm(port.clock, sinceBoot, () =>
-      port.afterReading(() => this.input({ kind: 'wake' })),
-    )
+    const wake = (): void => port.afterReading(() => this.input({ kind: 'wake' }))
+    this.#alarm = new Alarm(port.clock, wake, sinceBoot)
     this.#self = port.gossip.record.body.nodeId
     const { book, folder, clusterId } = port
     const delegation = book.chainOf(this.#self)?.delegation.body

@@ -26,11 +26,7 @@ export class LinkWatch {
 
   constructor(port: LinkWatchPort) {
     this.#port = port
-    this.#alarm = new Alarm(
-      port.clock,
-      () => port.clock.now(),
-      () => this.look(),
-    )
+    this.#alarm = new Alarm(port.clock, () => this.look())
   }
 
   /** Now, and from now on. */
