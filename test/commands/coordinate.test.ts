@@ -25,7 +25,8 @@ async function roundWith(answer: object): Promise<readonly [string, number]> {
     asked += node
     const said = node === HOSTS[0] ? answer : GOOD
     if (said instanceof Error) throw said
-    return { head: {}, lane: Readable.from([JSON.stringify(said)], { objectMode: false }) }
+    const lines = Readable.from([JSON.stringify(said)], { objectMode: false })
+    return { head: {}, lane: Object.assign(lines, { end: () => undefined }) }
   }
   const token = { role: 'web', term: 1, coordinator: 'a', certificate: '' }
   const view = { token, basis: '', isMoreDue: false, nodes: new Set(HOSTS), newcomers: [] }

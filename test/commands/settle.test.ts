@@ -18,7 +18,7 @@ import { type View, viewOf } from '../../agent/src/commands/act.ts'
 import type { ActEvent } from '../../agent/src/commands/actreport.ts'
 import { Settling, type Wishes } from '../../agent/src/commands/settle.ts'
 import type { Work } from '../../agent/src/daemon/work.ts'
-import { readTried } from '../../agent/src/reconcile/tried.ts'
+import { readTried, untoldFile } from '../../agent/src/reconcile/tried.ts'
 import { serveUnix, type UnixServer } from '../../agent/src/sys/unix.ts'
 import { callCli, surround } from '../cli/call.ts'
 import { suite } from '../harness.ts'
@@ -93,6 +93,7 @@ async function settle(
   const say = (event: ActEvent): void => void events.unshift(event)
   const own = { ...(await view(context)), folder: join(folder, 'state'), context, watch: WATCH }
   await new Settling({ ...own, play, say }).settle(wishes)
+  rmSync(untoldFile(own.folder, play), { force: true })
   return events
 }
 

@@ -54,11 +54,14 @@ const VISIT = {
 async function visited(...answers: readonly Answer[]) {
   const asked: Head[] = []
   const events: ActEvent[] = []
+  const words: string[] = []
+  const say = (word: string): void => void words.push(word)
   const ask = (_node: string, question: Head): Promise<unknown> => {
     const answer = answers[Math.min(asked.length, answers.length - 1)] ?? []
     asked.push(question)
     if (answer instanceof Error) return Promise.reject(answer)
-    return Promise.resolve({ head: {}, lane: Readable.from(answer, { objectMode: false }) })
+    const lane = Object.assign(Readable.from(answer, { objectMode: false }), { end: say })
+    return Promise.resolve({ head: {}, lane })
   }
   let views = 0
   const end: VisitEnd = await visit({
@@ -67,7 +70,7 @@ async function visited(...answers: readonly Answer[]) {
     view: () => Promise.resolve({ ...VIEW, basis: `view ${++views}` }),
     onEvent: (event) => void events.push(event),
   })
-  return { end, asked, events }
+  return { end, asked, events, words }
 }
 
 test('a member is asked for the play by the token, and says how it went', async () => {
@@ -107,6 +110,11 @@ test('a member that sees another cluster is asked again, with the view of that m
     asked.map(({ basis }) => basis),
     ['view 1', 'view 2'],
   )
+})
+
+test('a member is told that it was heard after its last line, and not after a refusal', async () => {
+  const differs = lineOf({ event: 'refused', reason: 'differs', message: 'x' })
+  assert.deepEqual((await visited([differs], [lineOf(SETTLED)])).words, ['', 'heard\n'])
 })
 
 test('a coordinator that has the role no more ends its round', async () => {

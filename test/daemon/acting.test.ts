@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ActEvent } from '../../agent/src/commands/actreport.ts'
@@ -11,6 +11,7 @@ import { answerActs, type UnitPort } from '../../agent/src/daemon/acting.ts'
 import { Settled } from '../../agent/src/daemon/settled.ts'
 import { type Head, LATER, type Lane } from '../../agent/src/gate/lane.ts'
 import type { Mux } from '../../agent/src/gate/mux.ts'
+import { untoldFile } from '../../agent/src/reconcile/tried.ts'
 import { isAlive, processStamp } from '../../agent/src/sys/process.ts'
 import type { NodeId } from '../../agent/src/wire/id.ts'
 import { memberAt, openRoom, type Room, type TestGate, wireTo } from '../gate/gates.ts'
@@ -43,6 +44,7 @@ test.before(async () => {
   gate = await room.gate(71, { judge: () => undefined })
   answerActs(gate.gate.calls, {
     settled,
+    folder,
     clock: {
       now: () => clock.now(),
       wall: () => clock.wall(),
@@ -173,6 +175,19 @@ for (const [what, ask] of REFUSED) {
     assert.deepEqual(done, [])
   })
 }
+
+test('changes are kept until a coordinator says that it has heard of them', async () => {
+  const untold = untoldFile(join(folder, 'web'), 0)
+  mkdirSync(join(folder, 'web'))
+  writeFileSync(untold, '')
+  await read(act().end())
+  await read(act({ check: true }).end('heard\n'))
+  const silent = act().resume()
+  while (!silent.readableEnded) await clock.pass(1000).then(() => new Promise(setImmediate))
+  assert.ok(existsSync(untold))
+  await read(act().end('heard\n'))
+  assert.ok(!existsSync(untold))
+})
 
 test('with its coordinator the unit goes too', async () => {
   script = 'echo here; exec sleep 1000'

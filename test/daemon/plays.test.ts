@@ -22,6 +22,7 @@ test.before(async () => {
   const gate = await room.gate(81, { judge: () => undefined })
   answerActs(gate.gate.calls, {
     settled: new Settled(),
+    folder: '/nonexistent',
     clock: systemClock,
     command: (unit, words) => ['echo', unit, ...words],
     stop: () => Promise.resolve(),

@@ -96,6 +96,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   for (const { index: play } of plays) {
     await new Settling({ ...view, folder, play, say, context }).settle({
       isPressing: true,
+      isHere: true,
     })
   }
   await report.end(exitCode)

@@ -47,6 +47,9 @@ export interface Things {
   readonly units: readonly string[]
 }
 
+/** The status of what a look finds changed. */
+export const FORESEEN = 'would change'
+
 const TOLD = ['changed', 'failed', 'unreachable', 'unknown']
 /** Of what a task said; all of it stands in the journal of the member. */
 const MESSAGE_MOST = 2000
@@ -143,7 +146,7 @@ export class ActReport {
     this.#say({
       event: 'task',
       task,
-      status: this.#isCheck && status === 'changed' ? 'would change' : status,
+      status: this.#isCheck && status === 'changed' ? FORESEEN : status,
       ...(line.restored === undefined ? {} : { restored: line.restored }),
       ...(isShort(result.diff) ? { diff: withoutSecrets(result.diff) } : {}),
       ...(message === undefined ? {} : { message }),

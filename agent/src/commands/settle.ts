@@ -8,7 +8,14 @@ import { LIVE } from '../inventory/live.ts'
 import { digestOf, type Journal } from '../journal/journal.ts'
 import { Owed } from '../journal/owed.ts'
 import { Runs } from '../journal/runs.ts'
-import { afterRun, isQuarantined, keepTried, readTried, restingBy } from '../reconcile/tried.ts'
+import {
+  afterRun,
+  isQuarantined,
+  keepTried,
+  readTried,
+  restingBy,
+  untoldFile,
+} from '../reconcile/tried.ts'
 import { systemClock } from '../sys/clock.ts'
 import { fileKind, makeFolders, readFile, removeFile, writeAtomic } from '../sys/files.ts'
 import { runProgram } from '../sys/process.ts'
@@ -16,6 +23,7 @@ import type { View } from './act.ts'
 import { type ActEvent, ActReport, type Tally, type Things } from './actreport.ts'
 import type { CommandContext } from './context.ts'
 import { type RunFlags, runCommand } from './run.ts'
+import { Untold } from './untold.ts'
 
 /** Another run, such as the mesh's own, may hold the machine. */
 const LEASE_WAIT_S = '120'
@@ -46,19 +54,24 @@ export interface Wishes {
   readonly isCheck?: boolean
   /** Also where it has failed a moment ago. */
   readonly isPressing?: boolean
+  /** No coordinator has asked: who listens is on this machine. */
+  readonly isHere?: boolean
 }
 
 export class Settling {
   readonly #options: SettlingOptions
   readonly #runs: Runs
+  readonly #untold: Untold
 
   constructor(options: SettlingOptions) {
     this.#options = options
     this.#runs = new Runs(options.folder)
+    this.#untold = new Untold(untoldFile(options.folder, options.play), options.say)
   }
 
-  async settle({ isCheck = false, isPressing = false }: Wishes): Promise<void> {
+  async settle({ isCheck = false, isPressing = false, isHere = false }: Wishes): Promise<void> {
     const { basis, ownBasis, folder, say } = this.#options
+    if (!isCheck && !isHere) this.#untold.retell()
     const play = String(this.#options.play)
     const tried = readTried(folder)
     // Of a run that nobody can go on with the next one does all.
@@ -74,7 +87,8 @@ export class Settling {
     const isKnown = tried.good[play] !== undefined && left === undefined && !this.#owes()
     if (isCheck || isKnown) {
       if (!isCheck) await this.#tellWatch('before')
-      const look = await this.#run({ check: true }, isCheck ? say : () => undefined)
+      const found: ActEvent[] = []
+      const look = await this.#run({ check: true }, isCheck ? say : (event) => found.push(event))
       // Of one that was broken off nobody knows what it would have found.
       if (!look.isThrough) return
       const { tally, things } = look
@@ -82,6 +96,7 @@ export class Settling {
       const isSettled = tally.changed === 0 && tally.failure === undefined && isSure
       if (isSettled && !isCheck) await this.#watch('still', things)
       if (isCheck || isSettled) return say({ event: 'settled', did: 'looked', ...tally })
+      this.#untold.foresee(found)
     }
     const { tally, things, isThrough } = await this.#finish(left)
     if (!isThrough) return
@@ -154,7 +169,7 @@ export class Settling {
 
   /** Goes on with what was left; where its files are others by now, anew. */
   async #finish(left: Journal | undefined): Promise<ActReport> {
-    const { say } = this.#options
+    const say = (event: ActEvent): void => this.#untold.tell(event)
     if (left === undefined) return this.#run({}, say)
     try {
       return await this.#run({}, say, left)

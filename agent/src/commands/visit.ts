@@ -109,6 +109,10 @@ async function once(options: Visit): Promise<VisitEnd | Refused> {
       if (event?.event === 'settled') settled = event
       else if (event?.event === 'refused') refused = { ...event, refused: event.reason }
       else if (event !== undefined) onEvent(event)
+      // The member keeps its changes until it has this word; see untold.ts.
+      if (event?.event === 'settled' || event?.event === 'refused') {
+        lane.end(settled === undefined ? '' : 'heard\n')
+      }
     }
   } catch (error) {
     if (isGone) return { lost: 'it is dead', isCut: lane !== undefined }

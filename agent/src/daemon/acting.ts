@@ -1,9 +1,12 @@
 // What coordinators have this machine do: the gate has looked at their token, and a unit of
 // systemd's does it, as this process may change nothing. When the coordinator is gone, or another
 // has come, the unit is ended before the next begins. Not here: what is done (commands/act.ts).
+import { join } from 'node:path'
 import type { Calls, CoordinatorCall } from '../gate/calls.ts'
 import { GateRefusal, isLeft, type Lane } from '../gate/lane.ts'
+import { untoldFile } from '../reconcile/tried.ts'
 import { type Clock, systemClock, withLimit } from '../sys/clock.ts'
+import { fileKind, removeFile } from '../sys/files.ts'
 import { streamProgram } from '../sys/pipe.ts'
 import { type RoleSecrets, readRoleSecret } from './rolesecrets.ts'
 import type { Settled } from './settled.ts'
@@ -18,6 +21,8 @@ const PLAY_MOST = 1000
  * meanwhile.
  */
 const UNREAD_MS = 60_000
+/** A coordinator that has heard the last line says so by then. */
+const HEARD_MS = 5000
 
 export interface UnitPort {
   readonly clock: Clock
@@ -37,6 +42,8 @@ export interface UnitPort {
 export interface ActingPort extends UnitPort {
   readonly secrets: Pick<RoleSecrets, 'take' | 'giveBack'>
   readonly settled: Settled
+  /** Where each role has a folder for what is remembered of it. */
+  readonly folder: string
   /** What its coordinator had not waited for has come to its end. */
   readonly onLate: (role: string) => void
 }
@@ -89,6 +96,22 @@ async function act({ ask, lane, token, fenced }: CoordinatorCall, port: ActingPo
   })
   const end = await answering.finally(() => port.secrets.giveBack(token.role))
   if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
+  const untold = untoldFile(join(port.folder, token.role), Number(play))
+  if (isCheck || fileKind(untold) === undefined) return
+  if (await isHeard(lane, port.clock)) removeFile(untold)
+}
+
+/** A coordinator says a word when it has read how the play went, and none after a refusal. */
+function isHeard(lane: Lane, clock: Clock): Promise<boolean> {
+  if (lane.destroyed) return Promise.resolve(false)
+  return new Promise((resolve) => {
+    const cancel = clock.after(HEARD_MS, () => resolve(false))
+    const end = (word?: Buffer): void => {
+      cancel()
+      resolve(word !== undefined)
+    }
+    lane.once('data', end).once('end', end).once('close', end)
+  })
 }
 
 interface AnswerOptions {

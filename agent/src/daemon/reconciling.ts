@@ -103,6 +103,7 @@ export class Reconciling {
       ...SYSTEMD_UNITS,
       secrets,
       settled: this.#settled,
+      folder: triedFolder(settings),
       onLate: (role) => void this.#tellLate(role),
     })
     this.#watches = new Watches(triedFolder(settings))

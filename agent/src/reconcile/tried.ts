@@ -28,6 +28,9 @@ const QUARANTINE_COUNT = 5
 const FILE = 'tried.json'
 const NOTHING: Tried = { good: {}, failing: {} }
 
+/** Where changes lie that no coordinator has heard of; see commands/untold.ts. */
+export const untoldFile = (folder: string, play: number): string => join(folder, `untold-${play}`)
+
 export function readTried(folder: string): Tried {
   try {
     const text = readTextIfThere(join(folder, FILE))

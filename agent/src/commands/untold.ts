@@ -1,0 +1,81 @@
+// Changes that a play has made on this machine and no coordinator is known to have heard of: the
+// way to it may be cut, or it may not wait. They are told again at its next visit, so that each is
+// in a report at least once. Not here: forgetting them once it has heard (daemon/acting.ts).
+import { appendPrivate, readTextIfThere } from '../sys/files.ts'
+import { type ActEvent, FORESEEN } from './actreport.ts'
+
+type TaskEvent = Extract<ActEvent, { event: 'task' }>
+
+/** What a report takes of one machine (rolereport.ts). */
+const CHARS_MOST = 256 * 1024
+
+export class Untold {
+  readonly #path: string
+  readonly #say: (event: ActEvent) => void
+  /** What visits before this one have left. */
+  readonly #before: readonly TaskEvent[]
+  /** Tasks that an earlier run was stopped in the midst of. */
+  readonly #stopped = new Set<string>()
+  #chars: number
+  /** Tasks that were told again; undefined where nothing is kept, as no coordinator has asked. */
+  #retold: ReadonlySet<string> | undefined
+
+  constructor(path: string, say: (event: ActEvent) => void) {
+    const text = readTextIfThere(path) ?? ''
+    this.#path = path
+    this.#say = say
+    this.#before = text.split('\n').flatMap(readKept)
+    this.#chars = text.length
+  }
+
+  /** A coordinator's visit begins: it hears what was left, and what it hears from now on is kept. */
+  retell(): void {
+    const changes = this.#before.filter(({ status }) => status === 'changed')
+    for (const change of changes) this.#say({ ...change, restored: true })
+    this.#retold = new Set(changes.map(({ task }) => task))
+  }
+
+  /** What a look has found, before the run: of a task that is stopped no other difference is left. */
+  foresee(events: readonly ActEvent[]): void {
+    for (const event of events) {
+      if (event.event === 'task' && event.status === FORESEEN) this.#keep(event)
+    }
+  }
+
+  /** What a run says. */
+  tell(event: ActEvent): void {
+    if (event.event === 'again') this.#stopped.add(event.task)
+    if (event.event !== 'task' || event.status !== 'changed') return this.#say(event)
+    const wasStopped = this.#stopped.delete(event.task)
+    const isOld = event.restored === true || (wasStopped && !hasDifference(event))
+    if (isOld && this.#retold?.has(event.task) === true) return
+    const foreseen = isOld ? this.#before.findLast(({ task }) => task === event.task) : undefined
+    const change = hasDifference(event) ? event : { ...foreseen, ...event }
+    // A journal tells it again by itself only while its run is not through.
+    this.#keep(change)
+    this.#say(change)
+  }
+
+  #keep(event: TaskEvent): void {
+    // A line that a full disk has cut short spoils no other.
+    const line = `\n${JSON.stringify(event)}`
+    if (this.#retold === undefined || this.#chars + line.length > CHARS_MOST) return
+    this.#chars += line.length
+    try {
+      appendPrivate(this.#path, line)
+    } catch {
+      // It is told all the same, and the role may be the one that makes room.
+    }
+  }
+}
+
+const hasDifference = ({ diff, message }: TaskEvent): boolean =>
+  diff !== undefined || message !== undefined
+
+function readKept(line: string): TaskEvent[] {
+  try {
+    return [JSON.parse(line) as TaskEvent]
+  } catch {
+    return []
+  }
+}
