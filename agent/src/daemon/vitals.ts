@@ -3,6 +3,7 @@
 // systemd they count as good. Hardware is looked at as often: links come up and drivers load after
 // the agent has started. Not here: what the measures mean (details.ts).
 import type { Clock } from '../sys/clock.ts'
+import { fileStamp } from '../sys/files.ts'
 import {
   ASK_NVIDIA,
   blockDevices,
@@ -29,6 +30,8 @@ const CLOCK_EVERY_MS = 30 * 60_000
 /** Measures that must agree before they are published. */
 const STEADY = 3
 const PROGRAM_MS = 5000
+/** systemd has a link there for each service that runs: none fails while it stays as it is. */
+const UNITS = '/run/systemd/units'
 
 export class Vitals {
   readonly #clock: Clock
@@ -41,6 +44,7 @@ export class Vitals {
   /** Once it was told: the answer takes a second and does not change. */
   #gpuMemory: ReadonlyMap<string, number> | undefined
   #failedUnits = 0
+  #unitsMs: number | undefined
   #isClockOff = false
   #clockMs = Number.NEGATIVE_INFINITY
   #lookMs: number
@@ -96,8 +100,12 @@ export class Vitals {
   }
 
   async #askSystemd(): Promise<void> {
-    const failed = await said(['systemctl', 'list-units', '--failed', '--no-legend', '--plain'])
-    this.#failedUnits = failed?.split('\n').filter((line) => line.trim() !== '').length ?? 0
+    const before = this.#unitsMs
+    this.#unitsMs = fileStamp(UNITS)?.modifiedMs
+    if (before === undefined || before !== this.#unitsMs || this.#failedUnits > 0) {
+      const failed = await said(['systemctl', 'list-units', '--failed', '--no-legend', '--plain'])
+      this.#failedUnits = failed?.split('\n').filter((line) => line.trim() !== '').length ?? 0
+    }
     if (this.#clock.now() < this.#clockMs) return
     this.#clockMs = this.#clock.now() + CLOCK_EVERY_MS
     const synchronised = await said(['timedatectl', 'show', '-p', 'NTPSynchronized', '--value'])
