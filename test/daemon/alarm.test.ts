@@ -25,16 +25,17 @@ test('an alarm rings at the time that was set last, and can be set to it again',
 test('links are looked at with the probes, and by themselves where none comes', async () => {
   const clock = handClock()
   const looks: number[] = []
-  const links = new LinkWatch({ clock, choice: () => looks.push(clock.now()), changed: () => 0 })
+  const looked = (): number => looks.push(clock.now())
+  const links = new LinkWatch({ clock, choice: () => 0, changed: () => 0, looked })
   links.look()
-  for (const stepMs of [300, 650, 1000, 2200]) {
+  for (const stepMs of [300, 650, 1000, 2300]) {
     await clock.pass(stepMs)
     links.lookIfDue()
   }
   links.close()
   await clock.pass(5000)
   links.lookIfDue()
-  assert.deepEqual(looks, [0, 950, 1950, 3050, 4150])
+  assert.deepEqual(looks, [0, 950, 1950, 3100, 4250])
 })
 
 test.run()

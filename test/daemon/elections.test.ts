@@ -37,6 +37,7 @@ function electionsOn(stage: Stage, folder: string) {
     event: () => undefined,
     log: (line) => lines.push(line),
     tell: ({ kind }) => told.push(kind),
+    beat: () => undefined,
     afterReading: (callback) => callback(),
   })
   return { elections, told, lines }

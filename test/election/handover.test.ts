@@ -248,4 +248,21 @@ test('who wanted another coordinator renews the lease of the one that was electe
   assert.equal(holder.election?.mandates.of('mesh')?.body.term, term)
 })
 
+for (const afterMs of [200, 450, 700]) {
+  test(`coordinators that begin ${afterMs} ms apart come to renew at one instant`, () => {
+    const { world, nodes } = settled(5)
+    const holderOf = (role: string) => world.nodes.find((node) => world.holds(node, role))
+    const to = world.nodes.find((node) => ['mesh', 'slurm'].every((r) => holderOf(r) !== node))
+    world.run(world.nowMs + afterMs)
+    world.input(nodes[0], { kind: 'move', role: 'mesh', to: to?.id ?? '' })
+    world.run(world.nowMs + 5500)
+    const [mesh = 0, slurm = 0] = ['mesh', 'slurm'].map((role) => {
+      const holder = holderOf(role) as SimVoter
+      return (holder.election?.leaseUntilMs(role) ?? 0) - world.localMs(holder)
+    })
+    assert.notEqual(holderOf('mesh'), holderOf('slurm'))
+    assert.ok(Math.abs(mesh - slurm) < 20, `${mesh} and ${slurm} ms are left`)
+  })
+}
+
 test.run()

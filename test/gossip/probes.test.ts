@@ -88,4 +88,34 @@ test('who comes late to the end of a probe asks anew before it accuses', () => {
   assert.equal(bench.accused, 1)
 })
 
+/** When it has probed, of half a minute with beats so far apart; each ping is answered. */
+function probedAt(beatMs: number): number[] {
+  const bench = new ProberBench(5)
+  for (const member of bench.members.slice(1)) bench.prober.add(member)
+  bench.prober.start()
+  const times: number[] = []
+  for (let nowMs = 10; nowMs <= 30_000; nowMs += 10) {
+    bench.pass(10)
+    if (nowMs % beatMs === 0) bench.prober.beat()
+    for (const { member } of bench.tell('ping')) {
+      times.push(nowMs)
+      bench.prober.seen(member)
+    }
+  }
+  return times
+}
+
+test('probes fall in with what wakes a member once a second', () => {
+  const late = probedAt(1010).filter((atMs) => atMs > 15_000)
+  assert.deepEqual([late.length, late.filter((atMs) => atMs % 1010 !== 0)], [15, []])
+})
+
+for (const beatMs of [10, 330, 600, 1500]) {
+  test(`beats ${beatMs} ms apart neither hurry probes nor hold them up`, () => {
+    const times = probedAt(beatMs).slice(1)
+    const gaps = times.slice(1).map((atMs, at) => atMs - (times[at] ?? 0))
+    assert.ok(Math.min(...gaps) >= 800 && Math.max(...gaps) <= 1100, gaps.join())
+  })
+}
+
 test.run()

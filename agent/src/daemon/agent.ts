@@ -9,7 +9,7 @@ import { Book } from '../identity/book.ts'
 import { isStrictKey, publicKeyOf } from '../identity/keys.ts'
 import { type Membership, Store } from '../identity/store.ts'
 import { type Clock, systemClock } from '../sys/clock.ts'
-import { type InterfaceAddress, interfaceAddresses } from '../sys/interfaces.ts'
+import type { InterfaceAddress } from '../sys/interfaces.ts'
 import { afterReading } from '../sys/loop.ts'
 import { openUdp, type UdpAddress, type UdpPort } from '../sys/udp.ts'
 import { serveUnix, type UnixServer } from '../sys/unix.ts'
@@ -51,7 +51,8 @@ export interface AgentPort {
   readonly digest: Uint8Array
 }
 
-const VITALS_INTERVAL_MS = 5000
+/** Of the links, which are looked at once a second. */
+const VITALS_EVERY_LOOKS = 5
 /** A view that stays so long is the cluster's. */
 const CONVERGED_MS = 2000
 /** Datagrams of a good-bye are on their way before the process ends. */
@@ -95,6 +96,7 @@ class Agent implements ControlPort {
     clock: this.#clock,
     choice: () => [this.#settings.interfaces, this.#settings.advertise],
     changed: (found, overlay) => this.#setLinks(found, overlay),
+    looked: (found) => this.#lookAtVitals(found),
   })
   #stage: Stage = 'init'
   #driver: Driver | undefined
@@ -102,7 +104,7 @@ class Agent implements ControlPort {
   #udp: UdpPort | undefined
   #control: UnixServer | undefined
   #end: () => void = () => undefined
-  #cancelVitals: () => void = () => undefined
+  #looks = 0
   #changedMs = 0
   #isClosing = false
 
@@ -185,7 +187,6 @@ class Agent implements ControlPort {
     signal.addEventListener('abort', () => void this.close())
     this.#enter('join')
     this.#links.look()
-    this.#lookAtVitals()
     this.#driver?.input({ kind: 'start' })
     this.#reconciling.start()
     this.#elections?.start()
@@ -305,6 +306,10 @@ class Agent implements ControlPort {
       log: (line) => this.#port.log(line),
       event: (event) => this.#reconciling.coordinating.event(event),
       tell: (input) => void this.#driver?.input(input),
+      beat: () => {
+        this.#driver?.input({ kind: 'beat' })
+        this.#links.lookIfDue()
+      },
       sign: (message) => suite.sign(seed, message),
       afterReading,
     })
@@ -320,14 +325,14 @@ class Agent implements ControlPort {
     this.#port.log(`links: addresses are now ${now === '' ? 'none' : now}`)
   }
 
-  #lookAtVitals(): void {
+  #lookAtVitals(found: readonly InterfaceAddress[]): void {
+    if (this.#looks++ % VITALS_EVERY_LOOKS !== 0) return
     this.overview.note()
     const claimed = this.#gossip.particulars.overlayIpv4
-    const particulars = withOverlay(this.#network, interfaceAddresses())
+    const particulars = withOverlay(this.#network, found)
     const { health, details } = this.#vitals.measure(this.#gossip.isTilted)
     this.#driver?.input({ kind: 'publish', particulars: { ...particulars, health }, details })
     if (particulars.overlayIpv4 !== claimed) this.#reconciling.membersChanged()
-    this.#cancelVitals = this.#clock.after(VITALS_INTERVAL_MS, () => this.#lookAtVitals())
   }
 
   #event(event: GossipEvent): void {
@@ -369,7 +374,6 @@ class Agent implements ControlPort {
   async close(): Promise<void> {
     if (this.#isClosing) return
     this.#isClosing = true
-    this.#cancelVitals()
     this.#links.close()
     this.#elections?.close()
     this.#reconciling.close()

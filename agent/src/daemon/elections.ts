@@ -27,6 +27,8 @@ export interface ElectionsPort extends Signer {
   readonly event: (event: ElectionEvent) => void
   /** Hands something to gossip. */
   readonly tell: (input: GossipInput) => void
+  /** Leases are being renewed, by this node or at it. */
+  readonly beat: () => void
   /** Calls back after the sockets were read. */
   readonly afterReading: (callback: () => void) => void
 }
@@ -39,6 +41,9 @@ const ROUNDING_MS = 10
 const SETTLING_MS = 45_000
 
 const UNPROVEN: Judgement = { kind: 'unproven' }
+
+const isOfRenewal = (effect: Effect): boolean =>
+  effect.kind === 'tell' && (effect.message.type === 'renew' || effect.message.type === 'renewed')
 
 export class Elections {
   readonly core: Election
@@ -89,8 +94,10 @@ export class Elections {
 
   input(input: Input): void {
     if (this.#isClosed) return
-    for (const effect of this.core.handle(input, this.#moment())) this.#carryOut(effect)
+    const effects = this.core.handle(input, this.#moment())
+    for (const effect of effects) this.#carryOut(effect)
     this.#isKept()
+    if (effects.some(isOfRenewal)) this.#port.beat()
     const { wakeAtMs } = this.core
     if (wakeAtMs !== undefined) this.#alarm.set(wakeAtMs + ROUNDING_MS)
   }

@@ -8,7 +8,7 @@ import { overlayLink } from './gating.ts'
 /** A new address is known to all a second or two after it is there. */
 const INTERVAL_MS = 1000
 /** Gossip wakes once a second too: a look may be so early or so late to share that waking. */
-const SLACK_MS = 100
+const SLACK_MS = 150
 
 export interface LinkWatchPort {
   readonly clock: Clock
@@ -16,6 +16,8 @@ export interface LinkWatchPort {
   readonly choice: () => unknown
   /** At the first look too; `overlay` is the number of that interface. */
   readonly changed: (found: readonly InterfaceAddress[], overlay: number) => void
+  /** At each look, after `changed`: for what is to share its waking. */
+  readonly looked: (found: readonly InterfaceAddress[]) => void
 }
 
 export class LinkWatch {
@@ -38,6 +40,7 @@ export class LinkWatch {
     this.#seen = seen
     this.#dueMs = this.#port.clock.now() + INTERVAL_MS
     this.#alarm.set(this.#dueMs + SLACK_MS)
+    this.#port.looked(found)
   }
 
   /** For whoever is awake anyway. */

@@ -283,7 +283,7 @@ export class Election {
         this.#tell(from, { type: 'renewed', sequence, refused, successor })
         if (this.electorate.isBehind(message)) this.#giveVoters(from)
         for (const { role } of tenures) this.#campaigns.get(role)?.look()
-        return undefined
+        return this.#tenures.heardRenewal(from)
       }
       case 'renewed':
         if (!this.#tenures.renewed(from, message)) return undefined

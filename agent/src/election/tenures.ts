@@ -100,6 +100,18 @@ export class Tenures {
     this.#port.ended(role, reason, tenure.mandate !== undefined)
   }
 
+  /**
+   * Another coordinator renews. Those that hear each other fall into step, as pulse-coupled
+   * oscillators do (Mirollo and Strogatz, 1990), so that a voter wakes once for all roles.
+   */
+  heardRenewal(from: NodeId): void {
+    const round = this.#round
+    if (round === undefined || this.#runtime.moment.nowMs - round.sentMs < RENEW_MS / 2) return
+    // Answers to it that are on their way would count for nothing.
+    const isThrough = [...round.tallies.values()].every((tally) => tally.isEnough)
+    if (isThrough && this.#port.electorate.isVoter(from)) this.#renew()
+  }
+
   #renew(): void {
     const { agenda, moment } = this.#runtime
     if (this.#tenures.size === 0) return agenda.cancel('renew')

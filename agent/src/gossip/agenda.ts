@@ -37,6 +37,11 @@ export class Agenda {
     return this.#current.get(name)?.atMs
   }
 
+  /** False where it is not entered. */
+  isDueBy(name: string, atMs: number): boolean {
+    return (this.dueMs(name) ?? Number.POSITIVE_INFINITY) <= atMs
+  }
+
   /** Entries, with those that were moved or cancelled and have not come up yet. */
   get size(): number {
     return this.#heap.length

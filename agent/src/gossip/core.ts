@@ -175,6 +175,10 @@ export class Gossip {
       case 'wake':
         this.#agenda.runDue(moment.nowMs)
         break
+      case 'beat':
+        this.#prober.beat()
+        this.#healer.beat()
+        break
       case 'links':
         this.#setLinks(input.addresses, input.links)
         break

@@ -3,7 +3,7 @@
 // the whole cluster; a beacon to one address is enough, as who hears it answers by a hello. Not
 // here: beacons to all (beacons.ts).
 import { type Address, addressKey } from '../wire/address.ts'
-import { HEAL_CONTACTS, HEAL_INTERVAL_MS, NEWCOMER_ROUNDS } from './config.ts'
+import { BEAT_SLACK_MS, HEAL_CONTACTS, HEAL_INTERVAL_MS, NEWCOMER_ROUNDS } from './config.ts'
 import { addressOf, isHere, type Member, type Roster } from './roster.ts'
 import type { Runtime } from './runtime.ts'
 import type { Storm } from './storm.ts'
@@ -60,6 +60,12 @@ export class Healer {
     agenda.set('heal', moment.nowMs + dice.below(HEAL_INTERVAL_MS), () => this.#round())
   }
 
+  /** See Prober.beat, which comes first. */
+  beat(): void {
+    const { agenda, moment } = this.#runtime
+    if (agenda.isDueBy('heal', moment.nowMs + 2 * BEAT_SLACK_MS)) this.#round()
+  }
+
   /** A cable was plugged in, perhaps. */
   linksChanged(): void {
     this.#rounds = 0
@@ -69,7 +75,10 @@ export class Healer {
     const { agenda, dice, moment } = this.#runtime
     // Where many come, and all have much to do, nobody waits for who was lost.
     const nextMs = moment.nowMs + HEAL_INTERVAL_MS * this.#storm.periods
-    agenda.set('heal', nextMs, () => this.#round())
+    // In one waking with the next probe, where that is about then.
+    const probeMs = agenda.dueMs('probe') ?? nextMs
+    const isNear = Math.abs(probeMs - nextMs) <= HEAL_INTERVAL_MS / 2
+    agenda.set('heal', isNear ? probeMs : nextMs, () => this.#round())
     this.#forgetOld()
     this.#rounds++
     if (this.#roster.size === 1 && this.#rounds <= NEWCOMER_ROUNDS) return this.#askHint()

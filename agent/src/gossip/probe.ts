@@ -4,6 +4,7 @@
 import type { NodeId, ShortId } from '../wire/id.ts'
 import {
   ASKED_TO_PING,
+  BEAT_SLACK_MS,
   HELP_TIMEOUT_MS,
   INDIRECT_AT_MS,
   LATE_ANSWER_MS,
@@ -22,8 +23,6 @@ interface Probe {
   /** Of its first try; it names the probe. */
   readonly sequence: number
   readonly startMs: number
-  /** Sequences of all tries: each has its own, so that its round trip is known. */
-  readonly tries: number[]
   /** Times as long as usual that it takes. */
   readonly slowness: number
   /** The first strike was there before, or somebody else has accused the member. */
@@ -76,6 +75,7 @@ export class Prober {
   /** Members in the order of this time around. */
   #order: NodeId[] = []
   #sequence: number
+  #beatMs = Number.NEGATIVE_INFINITY
 
   constructor(runtime: Runtime, roster: Roster, pace: Pace, storm: Storm, port: ProbePort) {
     this.#runtime = runtime
@@ -91,6 +91,13 @@ export class Prober {
     // Nodes that start together do not probe together.
     const firstMs = moment.nowMs + dice.below(PROBE_INTERVAL_MS)
     agenda.set('probe', firstMs, () => this.#next(firstMs))
+  }
+
+  /** A probe that is nearly due is made now; others slide later, until a beat meets one. */
+  beat(): void {
+    const { agenda, moment } = this.#runtime
+    this.#beatMs = moment.nowMs
+    if (agenda.isDueBy('probe', moment.nowMs + 2 * BEAT_SLACK_MS)) this.#next(moment.nowMs)
   }
 
   /** A member that has come in is probed at a random place of this time around. */
@@ -156,8 +163,10 @@ export class Prober {
     const { agenda, moment } = this.#runtime
     // From when it was due, not from now: a late wake must not make the period longer.
     const periodMs = PROBE_INTERVAL_MS * Math.max(this.#pace.ownSlowness, this.#storm.periods)
-    const nextMs = Math.max(dueMs + periodMs, moment.nowMs + periodMs / 2)
+    const slackMs = moment.nowMs - this.#beatMs <= PROBE_INTERVAL_MS ? BEAT_SLACK_MS : 0
+    const nextMs = Math.max(dueMs + periodMs + slackMs, moment.nowMs + periodMs / 2)
     agenda.set('probe', nextMs, () => this.#next(nextMs))
+    this.#forgetTries()
     const member = this.#draw()
     if (member !== undefined) this.#begin(member, false)
   }
@@ -186,7 +195,7 @@ export class Prober {
     const { agenda, moment } = this.#runtime
     const { nowMs } = moment
     const slowness = Math.max(this.#pace.slowness, this.#storm.slowness)
-    const begun = { member, sequence, startMs: nowMs, tries: [], slowness, isLast }
+    const begun = { member, sequence, startMs: nowMs, slowness, isLast }
     this.#probes.set(sequence, { ...begun, asked: new Set() })
     this.#try(sequence, 0)
     const indirectMs = nowMs + INDIRECT_AT_MS * slowness
@@ -198,8 +207,8 @@ export class Prober {
   #try(sequence: number, turn: number): void {
     const probe = this.#probes.get(sequence)
     if (probe === undefined) return
+    // Each try has its own, so that its round trip is known.
     const own = turn === 0 ? sequence : this.#nextSequence()
-    probe.tries.push(own)
     this.#tries.set(own, { probe, sentMs: this.#runtime.moment.nowMs })
     // Who does not know us answers no ping; a hello may be lost like any other datagram.
     if (probe.isLast && turn % 2 === 0) this.#port.hello(probe.member)
@@ -240,13 +249,18 @@ export class Prober {
   }
 
   #end(sequence: number): void {
-    const { agenda, moment } = this.#runtime
-    const probe = this.#probes.get(sequence)
+    const { agenda } = this.#runtime
     this.#probes.delete(sequence)
     for (const name of ['try', 'indirect', 'strike']) agenda.cancel(`${name} ${sequence}`)
-    agenda.set(`late ${sequence}`, moment.nowMs + LATE_ANSWER_MS, () => {
-      for (const own of probe?.tries ?? []) this.#tries.delete(own)
-    })
+  }
+
+  /** They stand in the order in which they were sent. */
+  #forgetTries(): void {
+    const oldestMs = this.#runtime.moment.nowMs - LATE_ANSWER_MS
+    for (const [own, { probe, sentMs }] of this.#tries) {
+      if (sentMs > oldestMs) return
+      if (!this.#probes.has(probe.sequence)) this.#tries.delete(own)
+    }
   }
 
   #endHelp(sequence: number): void {

@@ -42,6 +42,8 @@ export type Input =
   | { readonly kind: 'datagram'; readonly from: Address; readonly bytes: Uint8Array }
   /** The moment that the last `wake` named has come. */
   | { readonly kind: 'wake' }
+  /** The member is awake for something else that comes about once a second. */
+  | { readonly kind: 'beat' }
   /** Own addresses, and what beacons can leave by, as they are now. */
   | {
       readonly kind: 'links'
