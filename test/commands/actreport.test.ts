@@ -23,14 +23,14 @@ test('what changes is told, and what is as it should be is counted', () => {
   const change = task('file', { status: 'changed', result: { diff: [{ before: 'a' }] } })
   const { events, report } = told([...change, ...task('ping', { status: 'ok' })])
   assert.deepEqual(events, [
-    { event: 'task', task: 'Do it', status: 'changed', diff: [{ before: 'a' }] },
+    { event: 'task', task: 'Do it', id: 't', status: 'changed', diff: [{ before: 'a' }] },
   ])
   assert.deepEqual(report.tally, { changed: 1, unknown: 0, ok: 1 })
 })
 
 test('of a look it is told what would change', () => {
   const { events } = told(task('file', { status: 'changed' }), true)
-  assert.deepEqual(events, [{ event: 'task', task: 'Do it', status: 'would change' }])
+  assert.deepEqual(events, [{ event: 'task', task: 'Do it', id: 't', status: 'would change' }])
 })
 
 test('of what a look cannot know it is told why', () => {
@@ -90,7 +90,7 @@ test('what an earlier run has left is told on', () => {
   ]
   assert.deepEqual(told(lines).events, [
     { event: 'owed', handlers: ['restart'] },
-    { event: 'again', task: 'Do it', command: true },
+    { event: 'again', task: 'Do it', id: 't', command: true },
   ])
 })
 

@@ -26,7 +26,7 @@ async function roundWith(answer: object): Promise<readonly [string, number]> {
     const said = node === HOSTS[0] ? answer : GOOD
     if (said instanceof Error) throw said
     const lines = Readable.from([JSON.stringify(said)], { objectMode: false })
-    return { head: {}, lane: Object.assign(lines, { end: () => undefined }) }
+    return { head: {}, lane: Object.assign(lines, { writableEnded: true }) }
   }
   const token = { role: 'web', term: 1, coordinator: 'a', certificate: '' }
   const view = { token, basis: '', isMoreDue: false, nodes: new Set(HOSTS), newcomers: [] }

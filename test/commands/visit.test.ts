@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { PassThrough, Readable } from 'node:stream'
+import { Duplex, PassThrough } from 'node:stream'
 import type { ActEvent } from '../../agent/src/commands/actreport.ts'
 import { openReport } from '../../agent/src/commands/rolereport.ts'
 import { type RoundView, type Visit, type VisitEnd, visit } from '../../agent/src/commands/visit.ts'
@@ -55,12 +55,16 @@ async function visited(...answers: readonly Answer[]) {
   const asked: Head[] = []
   const events: ActEvent[] = []
   const words: string[] = []
-  const say = (word: string): void => void words.push(word)
+  const write = (word: Buffer, _: unknown, done: () => void): void => {
+    words.push(String(word))
+    done()
+  }
   const ask = (_node: string, question: Head): Promise<unknown> => {
     const answer = answers[Math.min(asked.length, answers.length - 1)] ?? []
     asked.push(question)
     if (answer instanceof Error) return Promise.reject(answer)
-    const lane = Object.assign(Readable.from(answer, { objectMode: false }), { end: say })
+    const lines = answer[Symbol.iterator]()
+    const lane: Duplex = new Duplex({ write, read: () => lane.push(lines.next().value ?? null) })
     return Promise.resolve({ head: {}, lane })
   }
   let views = 0
@@ -114,7 +118,12 @@ test('a member that sees another cluster is asked again, with the view of that m
 
 test('a member is told that it was heard after its last line, and not after a refusal', async () => {
   const differs = lineOf({ event: 'refused', reason: 'differs', message: 'x' })
-  assert.deepEqual((await visited([differs], [lineOf(SETTLED)])).words, ['', 'heard\n'])
+  assert.deepEqual((await visited([differs], [lineOf(SETTLED)])).words.join(''), 'heard\n')
+})
+
+test('a member that says its last line twice breaks nothing', async () => {
+  const { end, words } = await visited([lineOf(SETTLED).repeat(2), '\n', '\n'])
+  assert.deepEqual([end, words], [{ settled: SETTLED }, ['heard\n']])
 })
 
 test('a coordinator that has the role no more ends its round', async () => {

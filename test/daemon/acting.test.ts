@@ -189,6 +189,17 @@ test('changes are kept until a coordinator says that it has heard of them', asyn
   assert.ok(!existsSync(untold))
 })
 
+test('changes of a visit that was cut off ask for another, where none comes by itself', async () => {
+  const untold = untoldFile(join(folder, 'web'), 0)
+  script = `mkdir -p ${folder}/web; touch ${untold}; echo here; exec sleep 1000`
+  const wire = await wireTo(gate, FIRST)
+  await once(act({}, wire), 'readable')
+  wire.close()
+  while (done.length < 4) await clock.pass(1000).then(() => new Promise(setImmediate))
+  rmSync(untold)
+  assert.deepEqual(done.slice(2), [`stop ${UNIT}`, 'web has come to its end'])
+})
+
 test('with its coordinator the unit goes too', async () => {
   script = 'echo here; exec sleep 1000'
   const wire = await wireTo(gate, FIRST)

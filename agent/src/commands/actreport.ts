@@ -23,6 +23,8 @@ export type ActEvent =
   | {
       readonly event: 'task'
       readonly task: string
+      /** Its place in the playbook, as titles may be alike; for the member alone. */
+      readonly id?: string
       readonly status: string
       /** Done before, by a run that was stopped. */
       readonly restored?: true
@@ -30,7 +32,12 @@ export type ActEvent =
       readonly message?: string
     }
   /** It was under way when an earlier run was stopped; a command may have run then. */
-  | { readonly event: 'again'; readonly task: string; readonly command: boolean }
+  | {
+      readonly event: 'again'
+      readonly task: string
+      readonly id?: string
+      readonly command: boolean
+    }
   | { readonly event: 'owed'; readonly handlers: readonly string[] }
 
 export interface Tally {
@@ -128,7 +135,7 @@ export class ActReport {
     else if (event === 'end') this.isThrough = line.aborted === false
     else if (event === 'owed') this.#say({ event, handlers })
     else if (event === 'again') {
-      this.#say({ event, task: this.#tasks.get(task)?.name ?? task, command })
+      this.#say({ event, task: this.#tasks.get(task)?.name ?? task, id: task, command })
     }
   }
 
@@ -146,6 +153,7 @@ export class ActReport {
     this.#say({
       event: 'task',
       task,
+      id: line.task ?? '',
       status: this.#isCheck && status === 'changed' ? FORESEEN : status,
       ...(line.restored === undefined ? {} : { restored: line.restored }),
       ...(isShort(result.diff) ? { diff: withoutSecrets(result.diff) } : {}),

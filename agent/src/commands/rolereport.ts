@@ -38,7 +38,7 @@ const COPIES = 2
 const END_LIMIT_MS = 3000
 /** Those who keep it take 4 MiB; of these one host fills no more than its part. */
 const CHARS_MOST = 3 * 1024 * 1024
-const CHARS_MOST_EACH = 256 * 1024
+export const CHARS_MOST_EACH = 256 * 1024
 /** How a visit ended is told all the same, where it is short. */
 const ENDING_CHARS_MOST = 4096
 

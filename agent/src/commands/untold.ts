@@ -3,11 +3,9 @@
 // in a report at least once. Not here: forgetting them once it has heard (daemon/acting.ts).
 import { appendPrivate, readTextIfThere } from '../sys/files.ts'
 import { type ActEvent, FORESEEN } from './actreport.ts'
+import { CHARS_MOST_EACH } from './rolereport.ts'
 
 type TaskEvent = Extract<ActEvent, { event: 'task' }>
-
-/** What a report takes of one machine (rolereport.ts). */
-const CHARS_MOST = 256 * 1024
 
 export class Untold {
   readonly #path: string
@@ -24,42 +22,44 @@ export class Untold {
     const text = readTextIfThere(path) ?? ''
     this.#path = path
     this.#say = say
-    this.#before = text.split('\n').flatMap(readKept)
+    this.#before = text.split('\n').flatMap(readChange)
     this.#chars = text.length
   }
 
-  /** A coordinator's visit begins: it hears what was left, and what it hears from now on is kept. */
+  /** A coordinator's visit begins: it hears what was left, and what follows is kept. */
   retell(): void {
     const changes = this.#before.filter(({ status }) => status === 'changed')
     for (const change of changes) this.#say({ ...change, restored: true })
-    this.#retold = new Set(changes.map(({ task }) => task))
+    this.#retold = new Set(changes.map(keyOf))
   }
 
-  /** What a look has found, before the run: of a task that is stopped no other difference is left. */
+  /** What a look has found: a task that is stopped at work leaves no difference of its own. */
   foresee(events: readonly ActEvent[]): void {
     for (const event of events) {
-      if (event.event === 'task' && event.status === FORESEEN) this.#keep(event)
+      if (event.event === 'task' && event.status === FORESEEN)
+        this.#keep(event, CHARS_MOST_EACH / 2)
     }
   }
 
   /** What a run says. */
   tell(event: ActEvent): void {
-    if (event.event === 'again') this.#stopped.add(event.task)
+    if (event.event === 'again') this.#stopped.add(keyOf(event))
     if (event.event !== 'task' || event.status !== 'changed') return this.#say(event)
-    const wasStopped = this.#stopped.delete(event.task)
+    const key = keyOf(event)
+    const wasStopped = this.#stopped.delete(key)
     const isOld = event.restored === true || (wasStopped && !hasDifference(event))
-    if (isOld && this.#retold?.has(event.task) === true) return
-    const foreseen = isOld ? this.#before.findLast(({ task }) => task === event.task) : undefined
+    if (isOld && this.#retold?.has(key) === true) return
+    const foreseen = isOld ? this.#before.findLast((each) => keyOf(each) === key) : undefined
     const change = hasDifference(event) ? event : { ...foreseen, ...event }
     // A journal tells it again by itself only while its run is not through.
-    this.#keep(change)
+    this.#keep(change, CHARS_MOST_EACH)
     this.#say(change)
   }
 
-  #keep(event: TaskEvent): void {
+  #keep(event: TaskEvent, charsMost: number): void {
     // A line that a full disk has cut short spoils no other.
     const line = `\n${JSON.stringify(event)}`
-    if (this.#retold === undefined || this.#chars + line.length > CHARS_MOST) return
+    if (this.#retold === undefined || this.#chars + line.length > charsMost) return
     this.#chars += line.length
     try {
       appendPrivate(this.#path, line)
@@ -69,10 +69,12 @@ export class Untold {
   }
 }
 
+const keyOf = ({ id, task }: Pick<TaskEvent, 'id' | 'task'>): string => `${id} ${task}`
+
 const hasDifference = ({ diff, message }: TaskEvent): boolean =>
   diff !== undefined || message !== undefined
 
-function readKept(line: string): TaskEvent[] {
+function readChange(line: string): TaskEvent[] {
   try {
     return [JSON.parse(line) as TaskEvent]
   } catch {

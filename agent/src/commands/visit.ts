@@ -110,9 +110,8 @@ async function once(options: Visit): Promise<VisitEnd | Refused> {
       else if (event?.event === 'refused') refused = { ...event, refused: event.reason }
       else if (event !== undefined) onEvent(event)
       // The member keeps its changes until it has this word; see untold.ts.
-      if (event?.event === 'settled' || event?.event === 'refused') {
-        lane.end(settled === undefined ? '' : 'heard\n')
-      }
+      const isOver = settled !== undefined || refused !== undefined
+      if (isOver && !lane.writableEnded) lane.end(settled === undefined ? '' : 'heard\n')
     }
   } catch (error) {
     if (isGone) return { lost: 'it is dead', isCut: lane !== undefined }

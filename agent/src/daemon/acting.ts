@@ -23,6 +23,8 @@ const PLAY_MOST = 1000
 const UNREAD_MS = 60_000
 /** A coordinator that has heard the last line says so by then. */
 const HEARD_MS = 5000
+/** One that was cut off comes again by itself, but ever later while other members fail. */
+const UNVISITED_MS = 10_000
 
 export interface UnitPort {
   readonly clock: Clock
@@ -44,7 +46,7 @@ export interface ActingPort extends UnitPort {
   readonly settled: Settled
   /** Where each role has a folder for what is remembered of it. */
   readonly folder: string
-  /** What its coordinator had not waited for has come to its end. */
+  /** What its coordinator had not waited for, or was cut off from, has come to its end. */
   readonly onLate: (role: string) => void
 }
 
@@ -62,12 +64,16 @@ export function answerActs(calls: Calls, port: ActingPort): void {
       await own
     } finally {
       if (isLeft(call.lane) && !call.fenced.aborted) port.onLate(role)
+      else if (call.lane.destroyed && hasUntold(call, port)) {
+        port.clock.after(UNVISITED_MS, () => last.get(role) === own && port.onLate(role))
+      }
     }
   }
   calls.add('act', { for: 'coordinators', answer })
 }
 
-async function act({ ask, lane, token, fenced }: CoordinatorCall, port: ActingPort): Promise<void> {
+async function act(call: CoordinatorCall, port: ActingPort): Promise<void> {
+  const { ask, lane, token, fenced } = call
   const { play, basis } = ask
   const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < PLAY_MOST
   const secret = readRoleSecret(ask['secret'])
@@ -96,10 +102,15 @@ async function act({ ask, lane, token, fenced }: CoordinatorCall, port: ActingPo
   })
   const end = await answering.finally(() => port.secrets.giveBack(token.role))
   if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
-  const untold = untoldFile(join(port.folder, token.role), Number(play))
-  if (isCheck || fileKind(untold) === undefined) return
-  if (await isHeard(lane, port.clock)) removeFile(untold)
+  if (hasUntold(call, port) && (await isHeard(lane, port.clock))) removeFile(untoldOf(call, port))
 }
+
+const untoldOf = ({ token, ask }: CoordinatorCall, { folder }: ActingPort): string =>
+  untoldFile(join(folder, token.role), Number(ask['play']))
+
+/** Changes that the visit has told or was to tell; see commands/untold.ts. */
+const hasUntold = (call: CoordinatorCall, port: ActingPort): boolean =>
+  call.ask['check'] !== true && fileKind(untoldOf(call, port)) !== undefined
 
 /** A coordinator says a word when it has read how the play went, and none after a refusal. */
 function isHeard(lane: Lane, clock: Clock): Promise<boolean> {

@@ -44,7 +44,8 @@ export class Vitals {
   /** Once it was told: the answer takes a second and does not change. */
   #gpuMemory: ReadonlyMap<string, number> | undefined
   #failedUnits = 0
-  #unitsMs: number | undefined
+  /** The time of UNITS when systemd has last said that none has failed. */
+  #wellMs: number | undefined
   #isClockOff = false
   #clockMs = Number.NEGATIVE_INFINITY
   #lookMs: number
@@ -100,13 +101,15 @@ export class Vitals {
   }
 
   async #askSystemd(): Promise<void> {
-    const before = this.#unitsMs
-    this.#unitsMs = fileStamp(UNITS)?.modifiedMs
-    if (before === undefined || before !== this.#unitsMs || this.#failedUnits > 0) {
+    const isClockDue = this.#clock.now() >= this.#clockMs
+    const unitsMs = fileStamp(UNITS)?.modifiedMs
+    // Timers and their like fail without a sign there.
+    if (isClockDue || unitsMs === undefined || unitsMs !== this.#wellMs) {
       const failed = await said(['systemctl', 'list-units', '--failed', '--no-legend', '--plain'])
       this.#failedUnits = failed?.split('\n').filter((line) => line.trim() !== '').length ?? 0
+      this.#wellMs = failed?.trim() === '' ? unitsMs : undefined
     }
-    if (this.#clock.now() < this.#clockMs) return
+    if (!isClockDue) return
     this.#clockMs = this.#clock.now() + CLOCK_EVERY_MS
     const synchronised = await said(['timedatectl', 'show', '-p', 'NTPSynchronized', '--value'])
     this.#isClockOff = synchronised?.trim() === 'no'
