@@ -147,19 +147,28 @@ export function unitsSaid(one: TestNode, sinceS: number): Promise<string> {
   return one.read(`journalctl -q -o cat --since @${sinceS.toFixed(3)} -u 'cluster-os*'`)
 }
 
-/**
- * Seconds of a processor that the agent and its units have used. By their processes, as systemd
- * counts none where cgroups are v1 and v2 mixed.
- */
-export async function usedSeconds(one: TestNode): Promise<number> {
+/** Seconds of a processor by process; systemd counts none where cgroups are v1 and v2 mixed. */
+async function usedSeconds(one: TestNode): Promise<Map<string, number>> {
   const units = '$(grep -ls cluster-os /proc/[0-9]*/cgroup)'
   const lines = await one.read(`for of in ${units}; do cat "\${of%cgroup}stat"; done; true`)
-  // Behind the name, its own and that of its children that have ended: user, system, in hundredths.
-  const ticks = lines.split('\n').flatMap((line) => {
-    const [, behind = ''] = /.*\) (.*)/.exec(line) ?? []
-    return behind.split(' ').slice(11, 15)
+  const used = [...lines.matchAll(/^(\d+) .*\) (.*)$/gm)].map(([, pid = '', behind = '']) => {
+    // Its own and that of its children that have ended: user, system, in hundredths.
+    const ticks = behind.split(' ').slice(11, 15)
+    return [pid, ticks.reduce((sum, each) => sum + Number(each), 0) / 100] as const
   })
-  return ticks.reduce((sum, each) => sum + Number(each), 0) / 100
+  return new Map(used)
+}
+
+/**
+ * Its answer tells the seconds of a processor that the agent and its units have used from now on.
+ * A process that ends meanwhile takes nothing away from that.
+ */
+export async function beginUse(one: TestNode): Promise<() => Promise<number>> {
+  const before = await usedSeconds(one)
+  return async () => {
+    const after = [...(await usedSeconds(one))]
+    return after.reduce((sum, [pid, seconds]) => sum + seconds - (before.get(pid) ?? 0), 0)
+  }
 }
 
 /** Neither half hears the other. */

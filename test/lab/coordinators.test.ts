@@ -14,6 +14,7 @@ import { seed } from '../seed.ts'
 import { Figures } from '../tried.ts'
 import {
   areLed,
+  beginUse,
   handOvers,
   lastSaid,
   put,
@@ -23,7 +24,6 @@ import {
   unitsSaid,
   until,
   untilThere,
-  usedSeconds,
 } from './agents.ts'
 import { Desired } from './desired.ts'
 import { driftsOf, untilTold } from './drifts.ts'
@@ -235,15 +235,16 @@ const latestRun = async (): Promise<string | undefined> => {
 test('where nothing changes nothing is done, and no unit says a word', async () => {
   let said = ''
   for (let tries = 0; tries === 0 || (said !== '' && tries < CALM_TRIES); tries++) {
+    const isStill = "! systemctl list-units 'cluster-os-act-*' 'cluster-os-role-*' | grep running"
+    await Promise.all(lab.nodes.map((one) => untilThere(one, 60_000, isStill)))
     const run = await latestRun()
-    const before = await Promise.all(lab.nodes.map(usedSeconds))
+    const uses = await Promise.all(lab.nodes.map(beginUse))
     const sinceS = Date.now() / 1000
     await pause(systemClock, CALM_S * 1000)
-    const after = await Promise.all(lab.nodes.map(usedSeconds))
+    const used = await Promise.all(uses.map((end) => end()))
     const seconds = Date.now() / 1000 - sinceS
     said = (await Promise.all(lab.nodes.map((one) => unitsSaid(one, sinceS)))).join('')
     if (said === '') assert.equal(await latestRun(), run)
-    const used = after.map((atEnd, at) => atEnd - (before[at] ?? 0))
     figures.add({ idlePercent: (100 * Math.max(...used)) / seconds })
   }
   assert.equal(said, '')
