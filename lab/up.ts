@@ -11,6 +11,7 @@ import {
   lastStartMs,
   nodesWithout,
   Operator,
+  putSeed,
 } from './agents.ts'
 import { $ } from './command.ts'
 import {
@@ -118,7 +119,10 @@ async function runByAgent(lab: Lab, nodes: readonly NodeDescription[]): Promise<
     say(`installing the agent on ${lacking.map(({ name }) => name).join(', ')}`)
     // What was made for nodes that are gone has its name for good.
     const seed = operator.seed(`up-${Date.now()}`)
-    await Promise.all(lacking.map(({ container }) => installAgent(container, deb, seed, true)))
+    // Seeds last, as machines are switched on with their package: else the first agents make a
+    // mesh of two while the others unpack on the same processors, and must make it again.
+    await Promise.all(lacking.map(({ container }) => installAgent(container, deb, undefined, true)))
+    await Promise.all(lacking.map(({ container }) => putSeed(container, seed)))
   }
   const meshedMs = await awaitCluster(nodes)
   if (lacking.length > 0) await tellTimes(nodes, meshedMs)
