@@ -151,7 +151,8 @@ export const ROWS: readonly Row[] = [
       'as a50, with an executor in each of the 50 namespaces, all on the cores of the ' +
       "controller. `ssh true` is 50 logins at once by OpenSSH's client that do nothing: we " +
       'take twice their time, and so meet 3 s only while the machine is fast. The row is of ' +
-      'such an hour; 80 minutes later we took 4.22 s, the logins 2.14 and mitogen 142',
+      'such an hour; 80 minutes later we took 4.22 s, the logins 2.14 and mitogen 142. ' +
+      'Later that day 3.76 s, the logins 1.60',
     goal: 3,
     goalSeconds: 3,
   },
