@@ -4,10 +4,12 @@
 /** One member is probed in each; shorter finds crashes sooner and costs 2 packets more a second. */
 export const PROBE_INTERVAL_MS = 1000
 /**
- * Where something else wakes a member once a second, its probes come so much early or late to fall
+ * Where something else wakes a member once a second, its probes come up to so much late to fall
  * in with that: a waking with cold caches costs more than what is done in it (decision 0012).
  */
-export const BEAT_SLACK_MS = 100
+export const BEAT_LATE_MS = 100
+/** Before a time that is late already, so that a beat of a second falls into it. */
+export const BEAT_EARLY_MS = 2 * BEAT_LATE_MS
 /**
  * Direct tries after the start of a probe: at 25 % loss all five fail once in 62 (0.4375^5), and
  * with three that are asked once in 190 (each fails by 1 - 0.75^4); a second strike follows.

@@ -3,7 +3,7 @@
 // the whole cluster; a beacon to one address is enough, as who hears it answers by a hello. Not
 // here: beacons to all (beacons.ts).
 import { type Address, addressKey } from '../wire/address.ts'
-import { BEAT_SLACK_MS, HEAL_CONTACTS, HEAL_INTERVAL_MS, NEWCOMER_ROUNDS } from './config.ts'
+import { BEAT_EARLY_MS, HEAL_CONTACTS, HEAL_INTERVAL_MS, NEWCOMER_ROUNDS } from './config.ts'
 import { addressOf, isHere, type Member, type Roster } from './roster.ts'
 import type { Runtime } from './runtime.ts'
 import type { Storm } from './storm.ts'
@@ -63,7 +63,7 @@ export class Healer {
   /** See Prober.beat, which comes first. */
   beat(): void {
     const { agenda, moment } = this.#runtime
-    if (agenda.isDueBy('heal', moment.nowMs + 2 * BEAT_SLACK_MS)) this.#round()
+    if (agenda.isDueBy('heal', moment.nowMs + BEAT_EARLY_MS)) this.#round()
   }
 
   /** A cable was plugged in, perhaps. */

@@ -4,7 +4,8 @@
 import type { NodeId, ShortId } from '../wire/id.ts'
 import {
   ASKED_TO_PING,
-  BEAT_SLACK_MS,
+  BEAT_EARLY_MS,
+  BEAT_LATE_MS,
   HELP_TIMEOUT_MS,
   INDIRECT_AT_MS,
   LATE_ANSWER_MS,
@@ -97,7 +98,7 @@ export class Prober {
   beat(): void {
     const { agenda, moment } = this.#runtime
     this.#beatMs = moment.nowMs
-    if (agenda.isDueBy('probe', moment.nowMs + 2 * BEAT_SLACK_MS)) this.#next(moment.nowMs)
+    if (agenda.isDueBy('probe', moment.nowMs + BEAT_EARLY_MS)) this.#next(moment.nowMs)
   }
 
   /** A member that has come in is probed at a random place of this time around. */
@@ -163,7 +164,7 @@ export class Prober {
     const { agenda, moment } = this.#runtime
     // From when it was due, not from now: a late wake must not make the period longer.
     const periodMs = PROBE_INTERVAL_MS * Math.max(this.#pace.ownSlowness, this.#storm.periods)
-    const slackMs = moment.nowMs - this.#beatMs <= PROBE_INTERVAL_MS ? BEAT_SLACK_MS : 0
+    const slackMs = moment.nowMs - this.#beatMs <= PROBE_INTERVAL_MS ? BEAT_LATE_MS : 0
     const nextMs = Math.max(dueMs + periodMs + slackMs, moment.nowMs + periodMs / 2)
     agenda.set('probe', nextMs, () => this.#next(nextMs))
     this.#forgetTries()
