@@ -6,6 +6,7 @@ import { packagedExecutor } from './commands/packaged.ts'
 import { ClusterError } from './errors.ts'
 import { formatError } from './output/failure.ts'
 import { systemClock } from './sys/clock.ts'
+import { endProcess } from './sys/engine.ts'
 import { environment, stateFolder } from './sys/env.ts'
 import { askSecret, lineAsker, terminalAsker } from './sys/terminal.ts'
 import { Secrets } from './vault/secrets.ts'
@@ -96,4 +97,4 @@ await new Promise<void>((resolve) => {
 if (exitCode === SIGPIPE_CODE) {
   process.stderr.write('nobody reads the output: what ran on the hosts was ended\n')
 }
-process.exit(signalCode ?? exitCode)
+endProcess(signalCode ?? exitCode)

@@ -1,7 +1,10 @@
-// The JavaScript engine of processes that run for long and do little. Set after the start and not
-// on the command line, as flags there make Node compile its own library anew at each start, half a
-// second of work.
+// The JavaScript engine: its flags for processes that run for long and do little, and its end.
+// Flags are set after the start and not on the command line, as flags there make Node compile its
+// own library anew at each start, half a second of work.
 import { setFlagsFromString } from 'node:v8'
+
+/** For the engine's compilers to finish, in a process that something left open keeps alive. */
+const LINGER_MS = 100
 
 /**
  * The optimising compiler stays, for floods and long computations. By itself V8 calls it after
@@ -30,6 +33,16 @@ export function runInBursts(): void {
 /** What is loaded from now on is compiled whole, not each function at its first call. */
 export function compileEagerly(): void {
   set(['--no-lazy'])
+}
+
+/**
+ * Lets the process run out with `exitCode`; it returns, so it is a program's last statement.
+ * `process.exit` can hang for ever, deaf to signals: it waits for a compiler's thread that waits
+ * for this one to collect garbage (nodejs/node issue 54918). So that is the last resort only.
+ */
+export function endProcess(exitCode: number): void {
+  process.exitCode = exitCode
+  setTimeout(() => process.exit(exitCode), LINGER_MS).unref()
 }
 
 function set(flags: readonly string[]): void {
