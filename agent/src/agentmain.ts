@@ -6,7 +6,7 @@ import { agentCommand } from './commands/agent.ts'
 import { runningSettings, SETTINGS_FILE } from './daemon/settings.ts'
 import { ClusterError, type ErrorCode, formatWhere } from './errors.ts'
 import { pause, systemClock } from './sys/clock.ts'
-import { endProcess } from './sys/engine.ts'
+import { guardExit } from './sys/engine.ts'
 import { fileMode, fileStamp } from './sys/files.ts'
 
 // The unit's word to Node is no business of what is started here.
@@ -19,6 +19,9 @@ const LOOK_MS = 200
 /** and in case it was something else, such as a disk that comes late. */
 const AGAIN_MS = 60_000
 
+guardExit()
+
+let exitCode = 0
 const abort = new AbortController()
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => abort.abort())
 
@@ -29,32 +32,29 @@ const { values } = parseArgs({
     load: { type: 'boolean' },
   },
 })
+// For the package's postinst: Node has made of the program what it keeps.
+if (values.load === true) process.exit(0)
 const file = values.settings ?? SETTINGS_FILE
-// --load is for the package's postinst: Node has made of the program what it keeps.
-endProcess(values.load === true ? 0 : await serve())
-
-/** Answers the exit code. */
-async function serve(): Promise<number> {
-  const before = marks()
-  try {
-    return await agentCommand(values, process.argv[1] ?? '', {
-      writeError: (text) => process.stderr.write(text),
-      signal: abort.signal,
-    })
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error
-    const where = error.where === undefined ? '' : ` at ${formatWhere(error.where)}`
-    process.stderr.write(`agent: cannot start: ${error.message}${where}; ${error.hint ?? ''}\n`)
-    if (values.service === true && OF_FILES.includes(error.code)) await untilMended(before)
-    return abort.signal.aborted ? 0 : error.exitCode
-  }
+const before = marks()
+try {
+  exitCode = await agentCommand(values, process.argv[1] ?? '', {
+    writeError: (text) => process.stderr.write(text),
+    signal: abort.signal,
+  })
+} catch (error) {
+  if (!(error instanceof ClusterError)) throw error
+  const where = error.where === undefined ? '' : ` at ${formatWhere(error.where)}`
+  process.stderr.write(`agent: cannot start: ${error.message}${where}; ${error.hint ?? ''}\n`)
+  if (values.service === true && OF_FILES.includes(error.code)) await untilMended()
+  process.exit(abort.signal.aborted ? 0 : error.exitCode)
 }
+process.exit(exitCode)
 
 /**
  * A service is started again each second. Where its settings or its seed are refused that helps
  * nobody and fills the journal, so it ends when one of them has changed, or is tried in a minute.
  */
-async function untilMended(before: string): Promise<void> {
+async function untilMended(): Promise<void> {
   const startMs = systemClock.now()
   while (!abort.signal.aborted && marks() === before) {
     if (systemClock.now() - startMs > AGAIN_MS) return

@@ -6,7 +6,7 @@ import { packagedExecutor } from './commands/packaged.ts'
 import { ClusterError } from './errors.ts'
 import { formatError } from './output/failure.ts'
 import { systemClock } from './sys/clock.ts'
-import { endProcess } from './sys/engine.ts'
+import { guardExit } from './sys/engine.ts'
 import { environment, stateFolder } from './sys/env.ts'
 import { askSecret, lineAsker, terminalAsker } from './sys/terminal.ts'
 import { Secrets } from './vault/secrets.ts'
@@ -24,6 +24,8 @@ const SIGPIPE_CODE = 141
 
 // The launcher's word to Node is no business of what is started here.
 delete process.env['NODE_COMPILE_CACHE']
+
+guardExit()
 
 let signalCode: number | undefined
 let signalledAtMs = 0
@@ -97,4 +99,4 @@ await new Promise<void>((resolve) => {
 if (exitCode === SIGPIPE_CODE) {
   process.stderr.write('nobody reads the output: what ran on the hosts was ended\n')
 }
-endProcess(signalCode ?? exitCode)
+process.exit(signalCode ?? exitCode)

@@ -1,43 +1,37 @@
-// Goal: our programs end, and not by `process.exit`, which hangs now and then. Method: real
-// processes that say `ran out` at `beforeExit`, which Node does not emit for `process.exit`.
+// Goal: our programs end. Method: real processes. Without the guard about one in eight hangs, of
+// agents that start from sources three at a time and are refused their settings.
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { suite } from '../harness.ts'
 
-const test = suite('sys/engine')
+const test = suite('sys/engine', { timeoutMs: 180_000 })
 
 const SOURCES = join(import.meta.dirname, '../../agent/src')
-const WITNESS = "data:text/javascript,process.once('beforeExit', () => console.log('ran out'))"
-/** No test's limit ends a process that it waits for in this way. */
-const LIMIT_MS = 20_000
+const BAD_SETTINGS = ['--settings', import.meta.filename]
+/** Of three starts each: 0.88^36, so a hang goes unseen once in a hundred runs. */
+const ROUNDS = 12
+/** One that hangs hears no other signal than SIGKILL. */
+const LIMIT = { timeout: 30_000, killSignal: 'SIGKILL' } as const
 
-function endOf(...words: string[]): { exitCode: number | null; hasRunOut: boolean } {
-  const { status, stdout } = spawnSync(process.execPath, ['--import', WITNESS, ...words], {
-    encoding: 'utf8',
-    timeout: LIMIT_MS,
-    killSignal: 'SIGKILL',
-  })
-  return { exitCode: status, hasRunOut: stdout.endsWith('ran out\n') }
-}
+const start = (...words: string[]) =>
+  spawn(process.execPath, words, { ...LIMIT, stdio: ['ignore', 'pipe', 'ignore'] })
 
-test('an agent that cannot start runs out with its exit code', () => {
-  const end = endOf(join(SOURCES, 'agentmain.ts'), '--settings', import.meta.filename)
-  assert.deepEqual(end, { exitCode: 65, hasRunOut: true })
+const end = () => once(start(join(SOURCES, 'agentmain.ts'), ...BAD_SETTINGS), 'exit')
+
+test('agents that exit while the engine still compiles all end', async () => {
+  for (let round = 0; round < ROUNDS; round++) {
+    const ends = await Promise.all([end(), end(), end()])
+    for (const ended of ends) assert.deepEqual(ended, [65, null])
+  }
 })
 
-test('the command line runs out with its exit code', () => {
-  const end = endOf(join(SOURCES, 'main.ts'), 'agent', '--settings', import.meta.filename)
-  assert.deepEqual(end, { exitCode: 65, hasRunOut: true })
-})
-
-test('a process that has left something open ends all the same', () => {
-  const program = `
-    import { endProcess } from ${JSON.stringify(join(SOURCES, 'sys/engine.ts'))}
-    setInterval(() => undefined, 1000)
-    endProcess(3)`
-  const end = endOf('--input-type=module', '--eval', program)
-  assert.deepEqual(end, { exitCode: 3, hasRunOut: false })
+test('the command line, which hangs too seldom to try, waits for the engine as well', async () => {
+  const witness = "data:text/javascript,Atomics.wait = () => console.log('waits')"
+  const { stdout } = start('--import', witness, join(SOURCES, 'main.ts'), '--version')
+  assert.match(await text(stdout), /waits\n$/)
 })
 
 test.run()

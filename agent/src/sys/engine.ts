@@ -1,10 +1,13 @@
 // The JavaScript engine: its flags for processes that run for long and do little, and its end.
 // Flags are set after the start and not on the command line, as flags there make Node compile its
 // own library anew at each start, half a second of work.
+import { readdirSync, readFileSync } from 'node:fs'
 import { setFlagsFromString } from 'node:v8'
 
-/** For the engine's compilers to finish, in a process that something left open keeps alive. */
-const LINGER_MS = 100
+/** Mostly the threads are asleep already, and the first look tells without a pause. */
+const LOOK_MS = 1
+/** A second and more: threads that never come to rest are not to hold up an exit for ever. */
+const LOOKS_MOST = 1000
 
 /**
  * The optimising compiler stays, for floods and long computations. By itself V8 calls it after
@@ -36,13 +39,38 @@ export function compileEagerly(): void {
 }
 
 /**
- * Lets the process run out with `exitCode`; it returns, so it is a program's last statement.
- * `process.exit` can hang for ever, deaf to signals: it waits for a compiler's thread that waits
- * for this one to collect garbage (nodejs/node issue 54918). So that is the last resort only.
+ * Without this `process.exit`, and an uncaught error, can hang for ever and deaf to signals: Node
+ * waits for a compiler's thread that waits for the main one to collect garbage (nodejs/node issue
+ * 54918). So those threads finish first. `Atomics.wait` collects for them and runs nothing else.
  */
-export function endProcess(exitCode: number): void {
-  process.exitCode = exitCode
-  setTimeout(() => process.exit(exitCode), LINGER_MS).unref()
+export function guardExit(): void {
+  process.on('exit', () => {
+    // Or the looks themselves would give them more to do.
+    set(['--no-concurrent-sparkplug', '--no-maglev'])
+    const never = new Int32Array(new SharedArrayBuffer(4))
+    let before = engineThreads()
+    for (let looks = 0; looks < LOOKS_MOST; looks++) {
+      Atomics.wait(never, 0, 0, looks === 0 ? 0 : LOOK_MS)
+      // One that sleeps may be waiting for a collection; then it has moved by the next look.
+      const now = engineThreads()
+      if (now === before && !/State:\t[RD]/.test(now)) return
+      before = now
+    }
+  })
+}
+
+/** The state of each, and how often it has run, in the words of proc(5). */
+function engineThreads(): string {
+  try {
+    return readdirSync('/proc/self/task')
+      .map((thread) => readFileSync(`/proc/self/task/${thread}/status`, 'latin1'))
+      .filter((status) => status.startsWith('Name:\tV8Worker'))
+      .flatMap((status) => status.match(/^(?:State|\w+_ctxt_switches):.*/gm))
+      .join()
+  } catch {
+    // Only Linux tells; elsewhere the exit is Node's own.
+    return ''
+  }
 }
 
 function set(flags: readonly string[]): void {
