@@ -7,7 +7,7 @@ import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { giveClientKey, writeKnownHosts } from '../../lab/keys.ts'
 import { labSuite } from '../harness.ts'
-import { areLed, membersOn, rolesOn, until, untilAllList } from './agents.ts'
+import { areLed, membersOn, rolesOn, until, untilAllList, untilThere } from './agents.ts'
 import { askBy, putAsker, type Said } from './gate/asker.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
@@ -168,6 +168,23 @@ test('other addresses are followed, and connections stay', async () => {
 
 const wiresOn = async (position: number): Promise<number> =>
   Number(await node(position).read('pgrep -c -u _cluster-os -x gate || true'))
+
+test('an agent that asks for its gate while it is being stopped stops all the same', async () => {
+  // As a round at work does, this unit holds the stop up.
+  const bound = '-p BindsTo=cluster-os.service -p After=cluster-os.service -p KillSignal=CONT'
+  await node(2).read(`systemd-run -q --collect -u holder ${bound} sleep infinity`)
+  await node(2).read('systemctl --no-block stop cluster-os')
+  await until('sshd is gone', 10_000, async () => !(await isServed(node(2))))
+  await node(2).read('ip address add fd99::3/128 dev cos0 nodad')
+  const isAsked = "systemctl is-active cluster-os-gate || systemctl list-jobs | grep 'gate.* start'"
+  await untilThere(node(2), 10_000, isAsked)
+  await node(2).read('systemctl kill holder')
+  await untilThere(node(2), 10_000, 'test -z "$(systemctl list-jobs --no-legend)"')
+  const states = await node(2).read('systemctl is-active cluster-os cluster-os-gate || true')
+  await node(2).read('ip address del fd99::3/128 dev cos0 && systemctl start cluster-os')
+  await until('it serves', 15_000, () => isServed(node(2)))
+  assert.equal(states, 'inactive\ninactive')
+})
 
 test('an agent that ends takes its gate with it, and one that is killed is back with it', async () => {
   await node(2).read('systemctl stop cluster-os')

@@ -93,7 +93,8 @@ test('who joins gets its tunnels, and one that is in use loses nothing meanwhile
 test('who comes back with another identity has tunnels by the key of that one', async () => {
   // Tunnels stand before the run that makes them has ended, which writes there until then.
   const runs = "cluster-os-mesh 'cluster-os-role-*' 'cluster-os-act-*'"
-  await node(4).read(`systemctl stop cluster-os; systemctl stop ${runs}; systemctl reset-failed`)
+  await node(4).read('systemctl stop cluster-os')
+  await node(4).read(`systemctl stop ${runs}; systemctl reset-failed`)
   await node(4).read('rm -rf /var/lib/cluster-os/*')
   // Addresses are those of the new node from when there are any.
   await node(4).read('ip address flush dev cos0')

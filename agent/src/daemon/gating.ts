@@ -134,9 +134,12 @@ const SYSTEMD: SshdService = {
   stop: () => systemctl('stop'),
 }
 
+/** Or the gate's start would ask for the agent's, and so cancel a stop that somebody waits for. */
+const GATE_ALONE = '--job-mode=ignore-requirements'
+
 /** Does not wait for what it asks for: systemd tries again where sshd does not start. */
 async function systemctl(verb: string): Promise<void> {
-  const asked = await runProgram(['systemctl', '--no-block', verb, UNIT], {
+  const asked = await runProgram(['systemctl', '--no-block', GATE_ALONE, verb, UNIT], {
     timeoutMs: SYSTEMCTL_MS,
   })
   if (asked.code !== 0) throw new Error(asked.stderr.trim())
