@@ -4,9 +4,9 @@ SEED ?= 7
 
 .PHONY: campaign sim elections
 
-# campaign: the long trials; SUITE=engine, sim, members or fuzz, NAME='words of one', SEED=7, COUNT=all, WRITE=1
+# campaign: the long trials; SUITE=faults, engine, sim, members or fuzz, FILE=path, NAME='words of one', SEED=7, COUNT=all, WRITE=1
 campaign: setup
-	@SUITE=$(SUITE) COUNT=$(or $(COUNT),all) SEED=$(SEED) $(RUNTIME) test/lab/campaign.ts $(if $(WRITE),--write)
+	@SUITE=$(SUITE) FILE='$(FILE)' COUNT=$(or $(COUNT),all) SEED=$(SEED) $(RUNTIME) test/lab/campaign.ts $(if $(WRITE),--write)
 
 # sim: simulated clusters under drawn faults; SEED=7 the first, N=64 how many, TICKS=2000 of 100 ms
 sim: setup

@@ -13,8 +13,18 @@ export interface SuiteOptions {
   timeoutMs?: number
 }
 
+export interface WholeSuiteOptions extends SuiteOptions {
+  /** Every test of the suite runs only in `make campaign`. */
+  campaign?: boolean
+}
+
 export interface Suite {
   (name: string, body: Body, options?: SuiteOptions): void
+  /**
+   * A long test that runs only in `make campaign`, in order with the other tests of its file. The
+   * tests after it must pass both with and without it.
+   */
+  campaign(name: string, body: Body, options?: SuiteOptions): void
   /** A test that this machine cannot run, with the reason; it is counted as not run. */
   skip(name: string, reason: string): void
   before: ((hook: Body) => void) & { each(hook: Body): void }
@@ -28,12 +38,16 @@ export type Report =
   | { event: 'end'; suite: string; name: string; ms: number; error?: string }
   | { event: 'skip'; suite: string; name: string; reason: string }
   | { event: 'filtered'; count: number }
+  | { event: 'campaign' }
   | { event: 'done' }
 
 const DEFAULT_TIMEOUT_MS = 30_000
 const LAB_TIMEOUT_MS = 180_000
 /** How long handles may linger after the last test before they count as left open. */
 const LINGER_MS = 3_000
+
+/** True under `make campaign`; a test may use it to choose a larger size. */
+export const isCampaign = process.env['CAMPAIGN'] === '1'
 
 const reportFile = process.env['HARNESS_REPORT']
 const nameFilter = process.env['HARNESS_NAME'] ?? ''
@@ -46,17 +60,21 @@ const failures: string[] = []
 const labFailureHooks: ((test: string) => Promise<void>)[] = []
 
 /** A suite of unit tests; its name mirrors the source: `suite('yaml/parse')`. */
-export function suite(name: string, options: SuiteOptions = {}): Suite {
+export function suite(name: string, options: WholeSuiteOptions = {}): Suite {
   return makeSuite(name, { timeoutMs: DEFAULT_TIMEOUT_MS, ...options }, async () => {})
 }
 
 /**
- * A suite that needs nodes. `costSeconds` is what it takes on two cores, lab start included; the
- * sum over all lab suites has a budget that test/tidy.test.ts keeps.
+ * A suite that needs nodes. `costSeconds` is what it takes on two cores, lab start included and
+ * `test.campaign` tests excluded. test/tidy/docs.ts has a budget for the sum over all suites that
+ * `make test-cluster` runs.
  */
-export function labSuite(name: string, options: SuiteOptions & { costSeconds: number }): Suite {
+export function labSuite(
+  name: string,
+  options: WholeSuiteOptions & { costSeconds: number },
+): Suite {
   const timeoutMs = options.timeoutMs ?? LAB_TIMEOUT_MS
-  return makeSuite(name, { timeoutMs }, async (test) => {
+  return makeSuite(name, { ...options, timeoutMs }, async (test) => {
     for (const hook of labFailureHooks) await hook(test)
   })
 }
@@ -75,7 +93,7 @@ interface Hooks {
 
 function makeSuite(
   name: string,
-  options: Required<SuiteOptions>,
+  options: WholeSuiteOptions & { timeoutMs: number },
   onFailure: (test: string) => Promise<void>,
 ): Suite {
   const inner = uvuSuite(name)
@@ -104,8 +122,9 @@ function makeSuite(
     if (errors.length > 0) throw joined(errors)
   }
 
-  const register = (test: string, body: Body, own: SuiteOptions = {}): void => {
+  const register = (test: string, body: Body, own: WholeSuiteOptions = {}): void => {
     if (!`${name} ${test}`.includes(nameFilter)) return report({ event: 'filtered', count: 1 })
+    if ((own.campaign ?? options.campaign) && !isCampaign) return report({ event: 'campaign' })
     pending++
     running++
     inner(test, async () => {
@@ -121,6 +140,8 @@ function makeSuite(
   }
 
   return Object.assign(register, {
+    campaign: (test: string, body: Body, own: SuiteOptions = {}) =>
+      register(test, body, { ...own, campaign: true }),
     only: (test: string) =>
       register(`${test} (.only is left in)`, () => {
         throw new Error('.only is left in; run one test with --name TEXT')

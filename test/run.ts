@@ -3,10 +3,10 @@
 // it executed nothing. Not here: what a test is (harness.ts).
 //
 //   node test/run.ts [--lab] [--name TEXT] [--limit SECONDS] [PATH...]
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, relative, resolve } from 'node:path'
+import { basename, join, relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Report } from './harness.ts'
 
@@ -17,8 +17,8 @@ const PARALLEL = 2
  */
 const UNIT_LIMIT_SECONDS = 400
 const LAB_LIMIT_SECONDS = 900
-/** Small labs that mostly wait, the longest first; each other one has the machine to itself. */
-const WAITING_LABS = ['tunnels', 'pair', 'elections', 'growth']
+/** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
+const WAITING_LABS = ['coordinators', 'elections', 'gate', 'growth', 'membership', 'tunnels']
 const root = resolve(import.meta.dirname, '..')
 
 interface Outcome {
@@ -27,6 +27,8 @@ interface Outcome {
   /** One text per failure: the test's name and what went wrong. */
   failed: string[]
   skipped: string[]
+  /** The number of tests that only `make campaign` runs. */
+  deferred: number
   ms: number
   output: string
 }
@@ -45,15 +47,11 @@ async function main(): Promise<number> {
   const files = given.flatMap((path) => testFiles(resolve(path), lab || positionals.length > 0))
   const limitSeconds = Number(values.limit ?? (lab ? LAB_LIMIT_SECONDS : UNIT_LIMIT_SECONDS))
   const started = performance.now()
-  const waiting = WAITING_LABS.map((name) => join(root, `test/lab/${name}.test.ts`))
-  // Of chosen files the first may have to start Docker and build the image.
-  const together = !lab ? files : positionals.length === 0 ? waiting : []
-  const alone = files.filter((file) => !together.includes(file))
   const run = (file: string): Promise<Outcome> => runFile(file, values.name, limitSeconds)
-  const outcomes = [
-    ...(await inParallel(alone, 1, run)),
-    ...(await inParallel(together, PARALLEL, run)),
-  ]
+  const outcomes =
+    lab && positionals.length === 0
+      ? await runAllLabs(files, run)
+      : await inParallel(files, lab ? 1 : PARALLEL, run)
   const passed = outcomes.reduce((sum, outcome) => sum + outcome.passed, 0)
   let failed = outcomes.reduce((sum, outcome) => sum + outcome.failed.length, 0)
   for (const { file, failed: texts } of outcomes) {
@@ -61,6 +59,8 @@ async function main(): Promise<number> {
   }
   const skipped = outcomes.flatMap((outcome) => outcome.skipped)
   for (const text of skipped) console.log(`not run: ${text}`)
+  const deferred = outcomes.reduce((sum, outcome) => sum + outcome.deferred, 0)
+  if (deferred > 0) console.log(`${deferred} tests are left to make campaign`)
   if (passed + failed === 0) {
     console.log(`no test was executed in ${given.join(' ')}`)
     failed = 1
@@ -68,6 +68,17 @@ async function main(): Promise<number> {
   console.log(`\n${outcomes.length} files in ${seconds(performance.now() - started)}`)
   console.log(`${passed} passed, ${failed} failed`)
   return failed === 0 ? 0 : 1
+}
+
+async function runAllLabs(
+  files: readonly string[],
+  run: (file: string) => Promise<Outcome>,
+): Promise<Outcome[]> {
+  // If this fails, the labs fail for the same reason and report it.
+  spawnSync(process.execPath, ['test/lab/prepare.ts'], { cwd: root, stdio: 'inherit' })
+  const waiting = files.filter((file) => WAITING_LABS.includes(basename(file, '.test.ts')))
+  const lanes = [waiting, files.filter((file) => !waiting.includes(file))]
+  return (await Promise.all(lanes.map((lane) => inParallel(lane, 1, run)))).flat()
 }
 
 function testFiles(path: string, withLab: boolean): string[] {
@@ -135,9 +146,13 @@ interface ProcessEnd {
 }
 
 /** The verdict over one file's report and the way its process ended. */
-function judge(events: Report[], end: ProcessEnd): Pick<Outcome, 'passed' | 'failed' | 'skipped'> {
+function judge(
+  events: Report[],
+  end: ProcessEnd,
+): Pick<Outcome, 'passed' | 'failed' | 'skipped' | 'deferred'> {
   let passed = 0
   let filtered = 0
+  const deferred = events.filter(({ event }) => event === 'campaign').length
   const failed: string[] = []
   const skipped: string[] = []
   let open: string | undefined
@@ -154,8 +169,9 @@ function judge(events: Report[], end: ProcessEnd): Pick<Outcome, 'passed' | 'fai
   if (open !== undefined) failed.push(`${open}\nthe file ${how} during this test`)
   const clean = end.code === 0 && events.some((event) => event.event === 'done')
   if (!clean && failed.length === 0) failed.push(`(file)\nthe file ${how} outside its tests`)
-  if (clean && passed + filtered + skipped.length === 0) failed.push('(file)\nno test was executed')
-  return { passed, failed, skipped }
+  if (clean && passed + filtered + deferred + skipped.length === 0)
+    failed.push('(file)\nno test was executed')
+  return { passed, failed, skipped, deferred }
 }
 
 function runProcess(

@@ -1,7 +1,8 @@
 // The long trials, one after the other, and their rows in docs/benchmarks.md. A trial is a lab test
-// that tells what it has tried in a file of its own. Not here: what is tried (the tests).
+// that tells what it has tried in a file of its own. The suite `faults` has no rows: it runs every
+// test file that has campaign-only tests (see harness.ts).
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ROOT } from '../../lab/site.ts'
@@ -182,29 +183,41 @@ function withRow(page: string, name: string, row: string): string {
   return `${before}\n\n${[...kept.slice(0, end), row, ...kept.slice(end)].join('\n').trimEnd()}\n`
 }
 
+/** Runs test files with their campaign-only tests, and returns the exit code. */
+function runTests(args: readonly string[], environment: Record<string, string> = {}): number {
+  const { status } = spawnSync(
+    process.execPath,
+    ['test/run.ts', '--limit', String(LIMIT_SECONDS), ...args],
+    { cwd: ROOT, stdio: 'inherit', env: { ...process.env, ...environment, CAMPAIGN: '1' } },
+  )
+  return status ?? 1
+}
+
+function filesWithCampaignTests(): string[] {
+  const marker = /\.campaign\(|campaign: true|\bisCampaign\b/
+  return globSync('test/**/*.test.ts', { cwd: ROOT })
+    .filter((file) => !/^test\/(?:fixtures|harness|tidy)\b/.test(file))
+    .filter((file) => marker.test(readFileSync(join(ROOT, file), 'utf8')))
+    .toSorted()
+}
+
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-campaign-'))
 let exitCode = 0
 const wanted = process.env['SUITE'] ?? ''
 const words = process.env['NAME'] ?? ''
+const chosen = (process.env['FILE'] ?? '').split(' ').filter(Boolean)
+const count = process.env['COUNT'] ?? 'all'
+// COUNT means something else in each file; a trial passes it on, `faults` uses the defaults.
+delete process.env['COUNT']
+if (wanted === 'faults' || (wanted === '' && words === '')) {
+  exitCode = runTests(['--name', words, ...(chosen.length > 0 ? chosen : filesWithCampaignTests())])
+}
 for (const { name, suite, file, row, environment } of CAMPAIGNS) {
+  if (chosen.length > 0 && (wanted === '' || !chosen.includes(file))) continue
   if ((wanted !== '' && wanted !== suite) || !name.includes(words)) continue
-  const own = environment?.(process.env['COUNT'] ?? 'all') ?? {}
+  const own = environment?.(count) ?? { COUNT: count }
   const result = join(folder, 'result.json')
-  const { status } = spawnSync(
-    process.execPath,
-    [
-      'test/run.ts',
-      ...(file.startsWith('test/lab/') ? ['--lab'] : []),
-      '--limit',
-      String(LIMIT_SECONDS),
-      file,
-    ],
-    {
-      cwd: ROOT,
-      stdio: 'inherit',
-      env: { ...process.env, ...own, CAMPAIGN_RESULT: result },
-    },
-  )
+  const status = runTests([file], { ...own, CAMPAIGN_RESULT: result })
   if (status !== 0) exitCode = 1
   // A test that failed tells how often; one that could not run at all tells nothing.
   if (!existsSync(result)) {
