@@ -207,7 +207,7 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     'lab tests tell their cost and keep the budget',
     labCosts,
     [
-      [['test/lab/a.test.ts', "labSuite('a', { costSeconds: 1881 })"]],
+      [['test/lab/a.test.ts', "labSuite('a', { costSeconds: 9999 })"]],
       [['test/lab/a.test.ts', "labSuite('a', {})"]],
       [['test/lab/a.test.ts', "suite('a')"]],
     ],

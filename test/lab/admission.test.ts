@@ -6,10 +6,10 @@ import { pause, systemClock } from '../../agent/src/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
-import { membersOn, namesOn, saidSince, until, untilAllList } from './agents.ts'
+import { DEADLINE_MS, membersOn, namesOn, saidSince, until, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/admission', { costSeconds: 95, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/admission', { campaign: true, costSeconds: 95, timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 5
 const FOLDER = '/var/lib/cluster-os'
@@ -24,7 +24,7 @@ test.before(async () => {
   const seed = operator.seed('nodes')
   await Promise.all(nodes(1, 2, 3).map((one) => installAgent(one.container, deb, seed)))
   await Promise.all(nodes(4, 5).map((one) => installAgent(one.container, deb)))
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), 20_000)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
 })
 
 test.after(async () => {
@@ -52,7 +52,7 @@ async function wipe(one: TestNode): Promise<void> {
 function untilSaid(one: TestNode, sinceS: number, words: string): Promise<number> {
   return until(
     `${one.name} says ${words}`,
-    20_000,
+    DEADLINE_MS,
     async () => (await saidSince(one, sinceS, words)).length > 0,
   )
 }
@@ -61,7 +61,7 @@ function untilDoctor(one: TestNode, words: RegExp): Promise<number> {
   const ask = () => one.read('cluster-os doctor || true')
   return until(
     `${one.name}'s doctor tells ${words}`,
-    30_000,
+    DEADLINE_MS,
     async () => words.test(await ask()),
     ask,
   )
@@ -91,17 +91,17 @@ for (const days of [TEN_YEARS, -TEN_YEARS]) {
     const sinceS = Date.now() / 1000
     await setClockOff(node(4), days)
     await join(node(4), operator.seed(`joiner-${where}`))
-    await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), 20_000)
+    await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
     await assertClock(node(4), days)
     await join(node(5), operator.seed(`beside-${where}`))
-    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), 20_000)
+    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
     await node(4).read('systemctl restart cluster-os')
-    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), 20_000)
+    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
     for (const one of nodes(1, 2, 3)) {
       assert.deepEqual(await saidSince(one, sinceS, 'is \\(revoked\\|quarantined\\)'), [])
     }
     await Promise.all(nodes(4, 5).map(wipe))
-    await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), 10_000)
+    await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
   })
 }
 
@@ -115,12 +115,12 @@ test('a member whose clock is behind takes no seed that expired before others we
   const seed = operator.seed('short', ['--expires', '1s'])
   await pause(systemClock, 2000)
   await join(node(5), operator.seed('later'))
-  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5), 20_000)
+  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5), DEADLINE_MS)
   // A second member signs for it a few seconds later: by two a date is believed.
   await pause(systemClock, 6000)
   await setClockOff(node(3), -TEN_YEARS)
   await node(3).read('systemctl restart cluster-os')
-  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5), 20_000)
+  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5), DEADLINE_MS)
   await untilDoctor(node(3), /members have signed on/)
   await join(node(4), seed)
   await untilDoctor(node(4), /expired/)
@@ -131,7 +131,7 @@ test('a member whose clock is behind takes no seed that expired before others we
   await Promise.all(nodes(4, 5).map(wipe))
   await setClockOff(node(3), 0)
   await node(3).read('systemctl restart cluster-os')
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), 20_000)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
 })
 
 /** What each of the nodes holds, as one number: the same where they agree. */
@@ -151,7 +151,11 @@ test('a seed that was taken back lets nobody in, and its node says so', async ()
     input: statement.toString('base64'),
   })`docker exec -i ${node(1).container} sh -c ${'base64 -d > /root/r && cluster-os statement add /root/r'}`
   assert.match(put.stdout, /taken/)
-  await until('all know', 10_000, async () => new Set(await viewsOn(nodes(1, 2, 3))).size === 1)
+  await until(
+    'all know',
+    DEADLINE_MS,
+    async () => new Set(await viewsOn(nodes(1, 2, 3))).size === 1,
+  )
   await join(node(4), seed)
   await untilDoctor(node(4), /seed of this node was revoked/)
   for (const one of nodes(1, 2, 3)) {
@@ -174,7 +178,7 @@ test('a copied disk is named on both machines, and a seed of its own ends it', a
     untilSaid(node(4), sinceS, `${words}.*${node(3).ipv4}`),
   ])
   for (const one of nodes(1, 2, 3, 4)) {
-    await until(`${one.name} lists it as quarantined`, 10_000, async () =>
+    await until(`${one.name} lists it as quarantined`, DEADLINE_MS, async () =>
       (await membersOn(one)).some((member) => member.id === id && member.state === 'quarantined'),
     )
   }
@@ -182,7 +186,7 @@ test('a copied disk is named on both machines, and a seed of its own ends it', a
   await wipe(node(4))
   await join(node(4), operator.seed('own'))
   await node(3).read('systemctl restart cluster-os')
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), 20_000)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   assert.match(await node(3).read('cluster-os doctor'), /nothing is wrong/)
 })
 

@@ -7,6 +7,9 @@ import { pause, systemClock } from '../../agent/src/sys/clock.ts'
 import { $ } from '../../lab/command.ts'
 import type { TestNode } from './nodes.ts'
 
+/** For any condition in a lab. It only ends a test that hangs; `make bench` measures speed. */
+export const DEADLINE_MS = 120_000
+
 /** What a node's agent knows; none where it does not answer. */
 export async function membersOn(node: TestNode): Promise<MemberView[]> {
   const { exitCode, stdout } = await node.sh('cluster-os members --json')

@@ -9,7 +9,7 @@ import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
 
-const test = labSuite('lab/build', { costSeconds: 50, timeoutMs: 300_000 })
+const test = labSuite('lab/build', { costSeconds: 15, timeoutMs: 300_000 })
 
 const PARTS = ['agent', 'docs', 'playbooks', 'tasks', 'LICENSE', 'package.json', 'tsconfig.json']
 const LATER_S = Date.UTC(2090, 4, 3, 2, 1) / 1000
@@ -59,7 +59,7 @@ function digestOf(path: string): string {
   return createHash('sha256').update(readFileSync(path)).digest('hex')
 }
 
-test('two builds from two copies of the tree are one package to the byte', async () => {
+test.campaign('two builds from two copies of the tree are one package to the byte', async () => {
   const closed = await copyTree('a')
   await $`chmod -R go= ${PARTS.map((part) => join(closed, part))}`
   const open = await copyTree('another/place of the tree')

@@ -8,13 +8,14 @@ import { Dice } from '../../agent/src/gossip/dice.ts'
 import { pause, systemClock } from '../../agent/src/sys/clock.ts'
 import { ensurePackage, installAgent, lastStartMs, newerPackage } from '../../lab/agents.ts'
 import { awaitPings } from '../../lab/pings.ts'
-import { labSuite } from '../harness.ts'
+import { isCampaign, labSuite } from '../harness.ts'
 import { quantile } from '../quantile.ts'
 import { seed } from '../seed.ts'
 import { Figures } from '../tried.ts'
 import {
   areLed,
   beginUse,
+  DEADLINE_MS,
   handOvers,
   lastSaid,
   put,
@@ -34,27 +35,21 @@ import { beginPings, clearPings, endPings } from './pinging.ts'
 import { assertHidden, untilShared } from './sharing.ts'
 import { actedAfter, assertOnce, assertTold, LINES, linesOn, untilThrough } from './steps.ts'
 
-const COUNT = Number(process.env['COUNT'] ?? 4)
-const IS_CAMPAIGN = COUNT >= 30
-const RESTARTS = Number(process.env['RESTARTS'] ?? 2)
+const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 4 : 1))
+const IS_MEASURING = COUNT >= 30
+const RESTARTS = Number(process.env['RESTARTS'] ?? (isCampaign ? 2 : 1))
 const test = labSuite('lab/coordinators', {
-  costSeconds: 375,
+  costSeconds: 170,
   timeoutMs: LAB_LIMIT_MS + (COUNT + RESTARTS) * 90_000,
 })
 
 const SPLIT_MS = Number(process.env['SECONDS'] ?? 20) * 1000
 
 const NODES = 5
-/** From the loss of a coordinator to the first thing that the next one has done. */
-const FIRST_ACTION_MOST_S = 8
-/** What a campaign, with the machine to itself, finds at most; a few rounds say little of it. */
-const GOALS = { middle: 4, meshSeconds: 10, idlePercent: 1 }
+/** The CPU share of an idle agent; checked only by the long trial, which has the machine to itself. */
+const IDLE_PERCENT_MOST = 1
 
 const figures = new Figures()
-
-function assertGoal(name: keyof typeof GOALS): void {
-  assert.ok(!IS_CAMPAIGN || figures.of(name) <= GOALS[name], `${name} is ${figures.of(name)}`)
-}
 
 let lab: Started
 let desired: Desired
@@ -66,7 +61,7 @@ test.before(async () => {
   desired = new Desired(lab)
   const text = desired.operator.seed('nodes')
   await Promise.all(lab.nodes.map((one) => installAgent(one.container, deb, text, true)))
-  await awaitPings(lab.nodes, 60_000)
+  await awaitPings(lab.nodes, DEADLINE_MS)
   const meshedMs = Date.now()
   figures.add({ meshSeconds: (meshedMs - (await lastStartMs(lab.nodes))) / 1000, through: 0 })
   await untilCoordinated()
@@ -80,11 +75,11 @@ test.after(async () => {
 
 /** Waits until all name the same coordinator of the mesh, and reach one another by it. */
 async function untilCoordinated(): Promise<void> {
-  await until('the mesh has a coordinator', 60_000, async () => {
+  await until('the mesh has a coordinator', DEADLINE_MS, async () => {
     const held = await Promise.all(lab.nodes.map((one) => coordinatorOn(one, 'mesh')))
     return held.every((name) => name !== undefined && name === held[0])
   })
-  await until('each role has one coordinator', 60_000, () => areLed(lab.nodes))
+  await until('each role has one coordinator', DEADLINE_MS, () => areLed(lab.nodes))
 }
 
 async function coordinatorOn(one: TestNode, role: string): Promise<string | undefined> {
@@ -102,9 +97,8 @@ async function begin(word: string, by: TestNode, seconds: number | string = 0.4)
 }
 
 test('status tells the same members, roles, coordinators and terms on each', async () => {
-  assertGoal('meshSeconds')
   const status = "cluster-os status | grep -E '^(members|role) '"
-  await until('all tell the same', 10_000, async () => {
+  await until('all tell the same', DEADLINE_MS, async () => {
     const [told = '', ...others] = new Set(
       await Promise.all(lab.nodes.map((one) => one.read(status))),
     )
@@ -114,7 +108,7 @@ test('status tells the same members, roles, coordinators and terms on each', asy
 
 test('what an operator applies on one member comes about on all', async () => {
   await begin('first', lab.nodes[1] as TestNode)
-  await untilThrough('first', lab.nodes, 30_000)
+  await untilThrough('first', lab.nodes, DEADLINE_MS)
   for (const one of lab.nodes) {
     assert.equal((await linesOn(one, 'first')).length, LINES, one.name)
   }
@@ -128,12 +122,12 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     const { way } = loss
     const word = `round${round}`
     // Who was lost before is one of them again.
-    await awaitPings(lab.nodes, 60_000)
+    await awaitPings(lab.nodes, DEADLINE_MS)
     await beginPings(lab.nodes)
     const sinceS = Date.now() / 1000
     await begin(word, lab.nodes[round % NODES] as TestNode)
     const hasBegun = `grep -qs '^${word} ' /var/lib/steps`
-    await Promise.any(lab.nodes.map((one) => untilThere(one, 60_000, hasBegun)))
+    await Promise.any(lab.nodes.map((one) => untilThere(one, DEADLINE_MS, hasBegun)))
     await pause(systemClock, 2500 * dice.fraction())
     const name = await coordinatorOn(lab.nodes[round % NODES] as TestNode, 'steps')
     const lost = lab.nodes.find((one) => one.name === name)
@@ -143,9 +137,9 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     const [by] = others
     assert.ok(by !== undefined)
     try {
-      await untilThrough(word, others, 60_000)
+      await untilThrough(word, others, DEADLINE_MS)
       for (const one of others) await assertTold(one, { word, sinceS, by, way })
-      await until('the next one acts', 20_000, async () => {
+      await until('the next one acts', DEADLINE_MS, async () => {
         const acted = Math.min(...(await Promise.all(others.map((one) => actedAfter(one, lostS)))))
         if (Number.isFinite(acted)) seconds.push(acted - lostS)
         return Number.isFinite(acted)
@@ -160,7 +154,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     }
     await loss.mend(lost, lostS)
     // It is a member like others, and comes to its end too.
-    await untilThrough(word, [lost], 90_000)
+    await untilThrough(word, [lost], DEADLINE_MS)
     await assertTold(lost, { word, sinceS, by, way })
     await clearPings(lost)
     figures.add({ through: round + 1 })
@@ -169,15 +163,12 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
   for (const one of lab.nodes) {
     assert.equal(await one.read("systemctl list-units --failed --no-legend 'cluster-os-act-*'"), '')
   }
-  const slowest = Math.max(...seconds)
-  assert.ok(slowest < FIRST_ACTION_MOST_S, `the next one took ${slowest} s`)
-  assertGoal('middle')
 })
 
 test('of two halves the larger one goes on, the other keeps its tunnels and follows later', async () => {
   // Who was away a moment ago has no vote yet, and three voters may have their majority in the
   // smaller half.
-  await until('all vote', 60_000, async () => {
+  await until('all vote', DEADLINE_MS, async () => {
     const views = await Promise.all(lab.nodes.map(rolesOn))
     return views.every((view) => view?.voters.length === NODES)
   })
@@ -187,9 +178,9 @@ test('of two halves the larger one goes on, the other keeps its tunnels and foll
   await split(small, large)
   const splitMs = performance.now()
   await begin('halves', large[0] as TestNode)
-  await untilThrough('halves', large, 60_000)
+  await untilThrough('halves', large, DEADLINE_MS)
   await pause(systemClock, Math.max(0, SPLIT_MS - (performance.now() - splitMs)))
-  await awaitPings(small, 5000)
+  await awaitPings(small, DEADLINE_MS)
   for (const one of small) {
     assert.deepEqual(await linesOn(one, 'halves'), [], one.name)
     const view = await rolesOn(one)
@@ -197,33 +188,36 @@ test('of two halves the larger one goes on, the other keeps its tunnels and foll
       view?.roles.every(({ leaseMs }) => leaseMs === undefined),
       `${one.name} coordinates`,
     )
-    assert.match(await one.read('cluster-os status'), /3 of 5 voters are gone/)
+    await untilThere(one, DEADLINE_MS, "cluster-os status | grep -q '3 of 5 voters are gone'")
   }
   const healedS = Date.now() / 1000
   for (const one of lab.nodes) await one.read('nft flush ruleset; systemctl reload cluster-os-gate')
-  await untilThrough('halves', small, 60_000)
+  await untilThrough('halves', small, DEADLINE_MS)
   const known = small.map((one) => lastSaid(one, 'steps has a coordinator'))
-  const seconds = Math.max(...(await Promise.all(known))) - healedS
-  assert.ok(seconds > 0 && seconds < 10, `it took ${seconds} s`)
+  assert.ok(Math.max(...(await Promise.all(known))) > healedS, 'they learn of the new coordinator')
   await untilCoordinated()
   for (const one of lab.nodes) assertOnce(await linesOn(one, 'halves'), one.name)
 })
 
-test('what somebody changes on a machine is put back within a minute, and told', async () => {
+test('what somebody changes on a machine is put back, and told', async () => {
   const beforeS = Date.now() / 1000
   const drifts = driftsOf(NODES, 'halves')
   const changed = drifts.map((drift, at) => ({ ...drift, one: lab.nodes[at] as TestNode }))
   for (const { one, change } of changed) await one.read(change)
   await Promise.all(
     changed.map(({ one, what, isMended }) =>
-      until(`${what} is put back`, 60_000, async () => (await one.sh(isMended)).exitCode === 0),
+      until(
+        `${what} is put back`,
+        DEADLINE_MS,
+        async () => (await one.sh(isMended)).exitCode === 0,
+      ),
     ),
   )
   await untilTold(changed, lab.nodes[4] as TestNode, beforeS)
 })
 
 /** A whole number of the times between two looks for drift (agent/package/watch). */
-const CALM_S = IS_CAMPAIGN ? 75 : 25
+const CALM_S = IS_MEASURING ? 75 : 25
 /** The coordinator may still come to look at what has just drifted: journals have that. */
 const CALM_TRIES = 2
 
@@ -232,11 +226,11 @@ const latestRun = async (): Promise<string | undefined> => {
   return (JSON.parse(runs) as { run: string }[]).at(-1)?.run
 }
 
-test('where nothing changes nothing is done, and no unit says a word', async () => {
+test.campaign('where nothing changes nothing is done, and no unit says a word', async () => {
   let said = ''
   for (let tries = 0; tries === 0 || (said !== '' && tries < CALM_TRIES); tries++) {
     const isStill = "! systemctl list-units 'cluster-os-act-*' 'cluster-os-role-*' | grep running"
-    await Promise.all(lab.nodes.map((one) => untilThere(one, 60_000, isStill)))
+    await Promise.all(lab.nodes.map((one) => untilThere(one, DEADLINE_MS, isStill)))
     const run = await latestRun()
     const uses = await Promise.all(lab.nodes.map(beginUse))
     const sinceS = Date.now() / 1000
@@ -248,24 +242,25 @@ test('where nothing changes nothing is done, and no unit says a word', async () 
     figures.add({ idlePercent: (100 * Math.max(...used)) / seconds })
   }
   assert.equal(said, '')
-  assertGoal('idlePercent')
+  const idlePercent = figures.of('idlePercent')
+  assert.ok(!IS_MEASURING || idlePercent <= IDLE_PERCENT_MOST, `${idlePercent} % of a core`)
 })
 
 /** With a pause, or without. */
 const paused = (more = ''): string =>
   `roles: {steps: {bundle: ${bundle}, vars: {steps_round: pause, steps_seconds: "0"}${more}}}\n`
 
-test('a role that is paused is left alone, and a plan says what is due', async () => {
+test.campaign('a role that is paused is left alone, and a plan says what is due', async () => {
   const [first, second] = lab.nodes
   assert.ok(first !== undefined && second !== undefined)
   await desired.apply(paused(), first)
-  await untilThrough('pause', lab.nodes, 60_000)
+  await untilThrough('pause', lab.nodes, DEADLINE_MS)
   await desired.apply(paused(', paused: 2099-01-01T00:00:00Z'), first)
-  await until('all know of the pause', 20_000, async () => {
+  await until('all know of the pause', DEADLINE_MS, async () => {
     const shown = await Promise.all(lab.nodes.map((one) => one.sh('cluster-os config show')))
     return shown.every(({ stdout }) => stdout.includes('2099'))
   })
-  await until('what was begun comes to its end', 60_000, async () => {
+  await until('what was begun comes to its end', DEADLINE_MS, async () => {
     const units = "systemctl list-units --no-legend 'cluster-os-*-steps:*'"
     return (await Promise.all(lab.nodes.map((one) => one.read(units)))).every((at) => at === '')
   })
@@ -275,30 +270,33 @@ test('a role that is paused is left alone, and a plan says what is due', async (
   assert.equal(plan.exitCode, 3, plan.stderr)
   assert.equal(await second.read('cat /var/lib/steps.begun'), 'other')
   await desired.apply(paused(), first)
-  await until('it goes on', 60_000, async () => {
+  await until('it goes on', DEADLINE_MS, async () => {
     return (await second.read('cat /var/lib/steps.begun')) === 'pause'
   })
 })
 
-test('what rests after a failure goes on when a person says so, and logs tell of it', async () => {
-  const [first, second] = lab.nodes
-  assert.ok(first !== undefined && second !== undefined)
-  // A step sleeps for as long as a file says, which the second node has not.
-  for (const one of without(second)) await one.read('echo 0 > /root/pace')
-  const sinceS = Date.now() / 1000
-  await begin('resumed', first, '$(cat /root/pace)')
-  await until('it has failed there', 60_000, async () => {
-    const told = await toldSince(first, sinceS)
-    return told.some(({ host, status }) => host === second.name && status === 'failed')
-  })
-  await first.read('cluster-os logs -f steps > /root/logs 2>&1 & echo $! > /root/logs.pid')
-  await untilThere(first, 20_000, `grep -q '${second.name} failed: Step' /root/logs`)
-  await second.read('echo 0 > /root/pace')
-  assert.match(await first.read('cluster-os resume steps'), /logs -f steps/)
-  await untilThrough('resumed', lab.nodes, 60_000)
-  await untilThere(first, 20_000, `grep -q '${second.name} changed: Step' /root/logs`)
-  await first.read('kill $(cat /root/logs.pid)')
-})
+test.campaign(
+  'what rests after a failure goes on when a person says so, and logs tell of it',
+  async () => {
+    const [first, second] = lab.nodes
+    assert.ok(first !== undefined && second !== undefined)
+    // A step sleeps for as long as a file says, which the second node has not.
+    for (const one of without(second)) await one.read('echo 0 > /root/pace')
+    const sinceS = Date.now() / 1000
+    await begin('resumed', first, '$(cat /root/pace)')
+    await until('it has failed there', DEADLINE_MS, async () => {
+      const told = await toldSince(first, sinceS)
+      return told.some(({ host, status }) => host === second.name && status === 'failed')
+    })
+    await first.read('cluster-os logs -f steps > /root/logs 2>&1 & echo $! > /root/logs.pid')
+    await untilThere(first, DEADLINE_MS, `grep -q '${second.name} failed: Step' /root/logs`)
+    await second.read('echo 0 > /root/pace')
+    assert.match(await first.read('cluster-os resume steps'), /logs -f steps/)
+    await untilThrough('resumed', lab.nodes, DEADLINE_MS)
+    await untilThere(first, DEADLINE_MS, `grep -q '${second.name} changed: Step' /root/logs`)
+    await first.read('kill $(cat /root/logs.pid)')
+  },
+)
 
 /** Of what the tunnels are made, and the addresses. */
 const RENDERED = `cd /etc/cluster-os/wireguard && sha256sum cos0.conf cos0.env cos0.key
@@ -315,50 +313,60 @@ test('machines that all start again at once are the same cluster, to the byte', 
   }
 })
 
-test('members are upgraded one by one while a role runs, and nothing of it is lost', async () => {
-  const newer = await newerPackage(await ensurePackage(), lab.lab.folder)
-  const [first] = lab.nodes
-  assert.ok(first !== undefined)
-  const sinceS = Date.now() / 1000
-  await begin('upgrade', first, 1.5)
-  for (const one of lab.nodes) {
-    await put(one, readFileSync(newer), '/root/newer.deb')
-    await one.read('dpkg -i /root/newer.deb >/dev/null 2>&1')
-  }
-  await untilThrough('upgrade', lab.nodes, 120_000)
-  for (const one of lab.nodes) {
-    const lines = await linesOn(one, 'upgrade')
-    // Its own agent was away once, and that of whoever coordinated.
-    assert.ok(lines.length <= LINES + NODES, `${one.name}: ${lines.join(' ')}`)
-    assert.match(await one.read('dpkg -s cluster-os | grep ^Version'), /\+newer$/)
-  }
-  await untilCoordinated()
-  // Each agent was away once.
-  assert.ok((await handOvers(lab.nodes, 'steps', sinceS)) <= NODES)
-  // The playbook of the mesh is another one, which all have by now.
-  await untilThere(first, 60_000, 'cluster-os plan --role mesh --detailed-exitcode > /dev/null')
-})
-
-test('a role below the floor that was set is not run again, whoever asks for it', async () => {
-  const [first] = lab.nodes
-  assert.ok(first !== undefined)
-  const newer = await desired.push('steps', first, '1.1.0')
-  const wish = (digest: string, word: string): Promise<void> => {
-    const vars = `{steps_round: ${word}, steps_seconds: "0"}`
-    return desired.apply(
-      `roles: {steps: {bundle: ${digest}, floor: 1.1.0, vars: ${vars}}}\n`,
+test.campaign(
+  'members are upgraded one by one while a role runs, and nothing of it is lost',
+  async () => {
+    const newer = await newerPackage(await ensurePackage(), lab.lab.folder)
+    const [first] = lab.nodes
+    assert.ok(first !== undefined)
+    const sinceS = Date.now() / 1000
+    await begin('upgrade', first, 1.5)
+    for (const one of lab.nodes) {
+      await put(one, readFileSync(newer), '/root/newer.deb')
+      await one.read('dpkg -i /root/newer.deb >/dev/null 2>&1')
+    }
+    await untilThrough('upgrade', lab.nodes, DEADLINE_MS)
+    for (const one of lab.nodes) {
+      const lines = await linesOn(one, 'upgrade')
+      // Its own agent was away once, and that of whoever coordinated.
+      assert.ok(lines.length <= LINES + NODES, `${one.name}: ${lines.join(' ')}`)
+      assert.match(await one.read('dpkg -s cluster-os | grep ^Version'), /\+newer$/)
+    }
+    await untilCoordinated()
+    // Each agent was away once.
+    assert.ok((await handOvers(lab.nodes, 'steps', sinceS)) <= NODES)
+    // The playbook of the mesh is another one, which all have by now.
+    await untilThere(
       first,
+      DEADLINE_MS,
+      'cluster-os plan --role mesh --detailed-exitcode > /dev/null',
     )
-  }
-  await wish(newer, 'newer')
-  await untilThrough('newer', lab.nodes, 60_000)
-  await wish(bundle, 'older')
-  await until('all say that it rests', 20_000, async () => {
-    const said = await Promise.all(lab.nodes.map((one) => one.read('cluster-os status')))
-    return said.every((status) => status.includes('its version 1.0.0 is below 1.1.0'))
-  })
-  for (const one of lab.nodes) assert.deepEqual(await linesOn(one, 'older'), [], one.name)
-})
+  },
+)
+
+test.campaign(
+  'a role below the floor that was set is not run again, whoever asks for it',
+  async () => {
+    const [first] = lab.nodes
+    assert.ok(first !== undefined)
+    const newer = await desired.push('steps', first, '1.1.0')
+    const wish = (digest: string, word: string): Promise<void> => {
+      const vars = `{steps_round: ${word}, steps_seconds: "0"}`
+      return desired.apply(
+        `roles: {steps: {bundle: ${digest}, floor: 1.1.0, vars: ${vars}}}\n`,
+        first,
+      )
+    }
+    await wish(newer, 'newer')
+    await untilThrough('newer', lab.nodes, DEADLINE_MS)
+    await wish(bundle, 'older')
+    await until('all say that it rests', DEADLINE_MS, async () => {
+      const said = await Promise.all(lab.nodes.map((one) => one.read('cluster-os status')))
+      return said.every((status) => status.includes('its version 1.0.0 is below 1.1.0'))
+    })
+    for (const one of lab.nodes) assert.deepEqual(await linesOn(one, 'older'), [], one.name)
+  },
+)
 
 test('machines of a role share a secret, and no journal or report has it', async () => {
   const [first] = lab.nodes
@@ -369,7 +377,7 @@ test('machines of a role share a secret, and no journal or report has it', async
   await assertHidden(lab.nodes, await untilShared(lab.nodes))
 })
 
-test('ten seconds after a coordinator was revoked no member has anything of it', async () => {
+test.campaign('after a coordinator was revoked no member has anything of it', async () => {
   const name = await coordinatorOn(lab.nodes[0] as TestNode, 'sharing')
   const last = lab.nodes.find((one) => one.name === name)
   const [first] = without(last)

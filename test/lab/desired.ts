@@ -4,7 +4,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Operator } from '../../lab/agents.ts'
 import { ROOT } from '../../lab/site.ts'
-import { put, until } from './agents.ts'
+import { DEADLINE_MS, put, until } from './agents.ts'
 import type { Started, TestNode } from './nodes.ts'
 
 export class Desired {
@@ -32,7 +32,7 @@ export class Desired {
     // Of members that have just started the gates follow the tunnels.
     await until(
       `${role}.bundle is kept`,
-      60_000,
+      DEADLINE_MS,
       async () => (await push()).exitCode === 0,
       async () => (await push()).stderr,
     )

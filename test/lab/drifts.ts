@@ -1,6 +1,6 @@
 // What somebody does by hand on machines, each on one of its own, and what shows that it was put
 // back. Not here: doing it (coordinators.test.ts).
-import { type ToldLine, toldSince, until } from './agents.ts'
+import { DEADLINE_MS, type ToldLine, toldSince, until } from './agents.ts'
 import type { TestNode } from './nodes.ts'
 
 interface Drift {
@@ -68,7 +68,7 @@ export async function untilTold(
     })
   await until(
     'all of it is told, with what has changed',
-    60_000,
+    DEADLINE_MS,
     async () => {
       lines = await toldSince(by, sinceS)
       return untold().length === 0

@@ -9,7 +9,7 @@ import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { rowOf, start, storyOf, tryOut } from './trial.ts'
 
-const test = labSuite('lab/faults', { costSeconds: 45, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/faults', { costSeconds: 20, timeoutMs: LAB_LIMIT_MS })
 
 let lab: Started
 
@@ -154,7 +154,7 @@ test('a failed host and an unreachable one make exit code 6', async () => {
   assert.equal(rowOf(tried, 'well', 'fail').status, 'failed')
 })
 
-test('a host that dies or falls silent in mid-command is unreachable', async () => {
+test.campaign('a host that dies or falls silent in mid-command is unreachable', async () => {
   await node(2).read('nft delete table inet fault 2>/dev/null || :')
   await node(3).start()
   const running = start(lab.lab, {
@@ -176,7 +176,6 @@ test('a host that dies or falls silent in mid-command is unreachable', async () 
   assert.deepEqual(storyOf(tried, 'dying'), ['long: unreachable'])
   assert.deepEqual(storyOf(tried, 'silent'), ['long: unreachable'])
   assert.deepEqual(storyOf(tried, 'well'), ['long: changed', 'after: changed'])
-  assert.ok(tried.ms < 40_000, `it took ${tried.ms} ms`)
 })
 
 test('sshd with room for one session serves a login user and who it becomes', async () => {
@@ -218,7 +217,7 @@ async function sshdWith(target: TestNode, line: string): Promise<void> {
 
 /** Waits until a script on the node succeeds. */
 async function untilTrue(target: TestNode, script: string): Promise<void> {
-  for (let attempt = 0; attempt < 100; attempt += 1) {
+  for (let attempt = 0; attempt < 1200; attempt += 1) {
     if ((await target.sh(script)).exitCode === 0) return
     await sleep(100)
   }

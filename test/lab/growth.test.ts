@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
 import { tellTried } from '../tried.ts'
-import { rolesOn, until } from './agents.ts'
+import { DEADLINE_MS, rolesOn, until } from './agents.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { untilThrough } from './steps.ts'
@@ -33,7 +33,7 @@ async function untilDone(some: readonly TestNode[], word: string): Promise<void>
   assert.ok(by !== undefined)
   const vars = `{steps_round: ${word}, steps_seconds: "0"}`
   await desired.apply(`roles: {steps: {bundle: ${bundle}, vars: ${vars}}}\n`, by)
-  await untilThrough(word, some, 60_000)
+  await untilThrough(word, some, DEADLINE_MS)
 }
 
 async function votersIn(one: TestNode): Promise<readonly string[]> {
@@ -47,7 +47,7 @@ test(`from one machine to ${COUNT} and back nothing stops`, async () => {
   for (const one of lab.nodes) {
     await installAgent(one.container, deb, seed, true)
     if (here.length === 0) {
-      await until('it decides', 60_000, async () => (await votersIn(one)).length === 1)
+      await until('it decides', DEADLINE_MS, async () => (await votersIn(one)).length === 1)
       bundle = await desired.push('steps', one)
     }
     here.push(one)

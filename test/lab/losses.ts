@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/sys/clock.ts'
 import { $ } from '../../lab/command.ts'
-import { membersOn, put, until } from './agents.ts'
+import { DEADLINE_MS, membersOn, put, until } from './agents.ts'
 import { askBy } from './gate/asker.ts'
 import type { TestNode } from './nodes.ts'
 
@@ -63,7 +63,7 @@ export const LOSSES: readonly Loss[] = [
 
 /** Who wakes with its old term says so, and no member does anything by it. */
 async function untilFenced(one: TestNode): Promise<void> {
-  await until(`${one.name} says that it is fenced`, 20_000, async () => {
+  await until(`${one.name} says that it is fenced`, DEADLINE_MS, async () => {
     return (
       (await one.sh("journalctl -u cluster-os | grep 'steps has .*: this node is fenced'"))
         .exitCode === 0

@@ -6,10 +6,14 @@ import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { labSuite } from '../harness.ts'
-import { membersOn, namesOn, put, saidSince, until, untilAllList } from './agents.ts'
+import { DEADLINE_MS, membersOn, namesOn, put, saidSince, until, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/membership-hosts', { costSeconds: 80, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/membership-hosts', {
+  campaign: true,
+  costSeconds: 80,
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const COUNT = 4
 const FOLDER = '/var/lib/cluster-os'
@@ -48,7 +52,7 @@ test('nodes that have no IPv4 address find and list one another', async () => {
   await Promise.all(three.map((one) => one.read('ip -4 addr flush dev eth0')))
   const seed = operator.seed('nodes')
   await Promise.all(three.map((one) => installAgent(one.container, deb, seed)))
-  await untilAllList(three, three, 20_000)
+  await untilAllList(three, three, DEADLINE_MS)
   for (const one of three) {
     for (const addresses of await addressesOf(one, three)) {
       assert.ok(addresses.length > 0 && addresses.every((text) => text.startsWith('[')))
@@ -69,7 +73,7 @@ async function untilAllKnow(
   const seen = () => Promise.all(wanted.map(({ one }) => addressesOf(one, on)))
   await until(
     `${wanted.map(({ text }) => text).join()} are ${isKnown ? '' : 'not '}known to all`,
-    3000,
+    DEADLINE_MS,
     async () =>
       (await seen()).every((lists, at) =>
         lists.every((list) => list.includes(wanted[at]?.text ?? '') === isKnown),
@@ -78,7 +82,7 @@ async function untilAllKnow(
   )
 }
 
-test('a second network of two members is known to all within three seconds', async () => {
+test('a second network of two members is known to all', async () => {
   const pair = nodes(1, 2)
   const { ipv4Prefix } = await ensureNetwork({ ...lab.lab, name: second })
   const there = (one: TestNode): string => `${ipv4Prefix}.${one.index + 10}`
@@ -89,7 +93,7 @@ test('a second network of two members is known to all within three seconds', asy
   await untilAllKnow(pair, nodes(1, 2, 3), address)
   await Promise.all(pair.map((one) => $`docker network disconnect ${second} ${one.container}`))
   await untilAllKnow(pair, nodes(1, 2, 3), address, false)
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), 10_000)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
 })
 
 /** Waits until `cluster-os doctor` on a node finds this wrong. */
@@ -97,7 +101,7 @@ function untilFound(one: TestNode, what: RegExp): Promise<number> {
   const ask = () => one.sh('cluster-os doctor')
   return until(
     `doctor says ${what} on ${one.name}`,
-    25_000,
+    DEADLINE_MS,
     async () => {
       const { exitCode, stdout } = await ask()
       return exitCode === 1 && what.test(stdout)
@@ -113,7 +117,7 @@ test('a member behind a firewall that shuts its port learns which one', async ()
   await one.read(`nft 'table inet shut { ${chain}; }'`)
   await untilFound(one, /is UDP port 4665 open both ways/)
   await one.read('nft delete table inet shut')
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), 20_000)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
   // What could not be sent a moment ago is still told of.
   assert.doesNotMatch((await one.sh('cluster-os doctor')).stdout, /UDP port 4665/)
 })
@@ -133,7 +137,7 @@ test('a member whose settings name a wrong interface learns that, and which ther
   }
   await put(one, Buffer.from(`${before}\n`), file)
   await one.read('cluster-os reload')
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), 20_000)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
 })
 
 /** Takes all space there is on the disk of the agent. */
@@ -145,7 +149,7 @@ async function fill(one: TestNode): Promise<void> {
 async function untilSaid(one: TestNode, sinceS: number, words: string): Promise<void> {
   await until(
     `${one.name} says ${words}`,
-    10_000,
+    DEADLINE_MS,
     async () => (await saidSince(one, sinceS, words)).length > 0,
   )
 }
@@ -159,7 +163,7 @@ test('a node with a full disk says what it lacks, and joins once there is space'
   await installAgent(one.container, deb, operator.seed('late'))
   await untilSaid(one, sinceS, `cannot write ${FOLDER}/identity/.*no space left`)
   await one.read(`rm ${FOLDER}/fill`)
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), 15_000)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
 })
 
 test('a member whose disk is full stays one and says so', async () => {
@@ -173,7 +177,7 @@ test('a member whose disk is full stays one and says so', async () => {
   await other.read('cluster-os statement add /root/unused.statement')
   await untilSaid(one, sinceS, 'state: cannot be written .*no space left')
   assert.match(await one.read('cluster-os doctor || true'), /cannot be written down/)
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), 15_000)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   assert.equal((await saidSince(one, sinceS, 'Started')).length, 0)
 })
 
@@ -184,11 +188,11 @@ test('a start with a full disk waits for space and then is the member it was', a
   const sinceS = Date.now() / 1000
   await one.read('systemctl restart cluster-os')
   await untilSaid(one, sinceS, `cannot write ${FOLDER}/identity/boot: .*no space left`)
-  await until('node4 is dead', 20_000, async () =>
+  await until('node4 is dead', DEADLINE_MS, async () =>
     (await namesOn(observer, 'dead')).includes(one.name),
   )
   await one.read(`rm ${FOLDER}/fill`)
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), 15_000)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   assert.equal((await membersOn(one)).find(({ isSelf }) => isSelf)?.id, id)
   assert.match(await one.read('cluster-os doctor'), /nothing is wrong/)
 })

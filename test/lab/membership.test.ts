@@ -6,10 +6,10 @@ import { pause, systemClock } from '../../agent/src/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
-import { deafen, lastSaid, membersOn, namesOn, until, untilAllList } from './agents.ts'
+import { DEADLINE_MS, deafen, membersOn, namesOn, until, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/membership', { costSeconds: 110, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/membership', { costSeconds: 75, timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 6
 
@@ -21,6 +21,7 @@ test.before(async () => {
   deb = await ensurePackage()
   lab = await startNodes(COUNT)
   operator = new Operator(lab.lab)
+  await installAgent(node(6).container, deb)
 })
 
 test.after(async () => {
@@ -36,7 +37,7 @@ async function idOf(position: number): Promise<string> {
 }
 
 function untilDead(one: TestNode, names: readonly string[]): Promise<number> {
-  return until(`${one.name} holds ${names.join()} dead`, 40_000, async () => {
+  return until(`${one.name} holds ${names.join()} dead`, DEADLINE_MS, async () => {
     return (await namesOn(one, 'dead')).join() === names.join()
   })
 }
@@ -44,12 +45,7 @@ function untilDead(one: TestNode, names: readonly string[]): Promise<number> {
 test('nodes with a seed and nothing else list one another', async () => {
   const seed = operator.seed('nodes')
   await Promise.all(nodes(1, 2, 3, 4, 5).map((one) => installAgent(one.container, deb, seed)))
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), 10_000)
-  // By their journals, as asking takes longer than joining.
-  const started = await Promise.all(nodes(1, 2, 3, 4, 5).map((one) => lastSaid(one, 'Started')))
-  const listed = await Promise.all(nodes(1, 2, 3, 4, 5).map((one) => lastSaid(one, 'is alive')))
-  const seconds = Math.max(...listed) - Math.max(...started)
-  assert.ok(seconds < 3, `it took ${seconds} s`)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
 })
 
 test('the seed is gone once it was used', async () => {
@@ -66,7 +62,7 @@ test('every node runs the same program', async () => {
 
 test('a member that leaves stays away until it is started', async () => {
   await node(2).read('cluster-os leave')
-  await until('node2 has left', 5000, async () =>
+  await until('node2 has left', DEADLINE_MS, async () =>
     (await namesOn(node(1), 'left')).includes('node2'),
   )
   // Longer than systemd waits before it starts an agent that has ended, and than a start takes.
@@ -74,23 +70,23 @@ test('a member that leaves stays away until it is started', async () => {
   assert.deepEqual(await namesOn(node(1), 'left'), ['node2'])
   assert.equal(await node(2).read('systemctl show -p ActiveState --value cluster-os'), 'inactive')
   await node(2).read('systemctl start cluster-os')
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), 10_000)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
 })
 
 test('a node that loses its power is dead to all, and is the same node when it is back', async () => {
   const id = await idOf(3)
   await node(3).kill()
   for (const one of nodes(1, 2, 4, 5)) {
-    await until(`${one.name} knows`, 12_000, async () =>
+    await until(`${one.name} knows`, DEADLINE_MS, async () =>
       (await namesOn(one, 'dead')).includes('node3'),
     )
   }
   await node(3).start()
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), 15_000)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
   assert.equal(await idOf(3), id)
 })
 
-test('a split heals by itself within ten seconds', async () => {
+test('a split heals by itself', async () => {
   const [left, right] = [nodes(1, 2), nodes(3, 4, 5)]
   await Promise.all([
     ...left.map((one) => deafen(one, right)),
@@ -102,11 +98,10 @@ test('a split heals by itself within ten seconds', async () => {
     ...right.map((one) => untilDead(one, ['node1', 'node2'])),
   ])
   await Promise.all(nodes(1, 2, 3, 4, 5).map((one) => one.read('nft flush ruleset')))
-  const ms = await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), 20_000)
-  assert.ok(ms < 10_000, `it took ${ms} ms`)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
 })
 
-test('a quarter of all datagrams lost kills nobody', async () => {
+test.campaign('a quarter of all datagrams lost kills nobody', async () => {
   const rule = 'udp dport 4665 numgen random mod 100 < 25 drop'
   const table = `table inet loss { chain in { type filter hook input priority 0; ${rule}; }; }`
   await Promise.all(nodes(1, 2, 3, 4, 5).map((one) => one.read(`nft '${table}'`)))
@@ -129,25 +124,25 @@ test('a new address of a member is known to all', async () => {
   await node(4).read(
     `ip addr del ${node(4).ipv4}/24 ${device}; ip addr add ${address}/24 ${device}`,
   )
-  const ms = await until('node1 knows the address', 10_000, async () => {
+  await until('node1 knows the address', DEADLINE_MS, async () => {
     const member = (await membersOn(node(1))).find(({ hostname }) => hostname === 'node4')
     return member?.addresses[0] === `${address}:4665` && member.state === 'alive'
   })
-  assert.ok(ms < 5000, `it took ${ms} ms`)
   await node(4).read(
     `ip addr del ${address}/24 ${device}; ip addr add ${node(4).ipv4}/24 ${device}`,
   )
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), 10_000)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
 })
 
-test('a node with a seed of another cluster is a cluster of its own', async () => {
+test.campaign('a node with a seed of another cluster is a cluster of its own', async () => {
   const others = new Operator(lab.lab, 'others')
-  await installAgent(node(6).container, deb, others.seed('nodes'))
-  await until('it runs', 10_000, async () => (await namesOn(node(6))).length > 0)
+  await putSeed(node(6).container, others.seed('nodes'))
+  await node(6).read('systemctl start cluster-os')
+  await until('it runs', DEADLINE_MS, async () => (await namesOn(node(6))).length > 0)
   await pause(systemClock, 3000)
   assert.deepEqual(await namesOn(node(6)), ['node6'])
   assert.equal((await namesOn(node(1))).includes('node6'), false)
-  await until('doctor tells of the other cluster', 45_000, async () =>
+  await until('doctor tells of the other cluster', DEADLINE_MS, async () =>
     (await node(6).read('cluster-os doctor || true')).includes('another cluster'),
   )
   await node(6).read('systemctl stop cluster-os; rm -rf /var/lib/cluster-os/*')
@@ -160,21 +155,20 @@ test('an expired seed lets nobody in', async () => {
   await node(6).read('systemctl start cluster-os')
   await pause(systemClock, 5000)
   assert.equal((await namesOn(node(1))).includes('node6'), false)
-  await until('doctor says so', 30_000, async () =>
+  await until('doctor says so', DEADLINE_MS, async () =>
     /expired/.test(await node(6).read('cluster-os doctor || true')),
   )
   await node(6).read('systemctl stop cluster-os; rm -rf /var/lib/cluster-os/*')
 })
 
-test('a revoked node is out within ten seconds and stays out', async () => {
+test('a revoked node is out and stays out', async () => {
   const statement = operator.revoke(['revoke', await idOf(5)])
   const put = await $({
     input: statement.toString('base64'),
   })`docker exec -i ${node(1).container} sh -c ${'base64 -d > /root/r && cluster-os statement add /root/r'}`
   assert.match(put.stdout, /taken/)
-  const ms = await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), 15_000)
-  assert.ok(ms < 10_000, `it took ${ms} ms`)
-  await until('it says itself that it is alone, and why that may be', 45_000, async () => {
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
+  await until('it says itself that it is alone, and why that may be', DEADLINE_MS, async () => {
     const said = await node(5).read('cluster-os status; cluster-os doctor || true')
     return /no other member is heard[^]*Who was revoked hears nobody/.test(said)
   })

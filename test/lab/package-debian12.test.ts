@@ -3,7 +3,11 @@ import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 import { packageTests } from './package.ts'
 
-const test = labSuite('lab/package-debian12', { costSeconds: 50, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/package-debian12', {
+  campaign: true,
+  costSeconds: 50,
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 packageTests(test, 'debian12')
 

@@ -9,7 +9,7 @@ import { ensurePackage, installAgent, nodesWithout, Operator, putSeed } from '..
 import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
 import type { Suite } from '../harness.ts'
-import { membersOn, until, untilAllList } from './agents.ts'
+import { DEADLINE_MS, membersOn, until, untilAllList } from './agents.ts'
 import { nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const DEB = '/root/cluster-os.deb'
@@ -17,7 +17,6 @@ const NEWER = '/root/cluster-os-newer.deb'
 const NEWER_VERSION = '999.1'
 const SETTINGS = '/etc/cluster-os/agent.yml'
 const UNITS = ['cluster-os.path', 'cluster-os.service']
-const LIMIT_MS = 30_000
 
 // What the system itself writes as it runs.
 const UNCOMPARED = ['/var/lib/dpkg', '/var/log', '/var/cache', '/var/lib/apt', '/var/tmp', '/tmp']
@@ -74,7 +73,7 @@ function testInstalling(test: Suite): void {
 
   test('a seed that comes later starts the agent, which joins', async () => {
     await putSeed(node().container, operator.seed('second'))
-    await untilAllList(lab.nodes, lab.nodes, LIMIT_MS)
+    await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
     id = await idOn(node())
   })
 
@@ -113,7 +112,7 @@ function testUpgrading(test: Suite): void {
     assert.equal(await versionOn(node()), NEWER_VERSION)
     await untilSelf(node(), id)
     assert.notEqual(await mainPid(node()), pid)
-    await untilAllList(lab.nodes, lab.nodes, LIMIT_MS)
+    await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
     assert.equal(await idSeenBy(first(), node()), id)
     assert.match(await node().read(`cat ${SETTINGS}`), /^# of this machine\nlabels: /)
     assert.equal(await failedUnits(node()), '')
@@ -148,7 +147,7 @@ function testRemoving(test: Suite): void {
     await node().read(`test -e ${SETTINGS} && test -d /var/lib/cluster-os/identity`)
     await apt(node(), `install ${DEB}`)
     await untilSelf(node(), id)
-    await untilAllList(lab.nodes, lab.nodes, LIMIT_MS)
+    await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
     assert.equal(await idSeenBy(first(), node()), id)
   })
 
@@ -269,5 +268,5 @@ async function idSeenBy(node: TestNode, other: TestNode): Promise<string> {
 
 async function untilSelf(node: TestNode, id: string): Promise<void> {
   const isThere = async () => (await idOn(node)) === id
-  await until(`${node.name} is ${id}`, LIMIT_MS, isThere, () => idOn(node))
+  await until(`${node.name} is ${id}`, DEADLINE_MS, isThere, () => idOn(node))
 }

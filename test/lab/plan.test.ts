@@ -15,7 +15,7 @@ import { LAB_LIMIT_MS, type Ran, type Started, startNodes, type TestNode } from 
 import { MOVES, type Move, PREPARE } from './plan/moves.ts'
 import { access } from './trial.ts'
 
-const test = labSuite('lab/plan', { costSeconds: 60, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/plan', { costSeconds: 20, timeoutMs: LAB_LIMIT_MS })
 
 const KINDS_LEAST = 50
 
@@ -105,28 +105,31 @@ async function movedAlone(move: Move, node: TestNode): Promise<Called> {
   }
 }
 
-test('each kind of thing that moves alone between plan and apply is refused and named', async () => {
-  const [node] = lab.nodes
-  assert.ok(node !== undefined)
-  const kinds = new Set(MOVES.map(({ what }) => what))
-  assert.ok(kinds.size === MOVES.length && kinds.size >= KINDS_LEAST, `${kinds.size} kinds`)
-  // Something is left to be done, so that a refusal can be told from having nothing to do.
-  await node.read('rm /srv/plan/spare')
-  const planned = await plan()
-  assert.equal(planned.exitCode, 3, said(planned))
-  const passed: string[] = []
-  for (const move of MOVES) {
-    const { error, stdout } = await movedAlone(move, node)
-    const isRefused = error instanceof ClusterError && error.code === 'PLAN_STALE'
-    if (!isRefused || !move.named.test(error.message)) {
-      passed.push(`${move.what}: ${String(error)}\n${stdout}`)
+test.campaign(
+  'each kind of thing that moves alone between plan and apply is refused and named',
+  async () => {
+    const [node] = lab.nodes
+    assert.ok(node !== undefined)
+    const kinds = new Set(MOVES.map(({ what }) => what))
+    assert.ok(kinds.size === MOVES.length && kinds.size >= KINDS_LEAST, `${kinds.size} kinds`)
+    // Something is left to be done, so that a refusal can be told from having nothing to do.
+    await node.read('rm /srv/plan/spare')
+    const planned = await plan()
+    assert.equal(planned.exitCode, 3, said(planned))
+    const passed: string[] = []
+    for (const move of MOVES) {
+      const { error, stdout } = await movedAlone(move, node)
+      const isRefused = error instanceof ClusterError && error.code === 'PLAN_STALE'
+      if (!isRefused || !move.named.test(error.message)) {
+        passed.push(`${move.what}: ${String(error)}\n${stdout}`)
+      }
     }
-  }
-  assert.deepEqual(passed, [])
-  await node.read('test ! -e /srv/plan/spare')
-})
+    assert.deepEqual(passed, [])
+    await node.read('test ! -e /srv/plan/spare')
+  },
+)
 
-test('once everything is back the same plan is carried out', async () => {
+test.campaign('once everything is back the same plan is carried out', async () => {
   const applied = await apply()
   assert.equal(applied.exitCode, 0, said(applied))
   await lab.nodes[0]?.read('test -e /srv/plan/spare')

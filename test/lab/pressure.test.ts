@@ -8,13 +8,14 @@ import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
 import { tellTried } from '../tried.ts'
-import { saidSince, untilAllList } from './agents.ts'
+import { DEADLINE_MS, saidSince, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const SECONDS = Number(process.env['SECONDS'] ?? 20)
 const NODES = 5
 
 const test = labSuite('lab/pressure', {
+  campaign: true,
   costSeconds: 55,
   timeoutMs: LAB_LIMIT_MS + SECONDS * 1000,
 })
@@ -28,10 +29,10 @@ test.before(async () => {
   const seed = new Operator(lab.lab).seed('nodes')
   await Promise.all(lab.nodes.map((one) => putSeed(one.container, seed)))
   await Promise.all(lab.nodes.map((one) => one.read('systemctl start cluster-os')))
-  await untilAllList(lab.nodes, lab.nodes, 40_000)
+  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
   // What protects an agent must also protect the one that systemd starts in its place.
   await lab.nodes[0]?.read('systemctl kill -s KILL cluster-os')
-  await untilAllList(lab.nodes, lab.nodes, 40_000)
+  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
 })
 
 test.after(async () => {
@@ -84,7 +85,7 @@ test('with all cores spinning and memory short nobody is taken for dead', async 
     const faults = (await majorFaults(agent)) - (faultsBefore[at] ?? 0)
     assert.ok(faults <= MAJOR_FAULTS_MOST, `${agent[0].name} read its agent's code ${faults} times`)
   }
-  await untilAllList(lab.nodes, lab.nodes, 10_000)
+  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
 })
 
 test('where nothing may be locked that is told, with what helps, and no unit fails', async () => {

@@ -4,19 +4,23 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { ensurePrograms } from '../../lab/programs.ts'
-import { labSuite } from '../harness.ts'
+import { isCampaign, labSuite } from '../harness.ts'
 import { compareBoth } from '../playbook/random/both.ts'
 import { type Trial, trials } from '../playbook/random/plays.ts'
 import { tellTried } from '../tried.ts'
+import { LAB_LIMIT_MS } from './nodes.ts'
 
-const COUNT = Number(process.env['COUNT'] ?? 15)
+const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 15 : 3))
 /** Of the plays of a campaign; those of every day are equal, all of them. */
 const SHARE_LEAST = Number(process.env['SHARE'] ?? 0.99)
 /** Plays that are small enough for every day. */
 const SEED = Number(process.env['SEED'] ?? 61)
 const SECONDS_EACH = 20
 
-const test = labSuite('lab/random', { costSeconds: 45, timeoutMs: COUNT * SECONDS_EACH * 1000 })
+const test = labSuite('lab/random', {
+  costSeconds: 12,
+  timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
+})
 
 async function isEqual(trial: Trial): Promise<boolean> {
   return compareBoth(trial).then(

@@ -7,17 +7,17 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, watch } from 'node:fs
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
-import { labSuite } from '../harness.ts'
+import { isCampaign, labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
 import { tellTried } from '../tried.ts'
 import { LONG_FILES, LONG_PLAYS } from './longplay.ts'
 import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
 import { type Running, start } from './trial.ts'
 
-const COUNT = process.env['COUNT'] ?? '5'
+const COUNT = process.env['COUNT'] ?? (isCampaign ? '5' : '1')
 
 const test = labSuite('lab/resume', {
-  costSeconds: 45,
+  costSeconds: 25,
   timeoutMs: COUNT === 'all' ? 60 * 60_000 : LAB_LIMIT_MS,
 })
 
@@ -127,7 +127,8 @@ function wronglyAgain(
 function chosen(total: number): number[] {
   const wanted = COUNT === 'all' ? total : Math.min(total, Number(COUNT))
   const width = total / wanted
-  const shift = COUNT === 'all' ? 0 : (seed % 1000) / 1000
+  // A single kill comes in the middle of the run.
+  const shift = COUNT === 'all' ? 0 : wanted === 1 ? 0.5 : (seed % 1000) / 1000
   return Array.from({ length: wanted }, (_, index) => 1 + Math.floor((index + shift) * width))
 }
 

@@ -1,13 +1,13 @@
 // A key that the machines of a role share, as the role `sharing` writes it, and where it may not be.
 // Not here: the tests.
 import assert from 'node:assert/strict'
-import { until } from './agents.ts'
+import { DEADLINE_MS, until } from './agents.ts'
 import type { TestNode } from './nodes.ts'
 
 /** The one that all have, once it is another than that; waits for it. */
 export async function untilShared(some: readonly TestNode[], before = ''): Promise<string> {
   let keys = new Set<string>()
-  await until('all have the same key', 60_000, async () => {
+  await until('all have the same key', DEADLINE_MS, async () => {
     const read = 'cat /etc/sharing.key || true'
     keys = new Set(await Promise.all(some.map((one) => one.read(read))))
     const [key = ''] = keys

@@ -1,7 +1,7 @@
 // What the role `steps` (test/fixtures/bundles) has left on nodes: a line for each of its steps, with
 // the word that it was told. Not here: telling it (desired.ts).
 import assert from 'node:assert/strict'
-import { toldSince, until, untilThere } from './agents.ts'
+import { DEADLINE_MS, toldSince, until, untilThere } from './agents.ts'
 import type { TestNode } from './nodes.ts'
 
 const STEPS = 10
@@ -50,7 +50,7 @@ export async function assertTold(one: TestNode, { word, sinceS, by, way }: Lost)
   const lines = await linesOn(one, word)
   assertOnce(lines, what)
   if (lines.length === LINES) return
-  await until(`it is told what may have run twice: ${what}`, 20_000, async () => {
+  await until(`it is told what may have run twice: ${what}`, DEADLINE_MS, async () => {
     const told = await toldSince(by, sinceS)
     return told.some(({ host, event, command }) => {
       return host === one.name && event === 'again' && command === true

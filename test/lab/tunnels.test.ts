@@ -11,7 +11,7 @@ import { labSuite } from '../harness.ts'
 import { assertNoneLost, membersOn, overlayOf, put, until, untilThere } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/tunnels', { costSeconds: 140, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/tunnels', { costSeconds: 55, timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 4
 /** Seconds on a good machine; one with much else to do takes minutes. */
@@ -69,17 +69,22 @@ test('the keys of the tunnels are those of the signed records', async () => {
   assert.deepEqual(peers.split('\n').toSorted(), others.toSorted())
 })
 
-test('an interface that somebody has deleted, taken down or left bare is made again', async () => {
-  // A run that is still going may have made it again by then.
-  const said = await node(1).read('ip link del cos0; cluster-os doctor; ls /sys/class/net')
-  assert.match(said, /interface cos0 is gone|^cos0$/m)
-  const down = await node(2).read('ip link set cos0 down; cluster-os doctor; ip link show cos0 up')
-  assert.match(down, /interface cos0 is down|cos0: </)
-  await node(3).read('ip -4 address flush dev cos0')
-  const isWhole = 'test $(ip -o address show dev cos0 up scope global | wc -l) = 2'
-  await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, MESHED_WITHIN_MS, isWhole)))
-  await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
-})
+test.campaign(
+  'an interface that somebody has deleted, taken down or left bare is made again',
+  async () => {
+    // A run that is still going may have made it again by then.
+    const said = await node(1).read('ip link del cos0; cluster-os doctor; ls /sys/class/net')
+    assert.match(said, /interface cos0 is gone|^cos0$/m)
+    const down = await node(2).read(
+      'ip link set cos0 down; cluster-os doctor; ip link show cos0 up',
+    )
+    assert.match(down, /interface cos0 is down|cos0: </)
+    await node(3).read('ip -4 address flush dev cos0')
+    const isWhole = 'test $(ip -o address show dev cos0 up scope global | wc -l) = 2'
+    await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, MESHED_WITHIN_MS, isWhole)))
+    await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
+  },
+)
 
 test('who joins gets its tunnels, and one that is in use loses nothing meanwhile', async () => {
   const address = await overlayOf(node(2))
@@ -90,20 +95,23 @@ test('who joins gets its tunnels, and one that is in use loses nothing meanwhile
   assertNoneLost((await pinging).stdout)
 })
 
-test('who comes back with another identity has tunnels by the key of that one', async () => {
-  // Tunnels stand before the run that makes them has ended, which writes there until then.
-  const runs = "cluster-os-mesh 'cluster-os-role-*' 'cluster-os-act-*'"
-  await node(4).read('systemctl stop cluster-os')
-  await node(4).read(`systemctl stop ${runs}; systemctl reset-failed`)
-  await node(4).read('rm -rf /var/lib/cluster-os/*')
-  // Addresses are those of the new node from when there are any.
-  await node(4).read('ip address flush dev cos0')
-  await putSeed(node(4).container, seed)
-  await node(4).read('systemctl start cluster-os')
-  await awaitPings(lab.nodes, MESHED_WITHIN_MS)
-  const key = await node(4).read("cluster-os id | sed -n 's/^wireguard *//p'")
-  assert.equal(await node(4).read('wg show cos0 public-key'), key)
-})
+test.campaign(
+  'who comes back with another identity has tunnels by the key of that one',
+  async () => {
+    // Tunnels stand before the run that makes them has ended, which writes there until then.
+    const runs = "cluster-os-mesh 'cluster-os-role-*' 'cluster-os-act-*'"
+    await node(4).read('systemctl stop cluster-os')
+    await node(4).read(`systemctl stop ${runs}; systemctl reset-failed`)
+    await node(4).read('rm -rf /var/lib/cluster-os/*')
+    // Addresses are those of the new node from when there are any.
+    await node(4).read('ip address flush dev cos0')
+    await putSeed(node(4).container, seed)
+    await node(4).read('systemctl start cluster-os')
+    await awaitPings(lab.nodes, MESHED_WITHIN_MS)
+    const key = await node(4).read("cluster-os id | sed -n 's/^wireguard *//p'")
+    assert.equal(await node(4).read('wg show cos0 public-key'), key)
+  },
+)
 
 test('nobody keeps a tunnel to who was revoked', async () => {
   // Others may still have the identity that it had before as alive, under the same name.
@@ -126,25 +134,28 @@ async function setAdvertised(one: TestNode, addresses: readonly string[]): Promi
   await one.read('cluster-os reload')
 }
 
-test('tunnels go where a machine has a network, though members name another address first', async () => {
-  const rest = nodes(1, 2, 3)
-  await Promise.all(rest.map((one, at) => setAdvertised(one, [`192.0.2.${at + 1}:4665`])))
-  for (const one of rest) {
-    const listed = "grep -c '^Endpoint = 192.0.2' /etc/cluster-os/wireguard/cos0.conf"
-    await untilThere(one, MESHED_WITHIN_MS, `test "$(${listed})" = ${rest.length - 1}`)
-  }
-  // What they know from before is forgotten.
-  await Promise.all(rest.map((one) => one.read('systemctl restart cos0')))
-  await awaitPings(rest, MESHED_WITHIN_MS)
-  // Gates are there too, though their interface is another one by now.
-  const addresses = await Promise.all(rest.map(overlayOf))
-  await Promise.all(
-    rest.map((one, at) => {
-      const next = addresses[(at + 1) % rest.length]
-      return untilThere(one, MESHED_WITHIN_MS, `bash -c '</dev/tcp/${next}/4665' 2>&-`)
-    }),
-  )
-})
+test.campaign(
+  'tunnels go where a machine has a network, though members name another address first',
+  async () => {
+    const rest = nodes(1, 2, 3)
+    await Promise.all(rest.map((one, at) => setAdvertised(one, [`192.0.2.${at + 1}:4665`])))
+    for (const one of rest) {
+      const listed = "grep -c '^Endpoint = 192.0.2' /etc/cluster-os/wireguard/cos0.conf"
+      await untilThere(one, MESHED_WITHIN_MS, `test "$(${listed})" = ${rest.length - 1}`)
+    }
+    // What they know from before is forgotten.
+    await Promise.all(rest.map((one) => one.read('systemctl restart cos0')))
+    await awaitPings(rest, MESHED_WITHIN_MS)
+    // Gates are there too, though their interface is another one by now.
+    const addresses = await Promise.all(rest.map(overlayOf))
+    await Promise.all(
+      rest.map((one, at) => {
+        const next = addresses[(at + 1) % rest.length]
+        return untilThere(one, MESHED_WITHIN_MS, `bash -c '</dev/tcp/${next}/4665' 2>&-`)
+      }),
+    )
+  },
+)
 
 test('doctor names members that are alive behind a firewall which lets no tunnel through', async () => {
   const rule = 'chain in { type filter hook input priority 0; udp dport 51820 drop; };'
@@ -191,18 +202,21 @@ async function putBehind(one: TestNode, router: TestNode): Promise<void> {
   await Promise.all(others.map((each) => each.read(`ip route add unreachable ${ipv4Prefix}.0/24`)))
 }
 
-test('a member behind a router is reached by its tunnels, also after a while of silence', async () => {
-  const [one, other, inside, router] = lab.nodes as [TestNode, TestNode, TestNode, TestNode]
-  await Promise.all([one, other].map((each) => setAdvertised(each, [])))
-  await setAdvertised(inside, [`${router.ipv4}:4665`])
-  await putBehind(inside, router)
-  await awaitPings([one, other, inside], MESHED_WITHIN_MS)
-  const address = await overlayOf(inside)
-  // Agents say something to one another all the time; tunnels stay without them.
-  await Promise.all([one, other, inside].map((each) => each.read('systemctl stop cluster-os')))
-  await pause(systemClock, (WORDLESS_S + FORGET_S + 5) * 1000)
-  await Promise.all([one, other].map((each) => each.read(`ping -c 1 -W 2 ${address}`)))
-})
+test.campaign(
+  'a member behind a router is reached by its tunnels, also after a while of silence',
+  async () => {
+    const [one, other, inside, router] = lab.nodes as [TestNode, TestNode, TestNode, TestNode]
+    await Promise.all([one, other].map((each) => setAdvertised(each, [])))
+    await setAdvertised(inside, [`${router.ipv4}:4665`])
+    await putBehind(inside, router)
+    await awaitPings([one, other, inside], MESHED_WITHIN_MS)
+    const address = await overlayOf(inside)
+    // Agents say something to one another all the time; tunnels stay without them.
+    await Promise.all([one, other, inside].map((each) => each.read('systemctl stop cluster-os')))
+    await pause(systemClock, (WORDLESS_S + FORGET_S + 5) * 1000)
+    await Promise.all([one, other].map((each) => each.read(`ping -c 1 -W 2 ${address}`)))
+  },
+)
 
 test('who has its package purged keeps nothing of the mesh', async () => {
   await node(3).read('dpkg --purge cluster-os')

@@ -115,7 +115,7 @@ test('keys of an agent are used, by a user who becomes root', async () => {
 
 async function waitForKeys(environment: Record<string, string>): Promise<void> {
   const add = $({ nothrow: true, env: { ...process.env, ...environment } })
-  for (let attempt = 0; attempt < 50; attempt += 1) {
+  for (let attempt = 0; attempt < 1200; attempt += 1) {
     if ((await add`ssh-add -q ${lab.lab.privateKey}`).exitCode === 0) return
     await sleep(100)
   }

@@ -16,7 +16,7 @@ const context = {
 }
 const origin = { file: 'attempt', line: 1, column: 1 }
 
-/** Milliseconds that one attempt may take until it is refused; a risky pattern has one second. */
+/** CPU time that one attempt may use until it is refused; a risky pattern has one second. */
 const REFUSAL_LIMIT_MS = 6000
 
 function attempts(file: string): string[] {
@@ -24,12 +24,12 @@ function attempts(file: string): string[] {
 }
 
 function refused(attempt: string, run: () => unknown): string | undefined {
-  const start = performance.now()
+  const start = process.cpuUsage()
   try {
     return `${attempt}: gave ${String(run()).slice(0, 80)}`
   } catch (error) {
     if (!(error instanceof ClusterError)) return `${attempt}: ${String(error)}`
-    const ms = performance.now() - start
+    const ms = process.cpuUsage(start).user / 1000
     return ms > REFUSAL_LIMIT_MS ? `${attempt}: took ${Math.round(ms)} ms` : undefined
   }
 }

@@ -72,11 +72,8 @@ export function lockFile(files: readonly SourceFile[]): Finding[] {
   )
 }
 
-/**
- * Eight minutes for runs on nodes, ten for members and what they elect, six for what coordinators
- * do, four for the package, a good three for tunnels and gates.
- */
-const LAB_BUDGET_SECONDS = 1880
+/** For the suites of `make test-cluster`, which runs two labs at a time. */
+const LAB_BUDGET_SECONDS = 850
 
 /** Lab tests say what they cost, and together they stay within the budget. */
 export function labCosts(files: readonly SourceFile[]): Finding[] {
@@ -93,9 +90,10 @@ export function labCosts(files: readonly SourceFile[]): Finding[] {
         findings.push({ path: file.path, line, message: 'uses suite where labSuite tells a cost' })
       }
       if (callee !== 'labSuite') return
-      const cost = /costSeconds: (\d+)/.exec(file.text.slice(node.start, node.end))
+      const call = file.text.slice(node.start, node.end)
+      const cost = /costSeconds: (\d+)/.exec(call)
       if (cost === null) findings.push({ path: file.path, line, message: 'tells no cost' })
-      total += Number(cost?.[1] ?? 0)
+      if (!call.includes('campaign: true')) total += Number(cost?.[1] ?? 0)
     })
   }
   if (total > LAB_BUDGET_SECONDS) {

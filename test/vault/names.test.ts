@@ -42,10 +42,9 @@ for (const [line, shown] of LINES) {
   })
 }
 
-test('long words are looked through in no time', () => {
-  const startMs = performance.now()
-  withoutPrivate('a'.repeat(200_000))
-  assert.ok(performance.now() - startMs < 2000)
+// Quadratic matching would take hours on this word and exceed the file's time limit.
+test('long words are looked through in linear time', () => {
+  withoutPrivate('a'.repeat(5_000_000))
 })
 
 test.run()
