@@ -3,6 +3,7 @@
 // (commands/options.ts) and what commands do (commands/).
 import { type CAC, cac } from 'cac'
 import type { ApplyFlags } from './commands/apply.ts'
+import { withClusterAccess } from './commands/clusteraccess.ts'
 import { addAgentRows, addOperatorRows } from './commands/clusterrows.ts'
 import type { CommandRow } from './commands/completion.ts'
 import type { CommandContext } from './commands/context.ts'
@@ -30,7 +31,8 @@ type Values = Record<string, unknown>
 type Action = (words: readonly string[], flags: Values) => number | Promise<number>
 
 /** Reads the words of a command line and answers the exit code. */
-export async function runCli(argv: readonly string[], context: CommandContext): Promise<number> {
+export async function runCli(argv: readonly string[], base: CommandContext): Promise<number> {
+  const context = withClusterAccess(base)
   const cli = cac('cluster-os')
   let chosen: (() => number | Promise<number>) | undefined
   const add: Add = (usage, about, options, action) => {

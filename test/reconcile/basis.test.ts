@@ -5,8 +5,8 @@ import assert from 'node:assert/strict'
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Inventory, loadInventory } from '../../agent/src/inventory/inventory.ts'
-import { LIVE } from '../../agent/src/inventory/live.ts'
+import { type Inventory, LIVE, loadInventory } from '../../agent/src/inventory/inventory.ts'
+import { readLive } from '../../agent/src/inventory/live.ts'
 import {
   type Basis,
   basisOf,
@@ -46,7 +46,7 @@ async function seenBy(names: readonly string[], change: object = {}): Promise<In
     answer.end()
   })
   try {
-    return await loadInventory([LIVE], undefined, () => socket)
+    return await loadInventory([LIVE], undefined, (draft) => readLive(draft, socket))
   } finally {
     await agent.close()
   }

@@ -7,15 +7,14 @@ import type { RoleSecret } from '../daemon/rolesecrets.ts'
 import type { Work } from '../daemon/work.ts'
 import { ClusterError } from '../errors.ts'
 import { utcText } from '../identity/dates.ts'
-import { type Inventory, loadInventory } from '../inventory/inventory.ts'
-import { LIVE } from '../inventory/live.ts'
+import { type Inventory, LIVE, loadInventory } from '../inventory/inventory.ts'
 import { loadPlaybook } from '../playbook/load.ts'
 import { basisOf, folderDigest, ownBasisOf } from '../reconcile/basis.ts'
 import { MESH, SHARED_FOLDER } from '../reconcile/roles.ts'
 import { Keyring } from '../vault/keyring.ts'
 import type { NodeId } from '../wire/id.ts'
 import type { ActEvent } from './actreport.ts'
-import { agentSocket, askOnce } from './asking.ts'
+import { askOnce, membersReader } from './asking.ts'
 import type { CommandContext } from './context.ts'
 import { sourceOptionsOf } from './flags.ts'
 import { nodeIn, peersOf } from './peershere.ts'
@@ -150,7 +149,7 @@ export async function viewOf(
   for (const value of [work.secrecy?.secret?.value ?? '', ...(secrecy?.earlier ?? [])]) {
     context.secrets.add(value)
   }
-  const inventory = await loadInventory([LIVE], undefined, () => agentSocket(flags, context))
+  const inventory = await loadInventory([LIVE], undefined, membersReader(flags, context))
   const bundle = work.bundle ?? folderDigest(SHARED_FOLDER)
   const basis = { bundle, vars: wordsOf(work), inventory }
   const host = inventory.groups.get('this_node')?.hosts[0] ?? ''

@@ -1,10 +1,13 @@
 // Asking the agent of this machine, by its socket. Every command about the cluster goes through
 // here, so that a missing agent is told of in one way. Not here: what is asked and how it is shown.
-import type { Request } from '../daemon/control.ts'
+
 import { socketOf } from '../daemon/settings.ts'
 import { ClusterError } from '../errors.ts'
+import type { Draft } from '../inventory/draft.ts'
+import { readLive } from '../inventory/live.ts'
 import { askUnix, SILENCE_MS } from '../sys/unix.ts'
 import type { CommandContext } from './context.ts'
+import type { Request } from './requests.ts'
 
 /** More than others take to vote in its place, or a coordinator to go on (gate/peers.ts). */
 const OTHERS_MS = 180_000
@@ -25,6 +28,14 @@ export interface AskFlags {
 /** Where the agent of this machine listens: as said, as the environment says, as it is set to. */
 export function agentSocket(flags: AskFlags, context: CommandContext): string {
   return flags.socket ?? context.environment('CLUSTER_OS_SOCKET') ?? socketOf()
+}
+
+/** Reads `-i cluster` from the agent of this machine. */
+export function membersReader(
+  flags: AskFlags,
+  context: CommandContext,
+): (draft: Draft) => Promise<void> {
+  return (draft) => readLive(draft, agentSocket(flags, context))
 }
 
 /**

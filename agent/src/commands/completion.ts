@@ -13,9 +13,9 @@ import { BECOME_METHODS } from '../playbook/reach.ts'
 import { tasksIn } from '../playbook/tags.ts'
 import { taskTitle } from '../playbook/tree.ts'
 import { fileKind, workFolder } from '../sys/files.ts'
-import { agentSocket, askOnce } from './asking.ts'
+import { askOnce } from './asking.ts'
 import type { CommandContext } from './context.ts'
-import type { Flags } from './flags.ts'
+import { type Flags, OUTPUTS } from './flags.ts'
 import { runsOf } from './journal.ts'
 import { namesNearby } from './nearbyvars.ts'
 import {
@@ -23,7 +23,6 @@ import {
   CLUSTER_ACTIONS,
   CONFIG_ACTIONS,
   OPERATOR_ACTIONS,
-  OUTPUTS,
   SCHEMAS,
   SEED_ACTIONS,
   VAULT_ACTIONS,
@@ -289,7 +288,7 @@ async function inventoryNamed(
     const sources =
       named.length > 0 ? named : (withSettings<Flags>({ verbosity: 0 }, context).inventory ?? [])
     if (sources.length === 0) return undefined
-    return await loadInventory(sources, undefined, () => agentSocket({}, context))
+    return await loadInventory(sources, undefined, context.readMembers)
   } catch (error) {
     // Somebody is typing: what is wrong with the inventory is told when the command runs.
     if (error instanceof ClusterError) return undefined

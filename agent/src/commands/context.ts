@@ -2,7 +2,10 @@
 // reading of the command line (cli.ts).
 
 import type { ExecutorWish } from '../executor/start.ts'
+import type { Draft } from '../inventory/draft.ts'
+import type { Inventory } from '../inventory/inventory.ts'
 import { makePaint, type Paint } from '../output/paint.ts'
+import type { RunOptions } from '../playbook/options.ts'
 import type { Secrets } from '../vault/secrets.ts'
 
 export interface CommandContext {
@@ -21,6 +24,13 @@ export interface CommandContext {
   readonly secrets: Secrets
   /** How hosts are asked to walk plays by themselves; undefined where they are not. */
   readonly executor?: ExecutorWish | undefined
+  /** Adds the hosts of `-i cluster` to an inventory. The engine itself knows no cluster. */
+  readonly readMembers?: (draft: Draft) => Promise<void>
+  /** Logs in for `--operator`, and returns the connection to each host that is a member. */
+  readonly operatorLogin?: (
+    flags: { readonly cluster?: string; readonly verbosity: number },
+    inventory: Inventory,
+  ) => Promise<RunOptions['wayTo']>
   /** Asks without an echo; USAGE where nobody can be asked. */
   readonly askSecret: (question: string) => Promise<string>
   /** Asks for a line; undefined where nobody can be asked. */

@@ -1,9 +1,6 @@
 // cluster-os executor: walks plays on this host for controllers, which start it over SSH and speak
 // to it by its standard streams, or reach one that is running by its socket. Not here: how a host
 // is asked for it (packaged.ts), and the walk itself (executor/).
-import { executorsOf } from '../executor/start.ts'
-import { escapeLine } from '../output/escape.ts'
-import type { RunOptions } from '../playbook/options.ts'
 import { pause, systemClock } from '../sys/clock.ts'
 import { runInBursts } from '../sys/engine.ts'
 import { removeFile, writeAtomic } from '../sys/files.ts'
@@ -54,18 +51,4 @@ export async function executorCommand(
   server.close()
   await Promise.race([Promise.all(use.open), pause(systemClock, END_MS)])
   return 0
-}
-
-/** Undefined where nothing is known of a program on hosts: this one is no package. */
-export function executorsFor(
-  { executor, writeError }: CommandContext,
-  verbosity: number,
-): RunOptions['executors'] {
-  if (executor === undefined) return undefined
-  const onAgentless = (host: string, reason: string): void => {
-    executor.onAgentless?.(host, reason)
-    if (verbosity > 0)
-      writeError(`${escapeLine(host)} does not walk by itself: ${escapeLine(reason)}\n`)
-  }
-  return executorsOf({ ...executor, onAgentless })
 }

@@ -13,7 +13,6 @@ import { readText } from '../sys/files.ts'
 import { Keyring } from '../vault/keyring.ts'
 import { readPasswords } from '../vault/passwords.ts'
 import { parseYaml } from '../yaml/parse.ts'
-import { agentSocket } from './asking.ts'
 import type { CommandContext } from './context.ts'
 
 /** What the command line gave, each a text or a list of texts. */
@@ -68,6 +67,9 @@ export interface Flags {
   readonly probe?: readonly string[]
 }
 
+/** What --output takes where a run is told. */
+export const OUTPUTS = ['text', 'json', 'jsonl', 'junit'] as const
+
 const FORKS_DEFAULT = 20
 
 /**
@@ -95,7 +97,7 @@ export async function inventoryOf(
   context: CommandContext,
   keyring: Keyring,
 ): Promise<Inventory> {
-  return loadInventory([...inventorySources(flags)], keyring, () => agentSocket({}, context))
+  return loadInventory([...inventorySources(flags)], keyring, context.readMembers)
 }
 
 /** Without any there is still the machine itself, as localhost. */
@@ -124,7 +126,7 @@ export async function runOptions(
     extraVars: extraVarsOf(flags.extraVars ?? [], keyring),
     rolesPath: rolesPathOf(flags),
     connection: await connectionOf(flags, context),
-    wayTo: await wayOf(flags, context, inventory),
+    wayTo: flags.operator === true ? await context.operatorLogin?.(flags, inventory) : undefined,
     verbosity: flags.verbosity,
     isForcingHandlers: flags.forceHandlers === true,
     taskLimitMs: taskLimitOf(flags),
@@ -138,16 +140,6 @@ export async function runOptions(
         ? { names: flags.probe ?? [] }
         : undefined,
   }
-}
-
-/** The gate's code is read only by runs that go by it. */
-async function wayOf(
-  flags: Flags,
-  context: CommandContext,
-  inventory: Inventory,
-): Promise<RunOptions['wayTo']> {
-  if (flags.operator !== true) return undefined
-  return (await import('./logins.ts')).waysByGate(flags, context, inventory)
 }
 
 /** None unless it is asked for, as in Ansible, where 0 is the word for it. */

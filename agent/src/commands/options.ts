@@ -3,9 +3,6 @@
 
 export type Option = readonly [flags: string, description: string]
 
-/** What --output takes where a run is told. */
-export const OUTPUTS = ['text', 'json', 'jsonl', 'junit'] as const
-
 /** What vault can be asked to do. */
 export const VAULT_ACTIONS = [
   'create',

@@ -11,7 +11,7 @@ import type { RunEvent } from '../playbook/events.ts'
 import { systemClock } from '../sys/clock.ts'
 import type { Plain } from '../value/plain.ts'
 import type { CommandContext } from './context.ts'
-import { OUTPUTS } from './options.ts'
+import { OUTPUTS } from './flags.ts'
 
 export interface Report {
   readonly report: (event: RunEvent) => void

@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import type { Work } from '../daemon/work.ts'
 import { ClusterError } from '../errors.ts'
-import { LIVE } from '../inventory/live.ts'
+import { LIVE } from '../inventory/inventory.ts'
 import { digestOf, type Journal } from '../journal/journal.ts'
 import { Owed } from '../journal/owed.ts'
 import { Runs } from '../journal/runs.ts'
@@ -21,6 +21,7 @@ import { fileKind, makeFolders, readFile, removeFile, writeAtomic } from '../sys
 import { runProgram } from '../sys/process.ts'
 import type { View } from './act.ts'
 import { type ActEvent, ActReport, type Tally, type Things } from './actreport.ts'
+import { membersReader } from './asking.ts'
 import type { CommandContext } from './context.ts'
 import { type RunFlags, runCommand } from './run.ts'
 import { Untold } from './untold.ts'
@@ -204,7 +205,8 @@ export class Settling {
       report.take(context.secrets.hide(text))
       if (report.isThrough && wishes.check !== true) this.#remember(report.tally)
     }
-    const own = { ...context, stateFolder: folder, executor: undefined, write }
+    const readMembers = membersReader({}, context)
+    const own = { ...context, stateFolder: folder, executor: undefined, write, readMembers }
     const resumed = left && { journal: left, isForced: false, isLive: true }
     await runCommand([work.playbook], flags, own, resumed)
     return report

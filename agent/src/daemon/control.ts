@@ -1,5 +1,6 @@
 // The control socket: what the command line and programs of root may ask a running agent. One
 // request, lines of JSON as answer. Not here: the socket itself (sys/unix.ts).
+import { type Request, ROLE_QUESTIONS } from '../commands/requests.ts'
 import { ClusterError, formatWhere } from '../errors.ts'
 import type { GossipEvent } from '../gossip/types.ts'
 import type { Answer } from '../sys/unix.ts'
@@ -74,17 +75,6 @@ export interface ConflictEvent {
   readonly addresses: readonly string[]
   readonly twinAddresses: readonly string[]
 }
-
-/** What is asked about one role. */
-const ROLE_QUESTIONS = ['work', 'turn', 'drifted', 'resume'] as const
-type RoleQuestion = (typeof ROLE_QUESTIONS)[number]
-
-export type Request =
-  | { readonly ask: 'status' | 'members' | 'metrics' | 'events' | 'leave' | 'doctor' | 'reload' }
-  | { readonly ask: 'roles' | 'config' }
-  | { readonly ask: RoleQuestion; readonly role: string }
-  | { readonly ask: 'move'; readonly role: string; readonly to: string }
-  | { readonly ask: 'add'; readonly statements: readonly string[] }
 
 /**
  * Answers one request; a request that is not understood gets an error and no more, and so does one

@@ -8,7 +8,6 @@ import type { Value } from '../value/value.ts'
 import type { VaultReader } from '../yaml/parse.ts'
 import { Draft } from './draft.ts'
 import { readIni } from './ini.ts'
-import { LIVE, readLive } from './live.ts'
 import { hostNames } from './names.ts'
 import { runScript } from './script.ts'
 import { readYamlInventory } from './yaml.ts'
@@ -71,17 +70,18 @@ const YAML_ENDINGS = new Set(['.yml', '.yaml', '.json'])
 
 /**
  * Reads the sources, each a file, a program, a folder, a host list (`a,b,`) or `cluster`: the
- * members that the agent at `agentSocket` knows. Throws INVENTORY, YAML_SYNTAX or FILE_UNREADABLE at the mistake's place.
+ * members that `readMembers` adds. Throws INVENTORY, YAML_SYNTAX or FILE_UNREADABLE at the
+ * mistake's place.
  */
 export async function loadInventory(
   sources: readonly string[],
   vault?: VaultReader,
-  agentSocket?: () => string,
+  readMembers?: (draft: Draft) => Promise<void>,
 ): Promise<Inventory> {
   const draft = new Draft()
   const folders: string[] = []
   for (const source of sources) {
-    if (isLive(source)) await readLive(draft, agentSocket?.())
+    if (isLive(source) && readMembers !== undefined) await readMembers(draft)
     else await readSource(draft, source, vault)
     if (!isHostList(source) && !isLive(source)) {
       folders.push(fileKind(source) === 'folder' ? source : dirname(source))
@@ -90,6 +90,9 @@ export async function loadInventory(
   const inventory = draft.finish([...new Set(folders)])
   return vault === undefined ? inventory : { ...inventory, vault }
 }
+
+/** The name of the source that lists the cluster's members: `-i cluster`. */
+export const LIVE = 'cluster'
 
 /** The members of the cluster; a file of that name goes first. */
 function isLive(source: string): boolean {

@@ -10,7 +10,6 @@ import { fromPlain } from '../value/plain.ts'
 import { isHostname } from '../wire/text.ts'
 import type { Draft } from './draft.ts'
 
-export const LIVE = 'cluster'
 /** Where an agent listens for commands unless it is set otherwise. */
 export const AGENT_SOCKET = '/run/cluster-os/agent.sock'
 

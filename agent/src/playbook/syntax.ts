@@ -5,7 +5,7 @@ import { checkSyntax } from '../template/template.ts'
 import { isDict, Template, type Value } from '../value/value.ts'
 import { listOf } from './inherit.ts'
 import { moved } from './keyvalues.ts'
-import { isKnownLookup, unknownLookup } from './lookups/lookup.ts'
+import { isKnownLookup, unknownLookup } from './lookupnames.ts'
 import type { Task } from './tree.ts'
 
 const CONDITIONS = ['until', 'changed_when', 'failed_when'] as const

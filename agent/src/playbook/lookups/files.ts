@@ -117,7 +117,7 @@ function firstFound(call: LookupCall): Value {
   })
 }
 
-export const FILE_LOOKUPS: Readonly<Record<string, Lookup>> = {
+export const FILE_LOOKUPS = {
   env: ({ terms, options }) =>
     terms.map((term) => environment(str(term)) ?? options.get('default') ?? ''),
   file,
@@ -128,4 +128,4 @@ export const FILE_LOOKUPS: Readonly<Record<string, Lookup>> = {
     call.terms.map((term) =>
       call.sources.readText(call.guarded(str(term), call.need(str(term), 'files'))),
     ),
-}
+} satisfies Record<string, Lookup>

@@ -4,11 +4,10 @@ import { join, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../errors.ts'
 import { fileKind } from '../../sys/files.ts'
 import type { TemplateContext } from '../../template/context.ts'
-import { LOOKUP_PLUGINS } from '../../template/lookups/lookup.ts'
-import { nearest } from '../../value/nearest.ts'
 import { str, UnknownUsed } from '../../value/python.ts'
 import { Template, type Value } from '../../value/value.ts'
 import { isMadeByHost } from '../hostmade.ts'
+import { type IoLookupName, isIoLookup, unknownLookup } from '../lookupnames.ts'
 import type { VariableScope } from '../scope.ts'
 import { refuseEscape, type Sources } from '../sources.ts'
 import type { Task } from '../tree.ts'
@@ -45,7 +44,7 @@ export interface LookupCall extends LookupRun {
 
 export type Lookup = (call: LookupCall) => Value
 
-const LOOKUPS: Readonly<Record<string, Lookup>> = {
+const LOOKUPS: Readonly<Record<IoLookupName, Lookup>> = {
   ...FILE_LOOKUPS,
   ...TABLE_LOOKUPS,
   ...PROGRAM_LOOKUPS,
@@ -57,25 +56,6 @@ const LOOKUPS: Readonly<Record<string, Lookup>> = {
       at,
     ),
   ],
-}
-
-/** Why a lookup that Ansible has is not here. */
-const REFUSED: Readonly<Record<string, string>> = {
-  config: 'settings of ansible are not those of cluster-os: write the value as a variable',
-}
-
-export function isKnownLookup(name: string): boolean {
-  return Object.hasOwn(LOOKUPS, name) || LOOKUP_PLUGINS.has(name)
-}
-
-export function unknownLookup(name: string, where: Position): ClusterError {
-  const known = [...Object.keys(LOOKUPS), ...LOOKUP_PLUGINS]
-  const close = nearest(name, known)
-  const hint = close === undefined ? `there are ${known.join(', ')}` : `did you mean ${close}?`
-  return new ClusterError('KEYWORD_UNSUPPORTED', `the lookup ${name} is not supported`, {
-    where,
-    hint: REFUSED[name] ?? hint,
-  })
 }
 
 export function makeLookup(
@@ -92,7 +72,7 @@ export function makeLookup(
       .find((path) => fileKind(path) === 'file')
   const isHostMade = makeGuard(task, scope)
   return (name, terms, options, at, names = []) => {
-    const lookup = Object.hasOwn(LOOKUPS, name) ? LOOKUPS[name] : undefined
+    const lookup = isIoLookup(name) ? LOOKUPS[name] : undefined
     if (lookup === undefined) throw unknownLookup(name, at)
     const need = (file: string, kind: string): string => {
       const found = find(file, kind)

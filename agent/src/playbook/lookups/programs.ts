@@ -66,8 +66,8 @@ function url(call: LookupCall): Value {
   })
 }
 
-export const PROGRAM_LOOKUPS: Readonly<Record<string, Lookup>> = {
+export const PROGRAM_LOOKUPS = {
   pipe: (call) => call.terms.map((term) => shell(call, str(term)).trimEnd()),
   lines: (call) => call.terms.flatMap((term) => splitLines(shell(call, str(term)))),
   url,
-}
+} satisfies Record<string, Lookup>

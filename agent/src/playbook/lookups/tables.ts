@@ -138,4 +138,4 @@ function matching(section: ReadonlyMap<string, string | null>, key: string): Val
   return [...section].flatMap(([name, value]) => (pattern.test(name) ? [value] : []))
 }
 
-export const TABLE_LOOKUPS: Readonly<Record<string, Lookup>> = { csvfile, ini }
+export const TABLE_LOOKUPS = { csvfile, ini } satisfies Record<string, Lookup>
