@@ -37,7 +37,7 @@ test-cluster: setup
 verify: setup
 	@$(RUNTIME) test/verify.ts
 
-# docs: write the pages that are made from the code, docs/modules
+# docs: write the pages that are made from the code, docs/reference/modules
 docs: setup
 	@$(RUNTIME) agent/docs.ts
 

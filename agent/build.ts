@@ -3,9 +3,9 @@
 import { chmodSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { build, type Plugin } from 'esbuild'
-import { type PROGRAMS, programDigest } from './src/commands/digest.ts'
-import { DIGEST } from './src/commands/packaged.ts'
-import { writeAtomic } from './src/sys/files.ts'
+import { DIGEST } from './src/cli/common/installed-program.ts'
+import { type PROGRAMS, programDigest } from './src/cli/common/program-digest.ts'
+import { writeAtomic } from './src/shared/sys/files.ts'
 
 const root = resolve(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(resolve(root, 'package.json'), 'utf8')) as {
@@ -15,22 +15,22 @@ const COMMANDS = 'cluster-os-commands.mjs'
 const DAEMON = 'cluster-os-daemon.mjs'
 /** Each program with the file that it begins at. */
 const ENTRIES: Record<(typeof PROGRAMS)[number], string> = {
-  'cluster-os.mjs': 'agent/src/start.ts',
-  [COMMANDS]: 'agent/src/main.ts',
-  'cluster-os-agent.mjs': 'agent/src/agentstart.ts',
-  [DAEMON]: 'agent/src/agentmain.ts',
+  'cluster-os.mjs': 'agent/src/bin/cli-loader.ts',
+  [COMMANDS]: 'agent/src/bin/cli.ts',
+  'cluster-os-agent.mjs': 'agent/src/bin/agent-loader.ts',
+  [DAEMON]: 'agent/src/bin/agent.ts',
 }
 
 /** Before the body's first `require`: under the loader's flag Node compiles its library anew. */
 const LAZY_AGAIN = "require('node:v8').setFlagsFromString('--lazy')"
 
-const SSH_CIPHERS = resolve(root, 'agent/src/sys/ciphers.ts')
+const SSH_CIPHERS = resolve(root, 'agent/src/shared/sys/ssh-cipher-cache.ts')
 
 const IMPORTS: Plugin = {
   name: 'imports',
   setup(bundler) {
     // Only a file of its own is compiled after the loader has set its flag.
-    bundler.onResolve({ filter: /\/agentmain\.ts$/ }, ({ kind }) =>
+    bundler.onResolve({ filter: /^\.\/agent\.ts$/ }, ({ kind }) =>
       kind === 'dynamic-import' ? { path: `./${DAEMON}`, external: true } : undefined,
     )
     bundler.onResolve({ filter: /^crypto$/ }, ({ importer }) =>

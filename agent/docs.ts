@@ -1,13 +1,13 @@
-// Writes docs/modules, docs/actions, docs/keywords.md and docs/lint.md from the tables of the code,
-// so that a page cannot tell another story than the code. `make docs` runs it; with --check it only
-// names pages that are stale.
+// Writes docs/reference/modules, docs/reference/actions, docs/reference/keywords.md and
+// docs/reference/lint.md from the tables of the code, so that a page cannot tell another story than
+// the code. `make docs` runs it; with --check it only names pages that are stale.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { actionPage, keywordsPage, modulePage } from './src/commands/doc.ts'
-import { lintPage } from './src/commands/lint.ts'
-import { MODULES } from './src/modules/index.ts'
-import { PLAY_ACTIONS } from './src/playbook/playactions.ts'
+import { actionPage, keywordsPage, modulePage } from './src/cli/tools/doc.ts'
+import { lintPage } from './src/cli/tools/lint.ts'
+import { MODULES } from './src/engine/modules/index.ts'
+import { PLAY_ACTIONS } from './src/engine/playbook/builtin-actions.ts'
 
 const DOCS = resolve(import.meta.dirname, '../docs')
 
@@ -19,18 +19,18 @@ export interface Page {
 /** The pages as they shall be, by absolute path. */
 export function pages(): readonly Page[] {
   const modules = [...MODULES.values()].map((module) => ({
-    path: `${DOCS}/modules/${module.name}.md`,
+    path: `${DOCS}/reference/modules/${module.name}.md`,
     text: modulePage(module),
   }))
   const actions = [...PLAY_ACTIONS.values()].map((action) => ({
-    path: `${DOCS}/actions/${action.name}.md`,
+    path: `${DOCS}/reference/actions/${action.name}.md`,
     text: actionPage(action),
   }))
   return [
     ...modules,
     ...actions,
-    { path: `${DOCS}/keywords.md`, text: keywordsPage() },
-    { path: `${DOCS}/lint.md`, text: lintPage() },
+    { path: `${DOCS}/reference/keywords.md`, text: keywordsPage() },
+    { path: `${DOCS}/reference/lint.md`, text: lintPage() },
   ]
 }
 

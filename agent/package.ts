@@ -19,8 +19,8 @@ import {
 } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { $ } from 'zx/core'
-import { PROGRAMS } from './src/commands/digest.ts'
-import { DIGEST } from './src/commands/packaged.ts'
+import { DIGEST } from './src/cli/common/installed-program.ts'
+import { PROGRAMS } from './src/cli/common/program-digest.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
 const PARTS = join(import.meta.dirname, 'package')

@@ -13,16 +13,16 @@ import {
 } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { PROGRAMS } from '../agent/src/commands/digest.ts'
-import { ClusterError } from '../agent/src/errors.ts'
-import { AGENT_SOCKET } from '../agent/src/inventory/live.ts'
+import { PROGRAMS } from '../agent/src/cli/common/program-digest.ts'
+import { AGENT_SOCKET } from '../agent/src/cluster/node/live-inventory.ts'
+import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from './command.ts'
 import type { NodeDescription } from './node.ts'
 import { say } from './say.ts'
 import { type Lab, ROOT } from './site.ts'
 
 const DIST = join(ROOT, 'dist')
-const MAIN = join(ROOT, 'agent/src/main.ts')
+const MAIN = join(ROOT, 'agent/src/bin/cli.ts')
 const SEED = '/etc/cluster-os/seed.yml'
 
 /** The newest file of these decides whether the package is built anew. */

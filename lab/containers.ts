@@ -1,6 +1,6 @@
 // Containers of a lab: which there are, one made, started, awaited and removed. Everything goes
 // through docker's own client. Not here: what a node is (node.ts).
-import { ClusterError } from '../agent/src/errors.ts'
+import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from './command.ts'
 import { giveIdentity, makeIdentity } from './keys.ts'
 import { createArguments, type NodeDescription, optionsDigest } from './node.ts'

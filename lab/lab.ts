@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { ProcessOutput } from 'zx/core'
-import { ClusterError } from '../agent/src/errors.ts'
+import { ClusterError } from '../agent/src/shared/errors.ts'
 import { type Container, listContainers, removeContainers, removeStale } from './containers.ts'
 import { daemonAnswers } from './daemon.ts'
 import { DEFAULT_BASE } from './image.ts'

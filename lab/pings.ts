@@ -3,7 +3,7 @@
 // tries by itself: a question from outside takes more of the processors than many pings, and they
 // are busy with the mesh.
 import { createInterface } from 'node:readline'
-import { ClusterError } from '../agent/src/errors.ts'
+import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from './command.ts'
 
 const INTERFACE = 'cos0'

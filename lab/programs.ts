@@ -2,7 +2,7 @@
 // is missing is installed, saying so; otherwise the error holds the command to run.
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { ClusterError } from '../agent/src/errors.ts'
+import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from './command.ts'
 import { say } from './say.ts'
 

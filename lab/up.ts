@@ -2,7 +2,7 @@
 // second run changes nothing, and a larger or smaller N grows or shrinks what is there.
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { ClusterError } from '../agent/src/errors.ts'
+import { ClusterError } from '../agent/src/shared/errors.ts'
 import {
   awaitMembers,
   ensurePackage,
@@ -160,7 +160,7 @@ async function tellTimes(nodes: readonly NodeDescription[], meshedMs: number): P
 }
 
 function runSite(lab: Lab): number {
-  const main = join(ROOT, 'agent/src/main.ts')
+  const main = join(ROOT, 'agent/src/bin/cli.ts')
   const playbook = join(ROOT, 'playbooks/site.yml')
   const ended = spawnSync(process.execPath, [main, 'run', playbook, '-i', lab.inventory], {
     stdio: 'inherit',

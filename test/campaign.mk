@@ -1,5 +1,5 @@
 # Long trials, included by the Makefile: each looks further than the tests of every day. SEED chooses
-# where they look; WRITE=1 writes what they found into docs/benchmarks.md.
+# where they look; WRITE=1 writes what they found into docs/development/benchmarks.md.
 SEED ?= 7
 
 .PHONY: campaign sim elections
@@ -10,8 +10,8 @@ campaign: setup
 
 # sim: simulated clusters under drawn faults; SEED=7 the first, N=64 how many, TICKS=2000 of 100 ms
 sim: setup
-	@SEED=$(SEED) COUNT=$(or $(N),64) TICKS=$(or $(TICKS),2000) $(RUNTIME) test/run.ts --limit 10800 --name 'keep every promise' test/sim/sim.test.ts
+	@SEED=$(SEED) COUNT=$(or $(N),64) TICKS=$(or $(TICKS),2000) $(RUNTIME) test/run.ts --limit 10800 --name 'keep every promise' test/cluster/sim/sim.test.ts
 
 # elections: simulated elections under drawn faults; SEED=7, N=64, TICKS=1500 of 100 ms
 elections: setup
-	@SEED=$(SEED) COUNT=$(or $(N),64) TICKS=$(or $(TICKS),1500) $(RUNTIME) test/run.ts --limit 10800 --name 'keep every promise' test/election/sim.test.ts
+	@SEED=$(SEED) COUNT=$(or $(N),64) TICKS=$(or $(TICKS),1500) $(RUNTIME) test/run.ts --limit 10800 --name 'keep every promise' test/cluster/election/sim.test.ts

@@ -13,11 +13,12 @@ import {
   lockFile,
   modulePages,
 } from './tidy/docs.ts'
-import { cycles, layers, packages, specifiers } from './tidy/imports.ts'
+import { cycles, folderCycles, layers, packages, specifiers } from './tidy/imports.ts'
 import { purity, sleeps } from './tidy/purity.ts'
 import {
   defaultExports,
   fileSizes,
+  folderSizes,
   functionSizes,
   leftovers,
   lineLengths,
@@ -41,16 +42,31 @@ const attacks = (count: number) =>
 /** Each rule, in words, with files that break it; every one of the first files must be found. */
 const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
   [
-    'a file imports only from lower layers or its own folder',
+    'imports go one way: bin > cli > cluster > engine > shared',
     layers,
     [
-      [['agent/src/yaml/a.ts', "import { b } from '../template/b.ts'"]],
-      [['agent/src/yaml/a.ts', "import type { B } from '../host/b.ts'"]],
-      [['agent/src/yaml/a.ts', "export { b } from '../modules/b.ts'"]],
-      [['agent/src/facts/a.ts', "const b = await import('../playbook/b.ts')"]],
-      [['agent/src/facts/a.ts', "import { b } from '../../../test/b.ts'"]],
+      [['agent/src/shared/a.ts', "import { b } from '../engine/b.ts'"]],
+      [['agent/src/engine/a.ts', "import type { B } from '../cluster/b.ts'"]],
+      [['agent/src/cluster/a.ts', "export { b } from '../cli/b.ts'"]],
+      [['agent/src/cli/a.ts', "const b = await import('../bin/b.ts')"]],
+      [['agent/src/bin/a.ts', "import { b } from '../../../test/b.ts'"]],
       [['agent/src/elsewhere/a.ts', '']],
     ],
+  ],
+  [
+    'no folders import each other',
+    folderCycles,
+    [
+      [
+        ['agent/src/engine/a/one.ts', "import { b } from '../b/one.ts'"],
+        ['agent/src/engine/b/two.ts', "import type { A } from '../a/two.ts'"],
+      ],
+    ],
+  ],
+  [
+    'a folder has at most 24 files',
+    folderSizes,
+    [Array.from({ length: 25 }, (_, index) => [`agent/src/engine/a${index}.ts`, ''])],
   ],
   [
     'no file imports itself by a detour',
@@ -69,8 +85,8 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     [
       [['agent/src/inventory/a.ts', "import { load } from 'js-yaml'"]],
       [['agent/src/modules/a.ts', "import nunjucks from 'nunjucks'"]],
-      [['agent/src/host/local.ts', "import { Client } from 'ssh2'"]],
-      [['agent/src/host/ssh.ts', "import { $ } from 'zx/core'"]],
+      [['agent/src/engine/connection/local.ts', "import { Client } from 'ssh2'"]],
+      [['agent/src/engine/connection/ssh.ts', "import { $ } from 'zx/core'"]],
       [['agent/src/commands/a.ts', "import { cac } from 'cac'"]],
       [['test/yaml/a.test.ts', "import { suite } from 'uvu'"]],
     ],
@@ -135,15 +151,9 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     ],
   ],
   [
-    'each folder says at its opening what it is and is not',
+    'a source file opens with a comment',
     openings,
-    [
-      [
-        ['agent/src/yaml/a.ts', 'export const a = 1'],
-        ['agent/src/yaml/b.ts', '// Reads it,\n// does not write it.\n'],
-      ],
-      [['agent/src/yaml/a.ts', '// Reads it.\nexport const a = 1']],
-    ],
+    [[['agent/src/engine/a.ts', 'export const a = 1']]],
   ],
   [
     'nothing unfinished is left in',
@@ -162,10 +172,10 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     'every error code has its paragraph and every paragraph its code',
     errorCodes,
     [
-      [['agent/src/errors.ts', '  LAB: 1,\n']],
+      [['agent/src/shared/errors.ts', '  LAB: 1,\n']],
       [
-        ['docs/ERRORS.md', '## GONE\n\nWas once.\n'],
-        ['agent/src/errors.ts', ''],
+        ['docs/reference/errors.md', '## GONE\n\nWas once.\n'],
+        ['agent/src/shared/errors.ts', ''],
       ],
     ],
   ],
@@ -174,15 +184,18 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     attackCases,
     [
       [
-        ['docs/attacks.md', `${attacks(80)}- test/a.test.ts: of whom no test speaks\n`],
+        [
+          'docs/development/threat-model.md',
+          `${attacks(80)}- test/a.test.ts: of whom no test speaks\n`,
+        ],
         ['test/a.test.ts', attacks(80)],
       ],
       [
-        ['docs/attacks.md', attacks(79)],
+        ['docs/development/threat-model.md', attacks(79)],
         ['test/a.test.ts', attacks(80)],
       ],
       [
-        ['docs/attacks.md', attacks(80) + attacks(1)],
+        ['docs/development/threat-model.md', attacks(80) + attacks(1)],
         ['test/a.test.ts', attacks(80)],
       ],
     ],
@@ -236,8 +249,8 @@ for (const [sentence, rule, planted] of RULES) {
 }
 
 test('a violation is found of: every module has its page and golden cases', () => {
-  const page = { path: 'docs/modules/copy.md', text: '' }
-  const golden = { path: 'test/modules/copy/new.yml', text: '' }
+  const page = { path: 'docs/reference/modules/copy.md', text: '' }
+  const golden = { path: 'test/engine/modules/copy/new.yml', text: '' }
   assert.equal(modulePages(['copy'], [page, golden]).length, 0)
   assert.equal(modulePages(['copy'], [page]).length, 1)
   assert.equal(modulePages(['copy'], [golden]).length, 1)
@@ -245,7 +258,7 @@ test('a violation is found of: every module has its page and golden cases', () =
 })
 
 test('every module has its page and golden cases', async () => {
-  const index = resolve(root, 'agent/src/modules/index.ts')
+  const index = resolve(root, 'agent/src/engine/modules/index.ts')
   const { MODULES } = existsSync(index)
     ? ((await import(pathToFileURL(index).href)) as { MODULES: ReadonlyMap<string, unknown> })
     : { MODULES: new Map<string, unknown>() }

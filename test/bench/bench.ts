@@ -1,7 +1,7 @@
 // Playbooks timed beside their peers: whole processes in turns on the same hosts, with an equal end
 // state as the gate. Not here: anything that passes or fails on a clock; people read the table.
 import { join } from 'node:path'
-import { ClusterError } from '../../agent/src/errors.ts'
+import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { $ } from '../../lab/command.ts'
 import { say } from '../../lab/say.ts'
 import { ROOT } from '../../lab/site.ts'

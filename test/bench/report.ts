@@ -1,14 +1,14 @@
-// What the benchmark found: figures kept as data, and the section of docs/benchmarks.md made from
-// them. A row that is measured again replaces itself only. Not here: measuring.
+// What the benchmark found: figures kept as data, and the section of docs/development/benchmarks.md
+// made from them. A row that is measured again replaces itself only. Not here: measuring.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { cpus, totalmem } from 'node:os'
 import { join } from 'node:path'
-import { ClusterError } from '../../agent/src/errors.ts'
+import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { ROOT } from '../../lab/site.ts'
 import { ROWS } from './rows.ts'
 
 const FIGURES = join(ROOT, 'test/bench/figures.json')
-export const PAGE = join(ROOT, 'docs/benchmarks.md')
+export const PAGE = join(ROOT, 'docs/development/benchmarks.md')
 
 export const HEADING = '## Runs beside peers'
 
@@ -87,7 +87,7 @@ export function keepFigures(figures: Figures): void {
 export function replaceSection(page: string, heading: string, text: string): string {
   const start = page.indexOf(`${heading}\n`)
   if (start === -1) {
-    throw new ClusterError('LAB', `docs/benchmarks.md has no heading ${heading}`)
+    throw new ClusterError('LAB', `docs/development/benchmarks.md has no heading ${heading}`)
   }
   const next = page.indexOf('\n## ', start)
   return page.slice(0, start) + text + (next === -1 ? '' : page.slice(next))

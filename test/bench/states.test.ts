@@ -1,6 +1,6 @@
 // The gate of the benchmark, held against hosts whose states are made up.
 import assert from 'node:assert/strict'
-import { ClusterError } from '../../agent/src/errors.ts'
+import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { suite } from '../harness.ts'
 import type { TestNode } from '../lab/nodes.ts'
 import { EqualStates, timeInTurns } from './states.ts'

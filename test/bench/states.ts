@@ -1,6 +1,6 @@
 // The gate of the benchmark: equal work. What is timed counts only where every contender leaves the
 // same state on each host, after every run. Not here: the scripts that tell a state (rows.ts).
-import { ClusterError } from '../../agent/src/errors.ts'
+import { ClusterError } from '../../agent/src/shared/errors.ts'
 import type { Cost } from './report.ts'
 import type { Targets } from './targets.ts'
 

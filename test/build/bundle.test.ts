@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { PROGRAMS } from '../../agent/src/commands/digest.ts'
+import { PROGRAMS } from '../../agent/src/cli/common/program-digest.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('build/bundle', { timeoutMs: 60_000 })

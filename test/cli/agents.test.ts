@@ -1,12 +1,12 @@
 // Goal: commands that ask the agent work with real ones: who is there, as it changes; figures; who
 // votes, and who coordinates. Method: two agents of one cluster in this process, on loopback.
 import assert from 'node:assert/strict'
-import type { RolesView } from '../../agent/src/daemon/roles.ts'
-import { readSeed } from '../../agent/src/identity/seedfile.ts'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
-import { makeAddress } from '../../agent/src/wire/address.ts'
-import type { NodeId } from '../../agent/src/wire/id.ts'
-import { type Running, type RunningOptions, startAgent } from '../daemon/running.ts'
+import { readSeed } from '../../agent/src/cluster/identity/files/seed-file.ts'
+import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
+import { makeAddress } from '../../agent/src/cluster/protocol/encoding/address.ts'
+import type { NodeId } from '../../agent/src/cluster/protocol/encoding/node-id.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
+import { type Running, type RunningOptions, startAgent } from '../cluster/agent/running.ts'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 import { at, done, failed, WITH, withHome } from './operator.ts'

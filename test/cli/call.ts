@@ -1,9 +1,9 @@
 // The command line called in this process: its words, its exit code and the error that ended it.
-import { runCli } from '../../agent/src/cli.ts'
-import type { CommandContext } from '../../agent/src/commands/context.ts'
-import type { ExecutorWish } from '../../agent/src/executor/start.ts'
-import { makePaint } from '../../agent/src/output/paint.ts'
-import { Secrets } from '../../agent/src/vault/secrets.ts'
+import { runCli } from '../../agent/src/cli/program.ts'
+import type { CommandContext } from '../../agent/src/engine/api/context.ts'
+import type { ExecutorWish } from '../../agent/src/engine/executor/launch.ts'
+import { makePaint } from '../../agent/src/engine/output/color.ts'
+import { Secrets } from '../../agent/src/engine/vault/redaction.ts'
 
 export interface Called {
   /** Undefined when an error ended it. */

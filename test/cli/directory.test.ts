@@ -1,8 +1,8 @@
 // Goal: a directory as Ansible users have it runs as it is, by the words that the README puts
 // beside theirs. Method: one is written down, and the command of the checkout is called in it.
 import assert from 'node:assert/strict'
+import { LAUNCHER, lines, type Place, placesOf, type Said, start } from '../engine/journal/run.ts'
 import { suite } from '../harness.ts'
-import { LAUNCHER, lines, type Place, placesOf, type Said, start } from '../journal/run.ts'
 
 const test = suite('cli/directory', { timeoutMs: 60_000 })
 

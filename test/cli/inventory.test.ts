@@ -1,6 +1,6 @@
 // Goal: `inventory` prints what ansible-inventory does, with what lies beside inventory and playbook.
 // Method: one project, and the words that ansible-core 2.14 printed for it. Not here: how
-// inventories are read (test/inventory).
+// inventories are read (test/engine/inventory).
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

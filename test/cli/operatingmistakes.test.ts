@@ -3,9 +3,9 @@
 // each the whole home is as before.
 import assert from 'node:assert/strict'
 import { chmodSync, cpSync, rmSync, writeFileSync } from 'node:fs'
-import { readCluster } from '../../agent/src/identity/clusterfile.ts'
-import { publicKeyOf } from '../../agent/src/identity/keys.ts'
-import { nodeIdOf } from '../../agent/src/wire/id.ts'
+import { readCluster } from '../../agent/src/cluster/identity/files/cluster-file.ts'
+import { publicKeyOf } from '../../agent/src/cluster/identity/keys.ts'
+import { nodeIdOf } from '../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 import {

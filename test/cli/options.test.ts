@@ -3,42 +3,98 @@
 // printed; then the options that mean something only beside another. Not here: what they do.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
-import { OPTIONS } from '../../agent/src/commands/options.ts'
+import { resolve } from 'node:path'
+import { OPTIONS } from '../../agent/src/cli/common/options.ts'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
 const test = suite('cli/options')
 
-const COMMANDS = resolve(import.meta.dirname, '../../agent/src/commands')
+const SOURCES = resolve(import.meta.dirname, '../../agent/src')
 
-/** Where the same code serves several commands, and what of it each has left out. */
-const FILES: Partial<Record<keyof typeof OPTIONS, readonly string[]>> = {
-  run: ['run', 'flags', 'operating', 'lease', 'report', 'retry'],
-  plan: ['plan', 'planroles', 'flags', 'operating', 'asking'],
-  apply: ['apply', 'plan', 'flags', 'operating', 'lease', 'report'],
-  resume: ['resume', 'journal'],
-  exec: ['exec', 'flags', 'operating', 'lease', 'report'],
-  facts: ['facts', 'exec', 'flags', 'operating', 'report'],
-  inventory: ['inventory', 'flags'],
-  explain: ['explain', 'flags'],
-  lint: ['lint', 'flags'],
-  status: ['members', 'asking'],
-  members: ['members', 'asking'],
-  leave: ['members', 'asking'],
-  statement: ['statement', 'asking'],
-  metrics: ['statement', 'asking'],
-  reload: ['statement', 'asking'],
-  doctor: ['doctor', 'asking'],
-  cluster: ['cluster', 'operating'],
-  operator: ['operator', 'operating'],
-  seed: ['seed', 'operating'],
-  revoke: ['revoke', 'operating', 'asking'],
-  config: ['config', 'configapply', 'operating', 'asking'],
-  logs: ['runs', 'asking'],
-  pause: ['pause', 'configapply', 'operating', 'asking'],
-  unpause: ['pause', 'configapply', 'operating', 'asking'],
-  voters: ['voters', 'operating', 'asking'],
+/** The files that read each command's options. */
+const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
+  run: [
+    'engine/api/run',
+    'engine/api/run-flags',
+    'cli/common/operator-keys',
+    'engine/api/host-lock',
+    'engine/api/reporter',
+    'engine/api/retry',
+  ],
+  plan: [
+    'cli/run/plan',
+    'cli/run/plan-roles',
+    'engine/api/run-flags',
+    'cli/common/operator-keys',
+    'cluster/client/control-client',
+  ],
+  apply: [
+    'cli/run/apply',
+    'cli/run/plan',
+    'engine/api/run-flags',
+    'cli/common/operator-keys',
+    'engine/api/host-lock',
+    'engine/api/reporter',
+  ],
+  resume: ['cli/run/resume', 'engine/api/run-journal'],
+  exec: [
+    'cli/run/exec',
+    'engine/api/run-flags',
+    'cli/common/operator-keys',
+    'engine/api/host-lock',
+    'engine/api/reporter',
+  ],
+  facts: [
+    'cli/run/facts',
+    'cli/run/exec',
+    'engine/api/run-flags',
+    'cli/common/operator-keys',
+    'engine/api/reporter',
+  ],
+  inventory: ['cli/tools/inventory', 'engine/api/run-flags'],
+  explain: ['cli/tools/explain', 'engine/api/run-flags'],
+  lint: ['cli/tools/lint', 'engine/api/run-flags'],
+  status: ['cli/node/members', 'cluster/client/control-client'],
+  members: ['cli/node/members', 'cluster/client/control-client'],
+  leave: ['cli/node/members', 'cluster/client/control-client'],
+  statement: ['cli/node/statement', 'cluster/client/control-client'],
+  metrics: ['cli/node/statement', 'cluster/client/control-client'],
+  reload: ['cli/node/statement', 'cluster/client/control-client'],
+  doctor: ['cli/node/doctor', 'cluster/client/control-client'],
+  cluster: ['cli/operator/cluster', 'cli/common/operator-keys'],
+  operator: ['cli/operator/operator', 'cli/common/operator-keys'],
+  seed: ['cli/operator/seed', 'cli/common/operator-keys'],
+  revoke: ['cli/operator/revoke', 'cli/common/operator-keys', 'cluster/client/control-client'],
+  config: [
+    'cli/config/config',
+    'cli/config/config-apply',
+    'cli/common/operator-keys',
+    'cluster/client/control-client',
+  ],
+  logs: ['cli/history/runs', 'cluster/client/control-client'],
+  pause: [
+    'cli/config/pause',
+    'cli/config/config-apply',
+    'cli/common/operator-keys',
+    'cluster/client/control-client',
+  ],
+  unpause: [
+    'cli/config/pause',
+    'cli/config/config-apply',
+    'cli/common/operator-keys',
+    'cluster/client/control-client',
+  ],
+  voters: ['cli/operator/voters', 'cli/common/operator-keys', 'cluster/client/control-client'],
+  agent: ['cli/node/agent'],
+  act: ['cluster/reconciler/member/apply'],
+  coordinate: ['cluster/reconciler/coordinator/round'],
+  runs: ['cli/history/runs'],
+  bundle: ['cli/config/bundle'],
+  id: ['cli/node/id'],
+  vault: ['cli/tools/vault'],
+  version: ['cli/tools/version'],
+  doc: ['cli/tools/doc'],
 }
 
 const LONG = /--(no-)?([a-z][a-z0-9-]*)/
@@ -48,9 +104,9 @@ function camel(name: string): string {
 }
 
 for (const [command, options] of Object.entries(OPTIONS)) {
-  const names = FILES[command as keyof typeof OPTIONS] ?? [command]
-  const code = [...names.map((name) => `${name}.ts`), '../cli.ts']
-    .map((name) => readFileSync(resolve(COMMANDS, name), 'utf8'))
+  const names = FILES[command as keyof typeof OPTIONS]
+  const code = [...names.map((name) => `${name}.ts`), 'cli/program.ts']
+    .map((name) => readFileSync(resolve(SOURCES, name), 'utf8'))
     .join('\n')
     // A type that names a flag does not use it.
     .replaceAll(/^export interface [^]*?^}/gm, '')
@@ -93,7 +149,7 @@ test('help tells no default for what is switched off', async () => {
 })
 
 test('the page of commands names each, and no other', async () => {
-  const page = readFileSync(resolve(COMMANDS, '../../../docs/commands.md'), 'utf8')
+  const page = readFileSync(resolve(SOURCES, '../../docs/reference/cli.md'), 'utf8')
   const cells = [...page.matchAll(/^\| ([a-z][^|]*) \| /gm)].flatMap(([, cell = '']) =>
     cell.split(', ').map((words) => words.replace(/ .*/, '')),
   )
@@ -102,7 +158,7 @@ test('the page of commands names each, and no other', async () => {
   assert.deepEqual([...new Set(cells)].toSorted(), commands.toSorted())
 })
 
-const BOOK = resolve(dirname(COMMANDS), '../../playbooks/site.yml')
+const BOOK = resolve(SOURCES, '../../playbooks/site.yml')
 
 /** Words that mean nothing there, and what is said of them. */
 const REFUSED: readonly (readonly [words: string, said: RegExp])[] = [

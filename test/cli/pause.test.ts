@@ -1,10 +1,10 @@
 // Goal: an operator has a role left alone for a time with one command, and all members know.
 // Method: the agent itself on loopback, alone in its cluster.
 import assert from 'node:assert/strict'
-import type { ConfigView } from '../../agent/src/daemon/desired.ts'
-import { readSeed } from '../../agent/src/identity/seedfile.ts'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
-import { type Running, startAgent } from '../daemon/running.ts'
+import type { ConfigView } from '../../agent/src/cluster/config/active-config.ts'
+import { readSeed } from '../../agent/src/cluster/identity/files/seed-file.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
+import { type Running, startAgent } from '../cluster/agent/running.ts'
 import { suite } from '../harness.ts'
 import { at, done, failed, WITH, withHome } from './operator.ts'
 

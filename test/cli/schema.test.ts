@@ -4,10 +4,10 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import { schemaOf } from '../../agent/src/commands/schema.ts'
-import { isPlaybook } from '../../agent/src/lint/view.ts'
-import type { YamlNode } from '../../agent/src/yaml/node.ts'
-import { parseYaml } from '../../agent/src/yaml/parse.ts'
+import { schemaOf } from '../../agent/src/cli/tools/schema.ts'
+import { isPlaybook } from '../../agent/src/engine/lint/model.ts'
+import type { YamlNode } from '../../agent/src/shared/yaml/node.ts'
+import { parseYaml } from '../../agent/src/shared/yaml/parse.ts'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
@@ -44,7 +44,7 @@ function playbooksIn(folder: string): string[] {
     .filter((path) => isPlaybook(parseYaml(readFileSync(path, 'utf8'), path)[0]))
 }
 
-for (const folder of ['playbooks', 'test/playbook/oracle/books']) {
+for (const folder of ['playbooks', 'test/engine/playbook/oracle/books']) {
   test(`the playbooks of ${folder} are as the schema says`, () => {
     const paths = playbooksIn(folder)
     assert.ok(paths.length > 0)

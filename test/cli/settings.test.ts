@@ -5,13 +5,17 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import type { CommandContext } from '../../agent/src/commands/context.ts'
-import type { Flags } from '../../agent/src/commands/flags.ts'
-import { SETTINGS, withSettings } from '../../agent/src/commands/settings.ts'
-import { ClusterError } from '../../agent/src/errors.ts'
-import { HONOURED, LETTERS, WITHOUT_EFFECT } from '../../agent/src/host/ssh-arguments.ts'
-import { makePaint } from '../../agent/src/output/paint.ts'
-import { Secrets } from '../../agent/src/vault/secrets.ts'
+import { SETTINGS, withSettings } from '../../agent/src/cli/common/settings.ts'
+import type { CommandContext } from '../../agent/src/engine/api/context.ts'
+import type { Flags } from '../../agent/src/engine/api/run-flags.ts'
+import {
+  HONOURED,
+  LETTERS,
+  WITHOUT_EFFECT,
+} from '../../agent/src/engine/connection/ssh-arguments.ts'
+import { makePaint } from '../../agent/src/engine/output/color.ts'
+import { Secrets } from '../../agent/src/engine/vault/redaction.ts'
+import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
@@ -274,14 +278,15 @@ test('SSH arguments that mean nothing here are named, in ad-hoc commands and in 
 })
 
 test('the page about settings has every one of them', () => {
-  const page = readFileSync('docs/settings.md', 'utf8')
+  const page = readFileSync('docs/reference/settings.md', 'utf8')
   for (const { name, section = 'defaults', cfg = name, about } of SETTINGS) {
     assert.ok(page.includes(`| ${name} | [${section}] ${cfg} | ${about} |`), name)
   }
 })
 
 test('the page about settings has every option of OpenSSH that counts, and no other', () => {
-  const page = readFileSync('docs/settings.md', 'utf8').split('## Options of OpenSSH')[1] ?? ''
+  const page =
+    readFileSync('docs/reference/settings.md', 'utf8').split('## Options of OpenSSH')[1] ?? ''
   const rows = [...page.matchAll(/^\| (\w*) ?\|(?: -(\w))? \| \S/gm)].map(
     ([, word = '', letter = '']) => ({
       key: word === '' ? LETTERS[letter] : word.toLowerCase(),

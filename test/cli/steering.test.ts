@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { ClusterError } from '../../agent/src/errors.ts'
+import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { suite } from '../harness.ts'
 import { callCli, type Surroundings } from './call.ts'
 
@@ -14,7 +14,7 @@ const test = suite('cli/steering', { timeoutMs: 30_000 })
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-steering-'))
 test.after(() => rmSync(folder, { recursive: true }))
 
-const MAIN = resolve(import.meta.dirname, '../../agent/src/main.ts')
+const MAIN = resolve(import.meta.dirname, '../../agent/src/bin/cli.ts')
 
 const BOOK = join(folder, 'p.yml')
 writeFileSync(

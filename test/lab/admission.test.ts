@@ -2,7 +2,7 @@
 // disk, a seed that was taken back, clocks that are ten years off. Method: systemd nodes with the
 // very package; clocks are put wrong for the agent alone, by libfaketime.
 import assert from 'node:assert/strict'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'

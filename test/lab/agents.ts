@@ -1,9 +1,9 @@
 // Agents on nodes, as tests ask them. Not here: putting them there (lab/agents.ts).
 import assert from 'node:assert/strict'
-import type { RolesView } from '../../agent/src/daemon/roles.ts'
-import type { MemberView } from '../../agent/src/daemon/view.ts'
-import { runTime } from '../../agent/src/gate/runname.ts'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import type { MemberView } from '../../agent/src/cluster/node/member-view.ts'
+import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
+import { runTime } from '../../agent/src/cluster/reconciler/reports/run-id.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { $ } from '../../lab/command.ts'
 import type { TestNode } from './nodes.ts'
 
@@ -115,7 +115,7 @@ export async function deafen(one: TestNode, others: readonly TestNode[]): Promis
   await one.read(`nft 'table inet cut { ${chain}; }'`)
 }
 
-/** Of a coordinator's report; see agent/src/commands/reportline.ts. */
+/** Of a coordinator's report; see agent/src/cluster/reconciler/reports/parse.ts. */
 export interface ToldLine {
   readonly atMs: number
   readonly host?: string

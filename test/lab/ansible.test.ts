@@ -29,7 +29,7 @@ test.after(async () => {
 /** An executable inventory, so that what ansible reads is what `inventory --list` prints. */
 function listing(): string {
   const script = join(lab.lab.folder, 'listing')
-  const main = join(ROOT, 'agent/src/main.ts')
+  const main = join(ROOT, 'agent/src/bin/cli.ts')
   const call = `"${process.execPath}" "${main}" inventory --list -i "${lab.lab.inventory}"`
   writeFileSync(script, `#!/bin/sh\nexec ${call}\n`)
   chmodSync(script, 0o755)

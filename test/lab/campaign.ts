@@ -1,6 +1,6 @@
-// The long trials, one after the other, and their rows in docs/benchmarks.md. A trial is a lab test
-// that tells what it has tried in a file of its own. The suite `faults` has no rows: it runs every
-// test file that has campaign-only tests (see harness.ts).
+// The long trials, one after the other, and their rows in docs/development/benchmarks.md. A trial
+// is a lab test that tells what it has tried in a file of its own. The suite `faults` has no rows:
+// it runs every test file that has campaign-only tests (see harness.ts).
 import { spawnSync } from 'node:child_process'
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -44,7 +44,7 @@ const CAMPAIGNS: readonly Campaign[] = [
   {
     name: 'simulated clusters',
     suite: 'sim',
-    file: 'test/sim/sim.test.ts',
+    file: 'test/cluster/sim/sim.test.ts',
     environment: (count) => ({ COUNT: count === 'all' ? '4096' : count, TICKS: '5000' }),
     row: ({ count, ticks, faults, seconds }) =>
       `${count} seeds of ${ticks} ticks with ${faults} faults, in ${seconds} s of processor time`,
@@ -52,7 +52,7 @@ const CAMPAIGNS: readonly Campaign[] = [
   {
     name: 'simulated elections',
     suite: 'sim',
-    file: 'test/election/sim.test.ts',
+    file: 'test/cluster/election/sim.test.ts',
     environment: (count) => ({ COUNT: count === 'all' ? '4096' : count, TICKS: '2000' }),
     row: ({ count, ticks, faults, elections, accepted, seconds }) =>
       `${count} seeds of ${ticks} ticks with ${faults} faults, ${elections} elections and ${accepted} ` +
@@ -62,7 +62,7 @@ const CAMPAIGNS: readonly Campaign[] = [
     return {
       name: `false deaths at ${percent} % loss`,
       suite: 'sim',
-      file: 'test/sim/loss.test.ts',
+      file: 'test/cluster/sim/loss.test.ts',
       environment: (count) => ({ LOSS: `${percent}`, SHARE: count === 'all' ? '1' : count }),
       row: ({ hours, deaths, bytesPerSecond }) =>
         `20 members, for ${hours} node-hours in all: ${deaths} false deaths, ${bytesPerSecond} bytes ` +
@@ -72,7 +72,7 @@ const CAMPAIGNS: readonly Campaign[] = [
   {
     name: 'three hundred members',
     suite: 'sim',
-    file: 'test/sim/large.test.ts',
+    file: 'test/cluster/sim/large.test.ts',
     environment: members('300'),
     row: ({ nodes, changeP99Ms, crashP50Ms, halfKilledMs, bytesPerSecond, joinedMs }) =>
       `${nodes} members: a change known by all after ${changeP99Ms} ms (p99), a crash after ` +
@@ -83,7 +83,7 @@ const CAMPAIGNS: readonly Campaign[] = [
     ([name, nodes]): Campaign => ({
       name,
       suite: 'sim',
-      file: 'test/sim/shared.test.ts',
+      file: 'test/cluster/sim/shared.test.ts',
       environment: members(nodes),
       row: ({ nodes, changeP99Ms, crashP50Ms, bytesPerSecond }) =>
         `${nodes} members that share one table: a change known by all after ${changeP99Ms} ms (p99), ` +
@@ -133,7 +133,7 @@ const CAMPAIGNS: readonly Campaign[] = [
   {
     name: 'agents killed at their writes',
     suite: 'members',
-    file: 'test/agents/kills.test.ts',
+    file: 'test/cluster/agent/process/kills.test.ts',
     environment: (count) => ({ COUNT: count }),
     row: ({ kills, working, steps, missed }) =>
       `${working} of ${kills} were working members at the next start, as the same nodes; killed by ` +
@@ -143,14 +143,14 @@ const CAMPAIGNS: readonly Campaign[] = [
   {
     name: 'fuzz of the decoders',
     suite: 'fuzz',
-    file: 'test/wire/fuzz.test.ts',
+    file: 'test/cluster/protocol/fuzz.test.ts',
     environment: (count) => ({ COUNT: count === 'all' ? '1000000' : count }),
     row: ({ spellings }) => `${spellings} changed datagrams, messages and statements`,
   },
   {
     name: 'fuzz of a member',
     suite: 'fuzz',
-    file: 'test/gossip/fuzz.test.ts',
+    file: 'test/cluster/gossip/fuzz.test.ts',
     environment: (count) => ({ COUNT: count === 'all' ? '1000000' : count }),
     row: ({ datagrams }) =>
       `${datagrams} datagrams of strangers, invited nodes and members at the socket, no byte answered ` +
@@ -161,7 +161,7 @@ const CAMPAIGNS: readonly Campaign[] = [
 /** Three hours: a play of either kind and its peer take some five seconds together. */
 const LIMIT_SECONDS = 10_800
 
-const PAGE = join(ROOT, 'docs/benchmarks.md')
+const PAGE = join(ROOT, 'docs/development/benchmarks.md')
 const HEADING = '## Campaigns'
 const INTRO = `${HEADING}
 

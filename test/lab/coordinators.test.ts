@@ -4,8 +4,8 @@
 // turns in four ways, at moments that SEED draws.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { Dice } from '../../agent/src/gossip/dice.ts'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { Dice } from '../../agent/src/cluster/gossip/state/prng.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, lastStartMs, newerPackage } from '../../lab/agents.ts'
 import { awaitPings } from '../../lab/pings.ts'
 import { isCampaign, labSuite } from '../harness.ts'

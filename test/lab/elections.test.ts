@@ -2,7 +2,7 @@
 // is gone; clusters of one seed that began apart become one. Method: systemd nodes with the very
 // package.
 import assert from 'node:assert/strict'
-import type { RolesView } from '../../agent/src/daemon/roles.ts'
+import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
 import { DEADLINE_MS, lastSaid, rolesOn, split, until } from './agents.ts'

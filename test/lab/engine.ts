@@ -10,7 +10,7 @@ const RUN_LIMIT = '120s'
 
 /** `cluster-os ARGS...`; it never throws for an exit code. */
 export async function clusterOs(args: readonly string[]): Promise<Ran> {
-  const main = join(ROOT, 'agent/src/main.ts')
+  const main = join(ROOT, 'agent/src/bin/cli.ts')
   const { exitCode, stdout, stderr } = await $({
     nothrow: true,
     cwd: ROOT,

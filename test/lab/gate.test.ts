@@ -2,7 +2,7 @@
 // Method: nodes with the package and a mesh made by its own playbook; a program of root's on one
 // asks the gates of others, and intruders have all that a member's disk holds.
 import assert from 'node:assert/strict'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { giveClientKey, writeKnownHosts } from '../../lab/keys.ts'

@@ -73,7 +73,7 @@ async function assertClean(): Promise<void> {
 
 const liar = () => ({ liar: { ansible_host: node(1).ipv4 } })
 
-/** As test/output/terminal.test.ts has it. */
+/** As test/engine/output/terminal.test.ts has it. */
 const RAW = /[^\P{Cc}\n\t]|[\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]|\p{Cs}/u
 
 function assertSafe(text: string): void {

@@ -1,7 +1,7 @@
 // The ways in which tests lose a node that coordinates, and how it comes back. Not here: what the
 // others do then (coordinators.test.ts).
 import assert from 'node:assert/strict'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { $ } from '../../lab/command.ts'
 import { DEADLINE_MS, membersOn, put, until } from './agents.ts'
 import { askBy } from './gate/asker.ts'

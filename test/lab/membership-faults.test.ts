@@ -2,7 +2,7 @@
 // nodes with the very package; times are those of the agents' journals, as asking ten takes longer
 // than what is timed. The campaign cuts more often and for longer: COUNT, SECONDS.
 import assert from 'node:assert/strict'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
 import { tellTried } from '../tried.ts'

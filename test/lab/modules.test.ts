@@ -1,14 +1,13 @@
 // Goal: our modules do what ansible-core's do, and check mode says beforehand what they will do.
 // Method: the oracle's playbooks run on a fresh node, first in check mode; the answers that
 // ansible-core gave on such a node are data. Known differences are data too, with reasons in
-// docs/ansible-differences.md; a difference that is gone has to leave the list.
+// docs/playbooks/ansible-differences.md; a difference that is gone has to leave the list.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'
 import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
-import { labSuite } from '../harness.ts'
 import {
   differences,
   readAnswers,
@@ -16,13 +15,14 @@ import {
   type Told,
   tasksOf,
   wrongVerdicts,
-} from '../modules/oracle/compare.ts'
+} from '../engine/modules/oracle/compare.ts'
+import { labSuite } from '../harness.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
 
 const test = labSuite('lab/modules', { costSeconds: 25, timeoutMs: LAB_LIMIT_MS })
 
-const FOLDER = join(ROOT, 'test/modules/oracle')
+const FOLDER = join(ROOT, 'test/engine/modules/oracle')
 
 interface Known {
   readonly differences: readonly string[]

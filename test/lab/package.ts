@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { programDigest } from '../../agent/src/commands/digest.ts'
+import { programDigest } from '../../agent/src/cli/common/program-digest.ts'
 import { ensurePackage, installAgent, nodesWithout, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'

@@ -2,7 +2,7 @@
 // does nothing for the cluster as a whole, and says what a person can do. Method: two systemd nodes
 // with the very package, a role of single nodes and one of the cluster.
 import assert from 'node:assert/strict'
-import type { RolesView } from '../../agent/src/daemon/roles.ts'
+import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
 import { DEADLINE_MS, until, untilThere } from './agents.ts'

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict'
 import { cpSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ClusterError } from '../../agent/src/errors.ts'
+import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { ROOT } from '../../lab/site.ts'
 import { type Called, callCli } from '../cli/call.ts'
 import { labSuite } from '../harness.ts'

@@ -3,7 +3,7 @@
 // shipped. The campaign goes on for ten minutes: SECONDS.
 import assert from 'node:assert/strict'
 import { cpus } from 'node:os'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'

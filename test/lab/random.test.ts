@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { ensurePrograms } from '../../lab/programs.ts'
+import { compareBoth } from '../engine/playbook/random/both.ts'
+import { type Trial, trials } from '../engine/playbook/random/plays.ts'
 import { isCampaign, labSuite } from '../harness.ts'
-import { compareBoth } from '../playbook/random/both.ts'
-import { type Trial, trials } from '../playbook/random/plays.ts'
 import { tellTried } from '../tried.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 

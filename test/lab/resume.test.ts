@@ -1,7 +1,8 @@
 // Goal: a run that is killed at any of its steps is finished by `resume`: the same end state, nothing
 // that was through is done again, handlers run. Method: a playbook of sixty tasks on five nodes,
 // killed by SIGKILL when a task begins to act; COUNT says how many of the steps are tried, spread
-// evenly, or `all`. A second run meanwhile is refused. Not here: single rules (test/journal).
+// evenly, or `all`. A second run meanwhile is refused. Not here: single rules
+// (test/engine/journal).
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readdirSync, readFileSync, watch } from 'node:fs'
 import { join } from 'node:path'
@@ -98,7 +99,7 @@ async function killAtStep(trial: Trial, run: Running, step: number): Promise<voi
 }
 
 async function resume(trial: Trial): Promise<{ code: number; report: Report; err: string }> {
-  const main = join(ROOT, 'agent/src/main.ts')
+  const main = join(ROOT, 'agent/src/bin/cli.ts')
   const [run = ''] = readdirSync(trial.runs).map((name) => name.replace(/\.jsonl$/, ''))
   const { exitCode, stdout, stderr } = await $({
     nothrow: true,

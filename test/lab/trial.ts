@@ -72,7 +72,7 @@ export function start(lab: Started['lab'], trial: Trial): Running {
   const { FORCE_COLOR: _, ...inherited } = process.env
   const { process: child, ended } = launch(
     process.execPath,
-    [join(ROOT, 'agent/src/main.ts'), ...words, '--output', output, ...(trial.args ?? [])],
+    [join(ROOT, 'agent/src/bin/cli.ts'), ...words, '--output', output, ...(trial.args ?? [])],
     { cwd: folder, env: { ...inherited, ...trial.environment }, timeout: RUN_LIMIT_MS },
   )
   const rowsIn = ({ stdout, stderr }: Ran): Row[] =>

@@ -2,7 +2,7 @@
 // it follows whoever joins and whoever is revoked. Method: systemd nodes with the very package;
 // pings over the overlay, and what WireGuard itself says of its peers.
 import assert from 'node:assert/strict'
-import { pause, systemClock } from '../../agent/src/sys/clock.ts'
+import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'

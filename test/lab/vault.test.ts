@@ -15,7 +15,7 @@ test.before(async () => {
   await ensurePrograms({ 'ansible-vault': 'ansible' })
 })
 
-const PROGRAM = [process.execPath, join(ROOT, 'agent/src/main.ts'), 'vault']
+const PROGRAM = [process.execPath, join(ROOT, 'agent/src/bin/cli.ts'), 'vault']
 
 for (const [what, id, header] of [
   ['without a vault id', 'default', '$ANSIBLE_VAULT;1.1;AES256'],

@@ -2,10 +2,13 @@
 // cases per module, and the cost of the lab tests.
 import { dotted, type Finding, isTypeScript, parseFile, type SourceFile, walk } from './source.ts'
 
-const ERRORS_FILE = 'agent/src/errors.ts'
-const ERRORS_PAGE = 'docs/ERRORS.md'
+const ERRORS_FILE = 'agent/src/shared/errors.ts'
+const ERRORS_PAGE = 'docs/reference/errors.md'
 
-/** Every error code has a heading and a text in docs/ERRORS.md, and every heading has a code. */
+/**
+ * Every error code has a heading and a text in docs/reference/errors.md, and every heading has a
+ * code.
+ */
 export function errorCodes(files: readonly SourceFile[]): Finding[] {
   const table = files.find(({ path }) => path === ERRORS_FILE)?.text ?? ''
   const page = files.find(({ path }) => path === ERRORS_PAGE)?.text ?? ''
@@ -33,9 +36,9 @@ export function modulePages(modules: readonly string[], files: readonly SourceFi
   const pages = new Set<string>()
   const cases = new Set<string>()
   for (const { path } of files) {
-    const page = /^docs\/modules\/([a-z0-9_]+)\.md$/.exec(path)?.[1]
+    const page = /^docs\/reference\/modules\/([a-z0-9_]+)\.md$/.exec(path)?.[1]
     if (page !== undefined) pages.add(page)
-    const golden = /^test\/modules\/([a-z0-9_]+)\/[^/]+\.ya?ml$/.exec(path)?.[1]
+    const golden = /^test\/engine\/modules\/([a-z0-9_]+)\/[^/]+\.ya?ml$/.exec(path)?.[1]
     if (golden !== undefined) cases.add(golden)
   }
   const missing = (found: Set<string>, place: string, what: string) =>
@@ -44,10 +47,14 @@ export function modulePages(modules: readonly string[], files: readonly SourceFi
       .map((name) => ({ path: place, line: 1, message: `the module ${name} has no ${what}` }))
   const strays = [...pages]
     .filter((name) => !modules.includes(name))
-    .map((name) => ({ path: `docs/modules/${name}.md`, line: 1, message: 'is no module' }))
+    .map((name) => ({
+      path: `docs/reference/modules/${name}.md`,
+      line: 1,
+      message: 'is no module',
+    }))
   return [
-    ...missing(pages, 'docs/modules', 'page'),
-    ...missing(cases, 'test/modules', 'golden case'),
+    ...missing(pages, 'docs/reference/modules', 'page'),
+    ...missing(cases, 'test/engine/modules', 'golden case'),
     ...strays,
   ]
 }
@@ -103,7 +110,7 @@ export function labCosts(files: readonly SourceFile[]): Finding[] {
   return findings
 }
 
-const ATTACKS_PAGE = 'docs/attacks.md'
+const ATTACKS_PAGE = 'docs/development/threat-model.md'
 const ATTACKS_LEAST = 80
 
 /** Every attack names a test by its words, each once, and there are at least 80. */

@@ -2,50 +2,20 @@
 import { posix } from 'node:path'
 import { type Finding, inAgent, isTypeScript, parseFile, type SourceFile } from './source.ts'
 
-/** A folder or file of agent/src and its layer; errors.ts lies below all, as 0 uses it too. */
-const LAYERS: Record<string, number> = {
-  'errors.ts': -1,
-  sys: 0,
-  value: 0,
-  wire: 1,
-  vault: 1,
-  yaml: 1,
-  host: 1,
-  journal: 1,
-  identity: 2,
-  template: 2,
-  facts: 2,
-  gossip: 3,
-  modules: 3,
-  election: 4,
-  gate: 4,
-  inventory: 4,
-  playbook: 5,
-  executor: 6,
-  lint: 6,
-  output: 6,
-  plan: 7,
-  reconcile: 7,
-  daemon: 8,
-  commands: 9,
-  'cli.ts': 10,
-  'main.ts': 11,
-  'agentmain.ts': 11,
-  'start.ts': 12,
-  'agentstart.ts': 12,
-}
+/** The top folders of agent/src, lowest first. */
+const LAYERS = ['shared', 'engine', 'cluster', 'cli', 'bin']
 
 /** Where in agent/src a package may be imported; elsewhere it has no business. */
 const PACKAGE_PLACES: Record<string, RegExp> = {
-  'js-yaml': /^agent\/src\/yaml\//,
-  nunjucks: /^agent\/src\/template\//,
-  'node-ssh': /^agent\/src\/host\/ssh\.ts$/,
-  ssh2: /^agent\/src\/host\/ssh\.ts$/,
-  zx: /^agent\/src\/host\/local\.ts$/,
-  bcryptjs: /^agent\/src\/template\/filters\/password\.ts$/,
-  jmespath: /^agent\/src\/template\/filters\/query\.ts$/,
-  cac: /^agent\/src\/cli\.ts$/,
-  '@noble/ed25519': /^agent\/src\/identity\/keys\.ts$/,
+  'js-yaml': /^agent\/src\/shared\/yaml\//,
+  nunjucks: /^agent\/src\/engine\/template\//,
+  'node-ssh': /^agent\/src\/engine\/connection\/ssh\.ts$/,
+  ssh2: /^agent\/src\/engine\/connection\/ssh\.ts$/,
+  zx: /^agent\/src\/engine\/connection\/local\.ts$/,
+  bcryptjs: /^agent\/src\/engine\/template\/filters\/password\.ts$/,
+  jmespath: /^agent\/src\/engine\/template\/filters\/query\.ts$/,
+  cac: /^agent\/src\/cli\/program\.ts$/,
+  '@noble/ed25519': /^agent\/src\/cluster\/identity\/keys\.ts$/,
   testcontainers: /^$/,
 }
 
@@ -57,30 +27,35 @@ const TEST_PACKAGE_PLACES: Record<string, RegExp> = {
   zx: /^(?:lab|test\/lab|test\/bench|images)\/|^agent\/(?:build|package)\.ts$/,
 }
 
-function placeOf(path: string): string {
-  return path.split('/')[2] ?? ''
+function layerOf(path: string): number {
+  return path.startsWith('agent/src/') ? LAYERS.indexOf(path.split('/')[2] ?? '') : LAYERS.length
 }
 
-/** A file imports only from lower layers or its own folder. */
+/** Imports go one way: bin > cli > cluster > engine > shared. */
 export function layers(files: readonly SourceFile[]): Finding[] {
-  const findings: Finding[] = []
+  return files.filter(inAgent).flatMap((file) => {
+    const { path } = file
+    if (layerOf(path) < 0) return [{ path, line: 1, message: `is in none of ${LAYERS.join(', ')}` }]
+    return parseFile(file).imports.flatMap(({ specifier, line }) => {
+      const target = resolveImport(path, specifier)
+      if (target === undefined || layerOf(target) <= layerOf(path)) return []
+      return [{ path, line, message: `imports ${target}, which is in a higher layer` }]
+    })
+  })
+}
+
+/** No two folders of agent/src import each other, directly or through others; types count too. */
+export function folderCycles(files: readonly SourceFile[]): Finding[] {
+  const graph = new Map<string, string[]>()
   for (const file of files.filter(inAgent)) {
-    const own = LAYERS[placeOf(file.path)]
-    if (own === undefined) {
-      findings.push({ path: file.path, line: 1, message: 'this place has no layer' })
-      continue
-    }
-    for (const { specifier, line } of parseFile(file).imports) {
-      const target = resolveImport(file.path, specifier)
-      if (target === undefined) continue
-      const layer = target.startsWith('agent/src/') ? LAYERS[placeOf(target)] : 99
-      if (placeOf(target) === placeOf(file.path)) continue
-      if (layer === undefined || layer < own) continue
-      const message = `imports ${target}, which is not in a lower layer`
-      findings.push({ path: file.path, line, message })
-    }
+    const own = posix.dirname(file.path)
+    const folders = parseFile(file)
+      .imports.flatMap(({ specifier }) => resolveImport(file.path, specifier) ?? [])
+      .map((target) => posix.dirname(target))
+      .filter((folder) => folder !== own)
+    graph.set(own, [...new Set([...(graph.get(own) ?? []), ...folders])])
   }
-  return findings
+  return cyclesIn(graph)
 }
 
 /** No file is reached again from what it imports; types, gone at run time, may. Each cycle is reported once. */
@@ -93,6 +68,10 @@ export function cycles(files: readonly SourceFile[]): Finding[] {
       return [file.path, targets.filter((target) => target !== undefined)]
     }),
   )
+  return cyclesIn(graph)
+}
+
+function cyclesIn(graph: ReadonlyMap<string, readonly string[]>): Finding[] {
   const findings: Finding[] = []
   const done = new Set<string>()
   const visit = (path: string, trail: readonly string[]): void => {

@@ -1,5 +1,5 @@
 // Rules about doors to the outside: clock, randomness, environment, sockets, files and the end of
-// the process belong to agent/src/sys and main.ts, so that everything else can be tested as it is.
+// the process belong to shared/sys, shared/net and bin, so that everything else is testable.
 import {
   dotted,
   type Finding,
@@ -11,7 +11,7 @@ import {
   walk,
 } from './source.ts'
 
-const DOORS = /^agent\/src\/(?:sys\/|(?:agent)?main\.ts$)/
+const DOORS = /^agent\/src\/(?:shared\/(?:sys|net)\/|bin\/(?:agent|cli)\.ts$)/
 
 /** Calls and members that reach outside. */
 const IMPURE_NAMES =
@@ -31,7 +31,7 @@ function impurities(file: SourceFile): Finding[] {
   const findings: Finding[] = []
   const { program, lineOf } = parseFile(file)
   const add = (node: Node, what: string) => {
-    const message = `${what} is reached outside agent/src/sys`
+    const message = `${what} is reached outside shared/sys and shared/net`
     findings.push({ path: file.path, line: lineOf(node.start), message })
   }
   walk(program, (node) => {

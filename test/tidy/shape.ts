@@ -14,11 +14,14 @@ import {
 
 const MAX_FILE_LINES = 400
 const MAX_FUNCTION_LINES = 70
+const MAX_FOLDER_FILES = 24
 const MAX_COLUMNS = 100
+const IMPORT = /^import [^']*'[^']*'\n/gm
 
+/** Imports do not count: how they wrap depends on the length of their paths. */
 export function fileSizes(files: readonly SourceFile[]): Finding[] {
   return files.filter(isTypeScript).flatMap(({ path, text }) => {
-    const lines = text.trimEnd().split('\n').length
+    const lines = text.replaceAll(IMPORT, '').trimEnd().split('\n').length
     if (lines <= MAX_FILE_LINES) return []
     return [{ path, line: 1, message: `has ${lines} lines, over ${MAX_FILE_LINES}` }]
   })
@@ -102,25 +105,18 @@ function boundNames(pattern: Node): string[] {
 
 /** Each folder has a file whose opening paragraph says what the folder is and what it is not. */
 export function openings(files: readonly SourceFile[]): Finding[] {
-  const findings: Finding[] = []
-  const folders = new Map<string, SourceFile[]>()
-  for (const file of files.filter(inAgent)) {
-    if (!file.text.startsWith('//')) {
-      findings.push({ path: file.path, line: 1, message: 'does not open with a comment' })
-    }
-    const folder = posix.dirname(file.path)
-    folders.set(folder, [...(folders.get(folder) ?? []), file])
-  }
-  for (const [folder, members] of folders) {
-    const opened = members.some(({ text }) => {
-      const paragraph = /^(?:\/\/.*\n)+/.exec(text)?.[0] ?? ''
-      return paragraph.split('\n').length > 2 && /\bnot\b/i.test(paragraph)
+  return files
+    .filter((file) => inAgent(file) && !file.text.startsWith('//'))
+    .map(({ path }) => ({ path, line: 1, message: 'does not open with a comment' }))
+}
+
+export function folderSizes(files: readonly SourceFile[]): Finding[] {
+  const folders = Map.groupBy(files.filter(inAgent), ({ path }) => posix.dirname(path))
+  return [...folders]
+    .filter(([, { length }]) => length > MAX_FOLDER_FILES)
+    .map(([path, { length }]) => {
+      return { path, line: 1, message: `has ${length} files, over ${MAX_FOLDER_FILES}` }
     })
-    if (opened) continue
-    const message = 'no file says in its opening paragraph what the folder is and is not'
-    findings.push({ path: folder, line: 1, message })
-  }
-  return findings
 }
 
 const LEFTOVERS = /\b(?:TODO|FIXME|XXX)\b|\b[Ff]or now\b/

@@ -3,7 +3,7 @@
 import { chmodSync, copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ClusterError } from '../../../agent/src/errors.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { $ } from '../../../lab/command.ts'
 import { ensurePrograms } from '../../../lab/programs.ts'
 import { say } from '../../../lab/say.ts'

@@ -10,7 +10,7 @@ import { env as environment } from 'node:process'
 import { createInterface, type Interface } from 'node:readline'
 import { promisify } from 'node:util'
 import { ROOT } from '../../../lab/site.ts'
-import { newCluster } from '../../agents/cluster.ts'
+import { newCluster } from '../../cluster/agent/process/cluster.ts'
 
 export type What = 'there' | 'gone' | 'changed'
 

@@ -1,5 +1,5 @@
-// The figures of membership, kept as data, and their section of docs/benchmarks.md. A row that is
-// measured again replaces itself only. Not here: measuring.
+// The figures of membership, kept as data, and their section of docs/development/benchmarks.md. A
+// row that is measured again replaces itself only. Not here: measuring.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'

@@ -2,7 +2,7 @@
 // installed nowhere. Not here: how it is driven (contenders.ts).
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ClusterError } from '../../../agent/src/errors.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { $ } from '../../../lab/command.ts'
 import { mirrorFor } from '../../../lab/mirror.ts'
 import { say } from '../../../lab/say.ts'

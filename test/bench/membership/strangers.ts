@@ -1,6 +1,6 @@
 // A flood of strange datagrams at an agent and, in turns, at a UDP socket whose handler is empty:
 // what each takes of a core, what comes back, and whether another agent joins meanwhile. Not here:
-// what else strangers try (test/gossip, test/daemon).
+// what else strangers try (test/cluster/gossip, test/cluster/agent).
 import { spawn } from 'node:child_process'
 import { randomBytes, randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'

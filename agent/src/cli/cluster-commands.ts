@@ -1,0 +1,222 @@
+// The commands about a cluster as the command line has them: the agent's, those that ask it, and
+// those of operators. Not here: the other commands (program.ts) and what these do.
+
+import type { CoordinateFlags } from '../cluster/reconciler/coordinator/round.ts'
+import type { ActFlags } from '../cluster/reconciler/member/apply.ts'
+import type { CommandContext } from '../engine/api/context.ts'
+import type { Flags } from '../engine/api/run-flags.ts'
+import { OPTIONS, type Option } from './common/options.ts'
+import type { BundleFlags } from './config/bundle.ts'
+import type { ConfigFlags } from './config/config-apply.ts'
+import type { PauseFlags } from './config/pause.ts'
+import type { RunsFlags } from './history/runs.ts'
+import type { AgentFlags } from './node/agent.ts'
+import type { DoctorFlags } from './node/doctor.ts'
+import type { IdentityFlags } from './node/id.ts'
+import type { MembersFlags } from './node/members.ts'
+import type { RolesFlags } from './node/roles.ts'
+import type { ClusterFlags } from './operator/cluster.ts'
+import type { OperatorFlags } from './operator/operator.ts'
+import type { RevokeFlags } from './operator/revoke.ts'
+import type { SeedFlags } from './operator/seed.ts'
+import type { VotersFlags } from './operator/voters.ts'
+
+type Values = Record<string, unknown>
+type Action = (words: readonly string[], flags: Values) => number | Promise<number>
+type Add = (usage: string, about: string, options: readonly Option[], action: Action) => void
+/** The flags of a command, of the shape that it asks for. */
+type FlagsOf = <T extends { verbosity: number }>(values: Values) => T
+
+/** A command's code is read when it is asked for. */
+const load = {
+  agent: () => import('./node/agent.ts'),
+  members: () => import('./node/members.ts'),
+  statement: () => import('./node/statement.ts'),
+  doctor: () => import('./node/doctor.ts'),
+  cluster: () => import('./operator/cluster.ts'),
+  operator: () => import('./operator/operator.ts'),
+  seed: () => import('./operator/seed.ts'),
+  bundle: () => import('./config/bundle.ts'),
+  config: () => import('./config/config.ts'),
+  pause: () => import('./config/pause.ts'),
+  revoke: () => import('./operator/revoke.ts'),
+  roles: () => import('./node/roles.ts'),
+  voters: () => import('./operator/voters.ts'),
+  act: () => import('../cluster/reconciler/member/apply.ts'),
+  coordinate: () => import('../cluster/reconciler/coordinator/round.ts'),
+  runs: () => import('./history/runs.ts'),
+  id: () => import('./node/id.ts'),
+  key: () => import('./node/key.ts'),
+}
+
+/** The node's own process, and what it knows of its cluster. */
+export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add('agent', "This node's agent, as systemd starts it", OPTIONS.agent, async (_words, values) =>
+    (await load.agent()).agentCommand(
+      flagsOf<AgentFlags & Flags>(values),
+      process.argv[1] ?? '',
+      context,
+    ),
+  )
+  const ask =
+    (name: 'statusCommand' | 'membersCommand' | 'eventsCommand' | 'leaveCommand'): Action =>
+    async (_words, values) =>
+      (await load.members())[name](flagsOf<MembersFlags & Flags>(values), context)
+  add('status', 'This node and its cluster in short', OPTIONS.status, ask('statusCommand'))
+  add('members', 'Who is in the cluster', OPTIONS.members, ask('membersCommand'))
+  add('member [node]', 'All about a member', OPTIONS.status, async (words, values) =>
+    (await load.members()).memberCommand(words[0], flagsOf<MembersFlags & Flags>(values), context),
+  )
+  add('events', 'What happens to members, as it happens', OPTIONS.status, ask('eventsCommand'))
+  add(
+    'statement [action] [...files]',
+    'Hand the cluster what an operator has signed: add FILE',
+    OPTIONS.statement,
+    async (words, values) =>
+      (await load.statement()).statementCommand(
+        words[0],
+        words.slice(1),
+        flagsOf<MembersFlags & Flags>(values),
+        context,
+      ),
+  )
+  add('metrics', "The agent's figures for Prometheus", OPTIONS.metrics, async (_words, values) =>
+    (await load.statement()).metricsCommand(flagsOf<MembersFlags & Flags>(values), context),
+  )
+  add('reload', 'Have the agent read its settings anew', OPTIONS.reload, async (_words, values) =>
+    (await load.statement()).reloadCommand(flagsOf<MembersFlags & Flags>(values), context),
+  )
+  add('doctor', "What is wrong with this node's joining", OPTIONS.doctor, async (_words, values) =>
+    (await load.doctor()).doctorCommand(flagsOf<DoctorFlags & Flags>(values), context),
+  )
+  add('leave', 'Say good-bye to the cluster and end the agent', OPTIONS.leave, ask('leaveCommand'))
+  addElectionRows(add, flagsOf, context)
+  addRoundRows(add, flagsOf, context)
+  addPauseRows(add, flagsOf, context)
+}
+
+/** Who coordinates and who votes. */
+function addElectionRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add('roles', 'Who coordinates what, since when and why', OPTIONS.status, async (_words, values) =>
+    (await load.roles()).rolesCommand(flagsOf<RolesFlags & Flags>(values), context),
+  )
+  add(
+    'role [...words]',
+    'Hand a role to another node: NAME move NODE',
+    OPTIONS.leave,
+    async (words, values) =>
+      (await load.roles()).roleCommand(words, flagsOf<RolesFlags & Flags>(values), context),
+  )
+  add(
+    'voters [action]',
+    'Who elects coordinators; reset names them anew',
+    OPTIONS.voters,
+    async (words, values) =>
+      (await load.voters()).votersCommand(words[0], flagsOf<VotersFlags & Flags>(values), context),
+  )
+}
+
+/** What coordinators do: the first two are started by agents. */
+function addRoundRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add('act [role]', "A machine's part of a role", OPTIONS.act, async (words, values) =>
+    (await load.act()).actCommand(words[0], flagsOf<ActFlags & Flags>(values), context),
+  )
+  add(
+    'coordinate [role]',
+    'One round of a coordinator',
+    OPTIONS.coordinate,
+    async (words, values) =>
+      (await load.coordinate()).coordinateCommand(
+        words[0],
+        flagsOf<CoordinateFlags & Flags>(values),
+        context,
+      ),
+  )
+  add(
+    'runs [name]',
+    'What coordinators have done; one run whole',
+    OPTIONS.runs,
+    async (words, values) =>
+      (await load.runs()).runsCommand(words[0], flagsOf<RunsFlags & Flags>(values), context),
+  )
+  add('logs [role]', 'The latest of them, line by line', OPTIONS.logs, async (words, values) =>
+    (await load.runs()).logsCommand(words[0], flagsOf<RunsFlags & Flags>(values), context),
+  )
+}
+
+/** An operator has coordinators rest. */
+function addPauseRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add('pause [role]', 'Leave a role as it is for a time', OPTIONS.pause, async (words, values) =>
+    (await load.pause()).pauseCommand(words[0], flagsOf<PauseFlags>(values), context),
+  )
+  add('unpause [role]', 'Go on with it at once', OPTIONS.unpause, async (words, values) =>
+    (await load.pause()).unpauseCommand(words[0], flagsOf<PauseFlags>(values), context),
+  )
+}
+
+/** Commands of the operators of a cluster, which need no host and no agent. */
+export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add(
+    'cluster [action]',
+    'Make a cluster, or give it another root key: init, rotate-root',
+    OPTIONS.cluster,
+    async (words, values) =>
+      (await load.cluster()).clusterCommand(words[0], flagsOf<ClusterFlags>(values), context),
+  )
+  add(
+    'operator [action] [name]',
+    'Who may make seeds and revoke: add, list, revoke',
+    OPTIONS.operator,
+    async (words, values) =>
+      (await load.operator()).operatorCommand(
+        words[0],
+        words[1],
+        flagsOf<OperatorFlags>(values),
+        context,
+      ),
+  )
+  add(
+    'seed [action] [name]',
+    'Files by which machines join: create, list, revoke',
+    OPTIONS.seed,
+    async (words, values) =>
+      (await load.seed()).seedCommand(words[0], words[1], flagsOf<SeedFlags>(values), context),
+  )
+  add(
+    'bundle [action] [path]',
+    'Roles of your own as signed files: build, sign, push, list',
+    OPTIONS.bundle,
+    async (words, values) =>
+      (await load.bundle()).bundleCommand(
+        words[0],
+        words[1],
+        flagsOf<BundleFlags>(values),
+        context,
+      ),
+  )
+  add(
+    'config [action] [which]',
+    'What the cluster is to be: apply, show, history, diff',
+    OPTIONS.config,
+    async (words, values) =>
+      (await load.config()).configCommand(
+        words[0],
+        words[1],
+        flagsOf<ConfigFlags>(values),
+        context,
+      ),
+  )
+  add('revoke [node]', 'Take a node out for good', OPTIONS.revoke, async (words, values) =>
+    (await load.revoke()).revokeCommand(words[0], flagsOf<RevokeFlags>(values), context),
+  )
+  add(
+    'key [purpose]',
+    'The secret key of the tunnel, for a file',
+    OPTIONS.id,
+    async (words, values) =>
+      (await load.key()).keyCommand(words[0], flagsOf<IdentityFlags & Flags>(values), context),
+  )
+  add('id', 'Who this machine is, in public keys', OPTIONS.id, async (_words, values) =>
+    (await load.id()).idCommand(flagsOf<IdentityFlags & Flags>(values), context),
+  )
+}

@@ -1,0 +1,204 @@
+// What the commands of operators have in common: which cluster's folder is meant, its keys, times,
+// and papers written for members. Not here: what is in the folder (identity/), and passwords
+// (password-prompt.ts).
+import { dirname, join, resolve } from 'node:path'
+import { IN_FORCE, NOT_KEPT } from '../../cluster/agent/control/add-statement.ts'
+import type { Status } from '../../cluster/agent/control/server.ts'
+import { type AskFlags, askIfThere, askOnce } from '../../cluster/client/control-client.ts'
+import { parseDuration } from '../../cluster/identity/dates.ts'
+import { openKey } from '../../cluster/identity/encrypted-key.ts'
+import { type Cluster, isName, rootOf } from '../../cluster/identity/files/cluster-file.ts'
+import {
+  OperatorFolder,
+  putPrivate,
+  readKeyFile,
+} from '../../cluster/identity/files/operator-store.ts'
+import type { Hand } from '../../cluster/identity/issue.ts'
+import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
+import type { RevocationStatement, Statement } from '../../cluster/protocol/statement.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import type { Flags } from '../../engine/api/run-flags.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { systemClock } from '../../shared/sys/clock.ts'
+import { entryAt } from '../../shared/sys/durable-write.ts'
+import { homeFolder } from '../../shared/sys/env.ts'
+import { fileKind, listFolder } from '../../shared/sys/files.ts'
+import { nearest } from '../../shared/value/did-you-mean.ts'
+import { passwordOf } from './password-prompt.ts'
+
+export interface OperatingFlags extends Flags, AskFlags {
+  readonly cluster?: string
+  readonly passwordFile?: string
+  readonly newPasswordFile?: string
+  readonly rootKey?: string
+  readonly force?: boolean
+  readonly expires?: string
+}
+
+/** A machine whose clock is so far behind still takes what was just made. */
+export const CLOCK_SLACK_S = 3600
+
+export function nowS(): number {
+  return Math.floor(systemClock.wall() / 1000)
+}
+
+/** Where the folders of clusters lie. */
+export function clustersFolder({ environment }: CommandContext): string {
+  return join(environment('HOME') ?? homeFolder(), '.cluster-os')
+}
+
+/** The folder of the cluster that --cluster names, or of the only one. */
+export function operatorFolder(flags: OperatingFlags, context: CommandContext): OperatorFolder {
+  const home = clustersFolder(context)
+  const isThere = (name: string) => entryAt(join(home, name, 'cluster.yml')) !== undefined
+  const names = listFolder(home).filter((name) => isName(name) && isThere(name))
+  const wanted = flags.cluster ?? (names.length === 1 ? names[0] : undefined)
+  if (wanted !== undefined && names.includes(wanted)) return new OperatorFolder(join(home, wanted))
+  if (names.length === 0) {
+    throw new ClusterError('ADMISSION', `there is no cluster in ${home}`, {
+      hint:
+        'an operator signs this: do it where the keys of the cluster are, or copy the folder of its ' +
+        'operator there; to begin a new cluster: cluster-os cluster init',
+    })
+  }
+  const what = wanted === undefined ? 'are several clusters' : `is no cluster ${wanted}`
+  throw new ClusterError('ADMISSION', `there ${what} in ${home}`, {
+    hint: `name one: --cluster ${names.join(', --cluster ')}`,
+  })
+}
+
+/** The operator's own key, opened; what is wrong with its file is told before the password. */
+export async function operatorHand(
+  folder: OperatorFolder,
+  cluster: Cluster,
+  flags: OperatingFlags,
+  context: CommandContext,
+): Promise<Hand> {
+  const file = folder.operatorKeyFile
+  const text = readKeyFile(file, 'operator', cluster.operator.body.operatorKey)
+  const password = await passwordOf('operator key', flags.passwordFile, context)
+  return { clusterId: cluster.clusterId, secret: openKey(text, file, 'operator', password) }
+}
+
+/** The root key as it is now, and its password, opened. */
+export async function rootHand(
+  folder: OperatorFolder,
+  cluster: Cluster,
+  flags: OperatingFlags,
+  context: CommandContext,
+): Promise<Hand> {
+  const file =
+    flags.rootKey === undefined
+      ? folder.rootKeyFile(cluster.rotations.length)
+      : resolve(flags.rootKey)
+  const text = readKeyFile(file, 'root', rootOf(cluster))
+  const password = await passwordOf('root key', flags.passwordFile, context)
+  return { clusterId: cluster.clusterId, secret: openKey(text, file, 'root', password) }
+}
+
+/**
+ * The path of a file that holds a secret. Its folder must be there, as on a stick that is plugged
+ * in: made anew it would keep the secret on this machine.
+ */
+export function placeOf(path: string): string {
+  const file = resolve(path)
+  if (fileKind(dirname(file)) === 'folder') return file
+  throw new ClusterError('ADMISSION', `there is no folder ${dirname(file)}`, {
+    hint: 'plug the stick in and mount it, or make the folder',
+  })
+}
+
+/** Seconds that --expires names. */
+export function expiryOf(flags: OperatingFlags, standard: string): number {
+  const text = flags.expires ?? standard
+  const seconds = parseDuration(text)
+  if (seconds !== undefined) return seconds
+  throw new ClusterError('USAGE', `--expires ${text} is no time`, {
+    hint: 'write 90s, 15m, 12h, 7d or 52w, at most 100 years',
+  })
+}
+
+/** One of the actions that a command has, or USAGE. */
+export function actionOf<T extends string>(
+  command: string,
+  action: string | undefined,
+  actions: readonly T[],
+): T {
+  const found = actions.find((each) => each === action)
+  if (found !== undefined) return found
+  const close = action === undefined ? undefined : nearest(action, actions)
+  throw new ClusterError('USAGE', `${command} cannot ${action ?? 'do nothing'}`, {
+    hint: close === undefined ? `one of ${actions.join(', ')}` : `did you mean ${close}?`,
+  })
+}
+
+/** Throws for a flag that means nothing to this action; flags of no row are for all. */
+export function refuseStray(
+  command: string,
+  rows: Readonly<Record<string, readonly string[]>>,
+  flags: object,
+): void {
+  const action = command.split(' ').at(-1) ?? ''
+  for (const [name, value] of Object.entries(flags)) {
+    const actions = Object.hasOwn(rows, name) ? rows[name] : undefined
+    // cac gives true for a --no- flag that was not typed.
+    if (actions === undefined || value === undefined || actions.includes(action)) continue
+    if (name === 'coordinate' && value === true) continue
+    const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+    throw new ClusterError('USAGE', `${command} has no --${flag}`, {
+      hint: `it is for ${actions.join(', ')}`,
+    })
+  }
+}
+
+/** How a key stands, in one word. */
+export function stateOf(
+  kind: 'admission' | 'operator',
+  key: Uint8Array,
+  { notAfter }: { readonly notAfter: number },
+  revocations: readonly RevocationStatement[],
+): 'revoked' | 'expired' | 'valid' {
+  const isRevoked = revocations.some(
+    ({ body: { target } }) => target.kind === kind && Buffer.compare(target.key, key) === 0,
+  )
+  if (isRevoked) return 'revoked'
+  return notAfter < nowS() ? 'expired' : 'valid'
+}
+
+/** Writes a paper for members; on one of them its agent is given it, and tells the others. */
+export async function handOut(
+  file: string,
+  paper: Statement,
+  flags: OperatingFlags,
+  context: CommandContext,
+): Promise<void> {
+  putPrivate(file, paper.bytes)
+  await tellHandOut(file, paper, flags, context)
+}
+
+/** The same with one that is written already. */
+export async function tellHandOut(
+  file: string,
+  { bytes }: Statement,
+  flags: OperatingFlags,
+  context: CommandContext,
+): Promise<void> {
+  context.write(`written: ${escapeLine(file)}\n`)
+  const cluster = nodeIdOf(operatorFolder(flags, context).cluster().clusterId)
+  const here = await askIfThere<Status>({ ask: 'status' }, flags, context)
+  if (here?.cluster !== cluster) {
+    return context.write(
+      'No member knows of it yet. Copy it to one and run there: cluster-os statement add FILE\n',
+    )
+  }
+  const request = { ask: 'add', statements: [Buffer.from(bytes).toString('base64')] } as const
+  const { taken } = await askOnce<{ taken: readonly string[] }>(request, flags, context)
+  const [said = 'the agent said nothing of it'] = taken
+  if (IN_FORCE.includes(said))
+    return context.write('it is in force, and on its way to all members\n')
+  if (said.startsWith(NOT_KEPT)) return context.writeError(`${escapeLine(said)}\n`)
+  throw new ClusterError('ADMISSION', `members do not go by it: ${said}`, {
+    hint: 'who may sign it is told by: cluster-os operator list',
+  })
+}

@@ -1,0 +1,175 @@
+// cluster-os config apply: signs a document of desired state with an operator's key and gives it to
+// the agent of this machine, which tells all members. Where no agent is the signed document becomes
+// a file, which is applied on a member without any key. Not here: what it may say
+// (cluster/config/document.ts).
+import { NOT_KEPT, UNKNOWN_OPERATOR } from '../../cluster/agent/control/add-statement.ts'
+import { giveBlob } from '../../cluster/blobs/small-blobs.ts'
+import { type AskFlags, askIfThere, askOnce } from '../../cluster/client/control-client.ts'
+import { peersOf } from '../../cluster/client/gate-client.ts'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { parseDesired } from '../../cluster/config/document.ts'
+import type { KeptDocument } from '../../cluster/config/history.ts'
+import { readSigned, signedText } from '../../cluster/config/signed-file.ts'
+import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
+import { makeConfig } from '../../cluster/identity/issue.ts'
+import { suite } from '../../cluster/protocol/crypto/suite.ts'
+import { VARINT_MAX } from '../../cluster/protocol/encoding/bytes.ts'
+import type { ConfigStatement } from '../../cluster/protocol/statement.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { formatDiff } from '../../engine/output/text.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { readText } from '../../shared/sys/files.ts'
+import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
+import { refuseLosses } from './config-check.ts'
+
+export interface ConfigFlags extends OperatingFlags, AskFlags {
+  readonly json?: boolean
+  readonly replaces?: string
+}
+
+export async function applyConfig(
+  file: string | undefined,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  if (file === undefined) {
+    throw new ClusterError('USAGE', 'config apply needs a file', {
+      hint: 'begin with what is in force: cluster-os config show > cluster.yml',
+    })
+  }
+  const { signed, document } = readSigned(readText(file), file)
+  parseDesired(document, file)
+  const view = await askIfThere<ConfigView>({ ask: 'config' }, flags, context)
+  if (view === undefined) {
+    if (signed === undefined) return writeSigned(document, flags, context)
+    throw new ClusterError('AGENT', `${file} is signed, and no agent here takes it`, {
+      hint: 'copy it to a member and run there: cluster-os config apply FILE',
+    })
+  }
+  await refuseLosses(document, view, flags, context)
+  await applyDocument({ signed, document, name: file }, view, flags, context)
+  return 0
+}
+
+export interface NewDocument {
+  readonly document: string
+  /** What differences call it. */
+  readonly name: string
+  /** Where an operator has signed it elsewhere. */
+  readonly signed?: ConfigStatement | undefined
+}
+
+/** Signs it where nobody has, and hands it to the agent here. */
+export async function applyDocument(
+  { document, name, signed }: NewDocument,
+  view: ConfigView,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<void> {
+  const inForce = view.documents.at(-1)
+  // One that counts no more is signed again as it is.
+  if (inForce?.text === document && view.signed === view.version) {
+    return context.write(`this is in force already, as version ${inForce.version}\n`)
+  }
+  context.write(differenceTo(inForce, document, name, context))
+  const config = signed ?? (await sign(document, versionAfter(view), flags, context))
+  await handIn(config, document, view, flags, context)
+  context.write(`version ${config.body.version} is on its way to all members\n`)
+}
+
+/**
+ * Above all that people have seen here; but whoever stole a key may have signed the highest there
+ * is, and once the key is taken back that counts no more.
+ */
+function versionAfter({ signed = 0, version = 0 }: ConfigView): number {
+  const highest = Math.max(signed, version)
+  return (highest < VARINT_MAX ? highest : signed) + 1
+}
+
+async function sign(
+  document: string,
+  version: number,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<ConfigStatement> {
+  const folder = operatorFolder(flags, context)
+  const hand = await operatorHand(folder, folder.cluster(), flags, context)
+  const bytes = Buffer.from(document)
+  const digest = Buffer.from(suite.digest(bytes)).toString('hex')
+  return makeConfig(hand, { version, date: nowS(), document: digest, bytes: bytes.length })
+}
+
+/** The document first, so that it is there when members ask for it. */
+async function handIn(
+  config: ConfigStatement,
+  document: string,
+  { gate }: ConfigView,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<void> {
+  const peers = peersOf(gate.self, gate.folder)
+  try {
+    await giveBlob(peers, gate.self, config.body.document, Buffer.from(document))
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause)
+    throw new ClusterError('AGENT', `the agent does not take the document: ${reason}`, {
+      hint: 'cluster-os status warns of its gate',
+      cause,
+    })
+  } finally {
+    peers.close()
+  }
+  const statements = [Buffer.from(config.bytes).toString('base64')]
+  const { taken } = await askOnce<{ taken: readonly string[] }>(
+    { ask: 'add', statements },
+    flags,
+    context,
+  )
+  const [word = 'the agent said nothing of it'] = taken
+  if (word === 'taken' || word === 'known') return
+  if (word.startsWith(NOT_KEPT)) return context.writeError(`${word}\n`)
+  throw new ClusterError('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
+    hint: word.includes(UNKNOWN_OPERATOR)
+      ? 'make the operator known first: cluster-os statement add operator.statement, from its folder'
+      : 'look at what is in force now, and apply it again: cluster-os config diff FILE',
+  })
+}
+
+async function writeSigned(
+  document: string,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  const { replaces } = flags
+  const version = Number(replaces ?? Number.NaN) + 1
+  if (!Number.isSafeInteger(version) || version < 1 || version > VARINT_MAX) {
+    throw new ClusterError('USAGE', 'no agent here tells which version is in force', {
+      hint: 'name it: --replaces VERSION, 0 for the first; on a member: cluster-os config history',
+    })
+  }
+  const folder = operatorFolder(flags, context)
+  const file = folder.configFile(version)
+  refuseOverwrite(
+    [file],
+    flags.force === true,
+    `the next version is made with --replaces ${version}`,
+  )
+  const config = await sign(document, version, flags, context)
+  putPrivate(file, Buffer.from(signedText(config, document)))
+  context.write(
+    `written: ${escapeLine(file)}\n` +
+      'Copy it to any member and run there: cluster-os config apply FILE\n',
+  )
+  return 0
+}
+
+export function differenceTo(
+  before: KeptDocument | undefined,
+  after: string,
+  afterHeader: string,
+  { paint }: CommandContext,
+): string {
+  const beforeHeader = before === undefined ? 'nothing' : `version ${before.version}`
+  return formatDiff({ before: before?.text ?? '', after, beforeHeader, afterHeader }, paint)
+}

@@ -1,0 +1,84 @@
+// What a document of desired state would do to roles that run, looked at before it is signed: one
+// whose bundle nobody has would stop everywhere at once, and a floor that is left out would hold
+// for some members only. Not here: what a document may say (cluster/config/document.ts).
+
+import { isKeptBy } from '../../cluster/blobs/transfer.ts'
+import { compareVersions } from '../../cluster/bundles/bundle.ts'
+import type { AskFlags } from '../../cluster/client/control-client.ts'
+import { peersOf } from '../../cluster/client/gate-client.ts'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { type DesiredRole, parseDesired } from '../../cluster/config/document.ts'
+import type { Peers } from '../../cluster/gate/client.ts'
+import type { NodeId } from '../../cluster/protocol/encoding/node-id.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { systemClock, withLimit } from '../../shared/sys/clock.ts'
+import { askMembers } from '../node/members.ts'
+
+/** Who is asked for a bundle besides this member: each costs a connection. */
+const ASKED_MOST = 16
+const ASK_LIMIT_MS = 10_000
+
+export async function refuseLosses(
+  document: string,
+  view: ConfigView,
+  flags: AskFlags,
+  context: CommandContext,
+): Promise<void> {
+  const roles = [...parseDesired(document, 'the document').roles.values()]
+  for (const role of roles) refuseLowerFloor(role, view)
+  const before = runBy(view)
+  const isNew = ({ bundle, isOff }: DesiredRole): boolean =>
+    bundle !== undefined && !isOff && !before.includes(bundle)
+  if (!roles.some(isNew)) return
+  const { self, folder } = view.gate
+  const members = await askMembers(flags, context)
+  const others = members.filter(({ isSelf, state }) => !isSelf && state === 'alive')
+  const asked = others.slice(0, ASKED_MOST).map(({ id }) => id)
+  const peers = peersOf(self, folder)
+  try {
+    for (const { name, bundle = '' } of roles.filter(isNew)) {
+      const isKept = (await areKept(bundle, [self], peers)) || (await areKept(bundle, asked, peers))
+      if (isKept) continue
+      const message = `no member that was asked has the bundle of ${name}, ${bundle.slice(0, 12)}`
+      throw new ClusterError('DESIRED', message, {
+        hint: 'give it to them first, or the role rests everywhere: cluster-os bundle push FILE',
+      })
+    }
+  } finally {
+    peers.close()
+  }
+}
+
+/** Bundles of roles that are on by what is in force. */
+function runBy({ documents }: ConfigView): (string | undefined)[] {
+  const inForce = parseDesired(documents.at(-1)?.text ?? '', 'what is in force')
+  return [...inForce.roles.values()].flatMap(({ bundle, isOff }) => (isOff ? [] : [bundle]))
+}
+
+const isLate = (): Error => new Error('late')
+
+/** Whether one of them has it. */
+async function areKept(digest: string, ids: readonly NodeId[], peers: Peers): Promise<boolean> {
+  const answers = ids.map(async (id) => {
+    if (!(await isKeptBy(peers, id, digest))) throw new Error('missing')
+  })
+  return withLimit(systemClock, Promise.any(answers), ASK_LIMIT_MS, isLate).then(
+    () => true,
+    () => false,
+  )
+}
+
+/** Members that know of the higher one keep to it for good, and who joins would not. */
+function refuseLowerFloor({ name, floor }: DesiredRole, { floors }: ConfigView): void {
+  const before = floors[name]
+  if (before === undefined || compareVersions(floor ?? '0.0.0', before) >= 0) return
+  const now = floor === undefined ? 'none' : floor
+  throw new ClusterError(
+    'DESIRED',
+    `the floor of ${name} is ${before}, and the document has ${now}`,
+    {
+      hint: `write "floor: ${before}"; to go back, give the older files a higher version: docs/cluster/roles.md`,
+    },
+  )
+}

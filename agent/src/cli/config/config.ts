@@ -1,0 +1,88 @@
+// cluster-os config: what the cluster is to be, as an operator has said it: what is in force, what
+// was, and how they differ. Not here: applying another (config-apply.ts), and what a document may
+// say (cluster/config/document.ts).
+
+import { askOnce } from '../../cluster/client/control-client.ts'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { parseDesired } from '../../cluster/config/document.ts'
+import type { KeptDocument } from '../../cluster/config/history.ts'
+import { utcText } from '../../cluster/identity/dates.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { readText } from '../../shared/sys/files.ts'
+import { actionOf, refuseStray } from '../common/operator-keys.ts'
+import { CONFIG_ACTIONS } from '../common/options.ts'
+import { table } from '../common/table.ts'
+import { applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
+
+/** Flags that mean something to some actions only. */
+const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
+  cluster: ['apply'],
+  passwordFile: ['apply'],
+  force: ['apply'],
+  replaces: ['apply'],
+  json: ['show', 'history'],
+}
+
+/** `which`: a file, or a version of the history. Answers the exit code. */
+export async function configCommand(
+  action: string | undefined,
+  which: string | undefined,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  const act = actionOf('config', action, CONFIG_ACTIONS)
+  refuseStray(`config ${act}`, OWN_FLAGS, flags)
+  if (act === 'apply') return applyConfig(which, flags, context)
+  const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
+  if (view.warning !== undefined) context.writeError(`warning: ${view.warning}\n`)
+  if (act === 'history') history(view, flags, context)
+  else if (act === 'show') show(which, view, flags, context)
+  else diff(which, view, context)
+  return 0
+}
+
+function history({ documents }: ConfigView, { json }: ConfigFlags, context: CommandContext): void {
+  const newest = documents.toReversed()
+  if (json === true) return context.write(`${JSON.stringify(newest, null, 2)}\n`)
+  const rows = newest.map(({ version, date, operator, digest }) => [
+    String(version),
+    utcText(date),
+    operator,
+    digest.slice(0, 16),
+  ])
+  context.write(`${table([['VERSION', 'SIGNED', 'OPERATOR', 'SHA256'], ...rows])}\n`)
+}
+
+/** What is shown can be changed and applied, byte for byte. */
+function show(
+  which: string | undefined,
+  view: ConfigView,
+  { json }: ConfigFlags,
+  context: CommandContext,
+): void {
+  const shown = which === undefined ? view.documents.at(-1) : versionOf(which, view)
+  if (json === true) context.write(`${JSON.stringify(shown ?? null, null, 2)}\n`)
+  else context.write(shown?.text ?? '# nobody has configured this cluster\n')
+}
+
+/** What a file would change; what has changed since a version; or what the last one has changed. */
+function diff(which: string | undefined, view: ConfigView, context: CommandContext): void {
+  const inForce = view.documents.at(-1)
+  if (which !== undefined && !/^\d+$/.test(which)) {
+    const text = readText(which)
+    parseDesired(text, which)
+    return context.write(differenceTo(inForce, text, which, context))
+  }
+  const before = which === undefined ? view.documents.at(-2) : versionOf(which, view)
+  const header = `version ${inForce?.version ?? 0}`
+  context.write(differenceTo(before, inForce?.text ?? '', header, context))
+}
+
+function versionOf(which: string, { documents }: ConfigView): KeptDocument {
+  const found = documents.findLast(({ version }) => String(version) === which)
+  if (found !== undefined) return found
+  throw new ClusterError('USAGE', `this member has no version ${which}`, {
+    hint: 'those that it has: cluster-os config history',
+  })
+}

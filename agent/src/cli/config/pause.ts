@@ -1,0 +1,76 @@
+// cluster-os pause, unpause: has coordinators leave a role alone for a time. It is part of the
+// desired state, so an operator signs it, and whichever node coordinates keeps to it. Not here:
+// what is changed in the document (cluster/config/pause.ts).
+
+import { askOnce } from '../../cluster/client/control-client.ts'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { parseDesired } from '../../cluster/config/document.ts'
+import { withPause } from '../../cluster/config/pause.ts'
+import { parseDuration, utcText } from '../../cluster/identity/dates.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { nowS } from '../common/operator-keys.ts'
+import { applyDocument, type ConfigFlags } from './config-apply.ts'
+
+export interface PauseFlags extends ConfigFlags {
+  readonly for?: string
+}
+
+export async function pauseCommand(
+  role: string | undefined,
+  flags: PauseFlags,
+  context: CommandContext,
+): Promise<number> {
+  const seconds = parseDuration(flags.for ?? '')
+  if (role === undefined || seconds === undefined) {
+    const isMissing = role === undefined || flags.for === undefined
+    const message = isMissing ? 'pause needs a role and a time' : `${flags.for} is no time`
+    throw new ClusterError('USAGE', message, {
+      hint: 'cluster-os pause mesh --for 2h; 90s, 15m, 7d and 52w are times too',
+    })
+  }
+  const untilS = nowS() + seconds
+  const until = new Date(untilS * 1000).toISOString().replace('.000Z', 'Z')
+  await change(role, until, flags, context)
+  context.write(
+    `${role} is left alone until ${utcText(untilS)}; before: cluster-os unpause ${role}\n`,
+  )
+  return 0
+}
+
+export async function unpauseCommand(
+  role: string | undefined,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  if (role === undefined) {
+    throw new ClusterError('USAGE', 'unpause needs a role', { hint: 'see: cluster-os roles' })
+  }
+  await change(role, undefined, flags, context)
+  return 0
+}
+
+async function change(
+  role: string,
+  until: string | undefined,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<void> {
+  const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
+  if (view.signed !== undefined && view.signed !== view.version) {
+    throw new ClusterError('DESIRED', `version ${view.signed} is not in force here yet`, {
+      hint: 'try again in a moment; what keeps it is told by: cluster-os status',
+    })
+  }
+  const text = view.documents.at(-1)?.text ?? ''
+  const said = parseDesired(text, 'the desired state').roles.get(role)
+  if (said === undefined) {
+    throw new ClusterError('USAGE', `the desired state has no role ${role}`, {
+      hint: 'see: cluster-os config show',
+    })
+  }
+  if (until === undefined && said.pausedUntilMs === undefined) {
+    return context.write(`${role} is not paused\n`)
+  }
+  await applyDocument({ document: withPause(text, role, until), name: role }, view, flags, context)
+}

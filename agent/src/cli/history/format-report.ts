@@ -1,0 +1,149 @@
+// Reports of coordinators' rounds for people: what one came to, and each of its lines. Not here:
+// whence reports come (runs.ts), and terminals, which what is told here may still steer.
+import { isSignedReport } from '../../cluster/reconciler/reports/handlers.ts'
+import { type ReportLine, readReport } from '../../cluster/reconciler/reports/parse.ts'
+import type { ReportEvent } from '../../cluster/reconciler/reports/round-report.ts'
+import { isRunOf } from '../../cluster/reconciler/reports/run-id.ts'
+import type { Diff } from '../../engine/modules/common/module.ts'
+import { diffText } from '../../engine/plan/diff.ts'
+import { Unknown } from '../../shared/value/value.ts'
+
+export interface Told {
+  readonly run: string
+  readonly lines: readonly ReportLine[]
+  /** By the member that coordinated, and it is the report of this run. */
+  readonly isSigned: boolean
+}
+
+export function readTold(run: string, text: string): Told {
+  const lines = readReport(text)
+  const begin = lines.find((line) => line.kind === 'begin')
+  const isSigned =
+    begin?.run === run && isRunOf(begin.coordinator, run) && isSignedReport(text, begin.coordinator)
+  return { run, lines, isSigned }
+}
+
+/** The state of a round without an end, whose coordinator may be gone. */
+export const OPEN = 'under way, or broken off'
+
+type Event = Extract<ReportLine, { kind: 'event' }>
+
+/** `missed`: members that could not be reached. */
+export function sumOf({ run, lines, isSigned }: Told) {
+  const begin = lines.find((line) => line.kind === 'begin')
+  const hostsOf = (isOne: (event: Event) => boolean): string[] => [
+    ...new Set(lines.flatMap((line) => (line.kind === 'event' && isOne(line) ? [line.host] : []))),
+  ]
+  const end = lines.find((line) => line.kind === 'end')
+  return {
+    run,
+    role: begin?.role ?? '-',
+    coordinator: begin?.hostname ?? '-',
+    term: begin?.term ?? 0,
+    changed: lines.filter(isDone).length,
+    failed: hostsOf(isFailure),
+    missed: hostsOf(({ event }) => event === 'lost'),
+    state: end === undefined ? OPEN : isSigned ? 'ended' : 'ended, NOT SIGNED',
+  }
+}
+
+function isDone(line: ReportLine): boolean {
+  return line.kind === 'event' && line.event === 'task' && line.status === 'changed'
+}
+
+function isFailure(line: Event): boolean {
+  return line.event === 'settled' && line.failure !== undefined
+}
+
+/**
+ * Those from a place on. The task that failed has its own line; what is told of its machine does
+ * not repeat that.
+ */
+export function tellLines(lines: readonly ReportLine[], from = 0): string[] {
+  return lines.slice(from).map((line) => {
+    if (line.kind !== 'event' || line.event !== 'settled' || line.did === 'rested') {
+      return tellLine(line)
+    }
+    const own = lines.flatMap((each) =>
+      each.kind === 'event' && each.host === line.host ? [each] : [],
+    )
+    return isTold(line.failure, own) ? `${timeOf(line)} ${line.host} has failed` : tellLine(line)
+  })
+}
+
+/** Whether a failed task among these says as much. */
+export function isTold(failure: string | undefined, events: readonly ReportEvent[]): boolean {
+  return events.some(
+    (event) =>
+      event.event === 'task' && `${event.task}: ${event.message ?? event.status}` === failure,
+  )
+}
+
+const timeOf = ({ atMs }: { readonly atMs: number }): string =>
+  new Date(atMs).toISOString().slice(11, 19)
+
+export function tellLine(line: ReportLine): string {
+  if (line.kind === 'signature') return ''
+  const at = timeOf(line)
+  if (line.kind === 'begin') {
+    const { run, hostname, role, term } = line
+    return `${run}: ${hostname} ${term === 0 ? 'by itself' : `coordinates, term ${term}`}: ${role}`
+  }
+  if (line.kind === 'end') return `${at} end, exit code ${line.exitCode}`
+  return `${at} ${line.host} ${tellEvent(line)}`
+}
+
+export function tellEvent(event: ReportEvent): string {
+  switch (event.event) {
+    case 'task': {
+      const restored = event.restored === true ? ' (done before)' : ''
+      const message = event.message === undefined ? '' : `: ${event.message}`
+      return `${event.status}${restored}: ${event.task}${message}${diffsText(event.diff)}`
+    }
+    case 'again':
+      return event.command ? `may have run before: ${event.task}` : `looks again: ${event.task}`
+    case 'owed':
+      return `handlers were left: ${event.handlers.join(', ')}`
+    case 'lost':
+      return `not done: ${event.message}`
+    case 'working':
+      return 'is still at work, and is not waited for'
+    case 'refused':
+      return `refused: ${event.message}`
+    case 'settled':
+      return settledText(event)
+  }
+}
+
+function settledText(event: Extract<ReportEvent, { event: 'settled' }>): string {
+  if (event.did !== 'rested') {
+    return event.failure === undefined ? 'is as it should be' : `failed: ${event.failure}`
+  }
+  const { isQuarantined, untilMs, failure } = event
+  const until = new Date(untilMs).toISOString().slice(11, 19)
+  return `${isQuarantined ? 'is quarantined until' : 'is tried again at'} ${until}: ${failure}`
+}
+
+function diffsText(diffs: unknown): string {
+  if (!Array.isArray(diffs)) return ''
+  return diffs.map((diff) => `\n${diffText(readDiff(diff)) ?? ''}`).join('')
+}
+
+/** As engine/output/json.ts tells it; what is unknown has its reason. */
+function readDiff(diff: unknown): Diff {
+  const told = (diff ?? {}) as Readonly<Record<string, unknown>>
+  const word = (name: string): string => {
+    const value = told[name]
+    return typeof value === 'string' ? value : ''
+  }
+  const side = (name: string): string | Unknown => {
+    const reason = (told[name] as { unknown?: unknown } | null | undefined)?.unknown
+    return typeof reason === 'string' ? new Unknown(reason, '') : word(name)
+  }
+  return {
+    before: side('before'),
+    after: side('after'),
+    beforeHeader: word('before_header'),
+    afterHeader: word('after_header'),
+  }
+}

@@ -1,0 +1,148 @@
+// cluster-os runs, logs: what coordinators have done, from any member: the latest rounds as a
+// table, or one with its changes and their differences, and what follows it as it happens. Not
+// here: how reports are found (fetch-reports.ts) and told (format-report.ts).
+
+import type { AskFlags } from '../../cluster/client/control-client.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeJson, escapeText } from '../../engine/output/escape.ts'
+import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { table } from '../common/table.ts'
+import { rolesRun } from '../node/roles.ts'
+import { type Kept, openRounds, type Rounds, unknownRun } from './fetch-reports.ts'
+import { OPEN, sumOf, tellLines } from './format-report.ts'
+
+export interface RunsFlags extends AskFlags {
+  readonly json?: boolean
+  readonly follow?: boolean
+}
+
+/** So many of the latest are listed. */
+const SHOWN = 20
+const FOLLOW_MS = 500
+
+export async function runsCommand(
+  run: string | undefined,
+  flags: RunsFlags,
+  context: CommandContext,
+): Promise<number> {
+  const rounds = await openRounds(flags, context)
+  try {
+    if (run !== undefined) await new Showing(rounds, flags, context).one(run)
+    else if (flags.follow === true) await new Showing(rounds, flags, context).latest()
+    else await list(rounds, flags, context)
+    return 0
+  } finally {
+    rounds.close()
+  }
+}
+
+export async function logsCommand(
+  role: string | undefined,
+  flags: RunsFlags,
+  context: CommandContext,
+): Promise<number> {
+  const rounds = await openRounds(flags, context)
+  try {
+    await new Showing(rounds, flags, context).latest(role)
+    return 0
+  } finally {
+    rounds.close()
+  }
+}
+
+async function list(rounds: Rounds, flags: RunsFlags, context: CommandContext): Promise<void> {
+  const latest = (await rounds.kept()).slice(-SHOWN)
+  const sums = await Promise.all(latest.map(async (kept) => sumOf(await rounds.told(kept))))
+  const told = sums.map((one, at) => {
+    // A role has one round at a time.
+    const isOver = sums.slice(at + 1).some(({ role }) => role === one.role)
+    return one.state === OPEN && isOver ? { ...one, state: 'broken off' } : one
+  })
+  if (flags.json === true) return context.write(`${escapeJson(JSON.stringify(told, null, 2))}\n`)
+  const rows = told.map(({ run, role, coordinator, term, changed, failed, missed, state }) => [
+    run,
+    role,
+    coordinator,
+    String(term),
+    String(changed),
+    failed.join(' ') || '-',
+    missed.join(' ') || '-',
+    state,
+  ])
+  const head = ['RUN', 'ROLE', 'COORDINATOR', 'TERM', 'CHANGED', 'FAILED', 'NOT REACHED', 'STATE']
+  context.write(`${table([head, ...rows])}\n`)
+}
+
+/** Rounds line by line, each line once. */
+class Showing {
+  readonly #rounds: Rounds
+  readonly #flags: RunsFlags
+  readonly #context: CommandContext
+  /** Of each run that was shown, bytes and lines of it. */
+  readonly #shown = new Map<string, { readonly bytes: number; readonly lines: number }>()
+  #last: string | undefined
+
+  constructor(rounds: Rounds, flags: RunsFlags, context: CommandContext) {
+    this.#rounds = rounds
+    this.#flags = flags
+    this.#context = context
+  }
+
+  /** With --follow until it has ended. */
+  async one(run: string): Promise<void> {
+    do {
+      const kept = (await this.#rounds.kept()).find((each) => each.run === run)
+      if (kept === undefined) throw unknownRun(run)
+      if (await this.#show(kept)) return
+      if (!this.#shown.has(run)) throw unknownRun(run)
+    } while (await this.#goesOn())
+  }
+
+  /** With --follow all that come after it too: a coordinator that was lost ends none. */
+  async latest(role?: string): Promise<void> {
+    const [...before] = await this.#rounds.kept(role)
+    const last = before.pop()
+    if (last === undefined) {
+      // One that is run no more may have been.
+      await rolesRun(role, this.#flags, this.#context)
+      this.#context.writeError('No coordinator had anything to do yet.\n')
+    } else await this.#show(last)
+    const old = new Set(before.map(({ run }) => run))
+    while (await this.#goesOn()) {
+      for (const kept of await this.#rounds.kept(role)) {
+        if (!old.has(kept.run)) await this.#show(kept)
+      }
+    }
+  }
+
+  async #goesOn(): Promise<boolean> {
+    if (this.#flags.follow !== true) return false
+    await pause(systemClock, FOLLOW_MS)
+    return !this.#context.signal.aborted
+  }
+
+  /** What is new of it; true once it has ended. */
+  async #show(kept: Kept): Promise<boolean> {
+    const { run, copies } = kept
+    const bytes = copies[0]?.bytes ?? 0
+    const before = this.#shown.get(run) ?? { bytes: 0, lines: 0 }
+    if (bytes <= before.bytes) return false
+    const told = await this.#rounds.told(kept)
+    const lines = told.lines.filter(({ kind }) => kind !== 'signature')
+    if (lines.length > 0) this.#shown.set(run, { bytes, lines: lines.length })
+    const isJson = this.#flags.json === true
+    // Rounds of several roles may go on at the same time.
+    if (before.lines > 0 && this.#last !== run && !isJson) this.#context.write(`${run}:\n`)
+    this.#last = run
+    const texts = isJson
+      ? lines.slice(before.lines).map((line) => escapeJson(JSON.stringify(line)))
+      : // No words of a member begin a line of their own.
+        tellLines(lines, before.lines).map((text) => escapeText(text).replaceAll('\n', '\n  '))
+    for (const text of texts) this.#context.write(`${text}\n`)
+    const isOver = lines.some(({ kind }) => kind === 'end')
+    if (isOver && !told.isSigned && this.#flags.follow !== true) {
+      this.#context.writeError('its coordinator has not signed this\n')
+    }
+    return isOver
+  }
+}

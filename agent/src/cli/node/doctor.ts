@@ -1,0 +1,99 @@
+// cluster-os doctor: what is wrong with this node's place in its cluster, and how to mend it; also
+// where the agent does not run. Exit code 0: nothing is wrong, 1: something is. Not here: the rules
+// for a running agent (cluster/agent/control/doctor.ts).
+import type { Diagnosis } from '../../cluster/agent/control/doctor.ts'
+import { type AskFlags, agentSocket, askOnce } from '../../cluster/client/control-client.ts'
+import { Store } from '../../cluster/identity/files/node-store.ts'
+import { seedAt } from '../../cluster/node/join.ts'
+import { readSettings, SETTINGS_FILE, socketOf } from '../../cluster/node/settings.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError, formatWhere } from '../../shared/errors.ts'
+import { fileKind } from '../../shared/sys/files.ts'
+import { silentTunnels } from './doctor-tunnels.ts'
+
+export interface DoctorFlags extends AskFlags {
+  readonly settings?: string
+  readonly json?: boolean
+}
+
+export async function doctorCommand(flags: DoctorFlags, context: CommandContext): Promise<number> {
+  const found = (await ofAgent(flags, context)) ?? withoutAgent(flags)
+  const isWell = found.every(({ isNote }) => isNote === true)
+  if (flags.json === true) {
+    context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)
+  } else {
+    if (isWell) context.write('nothing is wrong that can be seen from here\n')
+    for (const { what, mend, isNote } of found) {
+      const [before, after] = isNote === true ? ['by the way: ', ''] : ['', 'to mend it: ']
+      context.write(`${before}${escapeLine(what)}\n  ${after}${escapeLine(mend)}\n`)
+    }
+  }
+  return isWell ? 0 : 1
+}
+
+async function ofAgent(
+  { socket, settings }: DoctorFlags,
+  context: CommandContext,
+): Promise<readonly Diagnosis[] | undefined> {
+  // The settings that are named say which agent is meant, whatever the environment says.
+  const path = socket ?? (settings === undefined ? undefined : socketOf(settings))
+  const flags: AskFlags = path === undefined ? {} : { socket: path }
+  try {
+    const told = await askOnce<{ found: readonly Diagnosis[] }>({ ask: 'doctor' }, flags, context)
+    const silent = await silentTunnels(flags, context).catch(() => [])
+    // Of an agent that was found by its socket alone it is not known where its settings are.
+    const isUsual = settings === undefined && agentSocket(flags, context) === socketOf()
+    const file = isUsual ? SETTINGS_FILE : settings
+    return [...(file === undefined ? [] : faultsOf(file)), ...told.found, ...silent]
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === 'AGENT') return undefined
+    throw error
+  }
+}
+
+/** Settings that a running agent has refused would keep the next one from starting. */
+function faultsOf(settings: string): Diagnosis[] {
+  try {
+    readSettings(settings)
+    return []
+  } catch (error) {
+    return [refusal(error)]
+  }
+}
+
+function refusal(error: unknown): Diagnosis {
+  if (!(error instanceof ClusterError)) throw error
+  const place = error.where === undefined ? '' : `${formatWhere(error.where)}: `
+  return { what: place + error.message, mend: error.hint ?? 'see docs/reference/errors.md' }
+}
+
+/** The agent does not answer: what would hold it up? */
+function withoutAgent(flags: DoctorFlags): Diagnosis[] {
+  try {
+    const settings = readSettings(flags.settings ?? SETTINGS_FILE)
+    const store = new Store(settings.identity)
+    const isMember = store.membership() !== undefined
+    if (!isMember && fileKind(settings.seed) === undefined) {
+      return [
+        {
+          what: `this machine belongs to no cluster, and there is no seed at ${settings.seed}`,
+          mend: 'put a seed there: cluster-os seed create -o seed.yml where the cluster is kept',
+        },
+      ]
+    }
+    // For what they throw: the seed is damaged or another user's, or so is the node's own key.
+    if (!isMember) seedAt(settings.seed)
+    store.hasIdentity()
+  } catch (error) {
+    return [refusal(error)]
+  }
+  return [
+    {
+      what: 'the agent does not run, or does not answer on its socket',
+      mend:
+        'after cluster-os leave that is as it should be; else, or to come back: ' +
+        'systemctl restart cluster-os; journalctl -u cluster-os may say why',
+    },
+  ]
+}

@@ -1,0 +1,224 @@
+// status, members, member, events, leave: what the agent of this machine knows of its cluster.
+// Names and texts of other nodes are escaped before they are shown. Not here: the asking.
+import type { Status, TimedEvent } from '../../cluster/agent/control/server.ts'
+import { type AskFlags, ask, askOnce } from '../../cluster/client/control-client.ts'
+import type { MemberView } from '../../cluster/node/member-view.ts'
+import { nameOf, type RoleView } from '../../cluster/node/role-view.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { fileKind } from '../../shared/sys/files.ts'
+import { table } from '../common/table.ts'
+
+export interface MembersFlags extends AskFlags {
+  readonly json?: boolean
+  readonly watch?: boolean
+}
+
+export async function statusCommand(flags: MembersFlags, context: CommandContext): Promise<number> {
+  const told = await askOnce<Status>({ ask: 'status' }, flags, context)
+  const status = { ...told, warnings: [...told.warnings, ...rootKeyWarnings(told)] }
+  if (flags.json === true) {
+    context.write(json(status))
+    return 0
+  }
+  const counts = Object.entries(status.members).map(([state, count]) => `${count} ${state}`)
+  const rows = [
+    ['node', status.id],
+    ['cluster', status.cluster],
+    ['stage', status.stage],
+    ['members', counts.join(', ')],
+    ['view', status.view],
+    ['addresses', status.addresses.join(' ')],
+    ...status.roles.map((role) => ['role', inShort(role)]),
+    ['since', new Date(status.sinceMs).toISOString()],
+    ...status.warnings.map((warning) => ['warning', warning]),
+  ]
+  context.write(`${table(rows)}\n`)
+  return 0
+}
+
+/** `mesh: node2, term 3`. */
+function inShort({ role, coordinator, term, isGone }: RoleView): string {
+  if (coordinator === undefined) return `${role}: nobody`
+  return `${role}: ${nameOf(coordinator)}${isGone === true ? ' (gone)' : ''}, term ${term}`
+}
+
+/** Looked for here, as the agent sees no folder of a person. */
+function rootKeyWarnings({ rootKeyPlaces }: Status): string[] {
+  return rootKeyPlaces
+    .filter((place) => fileKind(place) !== undefined)
+    .map((place) => `the root key lies on this member, at ${place}: move it to where none is`)
+}
+
+const WATCH_MS = 1000
+
+export async function membersCommand(
+  flags: MembersFlags,
+  context: CommandContext,
+): Promise<number> {
+  let before = ''
+  do {
+    const members = await askMembers(flags, context)
+    const shown = flags.json === true ? json(members) : `${table(memberRows(members))}\n`
+    if (shown !== before) context.write(shown)
+    before = shown
+    if (flags.watch === true) await pause(systemClock, WATCH_MS)
+  } while (flags.watch === true && !context.signal.aborted)
+  return 0
+}
+
+export async function memberCommand(
+  name: string | undefined,
+  flags: MembersFlags,
+  context: CommandContext,
+): Promise<number> {
+  if (name === undefined) {
+    throw new ClusterError('USAGE', 'member needs a node', { hint: 'cluster-os member NAME' })
+  }
+  const member = await memberNamed(name, flags, context)
+  if (flags.json === true) context.write(json(member))
+  else context.write(`${table(detailRows(member))}\n`)
+  return 0
+}
+
+/**
+ * A member by its hostname, its id, or the beginning of one that has so many digits at least; USAGE
+ * where it is not one. Of several that are called so it is the one that is there, unless more than
+ * one digit is wanted, as where a mistake cannot be taken back.
+ */
+export async function memberNamed(
+  name: string,
+  flags: AskFlags,
+  context: CommandContext,
+  leastDigits = 1,
+): Promise<MemberView> {
+  const members = await askMembers(flags, context)
+  // Names such as db1 are digits of an id too.
+  const called = members.filter(({ hostname }) => hostname === name)
+  const all = called.length > 0 ? called : members.filter(beginsWith(name, leastDigits))
+  const present = leastDigits > 1 ? [] : all.filter(isPresent)
+  const found = present.length > 0 ? present : all
+  const [member, other] = found
+  if (member === undefined) {
+    const digits =
+      leastDigits > 1
+        ? `; of an id at least ${leastDigits} digits are wanted here, and all where it was revoked`
+        : ''
+    throw new ClusterError('USAGE', `there is no member ${name}`, {
+      hint: `names and ids are listed by: cluster-os members${digits}`,
+    })
+  }
+  if (other !== undefined) {
+    throw new ClusterError('USAGE', `${found.length} members are called ${name}`, {
+      hint: `name one by its id: ${idsOf(found)}`,
+    })
+  }
+  return member
+}
+
+export async function eventsCommand(flags: MembersFlags, context: CommandContext): Promise<number> {
+  for await (const event of ask<TimedEvent>({ ask: 'events' }, flags, context)) {
+    context.write(flags.json === true ? json(event, 0) : `${escapeLine(tell(event))}\n`)
+  }
+  return 0
+}
+
+export async function leaveCommand(flags: MembersFlags, context: CommandContext): Promise<number> {
+  await askOnce({ ask: 'leave' }, flags, context)
+  context.write('left the cluster until it is started again: systemctl start cluster-os\n')
+  return 0
+}
+
+export async function askMembers(flags: AskFlags, context: CommandContext): Promise<MemberView[]> {
+  const members: MemberView[] = []
+  for await (const member of ask<MemberView>({ ask: 'members' }, flags, context)) {
+    members.push(member)
+  }
+  return members
+}
+
+function idsOf(members: readonly MemberView[]): string {
+  return members.map(({ id, state }) => `${shortened(id)} (${state})`).join(', ')
+}
+
+function isPresent({ state }: MemberView): boolean {
+  return state === 'alive' || state === 'suspect'
+}
+
+function shortened(id: string): string {
+  return id.slice(0, 20)
+}
+
+function beginsWith(name: string, leastDigits: number): (member: MemberView) => boolean {
+  const digits = name.replace(/^ed25519:/, '')
+  return ({ id }) => digits.length >= leastDigits && id.startsWith(`ed25519:${digits}`)
+}
+
+function memberRows(members: readonly MemberView[]): string[][] {
+  const rows = members.map((member) => [
+    `${member.hostname || '-'}${member.isSelf ? ' *' : ''}`,
+    shortened(member.id),
+    member.state,
+    member.addresses[0] ?? '-',
+    member.roles.join(',') || '-',
+    isPresent(member) ? member.health.join(', ') || 'healthy' : '-',
+  ])
+  return [['NAME', 'NODE', 'STATE', 'ADDRESS', 'ROLES', 'STATUS'], ...rows]
+}
+
+function detailRows(member: MemberView): string[][] {
+  const { details } = member
+  const gpus = details?.gpus?.map(({ model, memoryBytes }) => sized(model, memoryBytes)) ?? []
+  const disks = details?.disks?.map(({ name, bytes }) => sized(name, bytes)) ?? []
+  const speeds = Object.entries(details?.network ?? {}).map(([name, speed]) => `${name} ${speed}`)
+  const labels = Object.entries(details?.labels ?? {}).map(([name, value]) => `${name}=${value}`)
+  return [
+    ['node', member.id],
+    ['name', member.hostname || '-'],
+    ['state', member.state],
+    ['status', member.health.join(', ') || 'healthy'],
+    ['start', `${member.boot}.${member.incarnation}`],
+    ['addresses', member.addresses.join(' ') || '-'],
+    ['overlay', [member.overlayIpv4 ?? [], member.overlayIpv6].flat().join(' ')],
+    ...(member.twinAddresses === undefined
+      ? []
+      : [['also at', `${member.twinAddresses.join(' ')}: two machines use its identity`]]),
+    ['roles', member.roles.join(', ') || '-'],
+    ['coordinator', member.mayCoordinate ? 'may be' : 'may not be'],
+    ['cpu', `${details?.cpu?.cores ?? '?'} x ${details?.cpu?.model ?? '?'}`],
+    ['memory', size(details?.memory?.bytes)],
+    ['gpus', gpus.join(', ') || '-'],
+    ['disks', disks.join(', ') || '-'],
+    ['network', speeds.length > 0 ? `${speeds.join(', ')} Mbit/s` : '-'],
+    ['labels', labels.join(', ') || '-'],
+    ['agent', member.agentDigest ?? '-'],
+  ]
+}
+
+/** `sda 931.5 GiB`; the size is left out where it is not known. */
+function sized(name = 'unknown', bytes?: number): string {
+  return bytes === undefined ? name : `${name} ${size(bytes)}`
+}
+
+function size(bytes: number | undefined): string {
+  return typeof bytes === 'number' ? `${(bytes / 2 ** 30).toFixed(1)} GiB` : '?'
+}
+
+function tell(event: TimedEvent): string {
+  if (event.kind === 'conflict') {
+    return `${event.at} this identity is in use on another machine: ${event.twinAddresses.join()}`
+  }
+  const { hostname, id } = event
+  const who = hostname === undefined || hostname === '' ? id : `${hostname} (${shortened(id)})`
+  if (event.kind === 'updated') return `${event.at} ${who} has a new record`
+  if (event.kind === 'equivocal') return `${event.at} ${who} has signed two records of one version`
+  const reason = event.reason === undefined ? '' : `; ${event.reason}`
+  const before = event.before === undefined ? '' : `, was ${event.before}`
+  return `${event.at} ${who} is ${event.state}${before}${reason}`
+}
+
+function json(value: unknown, indent = 2): string {
+  return `${escapeJson(JSON.stringify(value, null, indent))}\n`
+}

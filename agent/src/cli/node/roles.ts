@@ -1,0 +1,82 @@
+// roles, role: who coordinates what, and how a person hands it to another node. Not here: naming
+// other voters (cli/operator/voters.ts).
+
+import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
+import { VOTERS } from '../../cluster/election/reconfiguration.ts'
+import { nameOf, type RolesView, type RoleView } from '../../cluster/node/role-view.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { table } from '../common/table.ts'
+import { memberNamed } from './members.ts'
+
+export interface RolesFlags extends AskFlags {
+  readonly json?: boolean
+}
+
+export async function rolesCommand(flags: RolesFlags, context: CommandContext): Promise<number> {
+  const view = await askOnce<RolesView>({ ask: 'roles' }, flags, context)
+  if (flags.json === true) context.write(`${JSON.stringify(view, null, 2)}\n`)
+  else {
+    const head = ['ROLE', 'COORDINATOR', 'TERM', 'LEASE', 'SINCE', 'WHY', 'PAUSED UNTIL']
+    const voters = view.voters.map((voter) => `${nameOf(voter)}${voter.isHere ? '' : ' (gone)'}`)
+    context.write(`${table([head, ...view.roles.map(rowOf)])}\n`)
+    context.write(`Voters: ${escapeLine(voters.join(', ') || 'nobody yet')}\n`)
+  }
+  return 0
+}
+
+/** One role, or all that the cluster runs; USAGE where it does not run that one. */
+export async function rolesRun(
+  role: string | undefined,
+  flags: AskFlags,
+  context: CommandContext,
+): Promise<readonly RoleView[]> {
+  const { roles } = await askOnce<RolesView>({ ask: 'roles' }, flags, context)
+  const found = roles.filter((each) => each.role === (role ?? each.role) && each.role !== VOTERS)
+  if (role === undefined || found.length > 0) return found
+  throw new ClusterError('USAGE', `the cluster runs no role ${role}`, {
+    hint: 'see: cluster-os roles',
+  })
+}
+
+/** Why there was an election. */
+const REASONS: Readonly<Record<string, string>> = {
+  vacant: 'no coordinator was known',
+  lost: 'its coordinator was gone',
+  resigned: 'its coordinator gave it up',
+  moved: 'it was handed over',
+  raised: 'a member knew a later term',
+}
+
+function rowOf(view: RoleView): string[] {
+  const { role, coordinator, term, leaseMs, since, reason, pausedUntilMs } = view
+  const paused = pausedUntilMs === undefined ? '-' : new Date(pausedUntilMs).toISOString()
+  if (coordinator === undefined) return [role, 'nobody', '-', '-', '-', '-', paused]
+  return [
+    role,
+    nameOf(coordinator),
+    String(term),
+    leaseMs === undefined ? '-' : `${(Math.max(0, leaseMs) / 1000).toFixed(1)} s`,
+    since === undefined ? '-' : new Date(since * 1000).toISOString(),
+    REASONS[reason ?? ''] ?? '-',
+    paused,
+  ]
+}
+
+/** `role NAME move NODE`, where the coordinator is. */
+export async function roleCommand(
+  [role, action, node]: readonly string[],
+  flags: RolesFlags,
+  context: CommandContext,
+): Promise<number> {
+  if (role === undefined || action !== 'move' || node === undefined) {
+    throw new ClusterError('USAGE', 'role takes a name, "move" and a node', {
+      hint: 'cluster-os role voters move node2; names are listed by: cluster-os roles',
+    })
+  }
+  const { id } = await memberNamed(node, flags, context)
+  await askOnce({ ask: 'move', role, to: id }, flags, context)
+  context.write(`${role} goes to ${node} as soon as its coordinator has a moment\n`)
+  return 0
+}

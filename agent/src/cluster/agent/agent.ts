@@ -1,0 +1,391 @@
+// The agent: one process a node, from its identity to a member of its cluster that serves until it
+// is told to end. This file puts the parts together and knows the stages of its life. Not here:
+// what the parts do, and systemd's side of it (agent/package).
+
+import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
+import { openUdp, type UdpAddress, type UdpPort } from '../../shared/net/udp.ts'
+import { serveUnix, type UnixServer } from '../../shared/net/unix.ts'
+import { type Clock, systemClock } from '../../shared/sys/clock.ts'
+import { afterReading } from '../../shared/sys/event-loop.ts'
+import type { DesiredState } from '../config/active-config.ts'
+import { Elections } from '../election/driver/driver.ts'
+import type { Gate } from '../gate/gate.ts'
+import { Gossip } from '../gossip/core.ts'
+import { placesOfMembers } from '../gossip/join/reconnect.ts'
+import type { GossipEvent } from '../gossip/state/types.ts'
+import { type Membership, Store } from '../identity/files/node-store.ts'
+import { isStrictKey, publicKeyOf } from '../identity/keys.ts'
+import { Book } from '../identity/trust/trust-store.ts'
+import { Vitals } from '../node/health.ts'
+import { linksBy } from '../node/interfaces.ts'
+import { Memory, rememberPlaces } from '../node/peer-cache.ts'
+import { type AgentSettings, bySetting, waiting } from '../node/settings.ts'
+import { suite } from '../protocol/crypto/suite.ts'
+import { type Address, addressKey } from '../protocol/encoding/address.ts'
+import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
+import type { Statement } from '../protocol/statement.ts'
+import type { Coordinating } from '../reconciler/scheduler/rounds.ts'
+import { addStatement, IN_FORCE, NOT_KEPT } from './control/add-statement.ts'
+import { logLine, timedEvent } from './control/events.ts'
+import { Figures } from './control/metrics-server.ts'
+import { answerTraces } from './control/revocation-audit.ts'
+import { answerRequest, type ControlPort, type TimedEvent } from './control/server.ts'
+import { Overview } from './control/status.ts'
+import { makeGate, type Network, overlayAddresses, withOverlay } from './gate-setup.ts'
+import { Driver } from './gossip-driver.ts'
+import { makeGossip, placesOf } from './gossip-setup.ts'
+import { LinkWatch } from './interface-watch.ts'
+import { Reconciling } from './reconciler-setup.ts'
+
+/** In this order, and back to `reconfigure` after a reload. */
+export type Stage = 'init' | 'join' | 'converge' | 'serve' | 'reconfigure' | 'left'
+
+export interface AgentPort {
+  readonly log: (line: string) => void
+  /** Ends the agent. */
+  readonly signal: AbortSignal
+  /** The settings as they are now. */
+  readonly settings: () => AgentSettings
+  /** First boot: gets this node its papers, or says what is missing. */
+  readonly join: (store: Store) => Membership
+  /** SHA-256 of the program. */
+  readonly digest: Uint8Array
+}
+
+/** Of the links, which are looked at once a second. */
+const VITALS_EVERY_LOOKS = 5
+/** A view that stays so long is the cluster's. */
+const CONVERGED_MS = 2000
+/** Datagrams of a good-bye are on their way before the process ends. */
+const GOODBYE_MS = 300
+const LISTENERS_MOST = 256
+
+/** Runs until the signal comes or the node leaves, and says which. */
+export async function runAgent(port: AgentPort): Promise<'stopped' | 'left'> {
+  const agent = new Agent(port.settings(), port)
+  try {
+    await agent.start()
+  } catch (error) {
+    await agent.close()
+    throw error
+  }
+  await agent.ended
+  return agent.hasLeft ? 'left' : 'stopped'
+}
+
+class Agent implements ControlPort {
+  readonly ended: Promise<void>
+  #settings: AgentSettings
+  readonly #port: AgentPort
+  readonly #clock: Clock = systemClock
+  readonly #store: Store
+  readonly #membership: Membership
+  readonly #id: NodeId
+  readonly #book: Book
+  readonly #gossip: Gossip
+  readonly #places: readonly Address[]
+  readonly #memory: Memory
+  readonly #vitals: Vitals
+  readonly overview: Overview
+  readonly #network: Network
+  readonly #gate: Gate
+  readonly #desired: DesiredState
+  readonly #figures = new Figures()
+  readonly #reconciling: Reconciling
+  readonly #listeners = new Set<(event: TimedEvent) => void>()
+  readonly #links = new LinkWatch({
+    clock: this.#clock,
+    choice: () => [this.#settings.interfaces, this.#settings.advertise],
+    changed: (found, overlay) => this.#setLinks(found, overlay),
+    looked: (found) => this.#lookAtVitals(found),
+  })
+  #stage: Stage = 'init'
+  #driver: Driver | undefined
+  #elections: Elections | undefined
+  #udp: UdpPort | undefined
+  #control: UnixServer | undefined
+  #end: () => void = () => undefined
+  #looks = 0
+  #changedMs = 0
+  #isClosing = false
+
+  constructor(settings: AgentSettings, port: AgentPort) {
+    this.#settings = settings
+    this.#port = port
+    this.#store = new Store(settings.identity)
+    this.#membership = port.join(this.#store)
+    const seed = this.#store.seed()
+    this.#id = nodeIdOf(publicKeyOf(seed))
+    this.#book = new Book({
+      clusterId: this.#membership.clusterId,
+      self: this.#id,
+      suite,
+      held: this.#store.statements(),
+      isKey: isStrictKey,
+    })
+    this.#vitals = new Vitals(this.#clock, settings.labels)
+    this.#places = placesOf(settings)
+    this.#gossip = makeGossip(seed, {
+      store: this.#store,
+      book: this.#book,
+      membership: this.#membership,
+      settings,
+      places: this.#places,
+      digest: port.digest,
+      clock: this.#clock,
+    })
+    this.#network = { gossip: this.#gossip, book: this.#book, network: this.#membership }
+    const made = makeGate(settings, seed, this.#network, port.log, () => this.#elections)
+    this.#gate = made.gate
+    this.#desired = made.desired
+    this.#reconciling = new Reconciling({
+      clock: this.#clock,
+      settings,
+      network: this.#network,
+      papers: made.papers,
+      desired: this.#desired,
+      gate: this.#gate,
+      elections: () => this.#elections,
+      members: () => this.overview.members(),
+      canElect: () => this.overview.roles().areEnough,
+      log: port.log,
+    })
+    this.#memory = new Memory(this.#clock, () => this.#remember(), port.log)
+    this.overview = new Overview({
+      clock: this.#clock,
+      store: this.#store,
+      book: this.#book,
+      gossip: this.#gossip,
+      memory: this.#memory,
+      membership: this.#membership,
+      gate: this.#gate,
+      settings: () => this.#settings,
+      stage: () => this.#stageNow(),
+      sent: () => this.#sent(),
+      figuresFailure: () => this.#figures.failure,
+      elections: () => this.#elections?.core,
+      desired: this.#desired,
+      bundles: this.#reconciling.bundles,
+    })
+    const { gate: folder } = settings
+    answerTraces(this.#gate.calls, { clock: this.#clock, folder, overview: this.overview })
+    this.ended = new Promise((resolve) => {
+      this.#end = resolve
+    })
+  }
+
+  /** A signal that came meanwhile ends it before anybody has heard of it. */
+  async start(): Promise<void> {
+    const { signal } = this.#port
+    if (!signal.aborted) await this.#openUdp()
+    if (!signal.aborted) await this.#openControl()
+    if (!signal.aborted) await this.#gate.open()
+    const { metricsPort } = this.#settings
+    if (!signal.aborted && metricsPort !== undefined) {
+      await this.#figures.open(metricsPort, () => this.overview.metrics(), this.#port.log)
+    }
+    if (signal.aborted) return this.close()
+    signal.addEventListener('abort', () => void this.close())
+    this.#enter('join')
+    this.#links.look()
+    this.#driver?.input({ kind: 'start' })
+    this.#reconciling.start()
+    this.#elections?.start()
+  }
+
+  async #openUdp(): Promise<void> {
+    const { port, address } = this.#settings
+    const options = {
+      port,
+      ...(address === undefined ? {} : { address }),
+      onDatagram: (from: UdpAddress, bytes: Uint8Array) => this.#driver?.received(from, bytes),
+    }
+    this.#udp = await bySetting('port', () => openUdp(options))
+    this.#driver = new Driver(this.#gossip, this.#udp, this.#clock, {
+      afterReading: (wake) => {
+        afterReading(wake)
+        this.#links.lookIfDue()
+      },
+      keepBoot: (boot) => this.#store.keepBoot(boot),
+      keep: (papers) => {
+        this.#memory.changed()
+        this.#gate.membersChanged()
+        this.#reconciling.papersChanged(papers)
+      },
+      event: (event) => this.#event(event),
+      elections: (input) => this.#elections?.input(input),
+    })
+    this.#elections = this.#makeElections()
+  }
+
+  async #openControl(): Promise<void> {
+    this.#control = await bySetting('socket', () =>
+      serveUnix(this.#settings.socket, (line, answer) => answerRequest(line, answer, this)),
+    )
+  }
+
+  #sent() {
+    const { sentBytes: bytes = 0, sentDatagrams: datagrams = 0 } = this.#driver ?? {}
+    return { bytes, datagrams, failures: this.#udp?.failures ?? new Map<string, number>() }
+  }
+
+  get hasLeft(): boolean {
+    return this.#stage === 'left'
+  }
+
+  log(line: string): void {
+    this.#port.log(line)
+  }
+
+  drifted(role: string): Promise<boolean> {
+    return this.#reconciling.drifted(role)
+  }
+
+  get coordinating(): Coordinating {
+    return this.#reconciling.coordinating
+  }
+
+  move(role: string, to: string): string | undefined {
+    return this.#elections?.move(role, to)
+  }
+
+  /** Roles, labels, interfaces and advertised addresses; the others at the next start. */
+  reload(): readonly string[] {
+    this.#gate.shareAgain()
+    const settings = this.#port.settings()
+    const { roles, labels, interfaces, advertise } = settings
+    this.#settings = { ...this.#settings, roles, labels, interfaces, advertise }
+    const details = this.#vitals.relabel(labels)
+    const particulars = { ...this.#gossip.particulars, roles: [...roles].toSorted() }
+    this.#driver?.input({ kind: 'publish', particulars, details })
+    this.#enter('reconfigure')
+    this.#clock.after(CONVERGED_MS, () => {
+      if (this.#stage === 'reconfigure') this.#stage = 'join'
+    })
+    const later = waiting(this.#settings, settings)
+    this.#port.log(`settings: read anew${later.length > 0 ? ` waiting=${later.join()}` : ''}`)
+    return later
+  }
+
+  async leave(): Promise<void> {
+    await this.#elections?.leave()
+    this.#elections?.close()
+    this.#driver?.input({ kind: 'leave' })
+    this.#stage = 'left'
+    await new Promise<void>((resolve) => this.#clock.after(GOODBYE_MS, resolve))
+    // Once who asked has its answer.
+    this.#clock.after(0, () => void this.close())
+  }
+
+  add(statements: readonly string[]): readonly string[] {
+    const take = (statement: Statement): boolean =>
+      this.#driver?.input({ kind: 'statements', statements: [statement] }) ?? false
+    const answers = statements.map((text) =>
+      addStatement(new Uint8Array(Buffer.from(text, 'base64')), this.#book, take),
+    )
+    // Who hears that a node is revoked counts on it, though the power may go everywhere now.
+    const failure = this.#memory.write()
+    if (failure === undefined) return answers
+    return answers.map((word) => (IN_FORCE.includes(word) ? `${NOT_KEPT}: ${failure}` : word))
+  }
+
+  onEvent(listener: (event: TimedEvent) => void): (() => void) | undefined {
+    if (this.#listeners.size >= LISTENERS_MOST) return undefined
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  #makeElections(): Elections {
+    const seed = this.#store.seed()
+    return new Elections({
+      clock: this.#clock,
+      book: this.#book,
+      gossip: this.#gossip,
+      isInvited: this.#places.length > 0,
+      folder: this.#settings.state,
+      clusterId: this.#membership.clusterId,
+      log: (line) => this.#port.log(line),
+      event: (event) => this.#reconciling.coordinating.event(event),
+      tell: (input) => void this.#driver?.input(input),
+      beat: () => {
+        this.#driver?.input({ kind: 'beat' })
+        this.#links.lookIfDue()
+      },
+      sign: (message) => suite.sign(seed, message),
+      afterReading,
+    })
+  }
+
+  #setLinks(found: readonly InterfaceAddress[], overlay: number): void {
+    this.#gate.setAddresses(overlayAddresses(found), overlay)
+    const before = this.#gossip.record.body.addresses.map(addressKey).join()
+    this.#driver?.input({ kind: 'links', ...linksBy(this.#settings, found) })
+    const now = this.#gossip.record.body.addresses.map(addressKey).join()
+    if (before === now) return
+    this.#changedMs = this.#clock.now()
+    this.#port.log(`links: addresses are now ${now === '' ? 'none' : now}`)
+  }
+
+  #lookAtVitals(found: readonly InterfaceAddress[]): void {
+    if (this.#looks++ % VITALS_EVERY_LOOKS !== 0) return
+    this.overview.note()
+    const claimed = this.#gossip.particulars.overlayIpv4
+    const particulars = withOverlay(this.#network, found)
+    const { health, details } = this.#vitals.measure(this.#gossip.isTilted)
+    this.#driver?.input({ kind: 'publish', particulars: { ...particulars, health }, details })
+    if (particulars.overlayIpv4 !== claimed) this.#reconciling.membersChanged()
+  }
+
+  #event(event: GossipEvent): void {
+    this.#changedMs = this.#clock.now()
+    this.#memory.changed()
+    this.#elections?.membersChanged()
+    this.#gate.membersChanged()
+    const id = 'id' in event ? event.id : undefined
+    const member = id === undefined ? undefined : this.#gossip.roster.get(id)
+    if (member !== undefined && this.#gossip.stateOf(member) === 'dead') {
+      this.#gate.peers.letGo(member.id)
+    }
+    this.#reconciling.membersChanged(id)
+    const line = logLine(event)
+    if (line !== undefined) this.#port.log(line)
+    const at = new Date(this.#clock.wall()).toISOString()
+    const timed = timedEvent(event, this.#gossip.record.body, at, member?.record.body)
+    for (const listener of this.#listeners) listener(timed)
+  }
+
+  #enter(stage: Stage): void {
+    this.#stage = stage
+    this.#changedMs = this.#clock.now()
+  }
+
+  #stageNow(): Stage {
+    if (this.#stage !== 'join') return this.#stage
+    const isQuiet = this.#clock.now() - this.#changedMs > CONVERGED_MS
+    if (this.#gossip.roster.size === 1 && !isQuiet) return 'join'
+    return isQuiet ? 'serve' : 'converge'
+  }
+
+  #remember(): void {
+    this.#store.keepStatements(this.#book.statements())
+    rememberPlaces(this.#settings.state, 'peers', placesOfMembers(this.#gossip.roster))
+  }
+
+  /** A signal may come while who has left ends already, or its start fails. */
+  async close(): Promise<void> {
+    if (this.#isClosing) return
+    this.#isClosing = true
+    this.#links.close()
+    this.#elections?.close()
+    this.#reconciling.close()
+    this.#memory.write()
+    this.#driver?.close()
+    await Promise.all([
+      this.#control?.close(),
+      this.#gate.close(),
+      this.#udp?.close(),
+      this.#figures.close(),
+    ])
+    this.#end()
+  }
+}

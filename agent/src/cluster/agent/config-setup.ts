@@ -1,0 +1,94 @@
+// The desired state as part of the agent, and the bundles that it names: both are blobs of members,
+// whose gates are asked for them. Not here: which is in force (cluster/config/active-config.ts,
+// cluster/bundles/installed.ts).
+import { join } from 'node:path'
+import { systemClock } from '../../shared/sys/clock.ts'
+import { randomBelow } from '../../shared/sys/random.ts'
+import { keepBlob, readBlob } from '../blobs/small-blobs.ts'
+import type { Blobs } from '../blobs/store.ts'
+import { fetchBlob } from '../blobs/transfer.ts'
+import { isSignedFor } from '../bundles/bundle.ts'
+import { RoleBundles, type RoleBundlesPort } from '../bundles/installed.ts'
+import { DesiredState, NOTHING_IN_FORCE } from '../config/active-config.ts'
+import type { Peers } from '../gate/client.ts'
+import { isOperator } from '../gate/operator-auth.ts'
+import type { Gossip } from '../gossip/core.ts'
+import type { Book } from '../identity/trust/trust-store.ts'
+import type { AgentSettings } from '../node/settings.ts'
+import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
+import type { Network } from './gate-setup.ts'
+
+/** Small blobs: ours, and how to come to those of members. */
+export interface Papers {
+  /** Members that may have one, in the order in which to ask them. */
+  readonly others: () => readonly NodeId[]
+  /** One that is here; undefined where it is not. */
+  readonly read: (digest: string) => Promise<Uint8Array | undefined>
+  /** Has one put among ours, from a member; fails where the member has it not. */
+  readonly fetchFrom: (from: NodeId, digest: string, mostBytes: number) => Promise<void>
+  readonly keep: (digest: string, bytes: Uint8Array) => Promise<void>
+}
+
+export function papersOf(gossip: Gossip, peers: Peers, blobs: Blobs): Papers {
+  const self = gossip.record.body.nodeId
+  const ours = { peers, blobs, clock: systemClock, self }
+  return {
+    others: () => {
+      const ids = gossip.roster.living().map(({ id }) => id)
+      const first = randomBelow(ids.length)
+      return [...ids.slice(first), ...ids.slice(0, first)]
+    },
+    read: (digest) => readBlob(blobs, digest),
+    fetchFrom: (from, digest, mostBytes) => fetchBlob(ours, from, digest, mostBytes),
+    keep: (digest, bytes) => keepBlob(blobs, self, digest, Buffer.from(bytes)),
+  }
+}
+
+export function makeDesired(
+  settings: Pick<AgentSettings, 'state' | 'gate'>,
+  { gossip, book, network }: Network,
+  papers: Papers,
+  log: (line: string) => void,
+): DesiredState {
+  return new DesiredState({
+    ...papers,
+    clock: systemClock,
+    folder: settings.state,
+    gate: { self: gossip.record.body.nodeId, folder: settings.gate },
+    cluster: nodeIdOf(network.clusterId),
+    log,
+    signed: () => book.orders.config,
+    other: () => book.orders.other,
+    nameOf: (key) => operatorName(book, key),
+  })
+}
+
+/** Of the roles that the desired state names. */
+export function makeRoleBundles(
+  settings: Pick<AgentSettings, 'state'>,
+  { book, network }: Network,
+  papers: Papers,
+  desired: DesiredState,
+  port: Pick<RoleBundlesPort, 'log' | 'onReady'>,
+): RoleBundles {
+  return new RoleBundles({
+    ...papers,
+    ...port,
+    clock: systemClock,
+    folder: join(settings.state, 'roles'),
+    desired: () => (desired.current ?? NOTHING_IN_FORCE).desired,
+    isSigned: (bundle) =>
+      isSignedFor(bundle, network.clusterId, (key, dateS) => isOperator(key, book, dateS)),
+    fetchFrom: (from, digest) => papers.fetchFrom(from, digest, BUNDLE_MOST_BYTES),
+  })
+}
+
+/** As large as one that is built may be, packed. */
+const BUNDLE_MOST_BYTES = 64 * 2 ** 20
+
+function operatorName(book: Book, key: Uint8Array): string {
+  for (const { kind, body } of book.statements()) {
+    if (kind === 'operator' && Buffer.compare(body.operatorKey, key) === 0) return body.name
+  }
+  return nodeIdOf(key)
+}

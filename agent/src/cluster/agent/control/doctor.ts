@@ -1,0 +1,303 @@
+// What is wrong with a node's place in its cluster, and what to do: a pure function of what the
+// agent knows. Not here: finding it out (cluster/agent/agent.ts), and a node whose agent does not
+// run (cli/node/doctor.ts).
+
+import { utcText } from '../../identity/dates.ts'
+import { FIRST_SEED } from '../../identity/issue.ts'
+import type { Book, Standing } from '../../identity/trust/trust-store.ts'
+import { isOurs } from '../../node/interfaces.ts'
+import type { AgentSettings } from '../../node/settings.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+
+export interface Symptoms {
+  readonly settings: Pick<AgentSettings, 'port' | 'interfaces' | 'identity' | 'seed'>
+  readonly addresses: readonly string[]
+  /** All of this machine, those without an address too. */
+  readonly interfaces: readonly string[]
+  /** Members that are alive, without this node. */
+  readonly others: number
+  /** Names of members that it has known, and holds dead. */
+  readonly dead: readonly string[]
+  readonly isConflict: boolean
+  readonly standing: Standing
+  readonly receipts: number
+  /** The cluster was made on this machine. */
+  readonly isFirst: boolean
+  readonly hostname: string | undefined
+  /** Those that agent.yml asks for. */
+  readonly roles: readonly string[]
+  /** Those that the cluster runs, and those that members have, this node among them. */
+  readonly rolesOfAll: readonly string[]
+  /** Undefined for all. */
+  readonly allowedRoles: readonly string[] | undefined
+  /** Its seed was revoked, or the operator who made it. */
+  readonly isTakenBack: boolean
+  /** Seconds since 1970. */
+  readonly dateS: number
+  /** What some members say that it is. */
+  readonly datesElsewhereS: readonly number[]
+  /** Of its seed; undefined where it has no papers that are good. */
+  readonly validFrom: number | undefined
+  readonly validTo: number | undefined
+  /** The newest date that members have signed. */
+  readonly newestDateS: number
+  /** In the last minutes, by reason. */
+  readonly ignored: Readonly<Record<string, number>>
+  /** In the last minutes, by error. */
+  readonly sendFailures: Readonly<Record<string, number>>
+  /** Why the agent cannot write down what it learns. */
+  readonly stateFailure: string | undefined
+  /** Why a seed that lies there is not used. */
+  readonly seedFailure: string | undefined
+  readonly uptimeMs: number
+}
+
+export interface Diagnosis {
+  readonly what: string
+  readonly mend: string
+  /** A healthy node may have it too. */
+  readonly isNote?: boolean
+}
+
+type PaperSymptoms = Pick<
+  Symptoms,
+  | 'standing'
+  | 'receipts'
+  | 'isFirst'
+  | 'allowedRoles'
+  | 'isTakenBack'
+  | 'validFrom'
+  | 'validTo'
+  | 'newestDateS'
+>
+
+/** What the book says of a node. */
+export function paperSymptoms(book: Book, id: NodeId): PaperSymptoms {
+  const chain = book.chainOf(id)
+  const bodies = chain === undefined ? [] : [chain.delegation.body, chain.operator.body]
+  const isThere = bodies.length > 0
+  return {
+    standing: book.standing(id),
+    receipts: book.receipts(id),
+    isFirst: chain?.delegation.body.name === FIRST_SEED,
+    allowedRoles: book.rolesOf(id),
+    isTakenBack: book.isTakenBack(id),
+    validFrom: isThere ? Math.max(...bodies.map(({ notBefore }) => notBefore)) : undefined,
+    validTo: isThere ? Math.min(...bodies.map(({ notAfter }) => notAfter)) : undefined,
+    newestDateS: book.newestDate(),
+  }
+}
+
+/** Fewer in the last minutes are strays, as every network has them. */
+const FAILURES = 3
+/**
+ * Who is found by nobody asks once a second, each hint in turn; a few come by while an address
+ * changes.
+ */
+const ELSEWHERE = 10
+const CLOCK_OFF_S = 3600
+
+export function diagnose(symptoms: Symptoms): Diagnosis[] {
+  return RULES.flatMap((rule) => rule(symptoms) ?? [])
+}
+
+/**
+ * How a machine becomes another node, which sets aside what the last one has left
+ * (cluster/node/state-owner.ts).
+ */
+function anew({ identity, seed }: Symptoms['settings']): string {
+  return `stop the agent, remove ${identity}, put a seed at ${seed}, start the agent`
+}
+
+type Rule = (symptoms: Symptoms) => Diagnosis | undefined
+
+const RULES: readonly Rule[] = [
+  withoutAddress,
+  ({ standing, isTakenBack, settings }) =>
+    standing === 'revoked'
+      ? {
+          what: isTakenBack
+            ? 'the seed of this node was revoked, and with it the nodes that it had brought in'
+            : 'this node was revoked',
+          mend: `to come back as a new node: ${anew(settings)}`,
+        }
+      : undefined,
+  ({ standing, settings }) =>
+    standing === 'quarantined'
+      ? {
+          what: 'more nodes were admitted by its seed than the seed allows, and this one was late',
+          mend: `let it come as a new node, by another seed: ${anew(settings)}`,
+        }
+      : undefined,
+  ({ isConflict, settings }) =>
+    isConflict
+      ? {
+          what: 'another machine uses the identity of this one: its disk was copied',
+          mend: `on one of the two ${anew(settings)}; then restart the agent of the other`,
+        }
+      : undefined,
+  ({ stateFailure }) =>
+    stateFailure === undefined
+      ? undefined
+      : {
+          what: `what this node learns cannot be written down: ${stateFailure}`,
+          mend: 'free space there, or mount it for writing; without, the agent could not start again',
+        },
+  ({ isTakenBack, receipts, standing, settings }) =>
+    isTakenBack && receipts === 0 && standing !== 'revoked'
+      ? {
+          what: 'the seed of this node was revoked before anybody accepted it',
+          mend: `let it come by another: ${anew(settings)}`,
+        }
+      : undefined,
+  ({ roles, allowedRoles, settings }) => {
+    const more = roles.filter((role) => allowedRoles?.includes(role) === false)
+    if (more.length === 0) return undefined
+    return {
+      what: `agent.yml names roles that the seed of this node does not allow: ${more.join(', ')}`,
+      mend: `take them out there, and then: cluster-os reload; or, with a seed that allows them: ${anew(settings)}`,
+    }
+  },
+  ({ hostname, rolesOfAll }) =>
+    hostname !== undefined && rolesOfAll.includes(hostname) && !hostname.includes('-')
+      ? {
+          what: `${hostname} is this machine's name and a role: -i cluster calls it by its id`,
+          mend: 'give the machine another name and restart its agent, or give the role another one',
+        }
+      : undefined,
+  ({ seedFailure, settings }) =>
+    seedFailure === undefined
+      ? undefined
+      : {
+          what: `the seed at ${settings.seed} is not used: ${seedFailure}`,
+          mend: `remove it; or, to come in by a seed as a new node: ${anew(settings)}`,
+        },
+  expired,
+  clock,
+  strangers,
+  ({ ignored }) => {
+    const elsewhere = ignored['other source'] ?? 0
+    if (elsewhere < ELSEWHERE) return undefined
+    return {
+      what: `${elsewhere} datagrams came lately from where their nodes do not say to be`,
+      mend:
+        'a node behind a router that changes addresses is not found: forward a port to it, and ' +
+        'name its outer address in its agent.yml under advertise; nor is one whose agent.yml names ' +
+        'another interface than this network is on. Then, there: cluster-os reload',
+    }
+  },
+  ({ sendFailures }) => {
+    const [worst] = Object.entries(sendFailures).toSorted(([, a], [, b]) => b - a)
+    if (worst === undefined || worst[1] < FAILURES) return undefined
+    return {
+      what: `${worst[1]} datagrams could not be sent lately: ${worst[0]}`,
+      mend: 'look at routes and at the firewall: ip route; nft list ruleset',
+    }
+  },
+  survivor,
+]
+
+function withoutAddress({ addresses, interfaces, settings }: Symptoms): Diagnosis | undefined {
+  if (addresses.length > 0) return undefined
+  if (settings.interfaces.length > 0) {
+    return {
+      what: `no interface that agent.yml names has an address: ${named(settings, interfaces)}`,
+      mend: `plug in a cable, or ${NAME_ANOTHER}`,
+    }
+  }
+  const here = interfaces.filter(isOurs).join(', ') || 'none is there'
+  return {
+    what: `no interface has an address that others could use: ${here}`,
+    mend: 'plug in a cable, or name the interface in agent.yml under interfaces: cluster-os reload',
+  }
+}
+
+const NAME_ANOTHER = 'name another in agent.yml under interfaces, or none: cluster-os reload'
+
+/** `eth0 (not there); others here: enp3s0, wlan0`. */
+function named(settings: Symptoms['settings'], here: readonly string[]): string {
+  const wanted = settings.interfaces.map((name) =>
+    here.includes(name) ? name : `${name} (not there)`,
+  )
+  const others = here.filter((name) => isOurs(name) && !settings.interfaces.includes(name))
+  return `${wanted.join(', ')}; others here: ${others.join(', ') || 'none'}`
+}
+
+/** It has had no company yet, and needs none. */
+const isFounding = ({ isFirst, receipts }: Symptoms): boolean => isFirst && receipts === 0
+
+function strangers(symptoms: Symptoms): Diagnosis | undefined {
+  const { ignored, others, settings } = symptoms
+  const count = ignored['tag'] ?? 0
+  if (count < FAILURES) return undefined
+  const rest = others === 0 ? ', and no member was found' : ''
+  return {
+    what: `${count} datagrams of another cluster, or of strangers, came by lately${rest}`,
+    mend: `if they should be one cluster, bring those of one in by a seed of the other: ${anew(settings)}`,
+    isNote: others > 0 || isFounding(symptoms),
+  }
+}
+
+function expired(symptoms: Symptoms): Diagnosis | undefined {
+  const { dateS, validFrom, validTo, receipts, settings } = symptoms
+  if (receipts > 0) return undefined
+  if (validTo !== undefined && dateS > validTo) {
+    return {
+      what: `the seed of this node expired on ${utcText(validTo)}, before anybody accepted it`,
+      mend: `set the clock if today is not the date here; else, by a new seed: ${anew(settings)}`,
+    }
+  }
+  if (validFrom === undefined || dateS >= validFrom) return undefined
+  return {
+    what: `the seed of this node is good from ${utcText(validFrom)} on, and here it is ${utcText(dateS)}`,
+    mend: 'set the clock of this machine; where it is right, wait until then',
+  }
+}
+
+function clock({ dateS, datesElsewhereS, newestDateS }: Symptoms): Diagnosis | undefined {
+  const mend = 'set the clock of this machine; install chrony to keep it'
+  const here = `the clock here says ${utcText(dateS)}, and`
+  if (newestDateS - dateS >= CLOCK_OFF_S) {
+    return { what: `${here} members have signed on ${utcText(newestDateS)}`, mend }
+  }
+  const [one, ...more] = datesElsewhereS.filter((date) => Math.abs(date - dateS) >= CLOCK_OFF_S)
+  // Where half of them agree with this clock, others are wrong.
+  if (one === undefined || 2 * (more.length + 1) <= datesElsewhereS.length) return undefined
+  return {
+    what: `${here} that of another member ${utcText(one)}`,
+    mend: more.length > 0 ? mend : 'set the one that is wrong; install chrony to keep it',
+  }
+}
+
+/** Who is alone and has known others: all that may keep it from them holds too. */
+function survivor(symptoms: Symptoms): Diagnosis | undefined {
+  const found = alone(symptoms)
+  if (found === undefined || symptoms.dead.length === 0) return found
+  return {
+    what: `all other members are dead: ${symptoms.dead.join(', ')}; since then ${found.what}`,
+    mend:
+      'see whether they run; where they are gone for good and nobody can be elected: ' +
+      `cluster-os voters reset --to NODE; ${found.mend}`,
+  }
+}
+
+const ALONE_MS = 15_000
+
+function alone(symptoms: Symptoms): Diagnosis | undefined {
+  const { others, uptimeMs, addresses, ignored, interfaces, settings } = symptoms
+  if (others > 0 || uptimeMs < ALONE_MS || addresses.length === 0) return undefined
+  const heard = Object.values(ignored).reduce((sum, count) => sum + count, 0)
+  const what = heard === 0 ? 'nothing was heard of any other node' : 'no other member was found'
+  const mend =
+    `if there are others: is UDP port ${settings.port} open both ways, are they on this network, or ` +
+    'does agent.yml name one of them under hints, and was the agent restarted since? Behind a ' +
+    'router that changes addresses it is to name the outer one under advertise. Who was revoked ' +
+    'hears nobody either: cluster-os revoke ID --explain on another machine tells of it'
+  const isNote = isFounding(symptoms)
+  if (settings.interfaces.length === 0) return { what, mend, isNote }
+  return {
+    what: `${what} by the interfaces that agent.yml names: ${named(settings, interfaces)}`,
+    mend: `if others are on another interface, ${NAME_ANOTHER}; ${mend}`,
+    isNote,
+  }
+}

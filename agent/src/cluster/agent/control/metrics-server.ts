@@ -1,0 +1,29 @@
+// The port on which Prometheus reads figures: an agent that cannot have it works all the same, and
+// says so. Not here: the figures (metrics.ts).
+import { ClusterError } from '../../../shared/errors.ts'
+import { serveText, type TextServer } from '../../../shared/net/http-server.ts'
+import { bySetting } from '../../node/settings.ts'
+
+export class Figures {
+  #server: TextServer | undefined
+  #failure: string | undefined
+
+  /** Why they are not served. */
+  get failure(): string | undefined {
+    return this.#failure
+  }
+
+  async open(port: number, figures: () => string, log: (line: string) => void): Promise<void> {
+    try {
+      this.#server = await bySetting('metrics_port', () => serveText(port, figures))
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#failure = `${error.message}; ${error.hint}`
+      log(`metrics: are not served; ${this.#failure}`)
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#server?.close()
+  }
+}

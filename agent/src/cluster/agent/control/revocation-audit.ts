@@ -1,0 +1,120 @@
+// What this machine still has of a node that was taken out, for any member that asks by the gate:
+// `revoke --explain` asks all. Not here: revoking (cli/operator/revoke.ts), and showing it.
+import { join } from 'node:path'
+import type { Clock } from '../../../shared/sys/clock.ts'
+import { readTextIfThere } from '../../../shared/sys/files.ts'
+import { runProgram } from '../../../shared/sys/process.ts'
+import type { Calls } from '../../gate/handlers.ts'
+import { Seldom, TOO_SOON } from '../../gate/rate-limit.ts'
+import { KNOWN_HOSTS } from '../../gate/sshd-config.ts'
+import { GateRefusal } from '../../gate/stream.ts'
+import type { MemberView } from '../../node/member-view.ts'
+import type { RolesView } from '../../node/role-view.ts'
+import { rootUnit } from '../../node/transient-unit.ts'
+import { type NodeId, parseNodeId } from '../../protocol/encoding/node-id.ts'
+
+/** By artefact, what is still there, or why that is not known; an empty text: nothing. */
+export interface Traces {
+  readonly gossip: string
+  readonly tunnel: string
+  readonly ssh: string
+  readonly election: string
+}
+
+export interface TracesPort {
+  readonly clock: Clock
+  /** Where the gate is. */
+  readonly folder: string
+  readonly overview: { members(): readonly MemberView[]; roles(): RolesView }
+  /** What prints the keys of all tunnels; a test has none. */
+  readonly tunnels?: readonly [string, ...string[]]
+}
+
+/** Each starts some programs. */
+const APART_MS = 1000
+const LIMIT_MS = 10_000
+/** The table of tunnels is told to root alone, with rights that the agent has not. */
+const TUNNELS = rootUnit(
+  'cluster-os-traces.service',
+  ['--pipe'],
+  ['sh', '-c', 'test ! -e /sys/class/net/cos0 || exec wg show cos0 peers'],
+)
+
+/** `{ node }`; answers with a line of JSON. */
+export function answerTraces(calls: Calls, port: TracesPort): void {
+  const asked = new Seldom(port.clock, APART_MS)
+  let isAsked = false
+  calls.add('traces', {
+    for: 'members',
+    answer: async ({ ask, lane }) => {
+      const node = parseNodeId(String(ask['node']))
+      if (node === undefined) throw new GateRefusal({ refused: 'unknown' })
+      // One at a time, whoever asks: a second unit of that name would tell of no tunnels.
+      if (isAsked || !asked.isDue()) throw new GateRefusal(TOO_SOON)
+      isAsked = true
+      try {
+        const traces = await tracesOf(node, port)
+        lane.begin({})
+        lane.write(`${JSON.stringify(traces)}\n`)
+      } finally {
+        isAsked = false
+      }
+    },
+  })
+}
+
+async function tracesOf(node: NodeId, port: TracesPort): Promise<Traces> {
+  const { folder, overview, tunnels = TUNNELS } = port
+  const [peers, sessions] = await Promise.all([
+    look(tunnels),
+    look(['pgrep', '-f', `/usr/lib/cluster-os/gate ${node}`]),
+  ])
+  const members = overview.members()
+  const { roles, voters } = overview.roles()
+  const own = members.find(({ id }) => id === node)
+  const keys = members.filter(({ id }) => id !== node).map(({ wireguardKey }) => wireguardKey)
+  const foreign = peers.words.filter((key) => !keys.includes(key))
+  const held = roles.filter(({ coordinator }) => coordinator?.id === node).map(({ role }) => role)
+  const isKnownHost = readTextIfThere(join(folder, KNOWN_HOSTS))?.includes(`${node},`) === true
+  return {
+    gossip: own === undefined || own.state === 'revoked' ? '' : `it is ${own.state}`,
+    tunnel: peers.failure ?? tunnelOf(foreign, own?.wireguardKey),
+    ssh: [
+      ...(isKnownHost ? ['its key is good'] : []),
+      ...(sessions.words.length > 0 ? [`sessions are open: ${sessions.words.length}`] : []),
+      ...(sessions.failure === undefined ? [] : [sessions.failure]),
+    ].join(', '),
+    election: [
+      ...(voters.some(({ id }) => id === node) ? ['it votes'] : []),
+      ...held.map((role) => `it has ${role}`),
+    ].join(', '),
+  }
+}
+
+function tunnelOf(foreign: readonly string[], key: string | undefined): string {
+  if (foreign.length === 0) return ''
+  if (foreign.length === 1 && foreign[0] === key) return 'it has one'
+  return `a peer that is no member: ${foreign.join(' ')}`
+}
+
+interface Found {
+  readonly words: readonly string[]
+  /** It could not be looked at: that there is nothing is not known. */
+  readonly failure?: string
+}
+
+async function look(argv: readonly [string, ...string[]]): Promise<Found> {
+  try {
+    const { code, stdout, stderr } = await runProgram(argv, { timeoutMs: LIMIT_MS })
+    // pgrep ends with 1 where it finds nothing, and says no word.
+    const hasLooked = code === 0 || (code === 1 && stderr === '')
+    if (!hasLooked) return failed(stderr.trim() || `it ended with ${code}`)
+    return { words: stdout.split(/\s+/).filter((word) => word !== '') }
+  } catch (error) {
+    return failed(error instanceof Error ? error.message : String(error))
+  }
+}
+
+function failed(why: string): Found {
+  return { words: [], failure: `cannot be looked at: ${why}` }
+}

@@ -1,0 +1,204 @@
+// The control socket: what the command line and programs of root may ask a running agent. One
+// request, lines of JSON as answer. Not here: the socket itself (shared/net/unix.ts).
+
+import { ClusterError, formatWhere } from '../../../shared/errors.ts'
+import type { Answer } from '../../../shared/net/unix.ts'
+import { type Request, ROLE_QUESTIONS } from '../../client/requests.ts'
+import type { ConfigView } from '../../config/active-config.ts'
+import type { GossipEvent } from '../../gossip/state/types.ts'
+import type { MemberView } from '../../node/member-view.ts'
+import type { RolesView, RoleView } from '../../node/role-view.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import type { Work } from '../../reconciler/assignment.ts'
+import type { Diagnosis } from './doctor.ts'
+
+export interface Status {
+  readonly id: string
+  readonly cluster: string
+  readonly stage: string
+  readonly sinceMs: number
+  readonly members: Readonly<Record<string, number>>
+  readonly view: string
+  readonly port: number
+  readonly addresses: readonly string[]
+  readonly roles: readonly RoleView[]
+  /** Where root keys of the cluster were written here; none must stay on a member. */
+  readonly rootKeyPlaces: readonly string[]
+  readonly warnings: readonly string[]
+}
+
+export interface ControlPort {
+  log(line: string): void
+  /** What it tells of itself and of its cluster. */
+  readonly overview: {
+    status(): Status
+    members(): readonly MemberView[]
+    roles(): RolesView
+    /** The desired state: what is in force, and what was. */
+    config(): ConfigView
+    metrics(): string
+    doctor(): Promise<readonly Diagnosis[]>
+  }
+  readonly coordinating: {
+    /** What this node is to do for a role; undefined for one that is unknown or switched off. */
+    work(role: string): Work | undefined
+    /** Whether a round that was begun ahead is to go on: yes once it is, no after some seconds. */
+    turn(role: string): Promise<boolean>
+    /** Has a role's coordinator make a round now; says why not. */
+    tell(kind: 'resume', role: string): Promise<string | undefined>
+  }
+  /** This machine is not as a role has left it; false where nobody could be told. */
+  drifted(role: string): Promise<boolean>
+  /** Hands a role that this node coordinates to another; says why not. */
+  move(role: string, to: string): string | undefined
+  /**
+   * Reads the settings anew, and names those that wait for a restart; throws what is wrong with
+   * them, and keeps the old ones then.
+   */
+  reload(): readonly string[]
+  leave(): Promise<void>
+  /** Statements in base64; says of each what became of it. */
+  add(statements: readonly string[]): readonly string[]
+  /** Gives what ends the listening; undefined when as many listen already as may. */
+  onEvent(listener: (event: TimedEvent) => void): (() => void) | undefined
+}
+
+export type TimedEvent = (Exclude<GossipEvent, { kind: 'conflict' }> | ConflictEvent) & {
+  readonly at: string
+  /** Of whom it is about, where that is known. */
+  readonly hostname?: string
+}
+
+/** Another machine uses our identity: where each of the two is. */
+export interface ConflictEvent {
+  readonly kind: 'conflict'
+  readonly id: NodeId
+  readonly addresses: readonly string[]
+  readonly twinAddresses: readonly string[]
+}
+
+/**
+ * Answers one request; a request that is not understood gets an error and no more, and so does one
+ * that fails: the member stays a member whatever it is asked.
+ */
+export function answerRequest(line: string, answer: Answer, port: ControlPort): void {
+  const request = parse(line)
+  if (request === undefined) {
+    answer.write({ error: 'the request is not understood' })
+    return answer.end()
+  }
+  answerKnown(request, answer, port).catch((error: unknown) => {
+    port.log(`control: cannot answer ${request.ask} error=${String(error)}`)
+    answer.write({ error: `${request.ask} failed: ${String(error)}` })
+    answer.end()
+  })
+}
+
+async function answerKnown(request: Request, answer: Answer, port: ControlPort): Promise<void> {
+  switch (request.ask) {
+    case 'events': {
+      const end = port.onEvent((event) => void answer.write(event))
+      if (end !== undefined) return answer.onGone(end)
+      answer.write({ error: 'as many listen to events already as may' })
+      break
+    }
+    case 'leave':
+      await port.leave()
+      answer.write({ left: true })
+      break
+    case 'status':
+      answer.write(port.overview.status())
+      break
+    case 'members':
+      for (const member of port.overview.members()) answer.write(member)
+      break
+    case 'roles':
+      answer.write(port.overview.roles())
+      break
+    case 'work':
+      answer.write(
+        port.coordinating.work(request.role) ?? { error: `there is no role ${request.role}` },
+      )
+      break
+    case 'turn':
+      answer.write({ isOurs: await port.coordinating.turn(request.role) })
+      break
+    case 'resume': {
+      const error = await port.coordinating.tell('resume', request.role)
+      answer.write(error === undefined ? { resumed: true } : { error })
+      break
+    }
+    case 'drifted': {
+      const isTold = await port.drifted(request.role)
+      answer.write(isTold ? { told: true } : { error: 'it has no coordinator that answers' })
+      break
+    }
+    case 'move': {
+      const error = port.move(request.role, request.to)
+      answer.write(error === undefined ? { moved: true } : { error })
+      break
+    }
+    case 'config':
+      answer.write(port.overview.config())
+      break
+    case 'metrics':
+      answer.write({ text: port.overview.metrics() })
+      break
+    case 'reload':
+      answer.write(reloaded(port))
+      break
+    case 'doctor':
+      answer.write({ found: await port.overview.doctor() })
+      break
+    case 'add':
+      answer.write({ taken: port.add(request.statements) })
+      break
+  }
+  return answer.end()
+}
+
+function reloaded(port: ControlPort): unknown {
+  try {
+    const waiting = port.reload()
+    return waiting.length > 0 ? { reloaded: true, waiting } : { reloaded: true }
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    const where = error.where === undefined ? '' : ` at ${formatWhere(error.where)}`
+    return { error: `the settings stay as they were: ${error.message}${where}` }
+  }
+}
+
+const WORDS = [
+  'status',
+  'members',
+  'metrics',
+  'events',
+  'leave',
+  'doctor',
+  'reload',
+  'roles',
+  'config',
+  ...ROLE_QUESTIONS,
+  'move',
+  'add',
+]
+
+function parse(line: string): Request | undefined {
+  try {
+    const value = JSON.parse(line) as Readonly<Record<string, unknown>>
+    const { ask, role, to, statements } = value
+    if (typeof ask !== 'string' || !WORDS.includes(ask)) return undefined
+    const question = ROLE_QUESTIONS.find((each) => each === ask)
+    if (question !== undefined) {
+      return typeof role === 'string' ? { ask: question, role } : undefined
+    }
+    if (ask === 'move') {
+      return typeof role === 'string' && typeof to === 'string' ? { ask, role, to } : undefined
+    }
+    if (ask !== 'add') return { ask } as Request
+    const isGood = Array.isArray(statements) && statements.every((one) => typeof one === 'string')
+    return isGood ? { ask, statements } : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,183 @@
+// What the agent says of itself and its cluster when it is asked: read from its parts at that
+// moment, kept nowhere. Not here: who asks (server.ts), and what is wrong by it (doctor.ts).
+
+import type { Clock } from '../../../shared/sys/clock.ts'
+import { interfaceNames } from '../../../shared/sys/machine.ts'
+import type { RoleBundles } from '../../bundles/installed.ts'
+import type { ConfigView, DesiredState } from '../../config/active-config.ts'
+import type { Election } from '../../election/core.ts'
+import { VOTERS } from '../../election/reconfiguration.ts'
+import type { Gate } from '../../gate/gate.ts'
+import type { Gossip } from '../../gossip/core.ts'
+import type { Membership, Store } from '../../identity/files/node-store.ts'
+import type { Book } from '../../identity/trust/trust-store.ts'
+import { seedFailure } from '../../node/join.ts'
+import {
+  heardMembers,
+  isCutOff,
+  type MemberView,
+  memberCounts,
+  memberViews,
+} from '../../node/member-view.ts'
+import type { Memory } from '../../node/peer-cache.ts'
+import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
+import { type AgentSettings, triedFolder } from '../../node/settings.ts'
+import { addressKey } from '../../protocol/encoding/address.ts'
+import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
+import { type Diagnosis, diagnose, paperSymptoms } from './doctor.ts'
+import { metricsText } from './metrics.ts'
+import { datesElsewhere } from './peer-clocks.ts'
+import { Recent } from './recent-counts.ts'
+import type { Status } from './server.ts'
+import { failuresOf, versionWarnings, warningsOf } from './warnings.ts'
+
+export interface Parts {
+  readonly clock: Clock
+  readonly store: Store
+  readonly book: Book
+  readonly gossip: Gossip
+  readonly memory: Memory
+  readonly membership: Membership
+  readonly gate: Pick<Gate, 'failure' | 'peers'>
+  readonly settings: () => AgentSettings
+  readonly stage: () => string
+  /** Since the start; failures by error. */
+  readonly sent: () => {
+    readonly bytes: number
+    readonly datagrams: number
+    readonly failures: ReadonlyMap<string, number>
+  }
+  /** Undefined until the agent is ready. */
+  readonly elections: () => Election | undefined
+  /** Why metrics are not served. */
+  readonly figuresFailure: () => string | undefined
+  readonly desired: DesiredState
+  readonly bundles: Pick<RoleBundles, 'floors' | 'warnings'>
+}
+
+export class Overview {
+  readonly #parts: Parts
+  readonly #startedMs: number
+  readonly #ignored: Recent
+  readonly #sendFailures: Recent
+
+  constructor(parts: Parts) {
+    const { clock, gossip } = parts
+    this.#parts = parts
+    this.#startedMs = clock.now()
+    this.#ignored = new Recent(clock, () => gossip.traffic.ignored)
+    this.#sendFailures = new Recent(clock, () => parts.sent().failures)
+  }
+
+  /** To be called from time to time, so that what is lately wrong is known. */
+  note(): void {
+    this.#ignored.note()
+    this.#sendFailures.note()
+  }
+
+  status(): Status {
+    const { clock, gossip, membership, settings, stage, store } = this.#parts
+    const { nodeId, addresses } = gossip.record.body
+    return {
+      id: nodeId,
+      cluster: nodeIdOf(membership.clusterId),
+      stage: stage(),
+      sinceMs: Math.round(clock.wall() - this.#uptimeMs()),
+      members: memberCounts(this.#parts.gossip),
+      view: gossip.view.toString(16).padStart(16, '0'),
+      port: settings().port,
+      addresses: addresses.map(addressKey),
+      roles: this.roles().roles,
+      rootKeyPlaces: store.rootKeyPlaces(),
+      warnings: this.#warnings(),
+    }
+  }
+
+  members(): MemberView[] {
+    const { gossip, book, membership } = this.#parts
+    return memberViews(gossip, book, membership)
+  }
+
+  roles(): RolesView {
+    const { clock, desired, gossip } = this.#parts
+    const core = this.#parts.elections()
+    if (core === undefined) return { roles: [], voters: [], version: 0, areEnough: false }
+    return rolesView(core, gossip, (role) => {
+      const { pausedUntilMs = 0 } = desired.current?.desired.roles.get(role) ?? {}
+      return pausedUntilMs > clock.wall() ? pausedUntilMs : undefined
+    })
+  }
+
+  config(): ConfigView {
+    const { bundles, desired } = this.#parts
+    return { ...desired.view(), floors: bundles.floors }
+  }
+
+  metrics(): string {
+    const { gossip, sent } = this.#parts
+    const { bytes, datagrams, failures } = sent()
+    return metricsText({
+      members: memberCounts(this.#parts.gossip),
+      ignored: gossip.traffic.ignored,
+      failures,
+      messages: gossip.traffic.sentMessages,
+      statements: gossip.traffic.sentStatements,
+      sentBytes: bytes,
+      sentDatagrams: datagrams,
+      rumours: gossip.held.rumours,
+      uptimeMs: this.#uptimeMs(),
+    })
+  }
+
+  async doctor(): Promise<Diagnosis[]> {
+    const { book, clock, gate, gossip, memory, settings, store } = this.#parts
+    const others = heardMembers(gossip)
+    const datesElsewhereS = await datesElsewhere(others, gate.peers, clock)
+    const { nodeId, addresses, status, roles, hostname } = gossip.record.body
+    const run = this.roles().roles.flatMap(({ role }) => (role === VOTERS ? [] : [role]))
+    const members = this.members()
+    return diagnose({
+      settings: settings(),
+      addresses: addresses.map(addressKey),
+      interfaces: interfaceNames(),
+      others: others.length,
+      dead: members.filter(({ state }) => state === 'dead').map(nameOf),
+      isConflict: status === 'conflict',
+      ...paperSymptoms(book, nodeId),
+      hostname,
+      roles,
+      rolesOfAll: [...run, ...members.flatMap((member) => member.roles)],
+      dateS: Math.floor(clock.wall() / 1000),
+      datesElsewhereS,
+      ignored: this.#ignored.counts(),
+      sendFailures: this.#sendFailures.counts(),
+      stateFailure: memory.failure(),
+      seedFailure: seedFailure(store, settings().seed),
+      uptimeMs: this.#uptimeMs(),
+    })
+  }
+
+  /** Not by the date, which a machine without a clock of its own sets after its start. */
+  #uptimeMs(): number {
+    return this.#parts.clock.now() - this.#startedMs
+  }
+
+  #warnings(): string[] {
+    const { gossip, store, settings, figuresFailure, gate, desired, bundles } = this.#parts
+    const own = settings()
+    const roles = this.roles()
+    const names = roles.roles.map(({ role }) => role)
+    return warningsOf({
+      record: gossip.record.body,
+      isCutOff: isCutOff(gossip),
+      seed: own.seed,
+      seedFailure: seedFailure(store, own.seed),
+      figuresFailure: figuresFailure(),
+      gateFailure: gate.failure,
+      configWarning: desired.warning,
+      versionWarnings: versionWarnings(gossip.roster.all()),
+      roleWarnings: [...bundles.warnings, ...failuresOf(triedFolder(own), names)],
+      roles,
+    })
+  }
+}

@@ -1,0 +1,70 @@
+// What a person should know of an agent that works all the same, for `cluster-os status`. Not here:
+// why a node does not join (doctor.ts).
+import { join } from 'node:path'
+import { fileKind } from '../../../shared/sys/files.ts'
+import type { Member } from '../../gossip/state/member-table.ts'
+import { isUnderstood, PROTOCOL } from '../../gossip/state/version.ts'
+import { type RolesView, votersWarning } from '../../node/role-view.ts'
+import type { RecordBody } from '../../protocol/record.ts'
+import { readTried } from '../../reconciler/backoff.ts'
+
+export interface Worries {
+  readonly record: RecordBody
+  /** There should be others, and none is heard. */
+  readonly isCutOff: boolean
+  /** Where the seed was. */
+  readonly seed: string
+  /** Why the one that is there now is not used. */
+  readonly seedFailure: string | undefined
+  readonly figuresFailure: string | undefined
+  readonly gateFailure: string | undefined
+  readonly configWarning: string | undefined
+  readonly versionWarnings: readonly string[]
+  readonly roleWarnings: readonly string[]
+  readonly roles: RolesView
+}
+
+/** What roles could not do on this machine at their last try; `folder`: where they remember it. */
+export function failuresOf(folder: string, roles: readonly string[]): string[] {
+  return roles.flatMap((role) =>
+    Object.values(readTried(join(folder, role)).failing).map(({ count, reason }) => {
+      const times = count === 1 ? '' : `, ${count} times by now`
+      const [first] = reason.split('\n')
+      return `the role ${role} has failed here${times}: ${first}; see: cluster-os logs ${role}`
+    }),
+  )
+}
+
+/** Members that this agent cannot talk with, as each is of another time. */
+export function versionWarnings(members: Iterable<Member>): string[] {
+  return [...members].flatMap(({ id, record: { body } }) => {
+    if (isUnderstood(body)) return []
+    const theirs = `${body.hostname ?? id} speaks ${versions(body.protocol)} of the protocol`
+    return [`${theirs}, and this agent ${versions(PROTOCOL)}: install the newer package on both`]
+  })
+}
+
+const versions = ({ lowest, highest }: RecordBody['protocol']): string =>
+  lowest === highest ? `version ${lowest}` : `versions ${lowest} to ${highest}`
+
+export function warningsOf(worries: Worries): string[] {
+  const { record, seed, seedFailure, roles, roleWarnings } = worries
+  const { figuresFailure, gateFailure, configWarning } = worries
+  const { addresses, status } = record
+  const cutOff = 'no other member is heard any more; why: cluster-os doctor'
+  const isOfSeed =
+    seedFailure === undefined ? 'could bring in others: remove it' : `is not used: ${seedFailure}`
+  const noVoters = votersWarning(roles)
+  return [
+    ...(addresses.length === 0 ? ['no network address that others could use'] : []),
+    ...(worries.isCutOff ? [cutOff] : []),
+    ...(status === 'conflict' ? ['this identity is in use on another machine'] : []),
+    ...(fileKind(seed) === 'file' ? [`the seed ${seed} is still there, and ${isOfSeed}`] : []),
+    ...(figuresFailure === undefined ? [] : [`metrics are not served: ${figuresFailure}`]),
+    ...(gateFailure === undefined ? [] : [`members cannot come in by SSH: ${gateFailure}`]),
+    ...(configWarning === undefined ? [] : [configWarning]),
+    ...worries.versionWarnings,
+    ...roleWarnings,
+    ...(noVoters === undefined ? [] : [noVoters]),
+  ]
+}

@@ -1,0 +1,146 @@
+// The gate as part of the agent: where its files lie, which interface the overlay is, and systemd,
+// which runs its sshd (agent/package/cluster-os-gate.service). With it come blobs, and the desired
+// state that is one of them. Not here: what the gate does (gate/).
+import { join } from 'node:path'
+import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
+import { systemClock } from '../../shared/sys/clock.ts'
+import { interfaceNumber } from '../../shared/sys/machine.ts'
+import { runProgram } from '../../shared/sys/process.ts'
+import { Blobs } from '../blobs/store.ts'
+import { answerBlobs } from '../blobs/transfer.ts'
+import type { DesiredState } from '../config/active-config.ts'
+import type { Elections } from '../election/driver/driver.ts'
+import { fenceRules } from '../gate/firewall.ts'
+import { Gate, type SshdService } from '../gate/gate.ts'
+import { type Call, fencedBy, type Judge } from '../gate/handlers.ts'
+import { gateMembers, type OverlayNetwork } from '../gate/members.ts'
+import { isByOperator } from '../gate/operator-auth.ts'
+import { GATE_ACCOUNT } from '../gate/sshd-config.ts'
+import type { Gossip } from '../gossip/core.ts'
+import type { Particulars } from '../gossip/state/types.ts'
+import type { Book } from '../identity/trust/trust-store.ts'
+import { isLinkLocal } from '../node/interfaces.ts'
+import type { AgentSettings } from '../node/settings.ts'
+import { suite } from '../protocol/crypto/suite.ts'
+import { isRefused } from '../protocol/encoding/decode-error.ts'
+import { decodeStatement } from '../protocol/statement.ts'
+import { answerReports } from '../reconciler/reports/handlers.ts'
+import { ReportFiles } from '../reconciler/reports/store.ts'
+import { claimIpv4 } from '../services/mesh/address-claim.ts'
+import { makeDesired, type Papers, papersOf } from './config-setup.ts'
+import { answerLogins, sshdFor } from './operator-login.ts'
+
+/** Of playbooks/wireguard.yml. */
+const OVERLAY_INTERFACE = 'cos0'
+const RELAY = '/usr/lib/cluster-os/gate'
+const UNIT = 'cluster-os-gate.service'
+const SYSTEMCTL_MS = 10_000
+/** One member may fill a quarter of what there is for all. */
+const MEMBERS_SHARE = 4
+
+/** A token's certificate is the mandate: who acts by it is judged by the elections of this node. */
+export function judgeBy(elections: () => Pick<Elections, 'judge'> | undefined): Judge {
+  return ({ role, term, coordinator, certificate }) => {
+    const mandate = decodeStatement(certificate, suite)
+    if (isRefused(mandate) || mandate.kind !== 'mandate') return UNPROVEN
+    const { body } = mandate
+    const isSame = body.role === role && body.term === term && body.coordinator === coordinator
+    const verdict = isSame ? elections()?.judge(mandate, coordinator) : undefined
+    if (verdict?.kind === 'accepted') return undefined
+    if (verdict?.kind !== 'fenced') return UNPROVEN
+    return fencedBy(verdict.term)
+  }
+}
+
+const UNPROVEN = { refused: 'unproven', message: 'it is not known here that it was elected' }
+
+/** Who is in the cluster, and which addresses its overlay has. */
+export interface Network {
+  readonly gossip: Gossip
+  readonly book: Book
+  readonly network: OverlayNetwork
+}
+
+export function makeGate(
+  settings: AgentSettings,
+  seed: Uint8Array,
+  { gossip, book, network }: Network,
+  log: (line: string) => void,
+  elections: () => Elections | undefined,
+): { readonly gate: Gate; readonly papers: Papers; readonly desired: DesiredState } {
+  const clock = systemClock
+  const id = gossip.record.body.nodeId
+  const isOperator = (call: Call): boolean =>
+    isByOperator(call, book, id, Math.floor(clock.wall() / 1000))
+  const gate = new Gate({
+    clock,
+    log,
+    judge: judgeBy(elections),
+    seed,
+    self: id,
+    folder: settings.gate,
+    port: settings.gatePort,
+    interfaceName: OVERLAY_INTERFACE,
+    account: GATE_ACCOUNT,
+    relay: RELAY,
+    fence: fenceRules(network, OVERLAY_INTERFACE),
+    service: SYSTEMD,
+    members: () => gateMembers(gossip, book, network),
+    isByOperator: isOperator,
+  })
+  const command = sshdFor(settings.gate)
+  answerLogins(gate.calls, { clock, log, command, isByOperator: isOperator })
+  const mostBytes = settings.blobsMib * 2 ** 20
+  const blobs = new Blobs({
+    folder: settings.blobs,
+    clock,
+    mostBytes,
+    mostBytesEach: mostBytes / MEMBERS_SHARE,
+    isNeeded: (digest) => desired.isNeeded(digest),
+  })
+  answerBlobs(gate.calls, blobs, clock)
+  const files = new ReportFiles(join(settings.state, 'reports'), clock)
+  answerReports(gate.calls, { files, clock })
+  const papers = papersOf(gossip, gate.peers, blobs)
+  const desired = makeDesired(settings, { gossip, book, network }, papers, log)
+  return { gate, papers, desired }
+}
+
+/** Addresses of this node in the overlay: none before there is one. */
+export function overlayAddresses(found: readonly InterfaceAddress[]): string[] {
+  return found
+    .filter(({ interfaceName, host }) => interfaceName === OVERLAY_INTERFACE && !isLinkLocal(host))
+    .map(({ host }) => host)
+    .toSorted()
+}
+
+export const overlayLink = (): number => interfaceNumber(OVERLAY_INTERFACE)
+
+/** With the IPv4 address that this node claims there. */
+export function withOverlay(
+  { gossip, book, network }: Network,
+  found: readonly InterfaceAddress[],
+): Particulars {
+  const { particulars } = gossip
+  const has = overlayAddresses(found).find((host) => !host.includes(':'))
+  const own = claimIpv4(has ?? particulars.overlayIpv4, gossip, book, network)
+  return own === particulars.overlayIpv4 ? particulars : { ...particulars, overlayIpv4: own }
+}
+
+/** It ends with the agent by itself (BindsTo=). */
+const SYSTEMD: SshdService = {
+  start: () => systemctl('restart'),
+  reload: () => systemctl('reload-or-restart'),
+  stop: () => systemctl('stop'),
+}
+
+/** Or the gate's start would ask for the agent's, and so cancel a stop that somebody waits for. */
+const GATE_ALONE = '--job-mode=ignore-requirements'
+
+/** Does not wait for what it asks for: systemd tries again where sshd does not start. */
+async function systemctl(verb: string): Promise<void> {
+  const asked = await runProgram(['systemctl', '--no-block', GATE_ALONE, verb, UNIT], {
+    timeoutMs: SYSTEMCTL_MS,
+  })
+  if (asked.code !== 0) throw new Error(asked.stderr.trim())
+}

@@ -1,0 +1,61 @@
+// The core of gossip as this node starts with it: its keys, its papers, and where members were. Not
+// here: what drives it (gossip-driver.ts).
+
+import type { Clock } from '../../shared/sys/clock.ts'
+import { randomBuffer } from '../../shared/sys/random.ts'
+import { Gossip } from '../gossip/core.ts'
+import { deriveKey } from '../identity/derive.ts'
+import type { Membership, Store } from '../identity/files/node-store.ts'
+import { publicKeyOf } from '../identity/keys.ts'
+import type { Book } from '../identity/trust/trust-store.ts'
+import { particularsOf } from '../node/initial-record.ts'
+import { rememberedPlaces } from '../node/peer-cache.ts'
+import type { AgentSettings } from '../node/settings.ts'
+import { suite } from '../protocol/crypto/suite.ts'
+import type { Address } from '../protocol/encoding/address.ts'
+import { nodeIdOf } from '../protocol/encoding/node-id.ts'
+
+interface Beginning {
+  readonly store: Store
+  readonly book: Book
+  readonly membership: Membership
+  readonly settings: AgentSettings
+  /** Where members may be. */
+  readonly places: readonly Address[]
+  /** SHA-256 of the program. */
+  readonly digest: Uint8Array
+  readonly clock: Clock
+}
+
+/** Where members may be, as this node was told or has seen. */
+export function placesOf({ hints, state }: AgentSettings): readonly Address[] {
+  return [...hints, ...rememberedPlaces(state, 'peers'), ...rememberedPlaces(state, 'hints')]
+}
+
+export function makeGossip(
+  seed: Uint8Array,
+  { store, book, membership, settings, places, digest, clock }: Beginning,
+): Gossip {
+  const id = nodeIdOf(publicKeyOf(seed))
+  const gossip = deriveKey(seed, 'gossip')
+  const { clusterId, discoverySecret } = membership
+  const random = randomBuffer(20)
+  return new Gossip(
+    {
+      suite,
+      clusterId,
+      discoverySecret,
+      nodeId: id,
+      gossipSecret: gossip.secret,
+      gossipKey: gossip.publicKey,
+      salt: new Uint8Array(random.subarray(0, 16)),
+      boot: store.raiseBoot(),
+      seed: random.readUInt32BE(16),
+      hints: places,
+      particulars: particularsOf(seed, settings.roles, digest),
+      book,
+      sign: (message) => suite.sign(seed, message),
+    },
+    { nowMs: clock.now(), dateS: Math.floor(clock.wall() / 1000) },
+  )
+}

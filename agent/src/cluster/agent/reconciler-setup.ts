@@ -1,0 +1,194 @@
+// From what operators wish to what members do, put together: the desired state, the bundles that it
+// names, and the roles that this node coordinates, each looked at when what it rests on has
+// changed. Not here: what each of them does.
+import { join } from 'node:path'
+import type { Clock } from '../../shared/sys/clock.ts'
+import type { ReadyRole, RoleBundles } from '../bundles/installed.ts'
+import { type DesiredState, NOTHING_IN_FORCE } from '../config/active-config.ts'
+import type { DesiredRole } from '../config/document.ts'
+import { ipv4Owners } from '../gate/members.ts'
+import type { Book } from '../identity/trust/trust-store.ts'
+import type { Repeating } from '../node/retry-loop.ts'
+import { type AgentSettings, triedFolder } from '../node/settings.ts'
+import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
+import type { AdmissionStatement } from '../protocol/statement.ts'
+import { type Able, electedRoles, type RoleWork, roleWorks } from '../reconciler/assignment.ts'
+import { answerSecrets, RoleSecrets, revokedName } from '../reconciler/role-secrets.ts'
+import { answerActs, SYSTEMD_UNITS } from '../reconciler/scheduler/apply-handler.ts'
+import { Watches } from '../reconciler/scheduler/drift-watches.ts'
+import { Settled } from '../reconciler/scheduler/in-sync.ts'
+import { Coordinating, type CoordinatingPort } from '../reconciler/scheduler/rounds.ts'
+import { SystemdRoles } from '../reconciler/scheduler/units.ts'
+import { MESH } from '../services/builtin-roles.ts'
+import { CutOff, cutByUnit } from '../services/mesh/drop-revoked.ts'
+import { HEARD_MS, layKey, makeMesh, meshUnit } from '../services/mesh/mesh.ts'
+import { makeRoleBundles, type Papers } from './config-setup.ts'
+import type { Network } from './gate-setup.ts'
+
+/** Whoever says so too often is not heard for a moment. */
+const LATE_AGAIN_MS = 15_000
+
+type Own = 'work' | 'roles' | 'units' | 'self' | 'onUnpaused' | 'looks' | 'secrecy'
+
+export interface ReconcilingPort extends Omit<CoordinatingPort, Own> {
+  readonly clock: Clock
+  readonly settings: AgentSettings
+  readonly network: Network
+  readonly papers: Papers
+  readonly desired: DesiredState
+}
+
+export class Reconciling {
+  readonly coordinating: Coordinating
+  readonly bundles: RoleBundles
+  readonly #desired: DesiredState
+  readonly #works: () => readonly RoleWork[]
+  readonly #mesh: Repeating
+  readonly #cutOff: CutOff
+  readonly #watches: Watches
+  readonly #settled = new Settled()
+  readonly #clock: Clock
+  readonly #cancels = new Set<() => void>()
+  #isClosed = false
+
+  constructor(port: ReconcilingPort) {
+    const { clock, settings, network, papers, desired, log } = port
+    const { gossip, book } = network
+    this.#desired = desired
+    this.bundles = makeRoleBundles(settings, network, papers, desired, {
+      log,
+      onReady: () => this.#rolesChanged(),
+    })
+    const run = meshUnit(settings)
+    layKey(settings)
+    const mode = (): 'on' | 'paused' | 'off' => {
+      const work = this.#works().find(({ role }) => role === MESH)
+      if (work === undefined) return 'off'
+      return work.pausedUntilMs === undefined ? 'on' : 'paused'
+    }
+    const isRevoked = (id: NodeId): boolean => book.standing(id) === 'revoked'
+    const cut = run === undefined ? () => Promise.resolve() : cutByUnit
+    this.#cutOff = new CutOff({ gossip, isRevoked, cut, log })
+    const known = [...book.statements()].flatMap(({ kind, body }) =>
+      kind === 'certificate' ? [body.nodeId] : [],
+    )
+    this.#mesh = makeMesh({
+      clock,
+      gossip,
+      ipv4Owners: () => ipv4Owners(gossip, book, network.network),
+      log,
+      mode,
+      isRevoked,
+      known,
+      run,
+    })
+    const ready = (role: DesiredRole): ReadyRole | undefined => this.bundles.ready(role)
+    const able = (): Able => ({ ready, isMeshed: run !== undefined, nowMs: clock.wall() })
+    this.#works = () => roleWorks(desired.current ?? NOTHING_IN_FORCE, able())
+    const secrets = new RoleSecrets(join(settings.state, 'secrets'), () => revokedIn(book))
+    this.coordinating = new Coordinating({
+      ...port,
+      self: gossip.record.body.nodeId,
+      work: this.#works,
+      roles: () => electedRoles((desired.current ?? NOTHING_IN_FORCE).desired, able()),
+      onUnpaused: (role) => {
+        if (role === MESH) this.#mesh.look()
+      },
+      secrecy: (role) => secrets.of(role),
+      units: new SystemdRoles(),
+      looks: SYSTEMD_UNITS,
+    })
+    answerSecrets(port.gate.calls, secrets)
+    answerActs(port.gate.calls, {
+      ...SYSTEMD_UNITS,
+      secrets,
+      settled: this.#settled,
+      folder: triedFolder(settings),
+      onLate: (role) => void this.#tellLate(role),
+    })
+    this.#watches = new Watches(triedFolder(settings))
+    this.#clock = clock
+  }
+
+  start(): void {
+    this.#cutOff.look()
+    this.#after(HEARD_MS, () => this.#mesh.look())
+    this.coordinating.start()
+    this.#desired.onChange(() => {
+      this.#rolesChanged()
+      this.bundles.look()
+      this.#mesh.look()
+    })
+    this.papersChanged()
+    this.bundles.look()
+  }
+
+  /**
+   * There are others in the cluster: what an operator wishes, who is one no more, or since when
+   * somebody is, by which addresses are given.
+   */
+  papersChanged(papers: readonly AdmissionStatement[] = []): void {
+    if (papers.some(({ kind }) => kind === 'revocation')) this.#cutOff.look()
+    this.#desired.look()
+    this.#mesh.look()
+    this.coordinating.membersChanged()
+    this.#clearWatches()
+  }
+
+  #rolesChanged(): void {
+    this.coordinating.desiredChanged()
+    this.#clearWatches()
+  }
+
+  #clearWatches(): void {
+    if (this.bundles.hasLooked) this.#watches.keep(this.#works())
+  }
+
+  /** This one, or something about ourselves. */
+  membersChanged(id?: NodeId): void {
+    if (id !== undefined) this.#cutOff.look([id])
+    this.#mesh.look()
+    this.coordinating.membersChanged()
+  }
+
+  /** This machine is not as the role has left it; false where nobody could be told. */
+  async drifted(role: string): Promise<boolean> {
+    this.#settled.forget(role)
+    // Where the tunnels are gone nobody else can come to mend them.
+    if (role === MESH) this.#mesh.again()
+    return (await this.coordinating.tell('drifted', role)) === undefined
+  }
+
+  /** What the coordinator did not wait for is over: it is to look at it. */
+  async #tellLate(role: string): Promise<void> {
+    if (!(await this.drifted(role))) this.#after(LATE_AGAIN_MS, () => void this.#tellLate(role))
+  }
+
+  #after(delayMs: number, action: () => void): void {
+    if (this.#isClosed) return
+    const cancel = this.#clock.after(delayMs, () => {
+      this.#cancels.delete(cancel)
+      action()
+    })
+    this.#cancels.add(cancel)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const cancel of this.#cancels) cancel()
+    this.#mesh.close()
+    this.coordinating.close()
+    this.#desired.close()
+    this.bundles.close()
+  }
+}
+
+/** Names of what was revoked and may know secrets: of a seed those that it has let in. */
+function revokedIn(book: Book): string[] {
+  return [...book.statements()].flatMap((statement) => {
+    if (statement.kind !== 'revocation' || !book.counts(statement)) return []
+    const { target, takesAdmitted } = statement.body
+    const isOfNobody = target.kind === 'admission' && !takesAdmitted
+    return isOfNobody ? [] : [revokedName(target.kind, nodeIdOf(target.key))]
+  })
+}

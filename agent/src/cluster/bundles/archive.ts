@@ -1,0 +1,121 @@
+// The files of a bundle as one run of bytes: gzip of an index, one line of JSON, and then all the
+// contents. Equal files make equal bytes. Nothing that is read here is trusted: bounds come first,
+// and a path can lead nowhere but below the folder. Not here: who signed it (bundle.ts).
+import { constants, gunzipSync, gzipSync } from 'node:zlib'
+import { ClusterError } from '../../shared/errors.ts'
+import type { TreeFile } from '../../shared/sys/directory-tree.ts'
+
+/** A role is some dozens of texts; what is large is a blob of its own, or a package. */
+const FILES_MOST = 4096
+const UNPACKED_MOST_BYTES = 64 * 1024 * 1024
+const PATH_MOST = 200
+/** Each file's entry has at most its path and 24 characters more. */
+const INDEX_MOST_BYTES = FILES_MOST * (PATH_MOST + 24)
+
+/** Letters that mean nothing to a shell or a template; no name is `.` or `..`. */
+const PATH = /^(?!\.{1,2}(?:\/|$))[\w.@+-]+(?:\/(?!\.{1,2}(?:\/|$))[\w.@+-]+)*$/
+
+/** In the order of their paths. */
+export function packFiles(files: readonly TreeFile[]): Buffer {
+  const sorted = files.toSorted((a, b) => (a.path < b.path ? -1 : 1))
+  checkPaths(sorted.map(({ path }) => path))
+  const index = sorted.map(({ path, isExecutable, content }) => [
+    path,
+    isExecutable ? 1 : 0,
+    content.length,
+  ])
+  const line = Buffer.from(`${JSON.stringify(index)}\n`)
+  const all = Buffer.concat([line, ...sorted.map(({ content }) => content)])
+  return gzipSync(all, { level: constants.Z_BEST_COMPRESSION })
+}
+
+/** BUNDLE for whatever packFiles would not have made of any files. */
+export function unpackFiles(packed: Uint8Array): TreeFile[] {
+  const all = inflated(packed)
+  const end = all.subarray(0, INDEX_MOST_BYTES).indexOf(10)
+  const index = entriesOf(all.toString('utf8', 0, Math.max(end, 0)))
+  checkPaths(index.map(([path]) => path))
+  let at = end + 1
+  checkBounds(index.length, sum(index.map(([, , bytes]) => bytes)))
+  const files = index.map(([path, isExecutable, bytes]) => {
+    const content = all.subarray(at, (at += bytes))
+    return { path, isExecutable: isExecutable === 1, content }
+  })
+  if (at !== all.length) throw broken('its files are not as long as its index says')
+  return files
+}
+
+function inflated(packed: Uint8Array): Buffer {
+  try {
+    // Ends as soon as there is more, and not once all of it is in memory.
+    return gunzipSync(packed, { maxOutputLength: UNPACKED_MOST_BYTES + INDEX_MOST_BYTES })
+  } catch (cause) {
+    if ((cause as { code?: string }).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge()
+    throw broken('it cannot be unpacked', cause)
+  }
+}
+
+type Entry = readonly [path: string, isExecutable: 0 | 1, bytes: number]
+
+function entriesOf(line: string): readonly Entry[] {
+  let index: unknown
+  try {
+    index = JSON.parse(line)
+  } catch (cause) {
+    throw broken('it has no index', cause)
+  }
+  if (Array.isArray(index) && index.every(isEntry)) return index
+  throw broken('its index is no list of files')
+}
+
+function isEntry(entry: unknown): entry is Entry {
+  if (!Array.isArray(entry) || entry.length !== 3) return false
+  const [path, isExecutable, bytes] = entry as unknown[]
+  const isFlag = isExecutable === 0 || isExecutable === 1
+  return typeof path === 'string' && isFlag && Number.isSafeInteger(bytes) && Number(bytes) >= 0
+}
+
+/** Each path once, in order, and none both a file and the folder of another. */
+function checkPaths(paths: readonly string[]): void {
+  const folders = new Set<string>()
+  for (const [at, path] of paths.entries()) {
+    if (!isPath(path)) throw badPath(path)
+    if (at > 0 && path <= (paths[at - 1] ?? ''))
+      throw broken(`${path} is there twice, or not in order`)
+    const names = path.split('/')
+    for (let depth = 1; depth < names.length; depth++) folders.add(names.slice(0, depth).join('/'))
+  }
+  const both = paths.find((path) => folders.has(path))
+  if (both !== undefined) throw broken(`${both} is a file and a folder`)
+}
+
+export function isPath(path: string): boolean {
+  return path.length <= PATH_MOST && PATH.test(path)
+}
+
+/** Of files that may be in one bundle. */
+export function checkBounds(files: number, bytes: number): void {
+  if (files > FILES_MOST || bytes > UNPACKED_MOST_BYTES) throw tooLarge()
+}
+
+function tooLarge(): ClusterError {
+  const mib = UNPACKED_MOST_BYTES / 2 ** 20
+  return new ClusterError('BUNDLE', `a bundle has at most ${FILES_MOST} files and ${mib} MiB`, {
+    hint: 'have the role fetch what is large: get_url with a checksum, or a package',
+  })
+}
+
+function badPath(path: string): ClusterError {
+  return new ClusterError('BUNDLE', `a bundle cannot have a file ${JSON.stringify(path)}`, {
+    hint: `names have letters, digits and . _ @ + -, paths at most ${PATH_MOST} characters`,
+  })
+}
+
+export function broken(why: string, cause?: unknown): ClusterError {
+  return new ClusterError('BUNDLE', `the bundle is broken: ${why}`, {
+    hint: 'copy it again, or build it anew: cluster-os bundle build FOLDER',
+    cause,
+  })
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0)

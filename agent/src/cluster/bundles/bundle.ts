@@ -1,0 +1,139 @@
+// A bundle: a site's own role as one file, signed by an operator. A line of JSON says what it is and
+// who answers for it, and its files follow (archive.ts). Whoever sends one may send anything, so
+// reading it is total: it is as we would have written it, or BUNDLE. Not here: what becomes of a
+// role that runs.
+import { hash } from 'node:crypto'
+import { join } from 'node:path'
+import { ClusterError } from '../../shared/errors.ts'
+import { entriesBelow, type TreeFile, writeTree } from '../../shared/sys/directory-tree.ts'
+import { entryAt } from '../../shared/sys/durable-write.ts'
+import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
+import type { Hand } from '../identity/issue.ts'
+import { broken, checkBounds, packFiles, unpackFiles } from './archive.ts'
+import { type Header, headerLine, isHeaderSigned, readHeader, signHeader } from './header.ts'
+import { parseRoleFile, ROLE_FILE, type RoleFile } from './manifest.ts'
+
+export { compareVersions, type RoleFile } from './manifest.ts'
+
+export interface Bundle {
+  /** SHA-256 of the whole file with its signature: its name everywhere. */
+  readonly digest: string
+  readonly header: Header
+  readonly role: RoleFile
+  readonly files: readonly TreeFile[]
+}
+
+/** The folder of a role as an unsigned bundle. Equal folders make equal bytes. */
+export function buildBundle(folder: string): Buffer {
+  if (fileKind(folder) !== 'folder') {
+    throw new ClusterError('BUNDLE', `${folder} is no folder`, { hint: 'name the one of a role' })
+  }
+  const files = filesOf(folder)
+  const { name, version } = roleOf(files, join(folder, ROLE_FILE))
+  const packed = packFiles(files)
+  return withHeader(
+    { name, version, sha256: sha256(packed), bytes: packed.length, signature: undefined },
+    packed,
+  )
+}
+
+/** What git keeps and what was built here before is no part of the role. */
+const isMeant = (path: string): boolean => path !== '.git' && !/^[^/]*\.bundle$/.test(path)
+
+function filesOf(folder: string): TreeFile[] {
+  const files: TreeFile[] = []
+  let all = 0
+  for (const { path, kind, isExecutable, bytes } of entriesBelow(folder, isMeant)) {
+    if (kind === 'other') {
+      throw new ClusterError('BUNDLE', `${join(folder, path)} is no ordinary file`, {
+        hint: 'a bundle has no links: put the file itself there',
+      })
+    }
+    all += bytes
+    // Before it is read: a wrong folder may be anything.
+    checkBounds(files.length + 1, all)
+    files.push({ path, isExecutable, content: readFile(join(folder, path)) })
+  }
+  return files
+}
+
+/** `place`: what messages call the role file. */
+function roleOf(files: readonly TreeFile[], place: string): RoleFile {
+  const find = (path: string | undefined) => files.find((file) => file.path === path)
+  const file = find(ROLE_FILE)
+  if (file === undefined) {
+    throw new ClusterError('BUNDLE', `there is no ${place}`, {
+      hint: 'it says at least the name and version of the role: docs/cluster/roles.md',
+    })
+  }
+  const role = parseRoleFile(Buffer.from(file.content).toString('utf8'), place)
+  const missing = [role.playbook, role.watch].find((path) => path !== undefined && !find(path))
+  if (missing !== undefined) {
+    throw new ClusterError('BUNDLE', `${place} names ${missing}, which is not there`, {
+      hint: 'write it: paths begin at the folder of the role, and the playbook is site.yml unless said',
+    })
+  }
+  if (role.watch !== undefined && find(role.watch)?.isExecutable === false) {
+    throw new ClusterError('BUNDLE', `${role.watch} cannot be run`, {
+      hint: `chmod +x ${role.watch}`,
+    })
+  }
+  return role
+}
+
+/** Reads a bundle, signed or not: isSignedFor says who answers for it. */
+export function readBundle(bytes: Uint8Array): Bundle {
+  const { header, packed } = split(bytes)
+  const files = unpackFiles(packed)
+  const role = roleOf(files, ROLE_FILE)
+  if (role.name !== header.name || role.version !== header.version) {
+    throw broken(`it says that it is ${header.name} ${header.version}, and its role file does not`)
+  }
+  return { digest: sha256(bytes), header, role, files }
+}
+
+/** The same with the signature of an operator's key, in place of any that it had. */
+export function signBundle(bytes: Uint8Array, operator: Hand, dateS: number): Buffer {
+  readBundle(bytes)
+  const { header, packed } = split(bytes)
+  return withHeader(signHeader(header, operator, dateS), packed)
+}
+
+/** `isOperator`: whether a key was an operator's at that date, and is not taken back. */
+export function isSignedFor(
+  { header }: Pick<Bundle, 'header'>,
+  clusterId: Uint8Array,
+  isOperator: (key: Uint8Array, dateS: number) => boolean,
+): boolean {
+  const { signature } = header
+  if (signature === undefined || !isHeaderSigned(header, clusterId)) return false
+  return isOperator(signature.operator, signature.dateS)
+}
+
+/**
+ * Puts the files into a folder of their own, for root alone, complete or not there at all. Name it
+ * by the digest: one that is there already stays as it is.
+ */
+export function unpackBundle({ files }: Bundle, folder: string): void {
+  const there = entryAt(folder)
+  if (there !== undefined && there.kind !== 'folder') {
+    throw new ClusterError('BUNDLE', `${folder} is a link or a file, and no folder`, {
+      hint: 'remove it',
+    })
+  }
+  if (listFolder(folder).length === 0) writeTree(folder, files)
+}
+
+function split(bytes: Uint8Array): { header: Header; packed: Buffer } {
+  const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const { header, end } = readHeader(all)
+  const packed = all.subarray(end)
+  if (packed.length === header.bytes && sha256(packed) === header.sha256) return { header, packed }
+  throw broken('its bytes are not those that were built')
+}
+
+function withHeader(header: Header, packed: Buffer): Buffer {
+  return Buffer.concat([Buffer.from(`${headerLine(header)}\n`), packed])
+}
+
+const sha256 = (bytes: Uint8Array): string => hash('sha256', bytes)

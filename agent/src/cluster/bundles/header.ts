@@ -1,0 +1,131 @@
+// The first line of a bundle: which role it has, the digest of the files that follow, and the
+// operator who answers for it. Each says one thing in one spelling, so that nothing can be added
+// which the signature does not cover. Not here: the files (archive.ts).
+import { ClusterError } from '../../shared/errors.ts'
+import type { Hand } from '../identity/issue.ts'
+import { publicKeyOf } from '../identity/keys.ts'
+import { suite } from '../protocol/crypto/suite.ts'
+import { keyOf, nodeIdOf, parseNodeId } from '../protocol/encoding/node-id.ts'
+
+export interface Header {
+  readonly name: string
+  readonly version: string
+  /** Of all that follows the line. */
+  readonly sha256: string
+  readonly bytes: number
+  /** Undefined before an operator has signed it. */
+  readonly signature: BundleSignature | undefined
+}
+
+export interface BundleSignature {
+  readonly operator: Uint8Array
+  /** When it was signed, in seconds since 1970. */
+  readonly dateS: number
+  readonly bytes: Uint8Array
+}
+
+/** The longest there can be has some 450. */
+export const HEADER_MOST_BYTES = 1024
+/** Nothing that an operator signs elsewhere begins so. */
+const DOMAIN = 'cluster-os/1 bundle\0'
+
+/** The header that bytes begin with, and where what follows it begins. BUNDLE for other bytes. */
+export function readHeader(bytes: Buffer): { header: Header; end: number } {
+  const end = Math.max(bytes.subarray(0, HEADER_MOST_BYTES).indexOf(10), 0)
+  return { header: headerOf(bytes.toString('utf8', 0, end)), end: end + 1 }
+}
+
+function headerOf(line: string): Header {
+  const said = objectOf(line)
+  if (Number.isSafeInteger(said['format']) && said['format'] !== 1) {
+    throw new ClusterError('BUNDLE', `a bundle of format ${String(said['format'])} is not read`, {
+      hint: 'install a newer cluster-os',
+    })
+  }
+  const header = {
+    name: textIn(said['name']),
+    version: textIn(said['version']),
+    sha256: textIn(said['sha256']),
+    bytes: numberIn(said['bytes']),
+    signature: signatureOf(said),
+  }
+  if (line === headerLine(header)) return header
+  throw noBundle()
+}
+
+export function headerLine(header: Header): string {
+  const { signature } = header
+  if (signature === undefined) return JSON.stringify(plainOf(header))
+  const bytes = Buffer.from(signature.bytes).toString('base64')
+  return JSON.stringify({ ...signedOf(header, signature), signature: bytes })
+}
+
+export function signHeader(header: Header, { secret, clusterId }: Hand, dateS: number): Header {
+  const by = { operator: publicKeyOf(secret), dateS }
+  const bytes = suite.sign(secret, signedBytes(header, by, clusterId))
+  return { ...header, signature: { ...by, bytes } }
+}
+
+/** Whether its signature is good, in that cluster; not whether it is by an operator. */
+export function isHeaderSigned(header: Header, clusterId: Uint8Array): boolean {
+  const { signature } = header
+  if (signature === undefined) return false
+  const { operator, bytes } = signature
+  return suite.verify(operator, signedBytes(header, signature, clusterId), bytes)
+}
+
+type By = Pick<BundleSignature, 'operator' | 'dateS'>
+
+function signedBytes(header: Header, by: By, clusterId: Uint8Array): Uint8Array {
+  const line = JSON.stringify(signedOf(header, by))
+  return Buffer.concat([Buffer.from(DOMAIN), clusterId, Buffer.from(line)])
+}
+
+const plainOf = ({ name, version, sha256, bytes }: Header) => ({
+  format: 1,
+  name,
+  version,
+  sha256,
+  bytes,
+})
+
+const signedOf = (header: Header, { operator, dateS }: By) => ({
+  ...plainOf(header),
+  operator: nodeIdOf(operator),
+  date: dateS,
+})
+
+function signatureOf(said: Record<string, unknown>): BundleSignature | undefined {
+  if (said['signature'] === undefined) return undefined
+  const operator = parseNodeId(textIn(said['operator']))
+  const dateS = numberIn(said['date'])
+  const bytes = Buffer.from(textIn(said['signature']), 'base64')
+  if (operator === undefined) throw noBundle()
+  return { operator: keyOf(operator), dateS, bytes }
+}
+
+function textIn(value: unknown): string {
+  if (typeof value === 'string') return value
+  throw noBundle()
+}
+
+function numberIn(value: unknown): number {
+  if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number
+  throw noBundle()
+}
+
+function objectOf(line: string): Record<string, unknown> {
+  try {
+    const said: unknown = JSON.parse(line)
+    if (typeof said === 'object' && said !== null) return said as Record<string, unknown>
+  } catch {
+    // Told below, as what is no object.
+  }
+  throw noBundle()
+}
+
+function noBundle(): ClusterError {
+  return new ClusterError('BUNDLE', 'this is no bundle', {
+    hint: 'cluster-os bundle build FOLDER makes one',
+  })
+}

@@ -1,0 +1,193 @@
+// The bundles of a site's own roles on this node: what the desired state names is fetched from
+// members, looked at and unpacked, before anybody runs anything of it. Until a new one is there the
+// role rests here, and goes on elsewhere. Not here: what a bundle is (bundle.ts).
+import { join } from 'node:path'
+import type { Clock } from '../../shared/sys/clock.ts'
+import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
+import { listFolder, removeFolder } from '../../shared/sys/files.ts'
+import type { Desired, DesiredRole } from '../config/document.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { type Bundle, compareVersions, readBundle, unpackBundle } from './bundle.ts'
+
+export interface ReadyRole extends Signed {
+  /** Where its files are. */
+  readonly folder: string
+}
+
+/** What is known of a bundle without its files. */
+type Signed = Pick<Bundle, 'role' | 'header'>
+
+export interface RoleBundlesPort {
+  readonly clock: Clock
+  /** Bundles are unpacked here, each in a folder that is named by its digest. */
+  readonly folder: string
+  readonly log: (line: string) => void
+  readonly desired: () => Desired
+  /** Signed for this cluster, by who is an operator. */
+  readonly isSigned: (bundle: Signed) => boolean
+  readonly read: (digest: string) => Promise<Uint8Array | undefined>
+  readonly fetchFrom: (from: NodeId, digest: string) => Promise<void>
+  readonly others: () => readonly NodeId[]
+  /** Another role can be run; after the start also once it is known which can. */
+  readonly onReady: () => void
+}
+
+const AGAIN_MS = 5000
+const ASKED_AT_ONCE = 3
+const FLOORS = 'floors'
+
+export class RoleBundles {
+  readonly #port: RoleBundlesPort
+  readonly #ready = new Map<string, ReadyRole>()
+  /** By role, what is wrong with its bundle; each reason is logged once. */
+  readonly #failures = new Map<string, string>()
+  /** By role the lowest version that may still be activated: it only rises. */
+  readonly #floors: Map<string, string>
+  /** The floors as they are on disk. */
+  #kept: string
+  #cancel: () => void = () => undefined
+  #isLooking = false
+  #hasLooked = false
+  /** Also while one is under way, which may be about what was in force before. */
+  #isAsked = false
+  #isClosed = false
+
+  constructor(port: RoleBundlesPort) {
+    this.#port = port
+    makePrivateFolder(port.folder)
+    this.#kept = Buffer.from(readIfThere(join(port.folder, FLOORS)) ?? []).toString('utf8')
+    const lines = this.#kept.split('\n').filter((line) => line !== '')
+    this.#floors = new Map(lines.map((line) => line.split(' ') as [string, string]))
+    this.#removeOld()
+  }
+
+  /** As it counts now: its operator may have been taken back since, or its floor raised. */
+  ready(role: DesiredRole): ReadyRole | undefined {
+    const found = this.#ready.get(role.bundle ?? '')
+    return found === undefined || this.#problemOf(role, found) !== undefined ? undefined : found
+  }
+
+  /** What a person should know. */
+  get warnings(): readonly string[] {
+    return [...this.#port.desired().roles.values()].flatMap((role) => {
+      const found = this.#ready.get(role.bundle ?? '')
+      const reason = (found && this.#problemOf(role, found)) ?? this.#failures.get(role.name)
+      return reason === undefined ? [] : [`the role ${role.name} rests here: ${reason}`]
+    })
+  }
+
+  get floors(): Readonly<Record<string, string>> {
+    return Object.fromEntries(this.#floors)
+  }
+
+  /** Those that are good are known: at the start none is. */
+  get hasLooked(): boolean {
+    return this.#hasLooked
+  }
+
+  /** The desired state may name others; called as often as one likes. */
+  look(): void {
+    this.#isAsked = true
+    if (this.#isLooking || this.#isClosed) return
+    this.#cancel()
+    void this.#look()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#cancel()
+  }
+
+  async #look(): Promise<void> {
+    this.#isLooking = true
+    this.#isAsked = false
+    const roles = [...this.#port.desired().roles.values()]
+    this.#raiseFloors(roles)
+    const wanted = roles.filter(({ bundle }) => bundle !== undefined)
+    for (const name of this.#failures.keys()) {
+      if (!wanted.some((role) => role.name === name)) this.#failures.delete(name)
+    }
+    const before = this.#ready.size
+    const good = await Promise.all(wanted.map((role) => this.#take(role)))
+    const isFirst = !this.#hasLooked
+    this.#isLooking = false
+    this.#hasLooked = true
+    if (this.#isClosed) return
+    if (isFirst || this.#ready.size > before) this.#port.onReady()
+    if (this.#isAsked) this.look()
+    else if (!good.every(Boolean))
+      this.#cancel = this.#port.clock.after(AGAIN_MS, () => this.look())
+  }
+
+  /** False when it is to be tried again. */
+  async #take(role: DesiredRole): Promise<boolean> {
+    const { name, bundle: digest = '' } = role
+    try {
+      this.#keepFloors()
+      const found = this.#ready.get(digest)
+      const bundle = found ?? readBundle(await this.#bytes(digest))
+      const problem = this.#problemOf(role, bundle)
+      if (problem !== undefined) throw new Error(problem)
+      this.#failures.delete(name)
+      if ('folder' in bundle) return true
+      const folder = join(this.#port.folder, digest)
+      unpackBundle(bundle, folder)
+      this.#ready.set(digest, { role: bundle.role, header: bundle.header, folder })
+      this.#port.log(`role: is ready name=${name} version=${bundle.role.version}`)
+      return true
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error)
+      if (this.#failures.get(name) !== reason) this.#port.log(`role: ${name} rests: ${reason}`)
+      this.#failures.set(name, reason)
+      return false
+    }
+  }
+
+  async #bytes(digest: string): Promise<Uint8Array> {
+    const { read, fetchFrom, others } = this.#port
+    for (const id of [undefined, ...others().slice(0, ASKED_AT_ONCE)]) {
+      // Who cannot be reached, or has it not, leaves it to the next.
+      if (id !== undefined) await fetchFrom(id, digest).catch(() => undefined)
+      const bytes = await read(digest)
+      if (bytes !== undefined) return bytes
+    }
+    throw new Error(`no member has its bundle ${digest.slice(0, 12)}: cluster-os bundle push`)
+  }
+
+  /** Why the role may not be run from it. */
+  #problemOf({ name }: DesiredRole, bundle: Signed): string | undefined {
+    const { role } = bundle
+    const floor = this.#floors.get(name)
+    if (role.name !== name) return `its bundle is that of ${role.name}`
+    if (!this.#port.isSigned(bundle)) return 'no operator of this cluster has signed it'
+    const isBelow = floor !== undefined && compareVersions(role.version, floor) < 0
+    return isBelow
+      ? `its version ${role.version} is below ${floor}, the floor that was set`
+      : undefined
+  }
+
+  #raiseFloors(roles: readonly DesiredRole[]): void {
+    for (const { name, floor } of roles) {
+      const before = this.#floors.get(name)
+      if (floor === undefined || compareVersions(floor, before ?? '0.0.0') <= 0) continue
+      this.#floors.set(name, floor)
+    }
+  }
+
+  /** Before any role is taken by them: an agent that starts anew is to know them. */
+  #keepFloors(): void {
+    const text = [...this.#floors].map((pair) => `${pair.join(' ')}\n`).join('')
+    if (text === this.#kept) return
+    writeDurable(join(this.#port.folder, FLOORS), Buffer.from(text), 0o600)
+    this.#kept = text
+  }
+
+  /** A run may still be at what was in force a moment ago: only a start clears away. */
+  #removeOld(): void {
+    const roles = [...this.#port.desired().roles.values()]
+    const isOld = (name: string): boolean => !roles.some(({ bundle }) => bundle === name)
+    for (const name of listFolder(this.#port.folder)) {
+      if (/^[0-9a-f]{64}$/.test(name) && isOld(name)) removeFolder(join(this.#port.folder, name))
+    }
+  }
+}

@@ -1,0 +1,108 @@
+// role.yml: what a role of a site's own says about itself. Not here: the bundle it is in
+// (bundle.ts), and its playbook.
+import { ClusterError } from '../../shared/errors.ts'
+import type { YamlNode } from '../../shared/yaml/node.ts'
+import { parseYaml } from '../../shared/yaml/parse.ts'
+import { type FieldReader, Fields, type FileKind, plainText } from '../identity/strict-yaml.ts'
+import { isRole } from '../protocol/encoding/text.ts'
+import { isPath } from './archive.ts'
+
+export interface RoleFile {
+  readonly name: string
+  /** Three numbers with dots. */
+  readonly version: string
+  /** A path in the bundle, as is that of `watch`. */
+  readonly playbook: string
+  /** A role of each node by itself may go on without a majority. */
+  readonly scope: 'cluster' | 'node'
+  /** It moves to a better node only when somebody asks for it. */
+  readonly isStateful: boolean
+  /** A program that prints what must not change while nobody changes it. */
+  readonly watch: string | undefined
+  /** Its machines share one, which the cluster makes. */
+  readonly hasSecret: boolean
+}
+
+export const ROLE_FILE = 'role.yml'
+
+const MOST_CHARACTERS = 16_384
+
+const KIND: FileKind = {
+  code: 'BUNDLE',
+  what: 'role file',
+  hint: 'docs/cluster/roles.md says what a role file has',
+  names: ['name', 'version', 'playbook', 'scope', 'stateful', 'watch', 'secret'],
+}
+
+/** `file`: what messages call it. BUNDLE with the place of a mistake. */
+export function parseRoleFile(text: string, file: string): RoleFile {
+  const [root, second] = documentsOf(text, file)
+  if (root === undefined) throw new Error('a text has a document')
+  const fields = new Fields(root, KIND)
+  if (second !== undefined) throw fields.fail('', 'there is a second document', { at: second.at })
+  return {
+    name: fields.get('name', name),
+    version: fields.get('version', version),
+    playbook: fields.maybe('playbook', path) ?? 'site.yml',
+    scope: fields.maybe('scope', scope) ?? 'cluster',
+    isStateful: fields.maybe('stateful', yesOrNo) ?? false,
+    watch: fields.maybe('watch', path),
+    hasSecret: fields.maybe('secret', yesOrNo) ?? false,
+  }
+}
+
+/** It may be of anybody: whatever is wrong with it is the bundle's mistake, and nobody else's. */
+function documentsOf(text: string, file: string): YamlNode[] {
+  const top = { file, line: 1, column: 1 }
+  const { code, hint } = KIND
+  if (text.length > MOST_CHARACTERS) {
+    const message = `a role file has at most ${MOST_CHARACTERS} characters`
+    throw new ClusterError(code, message, { where: top, hint })
+  }
+  try {
+    return parseYaml(text, file)
+  } catch (cause) {
+    if (!(cause instanceof ClusterError)) throw cause
+    const { message, where = top } = cause
+    throw new ClusterError(code, message, { where, hint: cause.hint ?? hint, cause })
+  }
+}
+
+const name: FieldReader<string> = (node, fail) => {
+  const text = plainText(node, fail)
+  if (isRole(text)) return text
+  throw fail('begins with a letter and has lowercase letters, digits and dashes, at most 32')
+}
+
+/** Each number in one spelling. */
+const VERSION = /^(?:0|[1-9][0-9]{0,8})(?:\.(?:0|[1-9][0-9]{0,8})){2}$/
+
+const version: FieldReader<string> = (node, fail) => {
+  const text = plainText(node, fail)
+  if (VERSION.test(text)) return text
+  throw fail('is three numbers with dots', 'write 1.0.0')
+}
+
+const path: FieldReader<string> = (node, fail) => {
+  const text = plainText(node, fail)
+  if (isPath(text)) return text
+  throw fail('is no path of a file in the folder')
+}
+
+const scope: FieldReader<'cluster' | 'node'> = (node, fail) => {
+  const text = plainText(node, fail)
+  if (text === 'cluster' || text === 'node') return text
+  throw fail('is cluster or node')
+}
+
+const yesOrNo: FieldReader<boolean> = (node, fail) => {
+  if (node.kind === 'scalar' && typeof node.value === 'boolean') return node.value
+  throw fail('is true or false')
+}
+
+/** Negative when `a` is older; both are versions. */
+export function compareVersions(a: string, b: string): number {
+  const [ours, theirs] = [a, b].map((version) => version.split('.').map(Number))
+  const differences = (ours ?? []).map((number, at) => number - (theirs?.[at] ?? 0))
+  return differences.find((difference) => difference !== 0) ?? 0
+}

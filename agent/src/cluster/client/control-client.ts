@@ -1,0 +1,127 @@
+// Asking the agent of this machine, by its socket. Every command about the cluster goes through
+// here, so that a missing agent is told of in one way. Not here: what is asked and how it is shown.
+
+import type { CommandContext } from '../../engine/api/context.ts'
+import type { Draft } from '../../engine/inventory/builder.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { askUnix, SILENCE_MS } from '../../shared/net/unix.ts'
+import { readLive } from '../node/live-inventory.ts'
+import { socketOf } from '../node/settings.ts'
+import type { Request } from './requests.ts'
+
+/**
+ * More than others take to vote in its place, or a coordinator to go on (cluster/gate/client.ts).
+ */
+const OTHERS_MS = 180_000
+
+/**
+ * How long the agent may say nothing before it counts as one that stands still, milliseconds; 0:
+ * for ever. It answers at once, but for what others do first: vote in its place, or go on.
+ */
+export function silenceMs({ ask }: Pick<Request, 'ask'>): number {
+  if (ask === 'events') return 0
+  return ask === 'leave' || ask === 'resume' ? OTHERS_MS : SILENCE_MS
+}
+
+export interface AskFlags {
+  readonly socket?: string
+}
+
+/** Where the agent of this machine listens: as said, as the environment says, as it is set to. */
+export function agentSocket(flags: AskFlags, context: CommandContext): string {
+  return flags.socket ?? context.environment('CLUSTER_OS_SOCKET') ?? socketOf()
+}
+
+/** Reads `-i cluster` from the agent of this machine. */
+export function membersReader(
+  flags: AskFlags,
+  context: CommandContext,
+): (draft: Draft) => Promise<void> {
+  return (draft) => readLive(draft, agentSocket(flags, context))
+}
+
+/**
+ * Each line of the agent's answer, read as JSON. AGENT when there is none or it may not be asked.
+ */
+export async function* ask<T>(
+  request: Request,
+  flags: AskFlags,
+  context: CommandContext,
+): AsyncGenerator<T> {
+  const path = agentSocket(flags, context)
+  try {
+    const options = { signal: context.signal, silenceMs: silenceMs(request) }
+    for await (const line of askUnix(path, JSON.stringify(request), options)) {
+      const answer: unknown = JSON.parse(line)
+      const error = (answer as { error?: unknown }).error
+      // It says itself why; its journal has no more.
+      if (typeof error === 'string') {
+        throw new ClusterError('AGENT', `the agent refused: ${error}`, {
+          hint:
+            request.ask === 'reload'
+              ? 'mend that, and reload again; cluster-os doctor says more'
+              : 'how things are there: cluster-os status, cluster-os roles',
+        })
+      }
+      yield answer as T
+    }
+  } catch (error) {
+    throw error instanceof ClusterError ? error : unreachable(path, error)
+  }
+}
+
+/** The only line of an answer. */
+export async function askOnce<T>(
+  request: Request,
+  flags: AskFlags,
+  context: CommandContext,
+): Promise<T> {
+  for await (const answer of ask<T>(request, flags, context)) return answer
+  throw failed('the agent ended without an answer')
+}
+
+/** The same; undefined where no agent runs. One that may not be asked is none to go without. */
+export async function askIfThere<T>(
+  request: Request,
+  flags: AskFlags,
+  context: CommandContext,
+): Promise<T | undefined> {
+  try {
+    return await askOnce<T>(request, flags, context)
+  } catch (error) {
+    if (isNoAgent(error)) return undefined
+    throw error
+  }
+}
+
+/** Whether a question has failed as no agent runs on this machine. */
+export function isNoAgent(error: unknown): boolean {
+  const { code } = ((error as ClusterError).cause ?? {}) as { code?: string }
+  return code === 'ENOENT' || code === 'ECONNREFUSED'
+}
+
+function failed(message: string): ClusterError {
+  return new ClusterError('AGENT', message, {
+    hint: 'journalctl -u cluster-os has its words',
+  })
+}
+
+function unreachable(path: string, cause: unknown): ClusterError {
+  const { code } = cause as { code?: string }
+  if (code === 'EACCES') {
+    return new ClusterError('AGENT', `${path} may not be opened by this user`, {
+      hint: 'ask as root',
+      cause,
+    })
+  }
+  if (code === 'ETIMEDOUT') {
+    return new ClusterError('AGENT', `the agent at ${path} says nothing: it stands still`, {
+      hint: 'systemctl restart cluster-os; its journal may say why: journalctl -u cluster-os',
+      cause,
+    })
+  }
+  return new ClusterError('AGENT', `no agent answers at ${path}`, {
+    hint: 'is this machine a member? Then: systemctl status cluster-os, cluster-os doctor; else ask on one',
+    cause,
+  })
+}

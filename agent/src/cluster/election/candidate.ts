@@ -1,0 +1,289 @@
+// One role, as this node stands for it: when nobody holds the role the best candidate asks first
+// whether it would be elected, which binds nobody and disturbs no coordinator, and then for votes.
+// Not here: the votes (voter.ts), and what follows from winning (leases.ts).
+import type { VoteMessage, VoteRequestMessage } from '../protocol/election.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import type { ElectionReason } from '../protocol/mandate.ts'
+import {
+  AGAIN_AFTER_MS,
+  BACK_OFF_MOST_MS,
+  EXPECT_MS,
+  HOPELESS_LOOKS,
+  hopelessAfterLooks,
+  LOOK_MS,
+  ROUND_MS,
+  STAND_STEP_MS,
+  TERM_LEAP_MOST,
+} from './config.ts'
+import { VOTERS } from './reconfiguration.ts'
+import type { Runtime } from './runtime.ts'
+import { Tally } from './tally.ts'
+import type { Answer, Voter } from './voter.ts'
+import type { Electorate } from './voter-set.ts'
+
+export interface Won {
+  readonly role: string
+  readonly term: number
+  readonly reason: ElectionReason
+  readonly votes: ReadonlyMap<NodeId, Uint8Array>
+}
+
+export interface CampaignPort {
+  readonly electorate: Electorate
+  readonly voter: Voter
+  ask(to: NodeId, request: VoteRequestMessage): void
+  /** A voter tells a candidate that has no vote that the role has nobody. */
+  callUpon(candidate: NodeId, role: string, term: number): void
+  isHeldHere(role: string): boolean
+  /** Somebody was elected before. */
+  wasHeld(role: string): boolean
+  /** This node can do it. */
+  isReady(role: string): boolean
+  won(won: Won): void
+}
+
+interface Round {
+  readonly isTrial: boolean
+  readonly term: number
+  readonly reason: ElectionReason
+  readonly tally: Tally
+  readonly votes: Map<NodeId, Uint8Array>
+}
+
+export class Campaign {
+  readonly #role: string
+  readonly #runtime: Runtime
+  readonly #port: CampaignPort
+  #round: Round | undefined
+  /** The highest term that somebody was elected for, or that this node has voted in. */
+  #known = 0
+  /** The highest that each voter has voted in, as it says. */
+  readonly #told = new Map<NodeId, number>()
+  #failures = 0
+  /** Since when this voter has seen nobody hold the role. */
+  #vacantMs: number | undefined
+  /** Since when this node cannot do it; undefined where it can. */
+  #unableMs: number | undefined
+
+  constructor(role: string, runtime: Runtime, port: CampaignPort) {
+    this.#role = role
+    this.#runtime = runtime
+    this.#port = port
+  }
+
+  get known(): number {
+    return this.#known
+  }
+
+  /** A majority has voted in it, or this node. */
+  know(term: number): void {
+    this.#known = Math.max(this.#known, term)
+  }
+
+  /** Somebody says that it has voted in it. */
+  heard(from: NodeId, term: number): void {
+    if (!this.#port.electorate.isVoter(from)) return
+    this.#told.set(from, Math.max(this.#told.get(from) ?? 0, term))
+  }
+
+  /** The highest term that counts: one that is far above those of most voters is a lie. */
+  get highest(): number {
+    const voters = this.#port.electorate.current?.voters ?? []
+    const told = voters.map((id) => this.#told.get(id) ?? 0).toSorted((a, b) => a - b)
+    const most = Math.max(this.#known, told[Math.floor(told.length / 2)] ?? 0)
+    return Math.max(most, ...told.filter((term) => term <= most + TERM_LEAP_MOST))
+  }
+
+  /** Called whenever roles, members or voters have changed. */
+  look(): void {
+    const { nowMs } = this.#runtime.moment
+    const unableMs = this.#unableMs
+    this.#unableMs = this.#port.isReady(this.#role) ? undefined : (unableMs ?? nowMs)
+    if (unableMs !== undefined && this.#unableMs === undefined) this.#becameAble(nowMs - unableMs)
+    this.#lookAsVoter()
+  }
+
+  /** Has the role nobody, and whose turn is it? */
+  #lookAsVoter(): void {
+    const { agenda, moment, self, dice } = this.#runtime
+    const { electorate, voter } = this.#port
+    const name = `look ${this.#role}`
+    const sinceMs = this.#vacantMs ?? moment.nowMs
+    this.#vacantMs = undefined
+    if (!electorate.isVoter(self) || this.#port.isHeldHere(this.#role)) return agenda.cancel(name)
+    const lease = voter.leaseOf(this.#role)
+    // A moment later, so that it is over when it is looked at.
+    const untilMs = Math.max(lease?.untilMs ?? 0, voter.silentUntilMs) + 1
+    if (untilMs > moment.nowMs) {
+      const isDue = untilMs - EXPECT_MS <= moment.nowMs
+      if (isDue) this.#expect(lease?.holder)
+      return agenda.set(name, isDue ? untilMs : untilMs - EXPECT_MS, () => this.look())
+    }
+    agenda.set(name, moment.nowMs + LOOK_MS, () => this.look())
+    this.#vacantMs = sinceMs
+    const candidates = this.#candidates()
+    this.#callUpon(candidates, moment.nowMs - sinceMs)
+    const place = candidates.indexOf(self)
+    if (place < 0 || this.#round !== undefined || agenda.has(this.#standing)) return
+    const backOffMs = Math.min(BACK_OFF_MOST_MS, STAND_STEP_MS * (2 ** this.#failures - 1))
+    const delayMs = STAND_STEP_MS * place + dice.below(1 + backOffMs)
+    agenda.set(this.#standing, moment.nowMs + delayMs, () => this.standVacant())
+  }
+
+  /**
+   * The best each time. Who cannot do it itself does not stand, nor may any other voter: so it also
+   * calls upon the next one each time, as the best may not be able to either. When all have had
+   * their turn nobody is, and it does so seldom.
+   */
+  #callUpon(candidates: readonly NodeId[], vacantMs: number): void {
+    const looks = Math.floor(vacantMs / LOOK_MS)
+    const isReady = this.#port.isReady(this.#role)
+    const isHopeless = !isReady && looks > hopelessAfterLooks(candidates.length)
+    if (isHopeless && looks % HOPELESS_LOOKS !== 0) return
+    const turn = isReady ? 0 : isHopeless ? looks / HOPELESS_LOOKS : looks
+    for (const id of new Set([candidates[0], candidates[turn % candidates.length]])) {
+      // Who is to be a voter may not know that it is one yet.
+      const isVoter = id === undefined || this.#port.electorate.current?.voters.includes(id)
+      if (isVoter !== true) this.#port.callUpon(id, this.#role, this.highest)
+    }
+  }
+
+  /** Its coordinator does not renew its lease. Where the first is busy the second is elected. */
+  #expect(holder: NodeId | undefined): void {
+    const { self } = this.#runtime
+    if (holder === undefined || !this.#port.isReady(this.#role)) return
+    if (!this.#candidates(holder).slice(0, 2).includes(self)) return
+    this.#runtime.emit({ kind: 'event', event: { kind: 'expected', role: this.#role } })
+  }
+
+  get #standing(): string {
+    return `stand ${this.#role}`
+  }
+
+  #candidates(loser = this.#port.voter.loserOf(this.#role)): NodeId[] {
+    const { peers, moment } = this.#runtime
+    const all = peers.candidates(this.#role, moment.nowMs)
+    const others = all.filter((id) => id !== loser)
+    return others.length > 0 ? others : all
+  }
+
+  /** Voters that cannot do the role call upon others seldom by now. */
+  #becameAble(afterMs: number): void {
+    const { agenda, dice, moment, self } = this.#runtime
+    const isEarly = afterMs < LOOK_MS * hopelessAfterLooks(this.#candidates().length)
+    if (isEarly || this.#port.electorate.isVoter(self)) return
+    const atMs = moment.nowMs + dice.below(BACK_OFF_MOST_MS)
+    agenda.set(this.#standing, atMs, () => this.standVacant())
+  }
+
+  /** Nobody holds the role, as voters say. */
+  standVacant(): void {
+    this.stand(this.#port.wasHeld(this.#role) ? 'lost' : 'vacant')
+  }
+
+  /** Stands for the role unless somebody holds it. */
+  stand(reason: ElectionReason): void {
+    const { peers, self } = this.#runtime
+    const { voter, electorate } = this.#port
+    // Who has no vote any more knows of old leases, and is told when there are none.
+    const lease = electorate.isVoter(self) ? voter.leaseOf(this.#role) : undefined
+    const holder = lease?.holder ?? self
+    if (!this.#port.isReady(this.#role) || this.#port.isHeldHere(this.#role)) return
+    if (holder !== self || this.#round !== undefined) return
+    if (electorate.current !== undefined && peers.isFit(self)) this.#begin(true, reason)
+  }
+
+  /** Others know a higher term of the role: its coordinator goes above it, without a break. */
+  raise(above: number): void {
+    if (this.#round !== undefined || above > this.highest + TERM_LEAP_MOST) return
+    this.#begin(false, 'raised', above)
+  }
+
+  #begin(isTrial: boolean, reason: ElectionReason, above = 0): void {
+    const { agenda, moment, self } = this.#runtime
+    const { electorate, voter } = this.#port
+    if (!isTrial && this.#role === VOTERS) electorate.askAgain()
+    const tally = new Tally()
+    // New voters have used up terms that nobody was elected in.
+    const term = 1 + Math.max(above, this.highest, voter.highest(this.#role, self))
+    const round = { isTrial, term, reason, tally, votes: new Map() }
+    this.#round = round
+    agenda.set(`round ${this.#role}`, moment.nowMs + ROUND_MS, () => this.#fail())
+    this.#ask(round, 0)
+  }
+
+  #ask(round: Round, tries: number): void {
+    if (this.#round !== round) return
+    const { agenda, moment, self } = this.#runtime
+    const { electorate, voter } = this.#port
+    const { isTrial, term, tally } = round
+    tally.needAll(electorate.counted)
+    const request: VoteRequestMessage = {
+      type: 'vote-request',
+      isTrial,
+      role: this.#role,
+      term,
+      ...electorate.named,
+    }
+    const againMs = AGAIN_AFTER_MS[tries]
+    if (againMs !== undefined) {
+      agenda.set(`ask ${this.#role}`, moment.nowMs + againMs, () => this.#ask(round, tries + 1))
+    }
+    for (const id of tally.missing()) {
+      if (id !== self) this.#port.ask(id, request)
+    }
+    if (!electorate.isVoter(self)) return
+    const answer = voter.answer(self, request)
+    this.know(answer.highest)
+    this.#count(round, self, answer)
+  }
+
+  heardVote(from: NodeId, message: VoteMessage): void {
+    const round = this.#round
+    this.heard(from, message.highest)
+    if (round === undefined || message.term !== round.term) return
+    if (message.isTrial !== round.isTrial) return
+    const successor = this.#port.electorate.counting(message.successor)
+    if (successor === undefined) return
+    round.tally.need(successor)
+    this.#count(round, from, message)
+  }
+
+  #count(round: Round, from: NodeId, { verdict, signature }: Answer): void {
+    if (verdict !== 'granted' || this.#round !== round) return
+    round.tally.add(from)
+    if (signature !== undefined && !round.isTrial) round.votes.set(from, signature)
+    if (!round.tally.isEnough) return
+    this.#end()
+    if (round.isTrial) return this.#begin(false, round.reason)
+    this.#failures = 0
+    const { term, reason, votes } = round
+    this.know(term)
+    this.#port.won({ role: this.#role, term, reason, votes })
+  }
+
+  #fail(): void {
+    this.#end()
+    this.#failures = Math.min(this.#failures + 1, 8)
+    this.look()
+  }
+
+  #end(): void {
+    const { agenda } = this.#runtime
+    this.#round = undefined
+    agenda.cancel(`round ${this.#role}`)
+    agenda.cancel(`ask ${this.#role}`)
+  }
+
+  /** Another history of voters counts from now on, and no vote of the one before. */
+  beginAnew(): void {
+    this.#end()
+  }
+
+  /** The role is gone, or this node has it. */
+  stop(): void {
+    this.#end()
+    this.#runtime.agenda.cancel(`look ${this.#role}`)
+    this.#runtime.agenda.cancel(this.#standing)
+  }
+}

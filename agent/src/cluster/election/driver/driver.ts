@@ -1,0 +1,284 @@
+// Elections on a real machine: what they say goes with gossip's datagrams, what they promise to the
+// disk, and their time is that of a clock which counts sleep too. Not here: the rules (election/).
+
+import { type Clock, sinceBoot } from '../../../shared/sys/clock.ts'
+import { randomBuffer } from '../../../shared/sys/random.ts'
+import { Alarm } from '../../../shared/sys/timer.ts'
+import type { Gossip } from '../../gossip/core.ts'
+import { isHere } from '../../gossip/state/member-table.ts'
+import type { Input as GossipInput } from '../../gossip/state/types.ts'
+import { isUnderstood } from '../../gossip/state/version.ts'
+import type { Book } from '../../identity/trust/trust-store.ts'
+import { suite } from '../../protocol/crypto/suite.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import type { MandateStatement, Signer } from '../../protocol/statement.ts'
+import { Election } from '../core.ts'
+import type { Effect, ElectionEvent, Input, Judgement, Peer, Promises } from '../types.ts'
+import { keepPromises, keptPromises, leftIn } from './vote-file.ts'
+
+export interface ElectionsPort extends Signer {
+  readonly clock: Clock
+  readonly book: Book
+  readonly gossip: Gossip
+  /** It has been told where another member is. */
+  readonly isInvited: boolean
+  /** Where promises are kept. */
+  readonly folder: string
+  readonly log: (line: string) => void
+  readonly event: (event: ElectionEvent) => void
+  /** Hands something to gossip. */
+  readonly tell: (input: GossipInput) => void
+  /** Leases are being renewed, by this node or at it. */
+  readonly beat: () => void
+  /** Calls back after the sockets were read. */
+  readonly afterReading: (callback: () => void) => void
+}
+
+/** What changes together is looked at together. */
+const TOGETHER_MS = 500
+/** The clock that counts sleep has steps of ten milliseconds. */
+const ROUNDING_MS = 10
+/** From when others know a machine to when it has its tunnels and its gate, on a busy one. */
+const SETTLING_MS = 45_000
+
+const UNPROVEN: Judgement = { kind: 'unproven' }
+
+const isOfRenewal = (effect: Effect): boolean =>
+  effect.kind === 'tell' && (effect.message.type === 'renew' || effect.message.type === 'renewed')
+
+export class Elections {
+  readonly core: Election
+  readonly #port: ElectionsPort
+  readonly #self: NodeId
+  /** Since when each member was here, or gone. */
+  readonly #since = new Map<NodeId, { readonly isHere: boolean; readonly sinceMs: number }>()
+  readonly #alarm: Alarm
+  #cancelLook: (() => void) | undefined
+  /** On no disk yet. */
+  #unkept: Promises | undefined
+  /** What all are to hold once that is on disk. */
+  #withheld: GossipInput[] = []
+  #verdict: Judgement = UNPROVEN
+  /** Roles that this node had until its lease ran out: others may have them by now. */
+  readonly #lost = new Set<string>()
+  /** Once it may leave. */
+  #released: Promise<void> | undefined
+  #release: () => void = () => undefined
+  #isFailing = false
+  #isClosed = false
+
+  constructor(port: ElectionsPort) {
+    this.#port = port
+    const wake = (): void => port.afterReading(() => this.input({ kind: 'wake' }))
+    this.#alarm = new Alarm(port.clock, wake, sinceBoot)
+    this.#self = port.gossip.record.body.nodeId
+    const { book, folder, clusterId } = port
+    const delegation = book.chainOf(this.#self)?.delegation.body
+    this.core = new Election(
+      {
+        suite,
+        clusterId,
+        nodeId: this.#self,
+        seed: randomBuffer(4).readUInt32BE(),
+        promises: keptPromises(folder),
+        expected: Math.max(delegation?.expectedMembers ?? 1, port.isInvited ? 2 : 1),
+        sign: (message) => port.sign(message),
+      },
+      this.#moment(),
+    )
+  }
+
+  start(): void {
+    this.#look()
+    this.input({ kind: 'start' })
+  }
+
+  input(input: Input): void {
+    if (this.#isClosed) return
+    const effects = this.core.handle(input, this.#moment())
+    for (const effect of effects) this.#carryOut(effect)
+    this.#isKept()
+    if (effects.some(isOfRenewal)) this.#port.beat()
+    const { wakeAtMs } = this.core
+    if (wakeAtMs !== undefined) this.#alarm.set(wakeAtMs + ROUNDING_MS)
+  }
+
+  /** Members have changed. */
+  membersChanged(): void {
+    this.#cancelLook ??= this.#port.clock.after(TOGETHER_MS, () => {
+      this.#cancelLook = undefined
+      this.#look()
+    })
+  }
+
+  /** Members that are here since a moment ago: their tunnels and gates follow. */
+  newcomers(): readonly NodeId[] {
+    const latestMs = sinceBoot() - SETTLING_MS
+    const found = [...this.#since].filter(([, one]) => one.isHere && one.sinceMs > latestMs)
+    return found.map(([id]) => id)
+  }
+
+  /** Hands a role over; says why that cannot be. */
+  move(role: string, to: NodeId): string | undefined {
+    const { gossip, book } = this.#port
+    const member = gossip.roster.get(to)
+    if (member === undefined || !isHere(member)) {
+      const state = member === undefined ? 'no member' : gossip.stateOf(member)
+      return `${this.#nameOf(to)} is ${state} and cannot take ${role}`
+    }
+    if (!book.mayCoordinate(to)) {
+      return `${this.#nameOf(to)} may not coordinate: the seed that it came by does not allow it`
+    }
+    const isOurs = this.core.leaseUntilMs(role) !== undefined
+    const coordinator = isOurs ? this.#self : this.core.mandates.of(role)?.body.coordinator
+    if (coordinator === undefined) return `nobody coordinates ${role}`
+    if (coordinator === to) return `${this.#nameOf(to)} coordinates ${role} already`
+    if (!isOurs) {
+      return `${role} is handed over on the node that coordinates it: ${this.#nameOf(coordinator)}`
+    }
+    this.input({ kind: 'move', role, to })
+    return undefined
+  }
+
+  #nameOf(id: NodeId): string {
+    return this.#port.gossip.roster.get(id)?.record.body.hostname || id
+  }
+
+  /** Whether `from` may act here by its mandate; what that promises is on the disk then. */
+  judge(mandate: MandateStatement, from: NodeId): Judgement {
+    this.#verdict = UNPROVEN
+    this.input({ kind: 'act', mandate, from })
+    return this.#isKept() ? this.#verdict : UNPROVEN
+  }
+
+  /** Others take its roles and its voice, and it votes until they have. */
+  leave(): Promise<void> {
+    this.#released ??= new Promise((resolve) => {
+      this.#release = resolve
+    })
+    this.input({ kind: 'leave' })
+    return this.#released
+  }
+
+  /** Others take what this node coordinates. */
+  close(): void {
+    this.input({ kind: 'resign' })
+    this.#isClosed = true
+    this.#alarm.cancel()
+    this.#cancelLook?.()
+  }
+
+  #moment() {
+    const { clock, gossip } = this.#port
+    const dateS = Math.floor(clock.wall() / 1000)
+    return { nowMs: sinceBoot(), dateS, slowness: gossip.slowness }
+  }
+
+  #look(): void {
+    const { gossip, book } = this.#port
+    const nowMs = sinceBoot()
+    const peers: Peer[] = []
+    for (const member of gossip.roster.all()) {
+      const { id, record } = member
+      // Who speaks none of our versions votes for nobody, and coordinates nobody that we know.
+      const isThere = isHere(member) && isUnderstood(record.body)
+      const before = this.#since.get(id)
+      const since = before?.isHere === isThere ? before : { isHere: isThere, sinceMs: nowMs }
+      this.#since.set(id, since)
+      const { health, roles } = record.body
+      const isShort = health?.isShortOfMemory === true || health?.isShortOfDisk === true
+      const isHealthy = health?.isUnhealthy !== true && !isShort
+      peers.push({ id, ...since, mayCoordinate: book.mayCoordinate(id), isHealthy, roles })
+    }
+    for (const id of this.#since.keys()) {
+      if (gossip.roster.get(id) === undefined) this.#since.delete(id)
+    }
+    this.input({ kind: 'peers', peers })
+  }
+
+  #carryOut(effect: Effect): void {
+    const { tell, log } = this.#port
+    switch (effect.kind) {
+      case 'tell':
+        // Nobody may count on what a full disk could forget.
+        if (!this.#isKept()) return undefined
+        return tell({ kind: 'tell', to: effect.to, message: effect.message })
+      case 'give': {
+        if (!this.#isKept()) return undefined
+        const message = { type: 'statements', statements: [effect.statement] } as const
+        return tell({ kind: 'tell', to: effect.to, message })
+      }
+      case 'keep':
+        // One write for all that is promised before anything is said.
+        this.#unkept = effect.promises
+        return undefined
+      case 'hold':
+        // It may show our own vote, and nobody asks for it again.
+        this.#withheld.push(effect)
+        return void this.#isKept()
+      case 'judged':
+        this.#verdict = effect.verdict
+        return undefined
+      case 'released':
+        return this.#release()
+      case 'event': {
+        const line = this.#lineOf(effect.event)
+        if (line !== undefined) log(line)
+        return this.#port.event(effect.event)
+      }
+    }
+  }
+
+  /** Nothing of what may come to nothing. */
+  #lineOf(event: ElectionEvent): string | undefined {
+    switch (event.kind) {
+      case 'expected':
+        return undefined
+      case 'elected':
+        return `election: this node coordinates ${event.role} term=${event.mandate.body.term}`
+      case 'ended':
+        if (event.reason === 'lost') this.#lost.add(event.role)
+        return `election: this node coordinates ${event.role} no more reason=${event.reason}`
+      case 'mandate': {
+        const { role, term, coordinator } = event.mandate.body
+        const isFenced = this.#lost.delete(role) && coordinator !== this.#self
+        const more = isFenced ? ': this node is fenced' : ''
+        return `election: ${role} has a coordinator id=${coordinator} term=${term}${more}`
+      }
+      case 'voters':
+        return `election: there are ${event.voters.body.voters.length} voters`
+      case 'history':
+        return (
+          'election: another cluster of this root counts now, what was promised in ours is in ' +
+          `${this.#setAside(event.left)} history=${event.now}`
+        )
+    }
+  }
+
+  /** Nothing counts of it any more; a person may want to know it. Returns the file, or why not. */
+  #setAside(left: Promises): string {
+    const file = leftIn(this.#port.folder)
+    try {
+      keepPromises(this.#port.folder, left, file)
+      return file
+    } catch (error) {
+      return `no file (${String(error)})`
+    }
+  }
+
+  /** Writes what is not written yet, and tells what waited for it. */
+  #isKept(): boolean {
+    const { folder, log, tell } = this.#port
+    try {
+      if (this.#unkept !== undefined) keepPromises(folder, this.#unkept)
+    } catch (error) {
+      if (!this.#isFailing) log(`election: cannot promise anything error=${String(error)}`)
+      this.#isFailing = true
+      return false
+    }
+    this.#unkept = undefined
+    this.#isFailing = false
+    for (const effect of this.#withheld.splice(0)) tell(effect)
+    return true
+  }
+}

@@ -1,0 +1,234 @@
+// The roles that this node coordinates: one lease for each, renewed together by a majority of the
+// voters, and given up before any voter may vote for another. Not here: how a role is won
+// (candidate.ts), and what a coordinator does.
+import type { RenewedMessage, RenewMessage, VoteRequestMessage } from '../protocol/election.ts'
+import { type NodeId, shortOf } from '../protocol/encoding/node-id.ts'
+import type { ElectionReason } from '../protocol/mandate.ts'
+import { type MandateStatement, makeStatement } from '../protocol/statement.ts'
+import type { Won } from './candidate.ts'
+import { AGAIN_AFTER_MS, HOLD_MS, RENEW_MS } from './config.ts'
+import { hasMajority } from './quorum.ts'
+import type { Runtime } from './runtime.ts'
+import { Tally } from './tally.ts'
+import type { Voter } from './voter.ts'
+import type { Electorate } from './voter-set.ts'
+
+export interface TenuresPort {
+  readonly electorate: Electorate
+  readonly voter: Voter
+  renew(to: NodeId, message: RenewMessage): void
+  /** Asks for the vote of who had none when the role was won. */
+  ask(to: NodeId, request: VoteRequestMessage): void
+  publish(mandate: MandateStatement): void
+  /** `wasActing`: its lease was good at least once. */
+  ended(role: string, reason: ElectionReason, wasActing: boolean): void
+}
+
+interface Tenure extends Won {
+  readonly since: number
+  readonly votes: Map<NodeId, Uint8Array>
+  /** The lease; nothing before it was renewed once. */
+  untilMs: number | undefined
+  readonly latestMs: number
+  mandate: MandateStatement | undefined
+}
+
+/** What was asked last, and what came of it. */
+interface Round {
+  readonly sequence: number
+  readonly sentMs: number
+  readonly tallies: ReadonlyMap<string, Tally>
+  readonly answered: Set<NodeId>
+}
+
+export class Tenures {
+  readonly #runtime: Runtime
+  readonly #port: TenuresPort
+  readonly #tenures = new Map<string, Tenure>()
+  #round: Round | undefined
+  #sequence = 0
+
+  constructor(runtime: Runtime, port: TenuresPort) {
+    this.#runtime = runtime
+    this.#port = port
+  }
+
+  has(role: string): boolean {
+    return this.#tenures.has(role)
+  }
+
+  roles(): string[] {
+    return [...this.#tenures.keys()]
+  }
+
+  /** Until when this node may act as coordinator; undefined when it may not. */
+  leaseUntilMs(role: string): number | undefined {
+    const untilMs = this.#tenures.get(role)?.untilMs
+    return untilMs !== undefined && untilMs > this.#runtime.moment.nowMs ? untilMs : undefined
+  }
+
+  term(role: string): number | undefined {
+    return this.#tenures.get(role)?.term
+  }
+
+  begin(won: Won): void {
+    const { nowMs, dateS } = this.#runtime.moment
+    const before = this.#tenures.get(won.role)
+    // A higher term of the same coordinator: it goes on.
+    const since = before?.since ?? dateS
+    const reason = before?.reason ?? won.reason
+    const votes = new Map(won.votes)
+    const latestMs = nowMs + HOLD_MS
+    const untilMs = before?.untilMs
+    const tenure = { ...won, reason, since, votes, untilMs, latestMs, mandate: undefined }
+    this.#tenures.set(won.role, tenure)
+    this.#renew()
+  }
+
+  /** What a machine that slept finds first. */
+  expire(): void {
+    const { nowMs } = this.#runtime.moment
+    for (const [role, { untilMs, latestMs }] of this.#tenures) {
+      if ((untilMs ?? latestMs) <= nowMs) this.end(role, 'lost')
+    }
+  }
+
+  end(role: string, reason: ElectionReason): void {
+    const tenure = this.#tenures.get(role)
+    if (tenure === undefined) return
+    this.#tenures.delete(role)
+    this.#port.ended(role, reason, tenure.mandate !== undefined)
+  }
+
+  /**
+   * Another coordinator renews. Those that hear each other fall into step, as pulse-coupled
+   * oscillators do (Mirollo and Strogatz, 1990), so that a voter wakes once for all roles.
+   */
+  heardRenewal(from: NodeId): void {
+    const round = this.#round
+    if (round === undefined || this.#runtime.moment.nowMs - round.sentMs < RENEW_MS / 2) return
+    // Answers to it that are on their way would count for nothing.
+    const isThrough = [...round.tallies.values()].every((tally) => tally.isEnough)
+    if (isThrough && this.#port.electorate.isVoter(from)) this.#renew()
+  }
+
+  #renew(): void {
+    const { agenda, moment } = this.#runtime
+    if (this.#tenures.size === 0) return agenda.cancel('renew')
+    agenda.set('renew', moment.nowMs + RENEW_MS, () => this.#renew())
+    this.#sequence = (this.#sequence + 1) % 2 ** 16
+    const tallies = new Map(this.roles().map((role) => [role, new Tally()]))
+    const sentMs = moment.nowMs
+    const round = { sequence: this.#sequence, sentMs, tallies, answered: new Set<NodeId>() }
+    this.#round = round
+    this.#ask(round, 0)
+  }
+
+  #ask(round: Round, tries: number): void {
+    if (this.#round !== round) return
+    const { agenda, moment, self } = this.#runtime
+    const { electorate, voter } = this.#port
+    for (const tally of round.tallies.values()) tally.needAll(electorate.counted)
+    const tenures = [...round.tallies.keys()].flatMap((role) => {
+      const term = this.#tenures.get(role)?.term
+      return term === undefined ? [] : [{ role, term }]
+    })
+    const message = {
+      type: 'renew',
+      sequence: round.sequence,
+      tenures,
+      ...electorate.named,
+    } as const
+    const againMs = AGAIN_AFTER_MS[tries]
+    if (againMs !== undefined) {
+      agenda.set('renew again', moment.nowMs + againMs, () => this.#ask(round, tries + 1))
+    }
+    const voters = new Set([...round.tallies.values()].flatMap((tally) => tally.missing()))
+    for (const id of voters) {
+      if (id !== self && !round.answered.has(id)) this.#port.renew(id, message)
+    }
+    if (electorate.isVoter(self) && !round.answered.has(self)) {
+      this.#count(round, self, voter.renew(self, message))
+    }
+  }
+
+  /** Gives true when a voter has answered what was asked last. */
+  renewed(from: NodeId, message: RenewedMessage): boolean {
+    const { electorate } = this.#port
+    const round = this.#round
+    if (message.sequence !== round?.sequence || !electorate.isVoter(from)) return false
+    const successor = electorate.counting(message.successor)
+    if (successor === undefined) return false
+    for (const tally of round.tallies.values()) tally.need(successor)
+    this.#count(round, from, message.refused)
+    return true
+  }
+
+  #count(round: Round, from: NodeId, refused: RenewedMessage['refused']): void {
+    round.answered.add(from)
+    const isRefused = new Map(refused.map(({ role, term }) => [role, term]))
+    for (const [role, tally] of round.tallies) {
+      const tenure = this.#tenures.get(role)
+      if (tenure === undefined) continue
+      const highest = isRefused.get(role)
+      if (highest === undefined) {
+        tally.add(from)
+        if (tally.isEnough) this.#renewed(tenure, round.sentMs)
+      }
+      // It had no voice when the role was won, or did not hear of it.
+      const lacksVote = highest !== undefined && highest < tenure.term
+      if (lacksVote || !tenure.votes.has(from)) this.#askForVote(tenure, from)
+    }
+    const haveAll = [...round.tallies.values()].every((tally) => tally.missing().length === 0)
+    if (haveAll && this.#round === round) this.#runtime.agenda.cancel('renew again')
+  }
+
+  #askForVote({ role, term, votes }: Tenure, from: NodeId): void {
+    const { self } = this.#runtime
+    const { electorate, voter } = this.#port
+    if (!electorate.isVoter(from)) return
+    const request = {
+      type: 'vote-request',
+      isTrial: false,
+      role,
+      term,
+      ...electorate.named,
+    } as const
+    if (from !== self) return this.#port.ask(from, request)
+    const { signature } = voter.answer(self, request)
+    if (signature !== undefined) votes.set(self, signature)
+  }
+
+  /** A vote that came late. */
+  heardVote(from: NodeId, role: string, term: number, signature: Uint8Array): void {
+    const tenure = this.#tenures.get(role)
+    if (tenure?.term !== term || tenure.votes.has(from)) return
+    tenure.votes.set(from, signature)
+    if (tenure.untilMs !== undefined) this.#publish(tenure)
+  }
+
+  #renewed(tenure: Tenure, sentMs: number): void {
+    const { agenda } = this.#runtime
+    tenure.untilMs = Math.max(tenure.untilMs ?? 0, sentMs + HOLD_MS)
+    agenda.set(`lease ${tenure.role}`, tenure.untilMs, () => this.expire())
+    this.#publish(tenure)
+  }
+
+  /** That a majority of the voters of today has voted for it, once for each set. */
+  #publish(tenure: Tenure): void {
+    const { current } = this.#port.electorate
+    if (current === undefined || tenure.mandate?.body.version === current.version) return
+    const voters = current.voters.filter((id) => tenure.votes.has(id))
+    if (!hasMajority(current.voters, new Set(voters))) return
+    const { self, signer, suite } = this.#runtime
+    const { role, term, since, reason } = tenure
+    const votes = voters.slice(0, Math.ceil(current.voters.length / 2)).map((id) => ({
+      voter: shortOf(id),
+      signature: tenure.votes.get(id) ?? new Uint8Array(64),
+    }))
+    const { history: genesis, version } = current
+    const body = { genesis, role, term, coordinator: self, version, since, reason, votes }
+    tenure.mandate = makeStatement('mandate', body, signer, suite)
+    this.#port.publish(tenure.mandate)
+  }
+}

@@ -1,0 +1,94 @@
+// Who coordinates which role, as a majority of the voters has signed it. Every member holds these
+// and looks at them itself. Not here: leases, which only voters and the coordinator know.
+import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
+import { voteBytes } from '../protocol/mandate.ts'
+import { isSignedBy, type MandateStatement } from '../protocol/statement.ts'
+import { hasMajority } from './quorum.ts'
+import type { Runtime } from './runtime.ts'
+import { byShort, type Electorate } from './voter-set.ts'
+
+/** Mandates of sets that are not known yet; one for each role and node. */
+const WAITING_MOST = 64
+
+export class Mandates {
+  readonly #runtime: Runtime
+  readonly #electorate: Electorate
+  readonly #held = new Map<string, MandateStatement>()
+  readonly #waiting = new Map<string, MandateStatement>()
+
+  constructor(runtime: Runtime, electorate: Electorate) {
+    this.#runtime = runtime
+    this.#electorate = electorate
+  }
+
+  /** The newest; nothing of a history that is over. */
+  of(role: string): MandateStatement | undefined {
+    const held = this.#held.get(role)
+    return held?.body.genesis === this.#electorate.current?.history ? held : undefined
+  }
+
+  all(): readonly MandateStatement[] {
+    return [...this.#held.keys()].flatMap((role) => this.of(role) ?? [])
+  }
+
+  /** Gives true when it is the newest of its role and good. */
+  take(mandate: MandateStatement): boolean {
+    const { role, coordinator } = mandate.body
+    const before = this.#held.get(role)
+    if (before !== undefined && !this.#isNewer(mandate, before)) return false
+    if (!this.isGood(mandate)) {
+      const name = `${role} ${coordinator}`
+      if (this.#waiting.size < WAITING_MOST || this.#waiting.has(name)) {
+        this.#waiting.set(name, mandate)
+      }
+      return false
+    }
+    this.#held.set(role, mandate)
+    const instead = before === undefined ? [] : [before]
+    this.#runtime.emit({ kind: 'hold', statement: mandate, instead })
+    const isRenewed = before?.body.term === mandate.body.term && this.of(role) === mandate
+    if (!isRenewed) this.#runtime.emit({ kind: 'event', event: { kind: 'mandate', mandate } })
+    return true
+  }
+
+  /** Others may be good now, as there are other voters. */
+  takeWaiting(): void {
+    const waiting = [...this.#waiting.values()]
+    this.#waiting.clear()
+    for (const mandate of waiting) this.take(mandate)
+  }
+
+  #isNewer({ body, digest }: MandateStatement, before: MandateStatement): boolean {
+    if (digest === before.digest) return false
+    if (body.genesis !== before.body.genesis) return true
+    if (body.term !== before.body.term) return body.term > before.body.term
+    if (body.version !== before.body.version) return body.version > before.body.version
+    // Its coordinator says two things at once; all members are to hold the same one.
+    return digest < before.digest
+  }
+
+  /** It is held, or could be: the newest of its role. */
+  isKnown(mandate: MandateStatement): boolean {
+    this.take(mandate)
+    const held = this.of(mandate.body.role)?.body
+    return held?.term === mandate.body.term && held.coordinator === mandate.body.coordinator
+  }
+
+  /** Signed by the coordinator, and voted for by a majority of the voters of today. */
+  isGood(mandate: MandateStatement): boolean {
+    const { current } = this.#electorate
+    const { body } = mandate
+    const { peers, signer, suite } = this.#runtime
+    if (body.genesis !== current?.history || body.version !== current.version) return false
+    if (!peers.isEligible(body.coordinator)) return false
+    if (!isSignedBy(mandate, keyOf(body.coordinator), signer.clusterId, suite)) return false
+    const bytes = voteBytes(body, signer.clusterId)
+    const voters = byShort(current.voters)
+    const ids = new Set<NodeId>()
+    for (const { voter, signature } of body.votes) {
+      const id = voters.get(voter)
+      if (id !== undefined && suite.verify(keyOf(id), bytes, signature)) ids.add(id)
+    }
+    return hasMajority(current.voters, ids)
+  }
+}

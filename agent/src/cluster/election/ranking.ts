@@ -1,0 +1,95 @@
+// Members as candidates, the best first: that is the bully in these elections. It only says who
+// stands first; whether that node wins is the voters' to say. Not here: votes (voter.ts).
+
+import type { Suite } from '../protocol/crypto/suite.ts'
+import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
+import { UPTIME_STEPS_MS } from './config.ts'
+import type { Peer } from './types.ts'
+
+/** Sixteen roles of a thousand members. */
+const HASHES_MOST = 16_384
+
+export class Peers {
+  readonly #suite: Suite
+  #peers: ReadonlyMap<NodeId, Peer> = new Map()
+  readonly #hashes = new Map<string, string>()
+  #leaving: NodeId | undefined
+
+  constructor(suite: Suite) {
+    this.#suite = suite
+  }
+
+  set(peers: readonly Peer[]): void {
+    this.#peers = new Map(peers.map((peer) => [peer.id, peer]))
+  }
+
+  /** This node is to leave: it stands for nothing any more. */
+  withdraw(self: NodeId): void {
+    this.#leaving = self
+  }
+
+  get(id: NodeId): Peer | undefined {
+    return this.#peers.get(id)
+  }
+
+  all(): Iterable<Peer> {
+    return this.#peers.values()
+  }
+
+  /** Who may have a voice: members that may coordinate. */
+  isEligible(id: NodeId): boolean {
+    return this.#peers.get(id)?.mayCoordinate === true
+  }
+
+  /** Who could coordinate now. */
+  isFit(id: NodeId): boolean {
+    const peer = this.#peers.get(id)
+    return peer?.mayCoordinate === true && peer.isHere && id !== this.#leaving
+  }
+
+  /**
+   * By rank: who is well, carries the role, has been here longer, and has the lower hash of role
+   * and id, so that roles spread over nodes and no id wins them all.
+   */
+  candidates(role: string, nowMs: number): NodeId[] {
+    const ranked = [...this.#peers.values()]
+      .filter(({ id }) => this.isFit(id))
+      .map((peer) => ({ id: peer.id, rank: this.#rank(peer, role, nowMs) }))
+    return ranked.toSorted((a, b) => compare(a.rank, b.rank)).map(({ id }) => id)
+  }
+
+  /** Whether a node is the better one by more than the hash. */
+  isBetter(one: NodeId, other: NodeId, role: string, nowMs: number): boolean {
+    const [a, b] = [this.#peers.get(one), this.#peers.get(other)]
+    if (a === undefined || b === undefined) return b === undefined
+    const [rankA, rankB] = [a, b].map((peer) => this.#rank(peer, role, nowMs).slice(0, 3))
+    return compare(rankA ?? [], rankB ?? []) < 0
+  }
+
+  #rank(peer: Peer, role: string, nowMs: number): (number | string)[] {
+    const uptime = UPTIME_STEPS_MS.filter((step) => nowMs - peer.sinceMs >= step).length
+    const isCarrier = peer.roles.includes(role)
+    return [peer.isHealthy ? 0 : 1, isCarrier ? 0 : 1, -uptime, this.#hash(role, peer.id)]
+  }
+
+  /** Kept, as a room that is switched on together asks for all of them again and again. */
+  #hash(role: string, id: NodeId): string {
+    const name = `${role} ${id}`
+    let hash = this.#hashes.get(name)
+    if (hash === undefined) {
+      const bytes = Buffer.concat([Buffer.from(`${role}\0`), keyOf(id)])
+      hash = Buffer.from(this.#suite.digest(bytes)).toString('hex')
+      if (this.#hashes.size >= HASHES_MOST) this.#hashes.clear()
+      this.#hashes.set(name, hash)
+    }
+    return hash
+  }
+}
+
+function compare(a: readonly (number | string)[], b: readonly (number | string)[]): number {
+  for (const [index, one] of a.entries()) {
+    const other = b[index]
+    if (other !== undefined && one !== other) return one < other ? -1 : 1
+  }
+  return 0
+}

@@ -1,0 +1,21 @@
+// What every part of an election has in common. Not here: what parts do.
+
+import type { Dice } from '../gossip/state/prng.ts'
+import type { Agenda } from '../gossip/state/timers.ts'
+import type { Suite } from '../protocol/crypto/suite.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import type { Signer } from '../protocol/statement.ts'
+import type { Peers } from './ranking.ts'
+import type { Effect, Moment } from './types.ts'
+
+export interface Runtime {
+  readonly suite: Suite
+  readonly signer: Signer
+  readonly self: NodeId
+  readonly dice: Dice
+  readonly agenda: Agenda
+  readonly peers: Peers
+  /** Of the input that is being handled. */
+  readonly moment: Moment
+  emit(effect: Effect): void
+}

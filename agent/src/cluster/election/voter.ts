@@ -1,0 +1,169 @@
+// This node as a voter: one vote for a role and term, on disk before it is given, and one lease for
+// a role at a time. Not here: who asks (candidate.ts, leases.ts), and who the voters are
+// (voter-set.ts).
+import type { RenewMessage, Tenure, Verdict, VoteRequestMessage } from '../protocol/election.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { voteBytes } from '../protocol/mandate.ts'
+import {
+  LEASE_MS,
+  LOSER_RESTS_MS,
+  SUCCESSOR_MS,
+  TAKE_MS,
+  TERM_LEAP_MOST,
+  VOTE_AGAIN_MS,
+} from './config.ts'
+import type { Mandates } from './mandates.ts'
+import type { Runtime } from './runtime.ts'
+import type { Ledger } from './vote-log.ts'
+import type { Electorate } from './voter-set.ts'
+
+export interface Lease extends Tenure {
+  readonly holder: NodeId
+  readonly untilMs: number
+}
+
+export interface Answer {
+  readonly verdict: Verdict
+  readonly highest: number
+  /** Of a vote that was given; not of a trial. */
+  readonly signature?: Uint8Array
+}
+
+export class Voter {
+  readonly #runtime: Runtime
+  readonly #electorate: Electorate
+  readonly #ledger: Ledger
+  readonly #mandates: Mandates
+  readonly #knownTerm: (role: string) => number | undefined
+  readonly #leases = new Map<string, Lease>()
+  /** Who was named as successor, and until when others wait. */
+  readonly #successors = new Map<string, { readonly id: NodeId; readonly untilMs: number }>()
+  /** When this process last voted in a new term of the role. */
+  readonly #votedMs = new Map<string, number>()
+  readonly #startMs: number
+  /** Leases that were renewed before this process started are over by then. */
+  readonly #silentUntilMs: number
+
+  constructor(
+    runtime: Runtime,
+    electorate: Electorate,
+    ledger: Ledger,
+    mandates: Mandates,
+    /** The highest term that somebody was elected for; undefined where there is no such role. */
+    knownTerm: (role: string) => number | undefined,
+  ) {
+    this.#runtime = runtime
+    this.#electorate = electorate
+    this.#ledger = ledger
+    this.#mandates = mandates
+    this.#knownTerm = knownTerm
+    this.#startMs = runtime.moment.nowMs
+    this.#silentUntilMs = ledger.hasVoted
+      ? runtime.moment.nowMs + LEASE_MS
+      : Number.NEGATIVE_INFINITY
+  }
+
+  /** Of a role that somebody holds, as far as this voter has renewed it. */
+  leaseOf(role: string): Lease | undefined {
+    const lease = this.#leases.get(role)
+    return lease !== undefined && lease.untilMs > this.#runtime.moment.nowMs ? lease : undefined
+  }
+
+  /** Whose lease ran out lately: it did not answer, so it does not stand next. */
+  loserOf(role: string): NodeId | undefined {
+    const lease = this.#leases.get(role)
+    const sinceMs = this.#runtime.moment.nowMs - (lease?.untilMs ?? Number.NEGATIVE_INFINITY)
+    return sinceMs >= 0 && sinceMs < LOSER_RESTS_MS ? lease?.holder : undefined
+  }
+
+  /** When this voter may vote again after its start. */
+  get silentUntilMs(): number {
+    return this.#silentUntilMs
+  }
+
+  answer(from: NodeId, request: VoteRequestMessage): Answer {
+    const { role, term, isTrial } = request
+    const verdict = this.#verdict(from, request)
+    const highest = this.highest(role, from)
+    if (verdict !== 'granted' || isTrial) return { verdict, highest }
+    const ballot = this.#ledger.ballot(role)
+    if (ballot?.term !== term) {
+      this.#ledger.vote(role, { term, candidate: from })
+      this.#votedMs.set(role, this.#runtime.moment.nowMs)
+    }
+    const { signer } = this.#runtime
+    const genesis = this.#electorate.current?.history ?? ''
+    const vote = voteBytes({ genesis, role, term, coordinator: from }, signer.clusterId)
+    return { verdict, highest: term, signature: signer.sign(vote) }
+  }
+
+  #verdict(from: NodeId, request: VoteRequestMessage): Verdict {
+    const { role, term, isTrial } = request
+    const { moment, peers } = this.#runtime
+    // Whether its voice counts is the candidate's to know: this node may not have heard of its set.
+    if (this.#electorate.current === undefined || this.#electorate.isBehind(request)) return 'set'
+    const knownTerm = this.#knownTerm(role)
+    if (knownTerm === undefined || !peers.isEligible(from)) return 'candidate'
+    const ballot = this.#ledger.ballot(role)
+    const isOwn = ballot?.term === term && ballot.candidate === from
+    // The same vote again binds to nothing new.
+    if (isOwn && !isTrial) return 'granted'
+    const votedMs = this.#votedMs.get(role)
+    const leaps = 2 + (moment.nowMs - (votedMs ?? this.#startMs)) / 1000
+    const least = this.highest(role, from)
+    const most = Math.max(least, knownTerm) + leaps * TERM_LEAP_MOST
+    if (term <= least || term > most) return 'term'
+    if (moment.nowMs < this.#silentUntilMs) return 'waiting'
+    const lease = this.leaseOf(role)
+    if (lease !== undefined && lease.holder !== from) return 'leased'
+    // Or who never takes its lease could have all votes for ever.
+    const isAgain = lease === undefined && ballot?.candidate === from
+    const sinceMs = moment.nowMs - (votedMs ?? Number.NEGATIVE_INFINITY)
+    if (sinceMs < (isAgain ? VOTE_AGAIN_MS : TAKE_MS)) return 'leased'
+    const successor = this.#successors.get(role)
+    const isReserved = successor !== undefined && successor.untilMs > moment.nowMs
+    return isReserved && successor.id !== from ? 'leased' : 'granted'
+  }
+
+  /** The last term that is over for a candidate. */
+  highest(role: string, candidate: NodeId): number {
+    return Math.max(this.#ledger.ballot(role)?.term ?? 0, this.#ledger.usedUp(role, candidate))
+  }
+
+  /**
+   * Renews the leases of whoever was elected in the term that this voter has voted in last; gives
+   * the others. Who does not know the voters of today may lack their majority, and gets nothing
+   * until it does.
+   */
+  renew(from: NodeId, message: Pick<RenewMessage, 'tenures' | 'set' | 'version'>): Tenure[] {
+    const untilMs = this.#runtime.moment.nowMs + LEASE_MS
+    const isBehind = this.#electorate.isBehind(message)
+    const refused: Tenure[] = []
+    for (const { role, term } of message.tenures) {
+      if (!isBehind && this.#hasElected(from, role, term)) {
+        this.#leases.set(role, { role, term, holder: from, untilMs })
+      } else refused.push({ role, term: this.highest(role, from) })
+    }
+    return refused
+  }
+
+  /** By its own vote, or by those of others where it had wanted another. */
+  #hasElected(id: NodeId, role: string, term: number): boolean {
+    const ballot = this.#ledger.ballot(role)
+    if (ballot?.term !== term) return false
+    const elected = this.#mandates.of(role)?.body
+    return ballot.candidate === id || (elected?.term === term && elected.coordinator === id)
+  }
+
+  /** The holder gives its lease back. True when it was the holder. */
+  resign(from: NodeId, { role, term }: Tenure, successor: NodeId | undefined): boolean {
+    const lease = this.#leases.get(role)
+    if (lease?.holder !== from || lease.term !== term) return false
+    this.#leases.delete(role)
+    const { nowMs } = this.#runtime.moment
+    if (successor !== undefined) {
+      this.#successors.set(role, { id: successor, untilMs: nowMs + SUCCESSOR_MS })
+    }
+    return true
+  }
+}

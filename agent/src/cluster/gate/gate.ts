@@ -1,0 +1,223 @@
+// The gate: how members reach this node, and this node them, by SSH over the overlay. It keeps what
+// sshd reads in step with the members and the addresses, and puts the parts together: sshd, a relay
+// for each connection, the socket behind it, answers, and the way to others' gates. It is no shell:
+// a key opens the relay and nothing else. Not here: who is a member (members.ts) and what members
+// may ask for (handlers.ts, and cluster/blobs/transfer.ts for blobs).
+import { join } from 'node:path'
+import type { Clock } from '../../shared/sys/clock.ts'
+import {
+  makePrivateFolder,
+  passing,
+  shareWithGroup,
+  writeDurable,
+} from '../../shared/sys/durable-write.ts'
+import { deriveKey } from '../identity/derive.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { Peers } from './client.ts'
+import { Calls, type CallsPort } from './handlers.ts'
+import { authorizedKeys, type GateMember, knownHosts } from './key-lists.ts'
+import { privateKeyFile } from './openssh-keys.ts'
+import { GateServer } from './server.ts'
+import {
+  AUTHORIZED_KEYS,
+  FENCE,
+  HOST_KEY,
+  KNOWN_HOSTS,
+  SOCKET,
+  SSHD_CONFIG,
+  type SshdOptions,
+  sshdConfig,
+  USER_KEY,
+} from './sshd-config.ts'
+
+/** The service that runs sshd with the configuration in the folder. */
+export interface SshdService {
+  /** Anew where it runs already. */
+  start(): Promise<void>
+  /** Other addresses; connections stay. */
+  reload(): Promise<void>
+  stop(): Promise<void>
+}
+
+export interface GateOptions extends CallsPort, Omit<SshdOptions, 'addresses'> {
+  readonly clock: Clock
+  readonly self: NodeId
+  readonly seed: Uint8Array
+  /** What each key starts. */
+  readonly relay: string
+  readonly service: SshdService
+  /** Rules of nftables that go with it. */
+  readonly fence: string
+  /** As they are now, without this node. */
+  readonly members: () => readonly GateMember[]
+}
+
+/** Of what gates say to each other; a newer one still speaks it. */
+const PROTOCOL = 1
+/**
+ * Changes come together; with what is between two times those of a hundred members are known within
+ * a second and a half. Each costs as much as there are members.
+ */
+const DELAY_MS = 50
+const APART_MS = 300
+const APART_EACH_MS = 10
+
+/** What can fail, each by itself. */
+type Part = 'folder' | 'lists' | 'sshd'
+
+export class Gate {
+  readonly calls: Calls
+  readonly peers: Peers
+  readonly #options: GateOptions
+  readonly #server: GateServer
+  #members: ReadonlyMap<NodeId, GateMember> = new Map()
+  #addresses: readonly string[] = []
+  #link = 0
+  #lists = ''
+  #listedMs = Number.NEGATIVE_INFINITY
+  #cancel: (() => void) | undefined
+  /** What sshd is told is told in turn. */
+  #telling: Promise<void> = Promise.resolve()
+  readonly #failures = new Map<Part, string>()
+  #isOpen = false
+
+  constructor(options: GateOptions) {
+    const { clock, self } = options
+    this.#options = options
+    this.calls = new Calls(options)
+    this.calls.add('hello', {
+      for: 'members',
+      answer: async ({ lane, nonce }) =>
+        lane.begin({ protocol: PROTOCOL, nonce, date: Math.floor(clock.wall() / 1000) }),
+    })
+    this.#server = new GateServer({
+      clock,
+      isMember: (id) => id === self || this.#members.has(id),
+      answer: (call) => this.calls.answer(call),
+      log: (line) => options.log(line),
+    })
+    this.peers = new Peers(options)
+  }
+
+  /** Why nobody can come in; undefined where all is well, or there is no overlay yet. */
+  get failure(): string | undefined {
+    return [...this.#failures.values()][0]
+  }
+
+  /** A node that cannot have a gate is a member all the same, and says so. */
+  async open(): Promise<void> {
+    try {
+      await this.#open()
+      this.#isOpen = true
+    } catch (error) {
+      this.#fail('lists', 'cannot be opened', error)
+    }
+  }
+
+  async #open(): Promise<void> {
+    const { folder, seed } = this.#options
+    makePrivateFolder(folder)
+    this.#write(HOST_KEY, privateKeyFile(deriveKey(seed, 'ssh-host')), 0o600)
+    this.#write(USER_KEY, privateKeyFile(deriveKey(seed, 'ssh-user')), 0o600)
+    this.#list()
+    await this.#server.open(join(folder, SOCKET))
+    this.#share()
+  }
+
+  /** sshd's account reads the lists and uses the socket. */
+  #share(): void {
+    const { folder, account } = this.#options
+    shareWithGroup(folder, account, 0o750)
+    shareWithGroup(join(folder, SOCKET), account, 0o660)
+  }
+
+  /** systemd gives all that is there to root alone when it has the agent read its settings anew. */
+  shareAgain(): void {
+    if (!this.#isOpen) return
+    try {
+      this.#share()
+      this.#failures.delete('folder')
+    } catch (error) {
+      this.#fail('folder', 'cannot be shared with sshd until the agent is reloaded', error)
+    }
+  }
+
+  /** Somebody may have come, gone, or changed. */
+  membersChanged(): void {
+    if (!this.#isOpen) return
+    const { clock } = this.#options
+    const apartMs = APART_MS + APART_EACH_MS * this.#members.size
+    const delayMs = Math.max(DELAY_MS, this.#listedMs + apartMs - clock.now())
+    this.#cancel ??= clock.after(delayMs, () => {
+      this.#cancel = undefined
+      try {
+        this.#list()
+        this.#failures.delete('lists')
+      } catch (error) {
+        this.#fail('lists', 'cannot write who may come in', error)
+        this.membersChanged()
+      }
+    })
+  }
+
+  /**
+   * Of this node in the overlay, as they are now; called as often as one likes. `link`: the number
+   * of the interface that has them, as sshd hears nothing any more by one that was made anew.
+   */
+  setAddresses(addresses: readonly string[], link = 0): void {
+    const isSame = addresses.join() === this.#addresses.join() && link === this.#link
+    if (!this.#isOpen || isSame) return
+    const before = this.#addresses.length
+    this.#addresses = addresses
+    this.#link = link
+    const { service } = this.#options
+    if (addresses.length === 0) return this.#tell(() => service.stop())
+    this.#tell(async () => {
+      this.#list()
+      this.#write(FENCE, Buffer.from(this.#options.fence), 0o600)
+      this.#write(SSHD_CONFIG, Buffer.from(sshdConfig({ ...this.#options, addresses })), 0o600)
+      await (before === 0 ? service.start() : service.reload())
+    })
+  }
+
+  async close(): Promise<void> {
+    this.#cancel?.()
+    this.peers.close()
+    await this.#server.close()
+    await this.#telling
+  }
+
+  #tell(act: () => Promise<void>): void {
+    this.#telling = this.#telling.then(act).then(
+      () => void this.#failures.delete('sshd'),
+      (error: unknown) => this.#fail('sshd', 'cannot tell sshd', error),
+    )
+  }
+
+  #fail(part: Part, what: string, error: unknown): void {
+    const failure = `${what}: ${error instanceof Error ? error.message : String(error)}`
+    this.#failures.set(part, failure)
+    this.#options.log(`gate: ${failure}`)
+  }
+
+  #list(): void {
+    const { members, relay, port, clock } = this.#options
+    this.#listedMs = clock.now()
+    // Nobody comes in or goes out before there is an overlay.
+    if (this.#addresses.length === 0) return
+    const now = members()
+    // Who is out is out at the socket, whatever becomes of the files.
+    this.#members = new Map(now.map((member) => [member.id, member]))
+    this.#server.dismiss()
+    const [keys, hosts] = [authorizedKeys(now, relay), knownHosts(now, port)]
+    if (keys + hosts !== this.#lists || this.#lists === '') {
+      this.#write(AUTHORIZED_KEYS, Buffer.from(keys), 0o644)
+      this.#write(KNOWN_HOSTS, Buffer.from(hosts), 0o644)
+      this.#lists = keys + hosts
+    }
+  }
+
+  #write(name: string, bytes: Buffer, mode: number): void {
+    writeDurable(join(this.#options.folder, name), bytes, mode, passing)
+  }
+}

@@ -1,0 +1,124 @@
+// Who may come in and whom to believe, as sshd and ssh read it: authorized_keys and known_hosts of
+// the members. Each text is read back and must say what was meant before anybody gets it. Not here:
+// who is a member (members.ts).
+import { isDeepStrictEqual } from 'node:util'
+import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
+import { KEY_TYPE, keyBlob } from './openssh-keys.ts'
+
+export interface GateMember {
+  readonly id: NodeId
+  /** Of the node as a client, and as a server. */
+  readonly userKey: Uint8Array
+  readonly hostKey: Uint8Array
+  /** In the overlay, IPv6 first. */
+  readonly addresses: readonly string[]
+}
+
+/** A line of either file: a key, and what goes with it. */
+interface Line {
+  readonly id: NodeId
+  readonly addresses: readonly string[]
+  readonly key: string
+}
+
+/** What stands in a line, whoever sent it: nothing that means something to OpenSSH. */
+const ADDRESS = /^[0-9a-f.:]{2,39}$/
+const PROGRAM = /^(?:\/[A-Za-z0-9._-]+)+$/
+
+/** Each key starts the relay and nothing else, from its own addresses. `program`: the relay. */
+export function authorizedKeys(members: readonly GateMember[], program: string): string {
+  const lines = members.map(({ id, addresses, userKey }) => ({
+    id,
+    addresses,
+    key: keyBlob(userKey),
+  }))
+  const text = lines.map((line) => authorizedLine(line, program)).join('')
+  return readBack(text, lines, (line) => parseAuthorized(line, program))
+}
+
+/** Names are the node's id, for HostKeyAlias, and its places as ssh(1) spells them. */
+export function knownHosts(members: readonly GateMember[], port: number): string {
+  const lines = members.map(({ id, addresses, hostKey }) => ({
+    id,
+    addresses,
+    key: keyBlob(hostKey),
+  }))
+  const text = lines.map(({ id, addresses, key }) => {
+    const places = addresses.map((address) => `[${address}]:${port}`)
+    return `${[id, ...places].join()} ${KEY_TYPE} ${key}\n`
+  })
+  return readBack(text.join(''), lines, (line) => parseKnown(line, port))
+}
+
+/** Where known_hosts has a member; nowhere for who is none. */
+export function placesOf(text: string, id: NodeId): readonly Place[] {
+  const line = text.split('\n').find((one) => one.startsWith(`${id},`)) ?? ''
+  const [names = ''] = line.split(' ')
+  return names
+    .split(',')
+    .slice(1)
+    .flatMap((name) => {
+      const [, address = '', port] = /^\[(.+)\]:([0-9]+)$/.exec(name) ?? []
+      return port === undefined ? [] : [{ address, port }]
+    })
+}
+
+export interface Place {
+  readonly address: string
+  readonly port: string
+}
+
+function authorizedLine({ id, addresses, key }: Line, program: string): string {
+  // With exec no shell stays between sshd and the relay, which ends it when the node has to go.
+  const options = ['restrict', `from="${addresses.join()}"`, `command="exec ${program} ${id}"`]
+  return `${options.join()} ${KEY_TYPE} ${key}\n`
+}
+
+function readBack(
+  text: string,
+  lines: readonly Line[],
+  parse: (line: string) => Line | undefined,
+): string {
+  const found = text.split('\n').slice(0, -1).map(parse)
+  if (isDeepStrictEqual(found, lines)) return text
+  throw new Error('the list of members does not read back as it was written')
+}
+
+/** As sshd(8) reads it: options with quotes around what holds commas and spaces. */
+function parseAuthorized(line: string, program: string): Line | undefined {
+  const options: string[] = []
+  const option = /([a-z]+)(?:="((?:[^"\\]|\\.)*)")?([, ])/y
+  for (let end = ','; end === ','; ) {
+    const [, name, value, after = ''] = option.exec(line) ?? []
+    if (name === undefined) return undefined
+    options.push(value === undefined ? name : `${name} ${value}`)
+    end = after
+  }
+  const [restrict, from = '', command = '', ...more] = options
+  const [type, key = '', ...rest] = line.slice(option.lastIndex).split(' ')
+  if (restrict !== 'restrict' || more.length > 0 || type !== KEY_TYPE || rest.length > 0) {
+    return undefined
+  }
+  const [, start, id] = /^command exec (\S+) (\S+)$/.exec(command) ?? []
+  if (start !== program || !PROGRAM.test(program)) return undefined
+  return lineOf(id, from.replace(/^from /, '').split(','), key)
+}
+
+function parseKnown(line: string, port: number): Line | undefined {
+  const [names = '', type, key = '', ...rest] = line.split(' ')
+  const [id, ...places] = names.split(',')
+  const end = `]:${port}`
+  const isWhole = places.every((place) => place.startsWith('[') && place.endsWith(end))
+  if (type !== KEY_TYPE || rest.length > 0 || !isWhole) return undefined
+  return lineOf(
+    id,
+    places.map((place) => place.slice(1, -end.length)),
+    key,
+  )
+}
+
+function lineOf(id = '', addresses: readonly string[], key: string): Line | undefined {
+  const isPlace = addresses.length > 0 && addresses.every((one) => ADDRESS.test(one))
+  const isGood = parseNodeId(id) !== undefined && isPlace
+  return isGood && /^[A-Za-z0-9+/]{68}$/.test(key) ? { id, addresses, key } : undefined
+}

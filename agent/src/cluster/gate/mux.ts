@@ -1,0 +1,230 @@
+// Several lanes over one wire: who opened gives each a number, and frames say whose they are. All
+// that the other side can make us hold has a bound, and whoever breaks the rules loses the wire.
+// Not here: what is asked (handlers.ts), and where the wire comes from (server.ts, client.ts).
+import type { Readable, Writable } from 'node:stream'
+import type { Clock } from '../../shared/sys/clock.ts'
+import {
+  type Frame,
+  type FrameKind,
+  FrameReader,
+  frameHeader,
+  HEADER_BYTES,
+  parseHead,
+} from './frames.ts'
+import {
+  GateRefusal,
+  type Head,
+  Lane,
+  type LanePort,
+  type Refusal,
+  WINDOW_BYTES,
+} from './stream.ts'
+
+/** At a time, on one wire. */
+export const LANES_MOST = 16
+/** What all lanes at once may still have been on the way with when they ended. */
+const STRAY_MOST_BYTES = 2 * LANES_MOST * WINDOW_BYTES
+/** Questions a second; who asks more is read more slowly. */
+const OPENS_A_SECOND = 200
+
+/** A socket is both; a program's output and input are one each. */
+export interface Wire {
+  readonly input: Readable
+  readonly output: Writable
+}
+
+export interface MuxOptions {
+  readonly clock: Clock
+  /** The other side asks; without it only we may. */
+  readonly onOpen?: (ask: Head, lane: Lane) => void
+  /** Once, when nothing more goes over the wire; a reason where the other side broke the rules. */
+  readonly onClose: (broken?: string) => void
+}
+
+export class Mux {
+  readonly #wire: Wire
+  readonly #options: MuxOptions
+  readonly #reader = new FrameReader()
+  readonly #lanes = new Map<number, Lane>()
+  readonly #waiting: (() => void)[] = []
+  readonly #lessLanes: (() => void)[] = []
+  #last = 0
+  /** What may still come for lanes that have ended here. */
+  #strayBytes = 0
+  #opens = 0
+  #cancelPause: (() => void) | undefined
+  #isClosed = false
+
+  constructor(wire: Wire, options: MuxOptions) {
+    this.#wire = wire
+    this.#options = options
+    const { input, output } = wire
+    input.on('data', (chunk: Buffer) => this.#take(chunk))
+    input.on('end', () => this.#ended())
+    output.on('drain', () => this.#free())
+    for (const one of [input, output]) one.on('error', () => this.close())
+    output.on('close', () => this.close())
+    // It may have been stopped while its first line was read.
+    input.resume()
+  }
+
+  get size(): number {
+    return this.#lanes.size
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  /** Asks; the answer begins with `lane.answer`. */
+  open(ask: Head): Lane {
+    const lane = this.#lane(++this.#last)
+    if (this.#isClosed) lane.destroy(new GateRefusal({ refused: 'gone' }))
+    else this.#send('open', this.#last, Buffer.from(JSON.stringify(ask)))
+    return lane
+  }
+
+  /** Resolves when a lane has ended, or the wire. */
+  lessLanes(): Promise<void> {
+    return new Promise((resolve) => this.#lessLanes.push(resolve))
+  }
+
+  /** Ends all lanes and the wire. */
+  close(broken?: string): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#cancelPause?.()
+    for (const lane of this.#lanes.values()) lane.destroy(new GateRefusal({ refused: 'gone' }))
+    this.#wire.input.destroy()
+    this.#wire.output.destroy()
+    this.#free()
+    this.#options.onClose(broken)
+  }
+
+  /** The other side asks nothing more; what it has asked is still answered. */
+  #ended(): void {
+    if (this.#options.onOpen === undefined) return this.close()
+    if (this.#lanes.size === 0) this.#wire.output.end()
+    for (const lane of this.#lanes.values()) lane.cutOff()
+  }
+
+  #take(chunk: Buffer): void {
+    if (this.#isClosed) return
+    const frames = this.#reader.read(chunk)
+    if (frames === undefined) return this.close('frame')
+    for (const frame of frames) {
+      const broken = this.#frame(frame)
+      if (broken !== undefined) return this.close(broken)
+    }
+  }
+
+  /** What rule it breaks. */
+  #frame({ kind, stream, payload }: Frame): string | undefined {
+    if (kind === 'open') return this.#opened(stream, payload)
+    const lane = this.#lanes.get(stream)
+    if (lane === undefined) {
+      if (stream > this.#last) return 'unopened'
+      this.#strayBytes -= HEADER_BYTES + payload.length
+      return this.#strayBytes < 0 ? 'stray' : undefined
+    }
+    switch (kind) {
+      case 'head': {
+        const head = parseHead(payload)
+        if (head === undefined || this.#options.onOpen !== undefined) return 'head'
+        lane.receivedHead(head)
+        return undefined
+      }
+      case 'data':
+        return lane.received(payload) ? undefined : 'window'
+      case 'end':
+        return lane.receivedEnd() ? undefined : 'end'
+      case 'reset':
+        lane.receivedReset(refusalOf(payload))
+        return undefined
+      case 'credit':
+        return lane.receivedCredit(payload.readUInt32BE(0)) ? undefined : 'credit'
+    }
+  }
+
+  #opened(stream: number, payload: Buffer): string | undefined {
+    const ask = parseHead(payload)
+    if (this.#options.onOpen === undefined || stream <= this.#last || ask === undefined) {
+      return 'open'
+    }
+    this.#last = stream
+    this.#slowDown()
+    const lane = this.#lane(stream)
+    // One that was broken off just now is still in the table.
+    const living = [...this.#lanes.values()].filter(({ destroyed }) => !destroyed)
+    if (living.length > LANES_MOST) lane.refuse({ refused: 'busy' })
+    else this.#options.onOpen(ask, lane)
+    return undefined
+  }
+
+  /** A flood of questions waits in the other side's buffers and not in ours. */
+  #slowDown(): void {
+    this.#opens++
+    this.#cancelPause ??= this.#options.clock.after(1000, () => {
+      this.#opens = 0
+      this.#cancelPause = undefined
+      this.#wire.input.resume()
+    })
+    if (this.#opens >= OPENS_A_SECOND) this.#wire.input.pause()
+  }
+
+  #lane(stream: number): Lane {
+    const lane = new Lane(this.#portOf(stream))
+    this.#lanes.set(stream, lane)
+    lane.once('close', () => {
+      this.#lanes.delete(stream)
+      this.#lessLanes.shift()?.()
+      const strayBytes = this.#strayBytes + lane.leftOver + WINDOW_BYTES
+      this.#strayBytes = Math.min(strayBytes, STRAY_MOST_BYTES)
+      if (this.#wire.input.readableEnded && this.#lanes.size === 0) this.#wire.output.end()
+    })
+    return lane
+  }
+
+  #portOf(stream: number): LanePort {
+    return {
+      head: (head) => void this.#send('head', stream, json(head)),
+      data: (bytes) => this.#send('data', stream, bytes),
+      whenFree: (callback) => void this.#waiting.push(callback),
+      end: () => void this.#send('end', stream, NOTHING),
+      reset: (refusal) => void this.#send('reset', stream, json(refusal)),
+      credit: (bytes) => void this.#send('credit', stream, credit(bytes)),
+    }
+  }
+
+  #send(kind: FrameKind, stream: number, payload: Buffer): boolean {
+    const { output } = this.#wire
+    if (this.#isClosed || !output.writable) return true
+    output.cork()
+    output.write(frameHeader(kind, stream, payload.length))
+    if (payload.length > 0) output.write(payload)
+    output.uncork()
+    return !output.writableNeedDrain
+  }
+
+  #free(): void {
+    for (const callback of this.#waiting.splice(0)) callback()
+  }
+}
+
+const NOTHING = Buffer.alloc(0)
+
+const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
+
+function credit(bytes: number): Buffer {
+  const payload = Buffer.allocUnsafe(4)
+  payload.writeUInt32BE(bytes)
+  return payload
+}
+
+function refusalOf(payload: Buffer): Refusal {
+  const { refused, message } = parseHead(payload) ?? {}
+  return {
+    refused: typeof refused === 'string' ? refused : 'ended',
+    ...(typeof message === 'string' ? { message } : {}),
+  }
+}

@@ -1,0 +1,26 @@
+// What a member may have done once in a while and no more often, however often it asks. Not here:
+// what is asked for.
+import type { Clock } from '../../shared/sys/clock.ts'
+import type { Refusal } from './stream.ts'
+
+export const TOO_SOON: Refusal = { refused: 'busy', message: 'this was asked for a moment ago' }
+
+export class Seldom {
+  readonly #clock: Clock
+  readonly #apartMs: number
+  readonly #lastMs = new Map<string, number>()
+
+  constructor(clock: Clock, apartMs: number) {
+    this.#clock = clock
+    this.#apartMs = apartMs
+  }
+
+  /** Whether it is time again for what has these words; the next time counts from now on. */
+  isDue(...words: readonly string[]): boolean {
+    const nowMs = this.#clock.now()
+    const word = words.join(' ')
+    const isDue = nowMs - (this.#lastMs.get(word) ?? Number.NEGATIVE_INFINITY) >= this.#apartMs
+    if (isDue) this.#lastMs.set(word, nowMs)
+    return isDue
+  }
+}

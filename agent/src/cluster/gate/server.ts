@@ -1,0 +1,103 @@
+// The socket behind sshd: each relay says in its first line whose key came in, and from then on is
+// a wire with questions. Whoever is no member, or stops being one, loses it, and the relay ends
+// sshd's side (agent/package/gate). Not here: who is a member (gate.ts), and answers (handlers.ts).
+import type { Duplex } from 'node:stream'
+import { serveBytes, type UnixServer } from '../../shared/net/unix.ts'
+import type { Clock } from '../../shared/sys/clock.ts'
+import { randomToken } from '../../shared/sys/random.ts'
+import { TENURES_MOST } from '../protocol/election.ts'
+import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
+import type { Call } from './handlers.ts'
+import { Mux } from './mux.ts'
+
+export interface ServerPort {
+  readonly clock: Clock
+  readonly isMember: (id: NodeId) => boolean
+  readonly answer: (call: Call) => void
+  readonly log: (line: string) => void
+}
+
+/**
+ * A member keeps one, and one for each role that it coordinates, each round being a program of its
+ * own. As many again are of links that it has lost, and of what people run there.
+ */
+export const WIRES_MOST = 2 * TENURES_MOST
+/** Of all members, and of relays that have not said yet whose they are. */
+const WIRES_MOST_IN_ALL = 1024
+/** The relay writes its line before anything else. */
+const GREETING_MS = 5000
+const GREETING = /^gate 1 (ed25519:[0-9a-f]{64})\n/
+const GREETING_MOST_BYTES = 80
+
+export class GateServer {
+  readonly #port: ServerPort
+  readonly #wires = new Map<NodeId, Set<Mux>>()
+  #count = 0
+  #server: UnixServer | undefined
+
+  constructor(port: ServerPort) {
+    this.#port = port
+  }
+
+  async open(path: string): Promise<void> {
+    this.#server = await serveBytes(path, (socket) => this.#greet(socket))
+  }
+
+  /** Ends what those have open who are no members any more. */
+  dismiss(): void {
+    for (const [id, wires] of this.#wires) {
+      if (this.#port.isMember(id)) continue
+      for (const wire of wires) wire.close()
+    }
+  }
+
+  async close(): Promise<void> {
+    for (const wires of this.#wires.values()) for (const wire of wires) wire.close()
+    await this.#server?.close()
+  }
+
+  #greet(socket: Duplex): void {
+    if (++this.#count > WIRES_MOST_IN_ALL) socket.destroy()
+    socket.once('close', () => this.#count--)
+    const cancel = this.#port.clock.after(GREETING_MS, () => socket.destroy())
+    socket.once('close', cancel)
+    let bytes: Buffer = Buffer.alloc(0)
+    const take = (chunk: Buffer): void => {
+      bytes = Buffer.concat([bytes, chunk])
+      const [line, text = ''] =
+        GREETING.exec(bytes.toString('latin1', 0, GREETING_MOST_BYTES)) ?? []
+      if (line === undefined && bytes.length < GREETING_MOST_BYTES) return
+      cancel()
+      socket.off('data', take)
+      const id = parseNodeId(text)
+      if (line === undefined || id === undefined) return void socket.destroy()
+      socket.pause()
+      if (bytes.length > line.length) socket.unshift(bytes.subarray(line.length))
+      this.#welcome(id, socket)
+    }
+    socket.on('data', take)
+    socket.once('end', () => {
+      if (bytes.length < GREETING_MOST_BYTES) socket.destroy()
+    })
+  }
+
+  #welcome(id: NodeId, socket: Duplex): void {
+    const wires = this.#wires.get(id) ?? new Set()
+    if (!this.#port.isMember(id) || wires.size >= WIRES_MOST) return void socket.destroy()
+    const nonce = randomToken(16)
+    const mux: Mux = new Mux(
+      { input: socket, output: socket },
+      {
+        clock: this.#port.clock,
+        onOpen: (ask, lane) => this.#port.answer({ from: id, ask, lane, nonce }),
+        onClose: (broken) => {
+          wires.delete(mux)
+          if (wires.size === 0) this.#wires.delete(id)
+          if (broken !== undefined) this.#port.log(`gate: broken off by=${id} reason=${broken}`)
+        },
+      },
+    )
+    wires.add(mux)
+    this.#wires.set(id, wires)
+  }
+}

@@ -1,0 +1,258 @@
+// Accusations: who is accused by whom, and when that makes a death. One accuser alone may be the
+// one who is cut off, so it takes two that are alive; each accusation is signed and holds for one
+// boot and incarnation. Not here: probes (probe.ts), and the accused's answer
+// (cluster/gossip/state/local-record.ts).
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import type { AccusationBody } from '../../protocol/revocation.ts'
+import type { AccusationStatement } from '../../protocol/statement.ts'
+import type { Storm } from '../state/burst-mode.ts'
+import {
+  ACCUSERS_LEAST,
+  CONFIRMING_PROBERS,
+  LONE_ACCUSER_MS,
+  SECONDED_SHARE,
+  SUSPICION_FORGOTTEN_MS,
+} from '../state/config.ts'
+import type { Pace } from '../state/local-health.ts'
+import { isHere, type Member, type Roster } from '../state/member-table.ts'
+import type { Runtime } from '../state/runtime.ts'
+
+interface Suspicion {
+  readonly boot: number
+  readonly incarnation: number
+  readonly sinceMs: number
+  /** When the accusation came with which there were enough. */
+  secondedMs?: number
+  readonly accusations: Map<NodeId, AccusationStatement>
+  /** Since when nobody else has been there who could accuse. */
+  aloneSinceMs: number | undefined
+}
+
+export interface SuspicionPort {
+  /** Seconds since 1970, as far as is known. */
+  dateS(): number
+  confirm(member: Member): void
+  died(member: Member): void
+  /** A suspicion has begun or ended. */
+  changed(member: Member): void
+}
+
+const RECHECK_MS = 1000
+const MET_LATELY_MS = 60_000
+const ACCUSERS_MOST = 2 * ACCUSERS_LEAST
+
+export class Suspicions {
+  readonly #runtime: Runtime
+  readonly #roster: Roster
+  readonly #pace: Pace
+  readonly #port: SuspicionPort
+  readonly #storm: Storm
+  readonly #self: NodeId
+  readonly #suspicions = new Map<NodeId, Suspicion>()
+
+  constructor(
+    runtime: Runtime,
+    roster: Roster,
+    pace: Pace,
+    storm: Storm,
+    self: NodeId,
+    port: SuspicionPort,
+  ) {
+    this.#runtime = runtime
+    this.#roster = roster
+    this.#pace = pace
+    this.#storm = storm
+    this.#self = self
+    this.#port = port
+  }
+
+  isSuspect(member: Member): boolean {
+    return this.#suspicions.has(member.id) && isHere(member)
+  }
+
+  /** Accusations that a member of another view is to be given. */
+  against(member: Member): AccusationStatement[] {
+    const suspicion = this.#suspicions.get(member.id)
+    return suspicion === undefined ? [] : [...suspicion.accusations.values()]
+  }
+
+  /** This accuser's word is held already; a signature need not be looked at again. */
+  holds(member: Member, accuser: NodeId): boolean {
+    return this.#suspicions.get(member.id)?.accusations.has(accuser) ?? false
+  }
+
+  /** Takes a verified accusation; says whether it was new. */
+  add(member: Member, accusation: AccusationStatement): boolean {
+    const { boot, incarnation, accuser } = accusation.body
+    const record = member.record.body
+    if (boot !== record.boot || incarnation !== record.incarnation) return false
+    const { nowMs } = this.#runtime.moment
+    let suspicion = this.#suspicions.get(member.id)
+    if (suspicion === undefined) {
+      const accusations = new Map<NodeId, AccusationStatement>()
+      suspicion = { boot, incarnation, sinceMs: nowMs, accusations, aloneSinceMs: undefined }
+      this.#suspicions.set(member.id, suspicion)
+      this.#confirmPerhaps(member, accuser)
+      this.#port.changed(member)
+    }
+    if (suspicion.accusations.has(accuser)) {
+      if (accuser === this.#self) this.#schedule(member)
+      return false
+    }
+    if (accuser !== this.#self && !this.#hasPlace(suspicion, accusation.body)) return false
+    suspicion.accusations.set(accuser, accusation)
+    if (this.#accusers(suspicion) >= ACCUSERS_LEAST) suspicion.secondedMs ??= nowMs
+    this.#schedule(member)
+    return true
+  }
+
+  /**
+   * We hold it dead by the word of some who are gone themselves: who has started since believes it
+   * once we accuse it too.
+   */
+  lacksAccusers(member: Member): boolean {
+    const suspicion = this.#suspicions.get(member.id)
+    if (suspicion === undefined || member.agreed !== 'dead') return false
+    if (suspicion.accusations.has(this.#self)) return false
+    return this.#accusers(suspicion) < ACCUSERS_LEAST
+  }
+
+  /** Others accuse it already, enough and no later: this changes nothing for who holds theirs. */
+  isSpare(member: Member, { body }: AccusationStatement): boolean {
+    const suspicion = this.#suspicions.get(member.id)
+    if (suspicion === undefined || this.#accusers(suspicion) <= ACCUSERS_LEAST) return false
+    const dates = [...suspicion.accusations.values()].map((one) => one.body.since)
+    return body.since >= (dates.toSorted((a, b) => a - b)[ACCUSERS_LEAST] ?? 0)
+  }
+
+  /** What we have said of it ourselves. */
+  own(member: Member): AccusationStatement | undefined {
+    return this.#suspicions.get(member.id)?.accusations.get(this.#self)
+  }
+
+  /**
+   * Since when it is accused, seconds since 1970: the second oldest date, so that no accuser alone
+   * makes it older, and nobody is believed who names a future one; of one accuser nothing is known,
+   * but for ourselves, alone.
+   */
+  sinceS(member: Member): number | undefined {
+    const accusations = this.#suspicions.get(member.id)?.accusations.values() ?? []
+    const dates = [...accusations].map(({ body }) => body.since).toSorted((a, b) => a - b)
+    const since = dates[1] ?? (member.isLoneDead ? dates[0] : undefined)
+    return since === undefined ? undefined : Math.min(since, this.#port.dateS())
+  }
+
+  /** A newer record has come, or the member is forgotten; says whether there was a suspicion. */
+  clear(member: Member): boolean {
+    if (!this.#suspicions.delete(member.id)) return false
+    this.#runtime.agenda.cancel(`suspicion ${member.id}`)
+    this.#port.changed(member)
+    return true
+  }
+
+  #confirmPerhaps(member: Member, accuser: NodeId): void {
+    if (accuser === this.#self || member.isSelf || !isHere(member)) return
+    const chance = CONFIRMING_PROBERS / this.#roster.count()
+    if (this.#runtime.dice.fraction() < chance) this.#port.confirm(member)
+  }
+
+  #schedule(member: Member): void {
+    if (member.isSelf) return
+    const suspicion = this.#suspicions.get(member.id)
+    if (suspicion === undefined) return
+    const windowMs = this.#pace.windowMs(this.#roster.count()) * this.#patience(member)
+    const { sinceMs, secondedMs = sinceMs } = suspicion
+    const { nowMs } = this.#runtime.moment
+    const atMs = Math.max(sinceMs + windowMs, secondedMs + SECONDED_SHARE * windowMs, nowMs)
+    this.#runtime.agenda.set(`suspicion ${member.id}`, atMs, () => this.#decide(member))
+  }
+
+  /** Who has just come with many others has much to read before it comes to what it is accused of. */
+  #patience({ metMs }: Member): number {
+    const isNew = metMs !== undefined && this.#runtime.moment.nowMs - metMs < MET_LATELY_MS
+    if (!isNew || !this.#storm.areBusy()) return 1
+    return this.#storm.areMany() ? this.#pace.slowness : this.#pace.seenSlowness
+  }
+
+  #decide(member: Member): void {
+    const suspicion = this.#suspicions.get(member.id)
+    if (suspicion === undefined || member.agreed !== 'good') return
+    const { nowMs } = this.#runtime.moment
+    const { agenda } = this.#runtime
+    if (this.#pace.isTilted(nowMs)) {
+      agenda.set(`suspicion ${member.id}`, this.#pace.tiltedUntilMs, () => this.#decide(member))
+      return
+    }
+    if (this.#accusers(suspicion) >= ACCUSERS_LEAST) {
+      this.#roster.setAgreed(member, 'dead')
+      this.#died(member)
+      return
+    }
+    // Our own view is not the last word: accusers may come back and make it everybody's.
+    if (!member.isLoneDead && this.#isAlone(member, suspicion)) {
+      this.#roster.setLoneDead(member, true)
+      this.#died(member)
+    }
+    const isOwn = suspicion.accusations.has(this.#self)
+    if (!isOwn && nowMs - suspicion.sinceMs > SUSPICION_FORGOTTEN_MS) {
+      this.clear(member)
+      return
+    }
+    agenda.set(`suspicion ${member.id}`, nowMs + RECHECK_MS, () => this.#decide(member))
+  }
+
+  /**
+   * Two are enough for death; a few more than that serve when accusers die themselves. Whose word
+   * does not count keeps no place from whose word does. The two oldest dates stay, whoever was
+   * heard first: by them a member is forgotten, and who forgets it at another time than others
+   * compares views with them in vain until all have.
+   */
+  #hasPlace({ accusations }: Suspicion, { accuser, since }: AccusationBody): boolean {
+    if (accusations.size < ACCUSERS_MOST) return true
+    if (!this.#counts(accuser)) return false
+    const byDate = [...accusations.values()].toSorted((a, b) => a.body.since - b.body.since)
+    const idle = byDate.slice(2).find(({ body }) => !this.#counts(body.accuser))
+    if (idle !== undefined) return accusations.delete(idle.body.accuser)
+    const isOlder = since < (byDate[1]?.body.since ?? 0)
+    const newest = byDate.findLast(({ body }) => body.accuser !== this.#self)
+    return isOlder && newest !== undefined && accusations.delete(newest.body.accuser)
+  }
+
+  /** How many whose word counts. */
+  #accusers({ accusations }: Suspicion): number {
+    return [...accusations.keys()].filter((id) => this.#counts(id)).length
+  }
+
+  /** Only who is alive in our view, or we ourselves. */
+  #counts(id: NodeId): boolean {
+    const accuser = this.#roster.get(id)
+    return id === this.#self || (accuser !== undefined && isHere(accuser))
+  }
+
+  /**
+   * We accuse, and for a while nobody was there who could second it, nor was the accused heard:
+   * what it is told may be lost longer than it is silent.
+   */
+  #isAlone(member: Member, suspicion: Suspicion): boolean {
+    if (!suspicion.accusations.has(this.#self)) return false
+    const { nowMs } = this.#runtime.moment
+    const others = this.#roster.living().some((other) => other !== member && !this.#isOurs(other))
+    if (others) {
+      suspicion.aloneSinceMs = undefined
+      return false
+    }
+    suspicion.aloneSinceMs ??= nowMs
+    const heardMs = member.heardMs ?? Number.NEGATIVE_INFINITY
+    return nowMs - Math.max(suspicion.aloneSinceMs, heardMs) >= LONE_ACCUSER_MS
+  }
+
+  /** We accuse that one too. */
+  #isOurs(member: Member): boolean {
+    return this.#suspicions.get(member.id)?.accusations.has(this.#self) ?? false
+  }
+
+  #died(member: Member): void {
+    member.diedAtMs = this.#runtime.moment.nowMs
+    this.#port.died(member)
+  }
+}

@@ -1,0 +1,294 @@
+// What becomes of a statement: verified, merged, told on, or ignored for a reason. All that changes
+// the table of members goes through here, whoever brings it. Not here: messages (dispatch.ts) and
+// the rules of admission (cluster/gossip/join/admission.ts).
+import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
+import {
+  type AccusationStatement,
+  type ElectionStatement,
+  isOfElections,
+  isSignedBy,
+  makeStatement,
+  type RecordStatement,
+  type Signer,
+  type Statement,
+} from '../protocol/statement.ts'
+import type { Reports } from './failure/member-events.ts'
+import type { Prober } from './failure/probe.ts'
+import type { Suspicions } from './failure/suspicion.ts'
+import type { Graves } from './failure/tombstones.ts'
+import type { Admission } from './join/admission.ts'
+import type { Greeter } from './join/handshake.ts'
+import type { Sessions } from './join/sessions.ts'
+import type { Sync } from './spread/anti-entropy.ts'
+import type { Haste, Rumours } from './spread/broadcast.ts'
+import type { Blobs } from './spread/details-fetch.ts'
+import { CONFIRMING_PROBERS } from './state/config.ts'
+import type { Self } from './state/local-record.ts'
+import { isEquivocal, isHere, type Member, type Roster } from './state/member-table.ts'
+import type { Runtime } from './state/runtime.ts'
+import type { Holdings } from './state/statement-store.ts'
+
+export interface Parts {
+  readonly runtime: Runtime
+  readonly signer: Signer
+  readonly self: Self
+  readonly roster: Roster
+  readonly admission: Admission
+  readonly holdings: Holdings
+  readonly rumours: Rumours
+  readonly suspicions: Suspicions
+  readonly graves: Graves
+  readonly prober: Prober
+  readonly sync: Sync
+  readonly reports: Reports
+  readonly blobs: Blobs
+  readonly sessions: Sessions
+  readonly greeter: Greeter
+}
+
+export class Intake {
+  readonly #parts: Parts
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  take(statement: Statement, from?: RecordStatement): void {
+    if (statement.kind === 'record') this.#takeRecord(statement, from)
+    else if (statement.kind === 'accusation') this.#takeAccusation(statement, from)
+    else if (isOfElections(statement)) this.#offer(statement, from)
+    else this.#parts.admission.take(statement, from)
+  }
+
+  /** Elections say whether it is good; an operator's signature is ours to look at. */
+  #offer(statement: ElectionStatement, from?: RecordStatement): void {
+    const { admission, holdings, runtime } = this.#parts
+    if (holdings.get(statement.digest) !== undefined) return
+    const id = from?.body.nodeId
+    if (id !== undefined && !admission.isMember(id)) return runtime.ignore('not admitted')
+    if (statement.kind === 'reset' && !admission.isByOperator(statement)) {
+      return runtime.ignore('signature')
+    }
+    runtime.emit({ kind: 'offered', statement, from: id })
+  }
+
+  /** A statement of elections that is good, and those that it takes the place of. */
+  hold(statement: ElectionStatement, instead: readonly ElectionStatement[]): void {
+    const { holdings, rumours, sync } = this.#parts
+    for (const old of instead) holdings.remove(old)
+    if (!holdings.add(statement)) return
+    sync.changed()
+    rumours.add(statement)
+  }
+
+  #takeRecord(record: RecordStatement, from?: RecordStatement): void {
+    const { nodeId } = record.body
+    const held = this.#parts.roster.get(nodeId)
+    if (held?.record.digest === record.digest) return
+    if (this.#parts.admission.isRevoked(nodeId)) return this.#parts.runtime.ignore('revoked')
+    const { suite } = this.#parts.runtime
+    const { clusterId } = this.#parts.signer
+    const isVerified = this.#parts.admission.isWaiting(record)
+    if (!isVerified && !isSignedBy(record, keyOf(nodeId), clusterId, suite)) {
+      return this.#parts.runtime.ignore('signature')
+    }
+    if (nodeId === this.#parts.self.id) return this.#contradicted(record)
+    if (held === undefined && from?.body.nodeId !== nodeId && this.#isForgotten(record)) {
+      return this.#passOver(record, from)
+    }
+    if (!this.#parts.admission.isMember(nodeId)) return this.#parts.admission.wait(record, from)
+    this.#merge(record, from)
+  }
+
+  #isForgotten(record: RecordStatement): boolean {
+    return this.#parts.graves.covers(record.body) || this.#parts.graves.isOver(record)
+  }
+
+  /** Others hold a node that we have forgotten: if it is there it says so itself. */
+  #passOver(record: RecordStatement, from?: RecordStatement): void {
+    const { graves, greeter, roster, runtime } = this.#parts
+    runtime.ignore('stale')
+    const by = from === undefined ? undefined : roster.get(from.body.nodeId)
+    const statements = graves.silenceOf(record.body)
+    if (by !== undefined && statements.length > 0) {
+      runtime.tell(by, [{ type: 'statements', statements }])
+    }
+    const { addresses, status } = record.body
+    const [address] = addresses
+    if (status === 'here' && address !== undefined && graves.mayAsk(record.body))
+      greeter.hello(address)
+  }
+
+  #merge(record: RecordStatement, from?: RecordStatement): void {
+    const held = this.#parts.roster.get(record.body.nodeId)
+    if (held !== undefined && isEquivocal(record, held.record)) this.#parts.reports.equivocal(held)
+    const { merge, member } = this.#parts.roster.merge(record)
+    if (member === undefined || merge === 'bound') return this.#parts.runtime.ignore('bound')
+    if (merge === 'same' || merge === 'older') {
+      if (merge === 'older') this.#parts.runtime.ignore('stale')
+      return
+    }
+    if (merge === 'new') this.#parts.prober.add(member)
+    else this.#parts.prober.seen(member)
+    const isRefutation = this.#parts.suspicions.clear(member)
+    member.heardMs = this.#parts.runtime.moment.nowMs
+    member.metMs ??= member.heardMs
+    member.diedAtMs = record.body.status === 'left' ? this.#parts.runtime.moment.nowMs : undefined
+    if (merge === 'new' && from?.body.nodeId !== member.id) this.#remember(member)
+    this.restand(member.id)
+    this.#parts.sync.changed()
+    this.#spread(record, from, isRefutation ? 'urgent' : undefined)
+    this.#parts.blobs.noticed(member)
+    this.#parts.reports.touch(member, merge === 'new' ? undefined : 'updated')
+  }
+
+  /** We have forgotten too soon that it is dead; it may be back, and is to hear what we hold. */
+  #remember(member: Member): void {
+    const forgotten = this.#parts.graves.forgottenTooSoon(member.record.body)
+    if (forgotten === undefined || !isHere(member)) return
+    this.#parts.roster.setAgreed(member, 'dead')
+    member.diedAtMs = forgotten.diedAtMs
+    this.#suspect(member, forgotten.accusation)
+  }
+
+  #contradicted(record: RecordStatement): void {
+    const answer = this.#parts.self.contradicted(record)
+    if (answer === 'none') return
+    this.#parts.runtime.emit({ kind: 'keep-boot', boot: this.#parts.self.boot })
+    if (answer === 'conflict') {
+      this.#parts.runtime.emit({ kind: 'event', event: { kind: 'conflict', other: record } })
+    }
+    this.publish()
+    // The others hold us so by this record, and views are to agree.
+    if (answer === 'conflict') this.restand(record.body.nodeId)
+  }
+
+  #takeAccusation(accusation: AccusationStatement, from?: RecordStatement): void {
+    const { accuser, subject, boot, incarnation } = accusation.body
+    const member = this.#parts.roster.get(subject)
+    const by = this.#parts.roster.get(accuser)
+    if (member === undefined && by !== undefined) this.#tellOfForgotten(by, accusation)
+    // Who says of itself that it is dead is not.
+    if (
+      member === undefined ||
+      by === undefined ||
+      by === member ||
+      !this.#parts.admission.isMember(accuser)
+    ) {
+      return this.#parts.runtime.ignore('not admitted')
+    }
+    const { record } = member
+    const isCurrent = boot === record.body.boot && incarnation === record.body.incarnation
+    if (!isCurrent) return this.#parts.runtime.ignore('stale')
+    if (this.#parts.suspicions.holds(member, accuser)) return this.#second(member)
+    const { suite } = this.#parts.runtime
+    const { clusterId } = this.#parts.signer
+    if (!isSignedBy(accusation, keyOf(accuser), clusterId, suite)) {
+      return this.#parts.runtime.ignore('signature')
+    }
+    if (member.isSelf) {
+      if (this.#parts.self.refute(boot, incarnation)) {
+        this.publish(true)
+        this.#parts.runtime.tell(by, [
+          { type: 'statements', statements: [this.#parts.self.record] },
+        ])
+      }
+      return
+    }
+    // It has no voice; but the accused may answer, as others may not know that yet.
+    if (by.agreed === 'quarantined') return this.#parts.runtime.ignore('not admitted')
+    this.#suspect(member, accusation, from)
+  }
+
+  /** Who slept while it died does not know how long it has been dead. */
+  #tellOfForgotten(by: Member, { body }: AccusationStatement): void {
+    const { dice } = this.#parts.runtime
+    const statements = this.#parts.graves.answerTo(body)
+    if (statements.length === 0) return
+    if (dice.fraction() >= CONFIRMING_PROBERS / this.#parts.roster.count()) return
+    this.#parts.runtime.tell(by, [{ type: 'statements', statements }])
+  }
+
+  #suspect(member: Member, accusation: AccusationStatement, from?: RecordStatement): void {
+    const isNew = this.#parts.suspicions.add(member, accusation)
+    // Our own again: the member still does not answer, and the first time may have been lost.
+    if (!isNew && from !== undefined) return
+    const haste = this.#parts.suspicions.isSpare(member, accusation) ? 'idle' : 'urgent'
+    this.#parts.rumours.add(accusation, from?.body.nodeId, haste)
+    // The accused first: it may answer before others believe.
+    this.#parts.runtime.tell(member, [{ type: 'statements', statements: [accusation] }])
+    if (from !== undefined) this.#second(member)
+  }
+
+  /** Somebody asks whether a member is dead that we hold dead. */
+  #second(member: Member): void {
+    if (this.#parts.suspicions.lacksAccusers(member)) this.accuse(member)
+  }
+
+  accuse(member: Member): void {
+    const { admission, runtime, self, signer, suspicions } = this.#parts
+    const own = suspicions.own(member)
+    if (own !== undefined) return this.#suspect(member, own)
+    const { boot, incarnation } = member.record.body
+    const since = suspicions.sinceS(member) ?? admission.dateS
+    const body = { accuser: self.id, subject: member.id, boot, incarnation, since }
+    this.#suspect(member, makeStatement('accusation', body, signer, runtime.suite))
+  }
+
+  publish(isRefutation = false): void {
+    this.#parts.roster.merge(this.#parts.self.record)
+    this.#parts.sync.changed()
+    this.#parts.rumours.add(this.#parts.self.record, undefined, isRefutation ? 'urgent' : 'usual')
+    const self = this.#parts.roster.get(this.#parts.self.id)
+    if (self !== undefined) this.#parts.reports.touch(self)
+  }
+
+  /** The dead that are forgotten for good. */
+  bury(member: Member): void {
+    this.#parts.graves.dig(member)
+    this.forget(member)
+  }
+
+  forget(member: Member): void {
+    this.#parts.prober.seen(member)
+    this.#parts.suspicions.clear(member)
+    this.#parts.roster.forget(member)
+    this.#parts.sessions.forget(member.id)
+    this.#parts.reports.forget(member)
+    this.#parts.blobs.forget(member.id)
+    this.#parts.sync.changed()
+  }
+
+  /** A record is taken or a statement has come: who may be here now? */
+  restand(id: NodeId): void {
+    const member = this.#parts.roster.get(id)
+    const waiting = this.#parts.admission.release(id)
+    if (member === undefined) {
+      if (waiting !== undefined) this.#merge(waiting.record, waiting.from)
+      return
+    }
+    if (this.#parts.admission.isRevoked(id)) {
+      this.#parts.reports.revoked(member)
+      this.forget(member)
+      return
+    }
+    const isQuarantined =
+      member.record.body.status === 'conflict' || this.#parts.admission.isQuarantined(id)
+    if (isQuarantined) this.#parts.roster.setAgreed(member, 'quarantined')
+    else if (member.agreed === 'quarantined') this.#parts.roster.setAgreed(member, 'good')
+    this.#parts.reports.touch(member)
+  }
+
+  /** Something about admission is new here. */
+  isNew(statement: Statement, from?: RecordStatement): void {
+    this.#parts.sync.changed()
+    this.#spread(statement, from)
+  }
+
+  /** Unless it is new to us alone, as we have just started. */
+  #spread(statement: Statement, from?: RecordStatement, haste?: Haste): void {
+    const id = from?.body.nodeId
+    if (id !== undefined && this.#parts.sync.catchesUpWith(id)) return
+    this.#parts.rumours.add(statement, id, haste)
+  }
+}

@@ -1,0 +1,140 @@
+// Measures this machine from time to time, for its record. Units that failed and whether the clock
+// is in step are asked of systemd, now and then as that costs processes; where there is no
+// systemd they count as good. Hardware is looked at as often: links come up and drivers load after
+// the agent has started. Not here: what the measures mean (details.ts).
+import type { Clock } from '../../shared/sys/clock.ts'
+import { fileStamp } from '../../shared/sys/files.ts'
+import {
+  ASK_NVIDIA,
+  blockDevices,
+  diskLeft,
+  gpus,
+  hasNvidia,
+  interfaceSpeeds,
+  load,
+  memoryBytes,
+  memoryLeft,
+  nvidiaMemory,
+  processor,
+} from '../../shared/sys/machine.ts'
+import { runProgram } from '../../shared/sys/process.ts'
+import type { Health } from '../protocol/record.ts'
+import { Steady } from './debounce.ts'
+import { detailsOf, healthOf, type Machine } from './details.ts'
+import { isOurs } from './interfaces.ts'
+
+/** The first time too: a machine that has just been switched on is to find its peace. */
+const LOOK_EVERY_MS = 60_000
+/** Whoever answers is started for it each time, and that makes lines in the machine's log. */
+const CLOCK_EVERY_MS = 30 * 60_000
+/** Measures that must agree before they are published. */
+const STEADY = 3
+const PROGRAM_MS = 5000
+/** systemd has a link there for each service that runs: none fails while it stays as it is. */
+const UNITS = '/run/systemd/units'
+
+export class Vitals {
+  readonly #clock: Clock
+  readonly #hardware: (gpuMemory: ReadonlyMap<string, number>) => Hardware
+  #labels: Readonly<Record<string, string>>
+  #details: Uint8Array
+  /** As of the last look: counting them reads a file of each. */
+  #cores = 1
+  readonly #health = new Steady<Health>(STEADY)
+  /** Once it was told: the answer takes a second and does not change. */
+  #gpuMemory: ReadonlyMap<string, number> | undefined
+  #failedUnits = 0
+  /** The time of UNITS when systemd has last said that none has failed. */
+  #wellMs: number | undefined
+  #isClockOff = false
+  #clockMs = Number.NEGATIVE_INFINITY
+  #lookMs: number
+
+  constructor(clock: Clock, labels: Readonly<Record<string, string>>, hardware = hardwareHere) {
+    this.#clock = clock
+    this.#labels = labels
+    this.#hardware = hardware
+    this.#lookMs = clock.now() + LOOK_EVERY_MS
+    this.#details = this.#look()
+  }
+
+  /** The details with other labels; what is known of the machine's health stays. */
+  relabel(labels: Readonly<Record<string, string>>): Uint8Array {
+    this.#labels = labels
+    this.#details = this.#look()
+    return this.#details
+  }
+
+  #look(): Uint8Array {
+    const hardware = this.#hardware(this.#gpuMemory ?? new Map())
+    this.#cores = Math.max(hardware.processor.cores, 1)
+    return detailsOf({ ...hardware, labels: this.#labels })
+  }
+
+  /** `isTilted`: this process stood still a moment ago. */
+  measure(isTilted: boolean): { readonly health: Health; readonly details: Uint8Array } {
+    if (this.#clock.now() >= this.#lookMs) {
+      this.#lookMs = this.#clock.now() + LOOK_EVERY_MS
+      this.#details = this.#look()
+      void this.#askSystemd()
+      if (this.#gpuMemory === undefined && hasNvidia()) void this.#askNvidia()
+    }
+    const health = healthOf(
+      {
+        loadPerCore: load() / this.#cores,
+        memoryLeft: memoryLeft(),
+        diskLeft: diskLeft('/var'),
+        failedUnits: this.#failedUnits,
+        isClockOff: this.#isClockOff,
+        isTilted,
+      },
+      this.#health.measured,
+    )
+    return { health: this.#health.take(health), details: this.#details }
+  }
+
+  async #askNvidia(): Promise<void> {
+    const answer = await said(ASK_NVIDIA)
+    if (answer === undefined) return
+    this.#gpuMemory = nvidiaMemory(answer)
+    this.#details = this.#look()
+  }
+
+  async #askSystemd(): Promise<void> {
+    const isClockDue = this.#clock.now() >= this.#clockMs
+    const unitsMs = fileStamp(UNITS)?.modifiedMs
+    // Timers and their like fail without a sign there.
+    if (isClockDue || unitsMs === undefined || unitsMs !== this.#wellMs) {
+      const failed = await said(['systemctl', 'list-units', '--failed', '--no-legend', '--plain'])
+      this.#failedUnits = failed?.split('\n').filter((line) => line.trim() !== '').length ?? 0
+      this.#wellMs = failed?.trim() === '' ? unitsMs : undefined
+    }
+    if (!isClockDue) return
+    this.#clockMs = this.#clock.now() + CLOCK_EVERY_MS
+    const synchronised = await said(['timedatectl', 'show', '-p', 'NTPSynchronized', '--value'])
+    this.#isClockOff = synchronised?.trim() === 'no'
+  }
+}
+
+type Hardware = Omit<Machine, 'labels'>
+
+/** Interfaces of containers come and go, and their speeds mean nothing. */
+function hardwareHere(gpuMemory: ReadonlyMap<string, number>): Hardware {
+  return {
+    processor: processor(),
+    memoryBytes: memoryBytes(),
+    gpus: gpus(gpuMemory),
+    disks: blockDevices().map(({ name, bytes }) => ({ name, bytes })),
+    speeds: Object.fromEntries(Object.entries(interfaceSpeeds()).filter(([name]) => isOurs(name))),
+  }
+}
+
+/** What a program prints; undefined when it is not there or fails. */
+async function said(argv: readonly [string, ...string[]]): Promise<string | undefined> {
+  try {
+    const { code, stdout } = await runProgram(argv, { timeoutMs: PROGRAM_MS })
+    return code === 0 ? stdout : undefined
+  } catch {
+    return undefined
+  }
+}

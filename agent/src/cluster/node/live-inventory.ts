@@ -1,0 +1,217 @@
+// The members of this machine's cluster as an inventory, `-i cluster`: asked of the agent by its
+// socket. Members that are there are hosts; roles, capabilities and labels are groups, empty ones
+// too. All values are of other nodes: checked, and data for ever, never templates. Not here: how
+// members are known (gossip/).
+
+import type { Draft } from '../../engine/inventory/builder.ts'
+import { ClusterError, type Position } from '../../shared/errors.ts'
+import { askUnix, SILENCE_MS } from '../../shared/net/unix.ts'
+import { fromPlain } from '../../shared/value/plain-json.ts'
+import { isOverlayIpv4 } from '../identity/mesh-address.ts'
+import { parsePrefix } from '../identity/mesh-prefix.ts'
+import { isHostname } from '../protocol/encoding/text.ts'
+
+/** Where an agent listens for commands unless it is set otherwise. */
+export const AGENT_SOCKET = '/run/cluster-os/agent.sock'
+
+/** What of a member the inventory uses; nothing of it is believed before it is checked. */
+interface LiveMember {
+  readonly id: string
+  readonly state: string
+  readonly hostname: string
+  readonly addresses: readonly string[]
+  readonly roles: readonly string[]
+  readonly wireguardKey?: string
+  readonly isSelf?: boolean
+  readonly overlayIpv4?: string
+  readonly overlayIpv6?: string
+  readonly overlayNetwork?: string
+  readonly details?: {
+    readonly gpus?: unknown
+    readonly labels?: unknown
+  }
+}
+
+/** What the cluster runs, whether a member names it in its settings or not. */
+interface LiveRole {
+  readonly role: string
+}
+
+/** Elected like a role, and nothing that machines are there for. */
+const VOTERS = 'voters'
+/** States in which a member can be worked on. */
+const PRESENT = ['alive', 'suspect']
+const PEERS = [...PRESENT, 'dead']
+/** The group of the machine that runs the playbook. */
+const THIS_NODE = 'this_node'
+/** Groups that are there in every cluster. */
+const CAPABILITIES = ['gpu']
+/** The machine that runs the playbook, by any of its names. */
+const LOCAL = /^(?:localhost|ip6-localhost|ip6-loopback)[0-9]?(?:\.|$)/
+const LABEL = /^[a-z][a-z0-9_]{0,62}$/
+const LABEL_VALUE = /^[A-Za-z0-9_.-]{1,63}$/
+
+export async function readLive(draft: Draft, socket = AGENT_SOCKET): Promise<void> {
+  const at: Position = { file: socket, line: 1, column: 1 }
+  const members = await askAgent<LiveMember>(socket, 'members')
+  const [view] = await askAgent<{ readonly roles?: readonly LiveRole[] }>(socket, 'roles')
+  for (const name of CAPABILITIES) draft.addGroup(name)
+  for (const { role } of view?.roles ?? []) if (role !== VOTERS) draft.addGroup(groupName(role))
+  for (const { roles } of members) for (const role of roles) draft.addGroup(groupName(role))
+  const present = members.filter(({ state }) => PRESENT.includes(state))
+  for (const { details } of present) {
+    for (const [label, value] of labelsOf(details?.labels)) draft.addGroup(labelGroup(label, value))
+  }
+  const isReserved = (name: string): boolean => LOCAL.test(name) || draft.hasGroup(name)
+  const names = namesOf(present, members, isReserved)
+  const peers = fromPlain(peersOf(members))
+  draft.addGroup(THIS_NODE)
+  for (const member of present) {
+    const name = names.get(member) ?? member.id
+    addMember(draft, member, name, at)
+    draft.setHostVar(name, 'cluster_os_peers', peers, at)
+  }
+}
+
+/** All lines of an answer; INVENTORY when there is none. */
+async function askAgent<T>(socket: string, ask: 'members' | 'roles'): Promise<T[]> {
+  const lines: T[] = []
+  try {
+    for await (const line of askUnix(socket, JSON.stringify({ ask }), { silenceMs: SILENCE_MS })) {
+      lines.push(JSON.parse(line) as T)
+    }
+    return lines
+  } catch (cause) {
+    if ((cause as { code?: string }).code === 'EACCES') {
+      throw new ClusterError('INVENTORY', `${socket} may not be opened by this user`, {
+        hint: '-i cluster asks the agent of this machine: run it as root',
+        cause,
+      })
+    }
+    throw new ClusterError('INVENTORY', `no agent answers at ${socket}`, {
+      hint: '-i cluster asks the agent of this machine; see: cluster-os doctor',
+      cause,
+    })
+  }
+}
+
+function addMember(draft: Draft, member: LiveMember, name: string, at: Position): void {
+  draft.addHost(name, 'all', undefined, at)
+  const set = (variable: string, value: unknown): void =>
+    draft.setHostVar(name, variable, fromPlain(value), at)
+  set('ansible_host', hostOf(member.addresses[0]))
+  set('cluster_os_node', member.id)
+  if (member.wireguardKey !== undefined) set('cluster_os_wireguard_key', member.wireguardKey)
+  // For playbooks/wireguard.yml, which checks them.
+  const network = parsePrefix(member.overlayNetwork ?? '')
+  if (network !== undefined) set('cos0_network', network)
+  if (member.overlayIpv6 !== undefined) set('cos0_ipv6', member.overlayIpv6)
+  const [, , c = 0, d = 0] = ipv4Of(member).split('.').map(Number)
+  if (c + d > 0) set('cos0_host', 256 * c + d)
+  if (member.isSelf === true) draft.addHost(name, THIS_NODE, undefined, at)
+  for (const role of member.roles) draft.addHost(name, groupName(role), undefined, at)
+  if (Array.isArray(member.details?.gpus) && member.details.gpus.length > 0) {
+    draft.addHost(name, 'gpu', undefined, at)
+  }
+  const labels = labelsOf(member.details?.labels)
+  set('cluster_os_labels', Object.fromEntries(labels))
+  for (const [label, value] of labels) {
+    draft.addHost(name, labelGroup(label, value), undefined, at)
+  }
+}
+
+/** Who has a tunnel: also who is held dead, as it may be back. */
+function peersOf(members: readonly LiveMember[]): unknown[] {
+  return members
+    .filter(({ state }) => PEERS.includes(state))
+    .flatMap((member) => {
+      const { id, wireguardKey, addresses, overlayIpv6 } = member
+      const ipv4 = ipv4Of(member)
+      const hosts = tunnelHosts(addresses)
+      if (wireguardKey === undefined || overlayIpv6 === undefined || hosts.length === 0) return []
+      const own = ipv4 === '' ? [] : [`${ipv4}/32`]
+      return [{ node: id, key: wireguardKey, hosts, addresses: [...own, `${overlayIpv6}/128`] }]
+    })
+    .toSorted((one, other) => (one.node < other.node ? -1 : 1))
+}
+
+/**
+ * Its address in the cluster's own network, or none. By any other, a gateway's for instance, a member
+ * would have all others send it what is for that machine.
+ */
+function ipv4Of({ overlayNetwork = '', overlayIpv4 = '' }: LiveMember): string {
+  const ipv4 = parsePrefix(overlayNetwork)
+  return ipv4 !== undefined && isOverlayIpv4({ ipv4 }, overlayIpv4) ? overlayIpv4 : ''
+}
+
+/**
+ * A name for each that is there: its hostname, or with it a piece of its id where another has the
+ * same. A hostname is a claim: one that is a group, this machine or a name that another member has
+ * or would have counts as none.
+ */
+function namesOf(
+  present: readonly LiveMember[],
+  members: readonly LiveMember[],
+  isReserved: (name: string) => boolean,
+): ReadonlyMap<LiveMember, string> {
+  const claims = new Map<string, number>()
+  for (const { hostname } of present) claims.set(hostname, (claims.get(hostname) ?? 0) + 1)
+  const pieces = new Set(members.map(({ id }) => pieceOf(id)))
+  const chosen = present.map((member): readonly [LiveMember, string] => {
+    const { hostname, id } = member
+    const end = hostname.slice(hostname.lastIndexOf('-') + 1)
+    const isGenerated = pieces.has(end) && hostname !== end
+    const isGood = isHostname(hostname) && hostname === hostname.toLowerCase()
+    if (!isGood || isGenerated || isReserved(hostname)) return [member, `node-${pieceOf(id)}`]
+    return [member, claims.get(hostname) === 1 ? hostname : `${hostname}-${pieceOf(id)}`]
+  })
+  const uses = new Map<string, number>()
+  for (const [, name] of chosen) uses.set(name, (uses.get(name) ?? 0) + 1)
+  // Two ids with one piece were made for it; the whole ids differ.
+  return new Map(
+    chosen.map(([member, name]) => [
+      member,
+      uses.get(name) === 1 ? name : `node-${bareOf(member.id)}`,
+    ]),
+  )
+}
+
+function bareOf(id: string): string {
+  return id.replace('ed25519:', '')
+}
+
+function pieceOf(id: string): string {
+  return bareOf(id).slice(0, 12)
+}
+
+function labelGroup(label: string, value: string): string {
+  return groupName(`label_${label}_${value}`)
+}
+
+/**
+ * Where a tunnel may find a member, the best first. The same from everywhere, as plays rest on it:
+ * each machine takes what it has a network for as it makes the tunnel (tasks/wireguard/cos0-mesh).
+ * Other global addresses of IPv6 come and go, and would change the tunnels of all each time.
+ */
+export function tunnelHosts(addresses: readonly string[]): string[] {
+  const hosts = new Set(addresses.map(hostOf))
+  return [...hosts].filter((host, at) => at === 0 || /^fe[89ab].:|^[\d.]+$/.test(host))
+}
+
+/** The address without its port: `10.0.0.1`, `fd00::1`. */
+function hostOf(address = ''): string {
+  return address.replace(/:\d+$/, '').replaceAll(/[[\]]/g, '')
+}
+
+function labelsOf(labels: unknown): [string, string][] {
+  if (typeof labels !== 'object' || labels === null) return []
+  return Object.entries(labels).filter(
+    (entry): entry is [string, string] =>
+      LABEL.test(entry[0]) && typeof entry[1] === 'string' && LABEL_VALUE.test(entry[1]),
+  )
+}
+
+/** Names of groups are words: `slurm-worker` is the group `slurm_worker`. */
+function groupName(text: string): string {
+  return text.replaceAll(/[^A-Za-z0-9_]/g, '_')
+}

@@ -1,0 +1,192 @@
+// What candidates, coordinators and voters say to each other. Not here: what is signed and held by
+// all (mandate.ts), and who votes for whom (election/).
+import {
+  type Codec,
+  choice,
+  constant,
+  digest,
+  flag,
+  hex,
+  list,
+  raw,
+  struct,
+  u16,
+  varint,
+} from './encoding/codec.ts'
+import { isRefused } from './encoding/decode-error.ts'
+import { type NodeId, nodeId } from './encoding/node-id.ts'
+import { role } from './mandate.ts'
+import { statement, type VotersStatement } from './statement.ts'
+
+/**
+ * One node coordinates at most so many roles, that of the voters among them. From this follow how
+ * many can be on (cluster/config/document.ts), and how many connections members take of one
+ * (gate/).
+ */
+export const TENURES_MOST = 16
+
+export interface Tenure {
+  readonly role: string
+  readonly term: number
+}
+
+/** A node asks to be coordinator; a trial asks only whether it would be, and binds nobody. */
+export interface VoteRequestMessage extends Tenure {
+  readonly type: 'vote-request'
+  readonly isTrial: boolean
+  /** The first 8 bytes of the digest of the set that the candidate knows, and its version. */
+  readonly set: string
+  readonly version: number
+}
+
+/**
+ * The set, if any, that the voter has agreed to and that may count already: its majority is needed
+ * too.
+ */
+type Successor = readonly VotersStatement[]
+
+/** `waiting`: the voter has just started and may have forgotten a lease. */
+export const VERDICTS = ['granted', 'leased', 'term', 'waiting', 'set', 'candidate'] as const
+export type Verdict = (typeof VERDICTS)[number]
+
+export interface VoteMessage extends Tenure {
+  readonly type: 'vote'
+  readonly isTrial: boolean
+  readonly verdict: Verdict
+  /** The highest term of the role that the voter knows. */
+  readonly highest: number
+  /** Of a vote that is granted; else zeros. */
+  readonly signature: Uint8Array
+  readonly successor: Successor
+}
+
+export interface RenewMessage {
+  readonly type: 'renew'
+  readonly sequence: number
+  readonly set: string
+  readonly version: number
+  readonly tenures: readonly Tenure[]
+}
+
+export interface RenewedMessage {
+  readonly type: 'renewed'
+  readonly sequence: number
+  /** Those of the roles that are not renewed, with the highest term that the voter knows. */
+  readonly refused: readonly Tenure[]
+  readonly successor: Successor
+}
+
+export interface ConsentMessage {
+  readonly type: 'consent'
+  /** Digest of the set. */
+  readonly set: string
+  readonly term: number
+  readonly signature: Uint8Array
+}
+
+/** The coordinator gives its lease back; the successor is to stand at once. */
+export interface ResignMessage extends Tenure {
+  readonly type: 'resign'
+  /** At most one. */
+  readonly successor: readonly NodeId[]
+}
+
+/** A voter tells the best candidate, which has no vote, that a role has nobody. */
+export interface VacantMessage extends Tenure {
+  readonly type: 'vacant'
+}
+
+/** Asks a voter for the newest set that it knows. */
+export interface VotersRequestMessage {
+  readonly type: 'voters-request'
+  readonly version: number
+}
+
+export type ElectionMessage =
+  | VoteRequestMessage
+  | VoteMessage
+  | RenewMessage
+  | RenewedMessage
+  | ConsentMessage
+  | ResignMessage
+  | VacantMessage
+  | VotersRequestMessage
+
+const tenure = { role, term: varint }
+const set = hex(8)
+const signature = raw(64)
+
+const proposal: Codec<VotersStatement> = {
+  read: (reader) => {
+    const value = statement.read(reader)
+    const isProposal =
+      !isRefused(value) && value.kind === 'voters' && value.body.consents.length === 0
+    if (!isProposal) reader.refuse('kind')
+    return value as VotersStatement
+  },
+  write: (writer, value) => statement.write(writer, value),
+}
+const successor = list(1, proposal)
+
+/** With the codes of their types. */
+export const ELECTION_MESSAGES: {
+  [T in ElectionMessage['type']]: readonly [
+    code: number,
+    codec: Codec<Extract<ElectionMessage, { type: T }>>,
+  ]
+} = {
+  'vote-request': [
+    18,
+    struct<VoteRequestMessage>({
+      type: constant('vote-request'),
+      isTrial: flag,
+      ...tenure,
+      set,
+      version: varint,
+    }),
+  ],
+  vote: [
+    19,
+    struct<VoteMessage>({
+      type: constant('vote'),
+      isTrial: flag,
+      ...tenure,
+      verdict: choice(VERDICTS),
+      highest: varint,
+      signature,
+      successor,
+    }),
+  ],
+  renew: [
+    20,
+    struct<RenewMessage>({
+      type: constant('renew'),
+      sequence: u16,
+      set,
+      version: varint,
+      tenures: list(TENURES_MOST, struct<Tenure>(tenure)),
+    }),
+  ],
+  renewed: [
+    21,
+    struct<RenewedMessage>({
+      type: constant('renewed'),
+      sequence: u16,
+      refused: list(TENURES_MOST, struct<Tenure>(tenure)),
+      successor,
+    }),
+  ],
+  consent: [
+    22,
+    struct<ConsentMessage>({ type: constant('consent'), set: digest, term: varint, signature }),
+  ],
+  resign: [
+    23,
+    struct<ResignMessage>({ type: constant('resign'), ...tenure, successor: list(1, nodeId) }),
+  ],
+  vacant: [24, struct<VacantMessage>({ type: constant('vacant'), ...tenure })],
+  'voters-request': [
+    25,
+    struct<VotersRequestMessage>({ type: constant('voters-request'), version: varint }),
+  ],
+}

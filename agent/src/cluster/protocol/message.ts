@@ -1,0 +1,319 @@
+// What datagrams say: one or more messages, each a type and its fields. Not here: the frame around
+// them (datagram.ts) and who answers what (gossip/).
+
+import type { Suite } from './crypto/suite.ts'
+import { type Form, PLAIN_MAX_BYTES } from './datagram.ts'
+import { ELECTION_MESSAGES, type ElectionMessage } from './election.ts'
+import { type Address, places } from './encoding/address.ts'
+import { Reader, Writer } from './encoding/bytes.ts'
+import {
+  type Codec,
+  checked,
+  constant,
+  digest,
+  flag,
+  hex,
+  list,
+  struct,
+  times,
+  u8,
+  u16,
+  u32,
+  u64,
+  varint,
+} from './encoding/codec.ts'
+import { isRefused, type RefusalReason, type Refused, refuse } from './encoding/decode-error.ts'
+import { type NodeId, nodeId, type ShortId, shortId } from './encoding/node-id.ts'
+import { type HelloMessage, hello } from './hello.ts'
+import { type Statement, statement } from './statement.ts'
+
+interface Sequenced {
+  readonly sequence: number
+}
+
+interface Viewed extends Sequenced {
+  /** What the sender holds, in 64 bits. */
+  readonly view: bigint
+}
+
+export interface PingMessage extends Viewed {
+  readonly type: 'ping'
+}
+
+export interface AckMessage extends Viewed {
+  readonly type: 'ack'
+}
+
+export interface PingRequestMessage {
+  readonly type: 'ping-req'
+  readonly sequence: number
+  readonly target: ShortId
+}
+
+/** The target did not answer the one who was asked to ping it. */
+export interface NackMessage extends Sequenced {
+  readonly type: 'nack'
+}
+
+/** The target did answer. */
+export interface RelayedAckMessage extends Sequenced {
+  readonly type: 'relayed-ack'
+}
+
+export interface StatementsMessage {
+  readonly type: 'statements'
+  /** At most STATEMENTS_MOST. */
+  readonly statements: readonly Statement[]
+  /** Why statements among them were passed over; left out when none was, and never sent. */
+  readonly passedOver?: readonly RefusalReason[]
+}
+
+export interface WantMessage {
+  readonly type: 'want'
+  /** Of statements; at most DIGESTS_MOST. */
+  readonly digests: readonly string[]
+}
+
+export interface BucketsMessage {
+  readonly type: 'buckets'
+  /** One of each bucket: short ids by their first 4 bits. */
+  readonly sums: readonly bigint[]
+}
+
+export interface IdsMessage {
+  readonly type: 'ids'
+  readonly bucket: number
+  /** Ids of the bucket stand before these, in another message that ends with the first of these. */
+  readonly hasBefore: boolean
+  readonly hasMore: boolean
+  /** Rising, at most IDS_MOST; the version is the first 32 bits of what is called so. */
+  readonly ids: readonly { readonly short: ShortId; readonly version: number }[]
+}
+
+export interface PullMessage {
+  readonly type: 'pull'
+  /** At most IDS_MOST. */
+  readonly ids: readonly ShortId[]
+}
+
+export interface BlobGetMessage {
+  readonly type: 'blob-get'
+  /** The first 16 bytes of its SHA-256, in hexadecimal digits. */
+  readonly digest: string
+  readonly offset: number
+}
+
+export interface BlobPartMessage {
+  readonly type: 'blob-part'
+  readonly digest: string
+  readonly offset: number
+  /** At most BLOB_PART_MOST_BYTES. */
+  readonly bytes: Uint8Array
+}
+
+export interface BeaconMessage {
+  readonly type: 'beacon'
+  /** For one receiver, who is to say hello whatever it thinks of the sender. */
+  readonly asksAnswer: boolean
+  readonly nodeId: NodeId
+  readonly boot: number
+  /** Of the sender; a beacon that comes from elsewhere is not answered. */
+  readonly addresses: readonly Address[]
+}
+
+export type Message =
+  | PingMessage
+  | AckMessage
+  | PingRequestMessage
+  | NackMessage
+  | RelayedAckMessage
+  | StatementsMessage
+  | WantMessage
+  | BucketsMessage
+  | IdsMessage
+  | PullMessage
+  | BlobGetMessage
+  | BlobPartMessage
+  | BeaconMessage
+  | HelloMessage
+  | ElectionMessage
+
+export type MessageType = Message['type']
+
+export const STATEMENTS_MOST = 16
+export const DIGESTS_MOST = 32
+export const BUCKETS = 16
+/** An id with its version takes 12 bytes: 64 of them fill two thirds of a datagram. */
+export const IDS_MOST = 64
+export const BLOB_PART_MOST_BYTES = 1024
+
+/** What a datagram has room for beside the type and the count of one message that is a list. */
+export const LIST_ROOM_BYTES = PLAIN_MAX_BYTES.pair - 2
+/** Of a message of ids: all but the ids, and an id with its version. */
+export const IDS_HEAD_BYTES = 5
+export const VERSIONED_ID_BYTES = 12
+export const SHORT_ID_BYTES = 8
+
+const sequence = u16
+const STATEMENTS = list(STATEMENTS_MOST, statement)
+
+const statements: Codec<StatementsMessage> = {
+  read: (reader) => {
+    const taken: Statement[] = []
+    const passedOver: RefusalReason[] = []
+    for (const each of STATEMENTS.read(reader)) {
+      if (isRefused(each)) passedOver.push(each.refused)
+      else taken.push(each)
+    }
+    const passed = passedOver.length > 0 ? { passedOver } : {}
+    return { type: 'statements', statements: taken, ...passed }
+  },
+  write: (writer, message) => STATEMENTS.write(writer, message.statements),
+}
+
+const blobBytes: Codec<Uint8Array> = {
+  read: (reader) => {
+    const length = reader.u16()
+    if (length > BLOB_PART_MOST_BYTES) reader.refuse('bound')
+    return reader.bytes(length)
+  },
+  write: (writer, value) => {
+    if (value.length > BLOB_PART_MOST_BYTES) throw new RangeError(`${value.length} bytes of a blob`)
+    writer.u16(value.length)
+    writer.bytes(value)
+  },
+}
+
+interface TypeEntry<M> {
+  readonly code: number
+  readonly form: Form
+  readonly codec: Codec<M>
+}
+
+type Id = IdsMessage['ids'][number]
+
+const id: Codec<Id> = struct<Id>({ short: shortId, version: u32 })
+
+function isRising(ids: readonly Id[]): boolean {
+  return ids.every(({ short }, index) => index === 0 || (ids[index - 1]?.short ?? '') < short)
+}
+
+/** One line for each type, as the page has them. */
+const TYPES: { [T in MessageType]: TypeEntry<Extract<Message, { type: T }>> } = {
+  ping: pair(1, struct<PingMessage>({ type: constant('ping'), sequence, view: u64 })),
+  ack: pair(2, struct<AckMessage>({ type: constant('ack'), sequence, view: u64 })),
+  'ping-req': pair(
+    3,
+    struct<PingRequestMessage>({ type: constant('ping-req'), sequence, target: shortId }),
+  ),
+  nack: pair(4, struct<NackMessage>({ type: constant('nack'), sequence })),
+  'relayed-ack': pair(5, struct<RelayedAckMessage>({ type: constant('relayed-ack'), sequence })),
+  statements: pair(6, statements),
+  want: pair(
+    7,
+    struct<WantMessage>({ type: constant('want'), digests: list(DIGESTS_MOST, digest) }),
+  ),
+  buckets: pair(
+    8,
+    struct<BucketsMessage>({ type: constant('buckets'), sums: times(BUCKETS, u64) }),
+  ),
+  ids: pair(
+    9,
+    struct<IdsMessage>({
+      type: constant('ids'),
+      bucket: checked(u8, (value) => value < BUCKETS, 'bound'),
+      hasBefore: flag,
+      hasMore: flag,
+      ids: checked(list(IDS_MOST, id), isRising, 'order'),
+    }),
+  ),
+  pull: pair(10, struct<PullMessage>({ type: constant('pull'), ids: list(IDS_MOST, shortId) })),
+  'blob-get': pair(
+    11,
+    struct<BlobGetMessage>({ type: constant('blob-get'), digest: hex(16), offset: u32 }),
+  ),
+  'blob-part': pair(
+    12,
+    struct<BlobPartMessage>({
+      type: constant('blob-part'),
+      digest: hex(16),
+      offset: u32,
+      bytes: blobBytes,
+    }),
+  ),
+  beacon: discovery(
+    16,
+    struct<BeaconMessage>({
+      type: constant('beacon'),
+      asksAnswer: flag,
+      nodeId,
+      boot: varint,
+      addresses: places,
+    }),
+  ),
+  hello: discovery(17, hello),
+  ...elections(),
+}
+
+const BY_CODE: ReadonlyMap<number, TypeEntry<Message>> = new Map(
+  Object.values(TYPES).map((entry) => [entry.code, entry]),
+)
+
+type ElectionEntries = {
+  [T in ElectionMessage['type']]: TypeEntry<Extract<ElectionMessage, { type: T }>>
+}
+
+function elections(): ElectionEntries {
+  const entries = Object.entries(ELECTION_MESSAGES).map(([name, [code, codec]]) => [
+    name,
+    pair(code, codec as Codec<ElectionMessage>),
+  ])
+  return Object.fromEntries(entries) as ElectionEntries
+}
+
+function pair<M>(code: number, codec: Codec<M>): TypeEntry<M> {
+  return { code, form: 'pair', codec }
+}
+
+function discovery<M>(code: number, codec: Codec<M>): TypeEntry<M> {
+  return { code, form: 'discovery', codec }
+}
+
+/**
+ * The bytes that are sealed. A hello that asks is padded as it must be; `padTo` pads another one to
+ * that many bytes. Throws for what has no spelling, and for more than a datagram carries.
+ */
+export function encodeMessages(messages: readonly Message[], padTo = 0): Uint8Array<ArrayBuffer> {
+  const isLong = messages.some(({ type }) => type === 'statements' || type === 'hello')
+  const writer = new Writer(isLong ? PLAIN_MAX_BYTES.pair : undefined)
+  let most: number = PLAIN_MAX_BYTES.pair
+  for (const message of messages) {
+    const { code, form, codec } = TYPES[message.type]
+    writer.u8(code)
+    ;(codec as Codec<Message>).write(writer, message)
+    if (form === 'pair') continue
+    if (messages.length > 1) throw new RangeError(`a ${message.type} comes alone`)
+    most = PLAIN_MAX_BYTES.discovery
+  }
+  if (padTo > writer.length && messages[0]?.type !== 'hello') {
+    throw new RangeError('only a hello is padded')
+  }
+  writer.pad(padTo)
+  if (writer.length > most) throw new RangeError(`${writer.length} bytes are over ${most}`)
+  return writer.finish()
+}
+
+/** All or nothing, but for what follows a type that is not known: that is not read. */
+export function decodeMessages(bytes: Uint8Array, form: Form, suite: Suite): Message[] | Refused {
+  if (bytes.length === 0) return refuse('empty')
+  const reader = new Reader(bytes, suite)
+  const messages: Message[] = []
+  while (reader.left > 0) {
+    const entry = BY_CODE.get(reader.u8())
+    if (entry === undefined) return messages
+    if (entry.form !== form) reader.refuse('type')
+    messages.push(entry.codec.read(reader))
+    if (form === 'discovery') break
+  }
+  return reader.finish(messages)
+}

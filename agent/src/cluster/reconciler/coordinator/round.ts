@@ -1,0 +1,283 @@
+// cluster-os coordinate: one round of a role's coordinator, started by the agent of the node that
+// was elected whenever something has changed. It goes through the role's playbook play by play and
+// has each member bring its part about; who has nothing to do is passed in a moment. It holds
+// nothing that the next coordinator would need. Not here: when there is a round
+// (cluster/reconciler/scheduler/rounds.ts).
+
+import type { CommandContext } from '../../../engine/api/context.ts'
+import { keyringOf, runOptions, sourceOptionsOf } from '../../../engine/api/run-flags.ts'
+import { loadPlaybook } from '../../../engine/playbook/load.ts'
+import { type Stage, stagesOf } from '../../../engine/run/play-hosts.ts'
+import { ClusterError, formatWhere } from '../../../shared/errors.ts'
+import { systemClock } from '../../../shared/sys/clock.ts'
+import { hostName } from '../../../shared/sys/env.ts'
+import { withEach } from '../../../shared/sys/semaphore.ts'
+import { askOnce } from '../../client/control-client.ts'
+import { nodeIn } from '../../client/gate-client.ts'
+import type { Peers } from '../../gate/client.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import { fromEverywhere } from '../input-digest.ts'
+import { type RoleFlags, refusePaused, type View, viewOf, waysTo } from '../member/apply.ts'
+import type { ActEvent } from '../reports/member-report.ts'
+import {
+  openReport,
+  type Report,
+  type ReportBegin,
+  writtenReport,
+} from '../reports/round-report.ts'
+import type { RoleSecret } from '../role-secrets.ts'
+import { type RoundView, type Visit, type VisitEnd, visit } from './request-apply.ts'
+import { agreedSecret } from './shared-secret.ts'
+
+export interface CoordinateFlags extends RoleFlags {
+  /** Its lines go to standard output, and nobody keeps them. */
+  readonly check?: boolean
+  /** Also members that rest after failures. */
+  readonly pressing?: boolean
+  /** Begun ahead: it waits for the agent's word, and ends where this node is not elected. */
+  readonly prepared?: boolean
+}
+
+/** What all members of a round go by is looked at again after this. */
+const VIEW_MS = 400
+
+/** Members that are at work at the same time. */
+const FORKS = 20
+
+/** Answers 0, 2 when a member failed, 4 when one was not reached, 6 for both, 75 when fenced. */
+export async function coordinateCommand(
+  role: string | undefined,
+  flags: CoordinateFlags,
+  context: CommandContext,
+): Promise<number> {
+  if (role === undefined) {
+    throw new ClusterError('USAGE', 'coordinate needs a role', { hint: 'see: cluster-os roles' })
+  }
+  if (flags.prepared === true) {
+    // What was gone through once takes little time when it counts.
+    await stagesFor(await viewOf(role, flags, context), context).catch(() => undefined)
+    const { isOurs } = await askOnce<{ isOurs: boolean }>({ ask: 'turn', role }, flags, context)
+    if (!isOurs) return 0
+  }
+  const isCheck = flags.check === true
+  const isPressing = flags.pressing === true
+  let secret: RoleSecret | undefined
+  let hasBegun = false
+  const look = async (): Promise<Seen> => {
+    const view = await viewOf(role, flags, context, secret)
+    if (!isCheck) refusePaused(view.work)
+    if (hasBegun && view.work.secrecy?.without !== secret?.without) {
+      throw new ClusterError('FENCED', `${role} is to have another secret, or none`, {
+        hint: 'the next round begins at once',
+      })
+    }
+    const { token } = view.work
+    if (token !== undefined) return { ...view, token }
+    throw new ClusterError('FENCED', `this node does not coordinate ${role}`, {
+      hint: 'who does is told by: cluster-os roles',
+    })
+  }
+  const first = await look()
+  const { peers, nodeOf } = waysTo(first.inventory, first.host)
+  // Members end what they do for who does not ask any more.
+  context.signal.addEventListener('abort', () => peers.close(), { once: true })
+  const members = [...first.inventory.hosts.keys()].map(nodeOf)
+  const report = isCheck
+    ? writtenReport(beginOf(first), context.write)
+    : openReport(beginOf(first), peers, members)
+  const stages = await stagesTold(first, context, report, isCheck)
+  if (stages === undefined) {
+    peers.close()
+    return EXIT_CODES.failed
+  }
+  secret = await secretFor(first, machinesOf(stages).map(nodeOf), peers, context.signal)
+  hasBegun = true
+  const clock = systemClock
+  const round = new Round({
+    clock,
+    peers,
+    nodeOf,
+    report,
+    view: viewBy(look, secret === undefined ? first : await look()),
+    isCheck,
+    isPressing,
+  })
+  try {
+    return await round.go(stages, context.signal)
+  } finally {
+    await report.end(round.exitCode)
+    peers.close()
+  }
+}
+
+function beginOf({ work, token }: Seen): ReportBegin {
+  const { role, term, coordinator } = token
+  return { role, term, coordinator, hostname: hostName(), config: work.config }
+}
+
+/**
+ * Undefined where no play can begin: the report ends with that, as a failure of this machine, whose
+ * journal is not where people look. A plan has names that nobody bears: they may be mistyped.
+ */
+async function stagesTold(
+  view: View,
+  context: CommandContext,
+  report: Report,
+  isCheck: boolean,
+): Promise<readonly Stage[] | undefined> {
+  const missing = new Set<string>()
+  try {
+    const stages = await stagesFor(view, context, (name) => missing.add(name))
+    for (const name of isCheck ? missing : []) {
+      const message = 'no member is called so, or in such a group'
+      report.note(view.host, { event: 'task', task: `hosts ${name}`, status: 'skipped', message })
+    }
+    return stages
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    const { message, where, hint = 'mend the role' } = error
+    const place = where === undefined ? '' : ` at ${formatWhere(where)}`
+    const failure = context.secrets.hide(`no play can begin: ${message}${place}; ${hint}`)
+    const tally = { changed: 0, unknown: 0, ok: 0, failure }
+    report.note(view.host, { event: 'settled', did: 'looked', ...tally })
+    await report.end(EXIT_CODES.failed)
+    return undefined
+  }
+}
+
+/** The plays of a role's playbook, each with the members that it has. */
+async function stagesFor(
+  { work, inventory }: View,
+  context: CommandContext,
+  onMissing: (name: string) => void = () => undefined,
+): Promise<readonly Stage[]> {
+  const keyring = await keyringOf({ verbosity: 0 }, context)
+  const playbook = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, keyring))
+  const everywhere = { ...fromEverywhere(inventory), onMissing }
+  const options = await runOptions({ verbosity: 0 }, context, everywhere, keyring)
+  return stagesOf(playbook, { ...options, report: () => undefined })
+}
+
+const machinesOf = (stages: readonly Stage[]): string[] => [
+  ...new Set(stages.flatMap(({ batches }) => batches.flat())),
+]
+
+/** Of a role whose machines share one. */
+async function secretFor(
+  { work, token }: Seen,
+  machines: readonly NodeId[],
+  peers: Peers,
+  signal: AbortSignal,
+): Promise<RoleSecret | undefined> {
+  if (work.secrecy === undefined) return undefined
+  const ask = async (node: NodeId): Promise<unknown> => {
+    const { head, lane } = await peers.ask(node, { kind: 'secret', token })
+    lane.destroy()
+    return head['secret']
+  }
+  const { role, secrecy } = work
+  const { without } = secrecy
+  try {
+    return await agreedSecret({ clock: systemClock, role, machines, without, ask, signal })
+  } catch (error) {
+    peers.close()
+    throw error
+  }
+}
+
+/** One answer for all members that are visited at about the same time. */
+function viewBy(look: () => Promise<Seen>, first: Seen): () => Promise<RoundView> {
+  let seen = { atMs: systemClock.now(), view: Promise.resolve(roundView(first)) }
+  return () => {
+    const atMs = systemClock.now()
+    if (atMs - seen.atMs > VIEW_MS) seen = { atMs, view: look().then(roundView) }
+    return seen.view
+  }
+}
+
+type Seen = View & Pick<RoundView, 'token'>
+
+function roundView({ token, basis, work, inventory }: Seen): RoundView {
+  const nodes = new Set([...inventory.hosts.keys()].map((host) => nodeIn(inventory, host)))
+  const { isMoreDue = false, newcomers = [], secrecy } = work
+  return { token, basis, secret: secrecy?.secret, isMoreDue, nodes, newcomers }
+}
+
+interface RoundOptions extends Omit<Visit, 'node' | 'play' | 'onEvent'> {
+  readonly nodeOf: (host: string) => NodeId
+  readonly report: Report
+}
+
+/** What became of a host that takes no further part; `cut`: it may be in the midst of it. */
+const EXIT_CODES = { failed: 2, quarantined: 2, lost: 4, cut: 4, working: 0 } as const
+type Fate = keyof typeof EXIT_CODES
+
+export class Round {
+  readonly #options: RoundOptions
+  /** Hosts that take no further part. */
+  readonly #lost = new Map<string, Fate>()
+
+  constructor(options: RoundOptions) {
+    this.#options = options
+  }
+
+  get exitCode(): number {
+    let code = 0
+    for (const fate of this.#lost.values()) code |= EXIT_CODES[fate]
+    return code
+  }
+
+  async go(stages: readonly Stage[], signal: AbortSignal): Promise<number> {
+    for (const { play, batches } of stages) {
+      for (const batch of batches) {
+        const hosts = batch.filter((host) => !this.#lost.has(host))
+        await this.#visitAll(hosts, play.index, signal)
+        if (signal.aborted) return this.exitCode
+        if (this.#hasBroken(hosts)) return this.exitCode
+      }
+    }
+    return this.exitCode
+  }
+
+  /**
+   * As in Ansible what one batch has broken is kept from the next; so it is while that one may be
+   * at it still. But no machine keeps a role from the others for good: one in quarantine has failed
+   * so often that it tells nothing new, and on one that was not reached nothing was done. Who rests
+   * after its first failures does hold them up, or a mistake would be on all machines in seconds.
+   */
+  #hasBroken(batch: readonly string[]): boolean {
+    const fates = batch.map((host) => this.#lost.get(host))
+    const telling = fates.filter((fate) => fate !== 'quarantined' && fate !== 'lost')
+    return telling.length > 0 && !telling.includes(undefined)
+  }
+
+  #visitAll(hosts: readonly string[], play: number, signal: AbortSignal): Promise<void> {
+    return withEach(
+      hosts,
+      FORKS,
+      (host) => this.#visit(host, play),
+      () => signal.aborted,
+    )
+  }
+
+  async #visit(host: string, play: number): Promise<void> {
+    const { nodeOf, report, isCheck } = this.#options
+    const onEvent = (event: ActEvent): void => report.note(host, event)
+    const end = await visit({ ...this.#options, node: nodeOf(host), play, onEvent })
+    const fate = fateOf(end)
+    if (fate !== undefined) this.#lost.set(host, fate)
+    if ('lost' in end) report.note(host, { event: 'lost', message: end.lost })
+    else if ('settled' in end) {
+      const isNews = isCheck || fate !== undefined || end.settled.did === 'ran'
+      if (isNews) report.note(host, end.settled)
+    } else if (end.isNew) report.note(host, { event: 'working' })
+  }
+}
+
+function fateOf(end: VisitEnd): Fate | undefined {
+  if ('lost' in end) return end.isCut ? 'cut' : 'lost'
+  if ('isWorking' in end) return 'working'
+  const { failure, isQuarantined = false } = end.settled
+  if (failure === undefined) return undefined
+  return isQuarantined ? 'quarantined' : 'failed'
+}

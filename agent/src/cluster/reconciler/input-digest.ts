@@ -1,0 +1,85 @@
+// What a play of a role rests on: the files of its bundle, the inventory and its variables. The
+// coordinator and the member each make it out of what they know themselves, and only where both
+// come to the same does the member do anything: no steps travel. Not here: how they compare it
+// (cluster/reconciler/member/apply.ts).
+import { join } from 'node:path'
+import { hostLayers, type Inventory, type VarLayer } from '../../engine/inventory/inventory.ts'
+import { digestOf } from '../../engine/journal/journal.ts'
+import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
+import { toExact } from '../../shared/value/lossless-json.ts'
+import type { Value } from '../../shared/value/value.ts'
+
+const THIS_NODE = 'this_node'
+
+/**
+ * The cluster as it is from everywhere: `this_node` is each of its members, as a role's play that
+ * names it runs on each.
+ */
+export function fromEverywhere(inventory: Inventory): Inventory {
+  const group = inventory.groups.get(THIS_NODE)
+  if (group === undefined) return inventory
+  const hosts = [...inventory.hosts].map(([name, host]) => {
+    const others = host.groups.filter((each) => each !== THIS_NODE && each !== 'ungrouped')
+    return [name, { ...host, groups: [...others, THIS_NODE] }] as const
+  })
+  const groups = new Map(inventory.groups)
+  groups.set(THIS_NODE, { ...group, hosts: [...inventory.hosts.keys()] })
+  const ungrouped = groups.get('ungrouped')
+  if (ungrouped !== undefined) groups.set('ungrouped', { ...ungrouped, hosts: [] })
+  return { ...inventory, hosts: new Map(hosts), groups }
+}
+
+export interface Basis {
+  /** SHA-256 of the files, however they came here. */
+  readonly bundle: string
+  /** What the desired state says, as words of -e. */
+  readonly vars: readonly string[]
+  readonly inventory: Inventory
+}
+
+/** A digest in hexadecimal digits. */
+export function basisOf(basis: Basis): string {
+  // Each agent begins with itself.
+  return digestWith(basis, [...basis.inventory.hosts.keys()].toSorted(), [])
+}
+
+/** What of it is about one host and no other: who comes and goes does not change it. */
+export function ownBasisOf(basis: Basis, host: string): string {
+  return digestWith(basis, [host], ['cluster_os_peers'])
+}
+
+function digestWith(
+  { bundle, vars, inventory }: Basis,
+  hosts: readonly string[],
+  without: readonly string[],
+): string {
+  const everywhere = fromEverywhere(inventory)
+  const lines = hosts.map((name) => {
+    const layers = hostLayers(everywhere, name).map((layer) => textOf(layer, without))
+    return JSON.stringify([name, everywhere.hosts.get(name)?.groups, layers])
+  })
+  return digestOf([bundle, JSON.stringify(vars), ...lines].join('\n'))
+}
+
+function textOf({ name, vars }: VarLayer, without: readonly string[]): string {
+  const told = [...vars].filter(([key]) => !without.includes(key))
+  const values = new Map<Value, Value>(told.map(([key, { value }]) => [key, value]))
+  return `${name} ${JSON.stringify(toExact(values))}`
+}
+
+/** Of all files below a folder, by name and content. */
+export function folderDigest(folder: string): string {
+  return digestOf(filesIn(folder, '').join('\n'))
+}
+
+function filesIn(folder: string, below: string): string[] {
+  return listFolder(join(folder, below))
+    .toSorted()
+    .flatMap((name) => {
+      const path = join(below, name)
+      const isFolder = fileKind(join(folder, path)) === 'folder'
+      return isFolder
+        ? filesIn(folder, path)
+        : [`${path} ${digestOf(readFile(join(folder, path)))}`]
+    })
+}

@@ -1,0 +1,158 @@
+// cluster-os act: what a role's coordinator has this machine do, started by the agent behind its
+// gate. It looks first, and runs the play only where something would change, was left in between or
+// cannot be known beforehand. Each line that it writes is an event for the coordinator. Not here:
+// who may ask for it (cluster/gate/handlers.ts), and the coordinator's side
+// (cluster/reconciler/coordinator/round.ts).
+import { join } from 'node:path'
+import type { CommandContext } from '../../../engine/api/context.ts'
+import { sourceOptionsOf } from '../../../engine/api/run-flags.ts'
+import { type Inventory, LIVE, loadInventory } from '../../../engine/inventory/inventory.ts'
+import { loadPlaybook } from '../../../engine/playbook/load.ts'
+import { Keyring } from '../../../engine/vault/keyring.ts'
+import { ClusterError } from '../../../shared/errors.ts'
+import { askOnce, membersReader } from '../../client/control-client.ts'
+import { nodeIn, peersOf } from '../../client/gate-client.ts'
+import { utcText } from '../../identity/dates.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import { MESH, SHARED_FOLDER } from '../../services/builtin-roles.ts'
+import type { Work } from '../assignment.ts'
+import { basisOf, folderDigest, ownBasisOf } from '../input-digest.ts'
+import type { ActEvent } from '../reports/member-report.ts'
+import { openReport } from '../reports/round-report.ts'
+import type { RoleSecret } from '../role-secrets.ts'
+import { Settling, wordsOf } from './converge.ts'
+
+export interface ActFlags {
+  readonly play?: string
+  /** What the coordinator has come to; see cluster/reconciler/input-digest.ts. */
+  readonly basis?: string
+  readonly check?: boolean
+  /** Also where it has failed a moment ago. */
+  readonly pressing?: boolean
+  /** By this machine itself, for a role that needs nobody else; told in a report of its own. */
+  readonly here?: boolean
+  readonly socket?: string
+}
+
+export async function actCommand(
+  role: string | undefined,
+  flags: ActFlags,
+  context: CommandContext,
+): Promise<number> {
+  const say = (event: ActEvent): void => context.write(`${JSON.stringify(event)}\n`)
+  if (flags.here === true && role !== undefined) return actHere(role, flags, context)
+  if (role === undefined || !/^\d+$/.test(flags.play ?? '') || context.stateFolder === undefined) {
+    throw new ClusterError('USAGE', 'act is started by the agent, for a coordinator', {
+      hint: 'a person runs: cluster-os run PLAYBOOK -i cluster',
+    })
+  }
+  const view = await viewOf(role, flags, context).catch((error: unknown) => {
+    if (!(error instanceof ClusterError) || error.code !== 'AGENT') throw error
+    // Its configuration or its bundle may be on the way.
+    say({ event: 'refused', reason: 'starting', message: error.message })
+    return undefined
+  })
+  if (view === undefined) return 0
+  const isCheck = flags.check === true
+  if (view.work.pausedUntilMs !== undefined && !isCheck) {
+    say({ event: 'refused', reason: 'paused', message: `${role} is paused here` })
+    return 0
+  }
+  if (view.basis !== flags.basis) {
+    const [here, there] = [view.basis, flags.basis ?? ''].map((digest) => digest.slice(0, 12))
+    const message = `another view of the cluster: ${here} here, ${there} at the coordinator`
+    say({ event: 'refused', reason: 'differs', message })
+    return 0
+  }
+  const folder = join(context.stateFolder, 'roles', role)
+  const settling = new Settling({ ...view, folder, play: Number(flags.play), say, context })
+  await settling.settle({ isCheck, isPressing: flags.pressing === true })
+  return 0
+}
+
+/** Answers 2 where it failed. */
+async function actHere(role: string, flags: ActFlags, context: CommandContext): Promise<number> {
+  const view = await viewOf(role, flags, context)
+  const { work, inventory, host } = view
+  // Of a mesh that is paused its agent has taken out who was revoked.
+  if (role !== MESH) refusePaused(work)
+  if (work.secrecy !== undefined && work.secrecy.secret === undefined) {
+    throw new ClusterError('FENCED', `${role} has no secret yet: its first coordinator makes it`, {
+      hint: 'who votes, and why nobody is elected: cluster-os voters',
+    })
+  }
+  const { peers, nodeOf } = waysTo(inventory, host)
+  const coordinator = nodeOf(host)
+  const begin = { role, term: 0, coordinator, hostname: host, config: work.config }
+  const report = openReport(begin, peers, [...inventory.hosts.keys()].map(nodeOf))
+  const folder = join(context.stateFolder ?? '', 'roles', role)
+  let exitCode = 0
+  const say = (event: ActEvent): void => {
+    const isNews = event.event !== 'settled' || event.did === 'ran'
+    if (isNews) report.note(host, event)
+    if (event.event === 'settled' && event.failure !== undefined) exitCode = 2
+  }
+  const { plays } = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring()))
+  for (const { index: play } of plays) {
+    await new Settling({ ...view, folder, play, say, context }).settle({
+      isPressing: true,
+      isHere: true,
+    })
+  }
+  await report.end(exitCode)
+  peers.close()
+  return exitCode
+}
+
+/** What was asked for a moment ago may be paused by now. */
+export function refusePaused({ role, pausedUntilMs }: Work): void {
+  if (pausedUntilMs === undefined) return
+  throw new ClusterError('FENCED', `${role} is paused until ${utcText(pausedUntilMs / 1000)}`, {
+    hint: `to have it go on: cluster-os unpause ${role}`,
+  })
+}
+
+/** The way to members by their names in the inventory; `self`: this machine's. */
+export function waysTo(inventory: Inventory, self: string) {
+  const nodeOf = (host: string): NodeId => nodeIn(inventory, host)
+  return { nodeOf, peers: peersOf(nodeOf(self)) }
+}
+
+export interface RoleFlags {
+  readonly socket?: string
+}
+
+export interface View {
+  readonly work: Work
+  readonly inventory: Inventory
+  /** This machine's name in it. */
+  readonly host: string
+  readonly basis: string
+  readonly ownBasis: string
+}
+
+/**
+ * What this machine's agent knows: the work, its members, and the digest of both. `secret`: the
+ * coordinator's, which may not have the role itself.
+ */
+export async function viewOf(
+  role: string,
+  flags: RoleFlags,
+  context: CommandContext,
+  secret?: RoleSecret,
+): Promise<View> {
+  const said = await askOnce<Work>({ ask: 'work', role }, flags, context)
+  const { secrecy } = said
+  const work =
+    secrecy === undefined || secret === undefined
+      ? said
+      : { ...said, secrecy: { ...secrecy, secret } }
+  for (const value of [work.secrecy?.secret?.value ?? '', ...(secrecy?.earlier ?? [])]) {
+    context.secrets.add(value)
+  }
+  const inventory = await loadInventory([LIVE], undefined, membersReader(flags, context))
+  const bundle = work.bundle ?? folderDigest(SHARED_FOLDER)
+  const basis = { bundle, vars: wordsOf(work), inventory }
+  const host = inventory.groups.get('this_node')?.hosts[0] ?? ''
+  return { work, inventory, host, basis: basisOf(basis), ownBasis: ownBasisOf(basis, host) }
+}

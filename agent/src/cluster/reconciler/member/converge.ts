@@ -1,0 +1,213 @@
+// One play of a role brought about on this machine: it is looked at first, and run only where
+// something would change, was left in between, or cannot be known beforehand. What came of it is
+// remembered here, for whoever asks next. Not here: who asks (apply.ts).
+import { join } from 'node:path'
+import type { CommandContext } from '../../../engine/api/context.ts'
+import { type RunFlags, runCommand } from '../../../engine/api/run.ts'
+import { LIVE } from '../../../engine/inventory/inventory.ts'
+import { digestOf, type Journal } from '../../../engine/journal/journal.ts'
+import { Owed } from '../../../engine/journal/pending-handlers.ts'
+import { Runs } from '../../../engine/journal/store.ts'
+import { ClusterError } from '../../../shared/errors.ts'
+import { systemClock } from '../../../shared/sys/clock.ts'
+import {
+  fileKind,
+  makeFolders,
+  readFile,
+  removeFile,
+  writeAtomic,
+} from '../../../shared/sys/files.ts'
+import { runProgram } from '../../../shared/sys/process.ts'
+import { membersReader } from '../../client/control-client.ts'
+import type { Work } from '../assignment.ts'
+import { afterRun, isQuarantined, keepTried, readTried, restingBy, untoldFile } from '../backoff.ts'
+import { type ActEvent, ActReport, type Tally, type Things } from '../reports/member-report.ts'
+import type { View } from './apply.ts'
+import { Untold } from './unreported-changes.ts'
+
+/** Another run, such as the mesh's own, may hold the machine. */
+const LEASE_WAIT_S = '120'
+const WATCH = '/usr/lib/cluster-os/watch'
+const WATCH_LIMIT_MS = 30_000
+
+/** The variables of the desired state stand above those of playbooks, as those of -e. */
+export function wordsOf({ vars, secrecy }: Work): string[] {
+  // A word of its own, as journals leave out words with names of secrets.
+  const secret = secrecy?.secret && { cluster_os_secret: secrecy.secret.value }
+  return [vars, secret].flatMap((said = {}) =>
+    Object.keys(said).length === 0 ? [] : [JSON.stringify(said)],
+  )
+}
+
+export interface SettlingOptions extends Pick<View, 'work' | 'host' | 'basis' | 'ownBasis'> {
+  /** Where this role's runs on this machine are remembered. */
+  readonly folder: string
+  readonly play: number
+  /** What notes how the machine is now; a test has no package. */
+  readonly watch?: string
+  readonly say: (event: ActEvent) => void
+  readonly context: CommandContext
+}
+
+export interface Wishes {
+  /** Look, and no more. */
+  readonly isCheck?: boolean
+  /** Also where it has failed a moment ago. */
+  readonly isPressing?: boolean
+  /** No coordinator has asked: who listens is on this machine. */
+  readonly isHere?: boolean
+}
+
+export class Settling {
+  readonly #options: SettlingOptions
+  readonly #runs: Runs
+  readonly #untold: Untold
+
+  constructor(options: SettlingOptions) {
+    this.#options = options
+    this.#runs = new Runs(options.folder)
+    this.#untold = new Untold(untoldFile(options.folder, options.play), options.say)
+  }
+
+  async settle({ isCheck = false, isPressing = false, isHere = false }: Wishes): Promise<void> {
+    const { basis, ownBasis, folder, say } = this.#options
+    if (!isCheck && !isHere) this.#untold.retell()
+    const play = String(this.#options.play)
+    const tried = readTried(folder)
+    // Of a run that nobody can go on with the next one does all.
+    const unfinished = this.#runs.unfinished((run) => this.#runs.forget(run))
+    const left = unfinished.findLast(this.#isSame())
+    const resting = restingBy(tried, play, basis, systemClock.wall())
+    if (resting !== undefined && !isCheck && !isPressing) {
+      const { untilMs, reason: failure } = resting
+      const end = { isQuarantined: isQuarantined(resting), untilMs, failure }
+      return say({ event: 'settled', did: 'rested', ...end })
+    }
+    // A play that this machine never had changes something.
+    const isKnown = tried.good[play] !== undefined && left === undefined && !this.#owes()
+    if (isCheck || isKnown) {
+      if (!isCheck) await this.#tellWatch('before')
+      const found: ActEvent[] = []
+      const look = await this.#run({ check: true }, isCheck ? say : (event) => found.push(event))
+      // Of one that was broken off nobody knows what it would have found.
+      if (!look.isThrough) return
+      const { tally, things } = look
+      const isSure = tally.unknown === 0 || tried.good[play] === ownBasis
+      const isSettled = tally.changed === 0 && tally.failure === undefined && isSure
+      if (isSettled && !isCheck) await this.#watch('still', things)
+      if (isCheck || isSettled) return say({ event: 'settled', did: 'looked', ...tally })
+      this.#untold.foresee(found)
+    }
+    const { tally, things, isThrough } = await this.#finish(left)
+    if (!isThrough) return
+    this.#forget(unfinished.filter((journal) => journal !== left))
+    if (tally.failure === undefined) await this.#watch('keep', things)
+    const often = isQuarantined(readTried(folder).failing[play]) ? { isQuarantined: true } : {}
+    say({ event: 'settled', did: 'ran', ...tally, ...often })
+  }
+
+  /**
+   * Before the journal of the run ends: who is stopped in between goes on with it, and finds all
+   * done. Later, the next coordinator would have all of it done once more.
+   */
+  #remember(tally: Tally): void {
+    const { basis, ownBasis, folder, play } = this.#options
+    const end = { basis, ownBasis, ...tally, atMs: systemClock.wall() }
+    keepTried(folder, afterRun(readTried(folder), String(play), end))
+  }
+
+  /**
+   * From now on the machine is looked at for what has moved (agent/package/watch). `still`: nothing
+   * had to be done, so that what has moved until now moves by itself.
+   */
+  async #watch(verb: 'keep' | 'still', things: Things): Promise<void> {
+    const { work } = this.#options
+    const own = this.#watched
+    makeFolders(own)
+    for (const [name, lines] of Object.entries(things) as [string, readonly string[]][]) {
+      writeAtomic(join(own, name), Buffer.from(lines.map((line) => `${line}\n`).join('')), 0o600)
+    }
+    const script = join(own, 'script')
+    if (work.watch === undefined) removeFile(script)
+    else writeAtomic(script, readFile(work.watch), 0o700)
+    await this.#tellWatch(verb)
+  }
+
+  get #watched(): string {
+    return join(this.#options.folder, `watch-${this.#options.play}`)
+  }
+
+  async #tellWatch(verb: 'before' | 'keep' | 'still'): Promise<void> {
+    const { watch = WATCH } = this.#options
+    if (fileKind(this.#watched) !== 'folder') return
+    await runProgram([watch, verb, this.#watched], { timeoutMs: WATCH_LIMIT_MS })
+  }
+
+  /** Whether a run that was stopped in between was this play, by the same variables. */
+  #isSame(): (journal: Journal) => boolean {
+    const { work, play } = this.#options
+    const words = wordsOf(work).map(digestOf)
+    return ({ begin }) =>
+      begin.playbooks[0] === work.playbook &&
+      begin.flags['play'] === play &&
+      begin.extraVars.map(({ digest }) => digest).join() === words.join()
+  }
+
+  /** What was left of this play, or of another version of the role, is nothing to go on with now. */
+  #forget(others: readonly Journal[]): void {
+    const { work, play } = this.#options
+    for (const { run, begin } of others) {
+      const isOther = begin.playbooks[0] !== work.playbook
+      if (isOther || begin.flags['play'] === play) this.#runs.forget(run)
+    }
+  }
+
+  #owes(): boolean {
+    const { folder, play } = this.#options
+    return !new Owed(folder, play).isEmpty
+  }
+
+  /** Goes on with what was left; where its files are others by now, anew. */
+  async #finish(left: Journal | undefined): Promise<ActReport> {
+    const say = (event: ActEvent): void => this.#untold.tell(event)
+    if (left === undefined) return this.#run({}, say)
+    try {
+      return await this.#run({}, say, left)
+    } catch (error) {
+      if (!(error instanceof ClusterError) || error.code !== 'MOVED') throw error
+      this.#runs.forget(left.run)
+      return this.#run({}, say)
+    }
+  }
+
+  async #run(
+    wishes: Pick<RunFlags, 'check'>,
+    say: (event: ActEvent) => void,
+    left?: Journal,
+  ): Promise<ActReport> {
+    const { work, host, play, context, folder } = this.#options
+    const report = new ActReport(wishes.check === true, say)
+    const flags: RunFlags = {
+      inventory: [LIVE],
+      limit: host,
+      connection: 'local',
+      extraVars: wordsOf(work),
+      output: 'jsonl',
+      diff: true,
+      verbosity: 0,
+      waitLease: LEASE_WAIT_S,
+      play,
+      ...wishes,
+    }
+    // Reports go to other members.
+    const write = (text: string): void => {
+      report.take(context.secrets.hide(text))
+      if (report.isThrough && wishes.check !== true) this.#remember(report.tally)
+    }
+    const readMembers = membersReader({}, context)
+    const own = { ...context, stateFolder: folder, executor: undefined, write, readMembers }
+    const resumed = left && { journal: left, isForced: false, isLive: true }
+    await runCommand([work.playbook], flags, own, resumed)
+    return report
+  }
+}

@@ -1,0 +1,192 @@
+// What a member tells its coordinator of a run: what changed, failed or is unknown, with its
+// differences; the rest is counted. Not here: the lines of a run that it is made of
+// (engine/output/json.ts).
+import { withoutPrivate } from '../../../engine/plan/redact.ts'
+import type { Plain } from '../../../shared/value/plain-json.ts'
+
+/** How a visit ended: nothing had to be done, something was, or it is not tried again yet. */
+export type ActEvent =
+  | { readonly event: 'refused'; readonly reason: string; readonly message: string }
+  | ({
+      readonly event: 'settled'
+      readonly did: 'looked' | 'ran'
+      /** It failed, as it has many times before. */
+      readonly isQuarantined?: boolean
+    } & Tally)
+  | {
+      readonly event: 'settled'
+      readonly did: 'rested'
+      readonly isQuarantined: boolean
+      readonly untilMs: number
+      readonly failure: string
+    }
+  | {
+      readonly event: 'task'
+      readonly task: string
+      /** Its place in the playbook, as titles may be alike; for the member alone. */
+      readonly id?: string
+      readonly status: string
+      /** Done before, by a run that was stopped. */
+      readonly restored?: true
+      readonly diff?: Plain
+      readonly message?: string
+    }
+  /** It was under way when an earlier run was stopped; a command may have run then. */
+  | {
+      readonly event: 'again'
+      readonly task: string
+      readonly id?: string
+      readonly command: boolean
+    }
+  | { readonly event: 'owed'; readonly handlers: readonly string[] }
+
+export interface Tally {
+  readonly changed: number
+  readonly unknown: number
+  readonly ok: number
+  /** The first task that failed, and what it said. */
+  readonly failure?: string
+}
+
+/** What tasks have named on the machine, and what is to stay as it is there. */
+export interface Things {
+  readonly files: readonly string[]
+  readonly units: readonly string[]
+}
+
+/** The status of what a look finds changed. */
+export const FORESEEN = 'would change'
+
+const TOLD = ['changed', 'failed', 'unreachable', 'unknown']
+/** Of what a task said; all of it stands in the journal of the member. */
+const MESSAGE_MOST = 2000
+const DIFF_MOST = 20_000
+
+/** A line of a run, as engine/output/json.ts writes it. */
+interface Line {
+  readonly event: string
+  readonly id?: string
+  readonly action?: string
+  readonly task?: string
+  readonly name?: string
+  readonly status?: string
+  readonly ignored?: boolean
+  readonly rescued?: boolean
+  readonly restored?: true
+  readonly command?: boolean
+  readonly handlers?: readonly string[]
+  readonly result?: Result
+  /** Of the last line: a signal came before all was done. */
+  readonly aborted?: boolean
+}
+
+interface Result {
+  readonly diff?: Plain
+  /** Why a look cannot know what would happen. */
+  readonly unknown?: unknown
+  readonly msg?: unknown
+  readonly stdout?: unknown
+  readonly stderr?: unknown
+  readonly path?: unknown
+  readonly dest?: unknown
+  readonly name?: unknown
+  /** Of a loop. */
+  readonly results?: readonly Result[]
+}
+
+const OF_UNITS = /(?:^|\.)(?:systemd|service|systemd_service)$/
+const PATH = /^\/[^\0\n]+$/
+const UNIT = /^[A-Za-z0-9:_.@\\-]+$/
+
+/** Takes what a run writes with `--output jsonl`. */
+export class ActReport {
+  readonly #isCheck: boolean
+  readonly #say: (event: ActEvent) => void
+  readonly #tasks = new Map<string, Line>()
+  readonly #files = new Set<string>()
+  readonly #units = new Set<string>()
+  readonly #counts = { changed: 0, unknown: 0, ok: 0 }
+  #failure: string | undefined
+  /** All was done that there was to do, or has failed. */
+  isThrough = false
+
+  constructor(isCheck: boolean, say: (event: ActEvent) => void) {
+    this.#isCheck = isCheck
+    this.#say = say
+  }
+
+  get tally(): Tally {
+    const failure = this.#failure
+    return { ...this.#counts, ...(failure === undefined ? {} : { failure }) }
+  }
+
+  get things(): Things {
+    return { files: [...this.#files].toSorted(), units: [...this.#units].toSorted() }
+  }
+
+  take(text: string): void {
+    for (const line of text.split('\n')) if (line !== '') this.#hear(JSON.parse(line) as Line)
+  }
+
+  #hear(line: Line): void {
+    const { event, id = '', task = '', command = false, handlers = [] } = line
+    if (event === 'task') this.#tasks.set(id, line)
+    else if (event === 'result') this.#result(line)
+    else if (event === 'end') this.isThrough = line.aborted === false
+    else if (event === 'owed') this.#say({ event, handlers })
+    else if (event === 'again') {
+      this.#say({ event, task: this.#tasks.get(task)?.name ?? task, id: task, command })
+    }
+  }
+
+  #result(line: Line): void {
+    const { name: task = '', status = '', result = {} } = line
+    if (status === 'changed' || status === 'unknown') this.#counts[status] += 1
+    else this.#counts.ok += 1
+    if (status !== 'skipped') this.#meet(this.#tasks.get(line.task ?? '')?.action ?? '', result)
+    const isLost = status === 'failed' || status === 'unreachable'
+    const message = messageOf(result, isLost)
+    if (isLost && line.ignored !== true && line.rescued !== true) {
+      this.#failure ??= `${task}: ${message ?? status}`
+    }
+    if (!TOLD.includes(status)) return
+    this.#say({
+      event: 'task',
+      task,
+      id: line.task ?? '',
+      status: this.#isCheck && status === 'changed' ? FORESEEN : status,
+      ...(line.restored === undefined ? {} : { restored: line.restored }),
+      ...(isShort(result.diff) ? { diff: withoutSecrets(result.diff) } : {}),
+      ...(message === undefined ? {} : { message }),
+    })
+  }
+
+  #meet(action: string, { path, dest, name, results = [] }: Result): void {
+    for (const place of [path, dest]) {
+      if (typeof place === 'string' && PATH.test(place)) this.#files.add(place)
+    }
+    if (OF_UNITS.test(action) && typeof name === 'string' && UNIT.test(name)) this.#units.add(name)
+    for (const one of results) this.#meet(action, one)
+  }
+}
+
+/** Of a change without a difference what its command has said; of what is unknown, why. */
+function messageOf(result: Result, isLost: boolean): string | undefined {
+  const { msg, stdout, stderr, diff, unknown } = result
+  const said = isLost ? (msg ?? stderr) : (unknown ?? (diff === undefined ? stdout : undefined))
+  if (said === undefined || said === '') return undefined
+  const text = typeof said === 'string' ? said : JSON.stringify(said)
+  return withoutPrivate(text.slice(0, MESSAGE_MOST))
+}
+
+/** All members may read reports; the author of a task may have forgotten no_log. */
+function withoutSecrets(diff: Plain): Plain {
+  const text = JSON.stringify(diff, (_, value: unknown) =>
+    typeof value === 'string' ? withoutPrivate(value) : value,
+  )
+  return JSON.parse(text) as Plain
+}
+
+function isShort(diff: Plain | undefined): diff is Plain {
+  return diff !== undefined && JSON.stringify(diff).length <= DIFF_MOST
+}

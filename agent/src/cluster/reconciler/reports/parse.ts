@@ -1,0 +1,104 @@
+// What members say of a coordinator's round, line by line: of whatever they send only that is taken
+// which a line can be, so that nobody's words end the program that reads them. Not here: making them
+// (member-report.ts, round-report.ts) and who has signed them (handlers.ts).
+import * as z from 'zod'
+import type { ActEvent } from './member-report.ts'
+import type { ReportBegin, ReportEvent } from './round-report.ts'
+
+export type ReportLine =
+  | { readonly kind: 'signature' }
+  | ({ readonly atMs: number } & (
+      | ({ readonly kind: 'begin'; readonly run: string } & ReportBegin)
+      | ({ readonly kind: 'event'; readonly host: string } & ReportEvent)
+      | { readonly kind: 'end'; readonly exitCode: number }
+    ))
+
+/** The last moment that a date can name. */
+const ms = z.number().min(0).max(8.64e15)
+const count = z.number().int().min(0)
+const tally = {
+  event: z.literal('settled'),
+  changed: count,
+  unknown: count,
+  ok: count,
+  failure: z.string().optional(),
+}
+
+const ACT_EVENTS = [
+  z.object({ event: z.literal('refused'), reason: z.string(), message: z.string() }),
+  z.object({
+    ...tally,
+    did: z.enum(['looked', 'ran']),
+    isQuarantined: z.boolean().optional(),
+  }),
+  z.object({
+    event: z.literal('settled'),
+    did: z.literal('rested'),
+    isQuarantined: z.boolean(),
+    untilMs: ms,
+    failure: z.string(),
+  }),
+  z.object({
+    event: z.literal('task'),
+    task: z.string(),
+    status: z.string(),
+    restored: z.literal(true).optional(),
+    diff: z.unknown().optional(),
+    message: z.string().optional(),
+  }),
+  z.object({ event: z.literal('again'), task: z.string(), command: z.boolean() }),
+  z.object({ event: z.literal('owed'), handlers: z.array(z.string()) }),
+] as const
+
+const actEvent = z.union(ACT_EVENTS)
+const reportEvent = z.union([
+  ...ACT_EVENTS,
+  z.object({ event: z.literal('lost'), message: z.string() }),
+  z.object({ event: z.literal('working') }),
+])
+const reportLine = z.union([
+  z.object({ kind: z.literal('signature') }),
+  z.object({
+    kind: z.literal('begin'),
+    atMs: ms,
+    run: z.string(),
+    role: z.string(),
+    term: count,
+    coordinator: z.string().regex(/^ed25519:[0-9a-f]{64}$/),
+    hostname: z.string(),
+    config: count,
+  }),
+  z.object({ kind: z.literal('event'), atMs: ms, host: z.string() }).and(reportEvent),
+  z.object({ kind: z.literal('end'), atMs: ms, exitCode: z.number().int() }),
+])
+
+/** Undefined for what is none. */
+export function readActEvent(line: string): ActEvent | undefined {
+  return actEvent.safeParse(parsed(line)).data as ActEvent | undefined
+}
+
+/** Those lines of a report that are some; the last one may not be whole yet. */
+export function readReport(text: string): ReportLine[] {
+  const whole = text.slice(0, text.lastIndexOf('\n') + 1)
+  return whole.split('\n').flatMap((line) => readLine(line) ?? [])
+}
+
+/** Undefined for what is none. */
+export function readLine(line: string): ReportLine | undefined {
+  return reportLine.safeParse(parsed(line)).data as ReportLine | undefined
+}
+
+const kept = z.object({ run: z.string(), bytes: count })
+
+/** What a member says that it has. */
+export function readKept(text: string): z.infer<typeof kept>[] {
+  return text.split('\n').flatMap((line) => kept.safeParse(parsed(line)).data ?? [])
+}
+
+function parsed(line: string): unknown {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,124 @@
+// Reports of rounds as files, each in the folder of the member that brought it, and the room that
+// there is for them. What is there is known in memory, as members may ask for it without end. Not
+// here: who may bring and read them (handlers.ts).
+import { join } from 'node:path'
+import type { Clock } from '../../../shared/sys/clock.ts'
+import { makePrivateFolder } from '../../../shared/sys/durable-write.ts'
+import { filesBelow, openToAppend, removeFile } from '../../../shared/sys/large-files.ts'
+import { GateRefusal } from '../../gate/stream.ts'
+import { type NodeId, shortOf } from '../../protocol/encoding/node-id.ts'
+import { isRunName } from './run-id.ts'
+
+const ENDING = '.jsonl'
+/** One round's; what one member brings; and how long any is kept. */
+const BYTES_MOST = 4 * 1024 * 1024
+const BYTES_MOST_EACH = 50 * 1000 * 1000
+/** What all of them bring. */
+const BYTES_MOST_ALL = 10 * BYTES_MOST_EACH
+/** The smallest counts for so much. */
+const FILE_BYTES = 100 * 1000
+const AGE_MOST_MS = 30 * 24 * 3_600_000
+
+export interface KeptReport {
+  readonly run: string
+  readonly path: string
+  /** Short id of the member that brought it. */
+  readonly owner: string
+  bytes: number
+  usedMs: number
+}
+
+const sizeOf = ({ bytes }: KeptReport): number => Math.max(bytes, FILE_BYTES)
+
+export interface ReportDraft {
+  /** Bytes that are there of it. */
+  readonly from: number
+  /** A GateRefusal for more than one may have. */
+  add(bytes: Buffer): Promise<void>
+  /** It is on the disk. */
+  finish(): Promise<void>
+  close(): Promise<void>
+}
+
+export class ReportFiles {
+  readonly #folder: string
+  readonly #clock: Clock
+  /** By path. */
+  #files: Map<string, KeptReport> | undefined
+  #list: string | undefined
+
+  constructor(folder: string, clock: Clock) {
+    this.#folder = folder
+    this.#clock = clock
+  }
+
+  /** Names and sizes, a line of JSON each. */
+  get list(): string {
+    const lines = (): string[] =>
+      [...this.#all().values()].map(({ run, bytes }) => `${JSON.stringify({ run, bytes })}\n`)
+    this.#list ??= lines().join('')
+    return this.#list
+  }
+
+  /** The longest copy of it. */
+  find(run: string): KeptReport | undefined {
+    const copies = [...this.#all().values()].filter((each) => each.run === run)
+    return copies.toSorted((a, b) => b.bytes - a.bytes)[0]
+  }
+
+  /** What `owner` brings of a run comes after what is there. */
+  async draft(owner: NodeId, run: string): Promise<ReportDraft> {
+    const own = join(this.#folder, shortOf(owner))
+    makePrivateFolder(own)
+    this.#makeRoom(BYTES_MOST_EACH, ({ owner: name }) => name === shortOf(owner))
+    this.#makeRoom(BYTES_MOST_ALL, () => true)
+    const path = join(own, run + ENDING)
+    const file = await openToAppend(path)
+    const kept = this.#all().get(path) ?? { run, path, owner: shortOf(owner), bytes: 0, usedMs: 0 }
+    const note = (bytes: number): void => {
+      kept.bytes += bytes
+      kept.usedMs = this.#clock.wall()
+      this.#all().set(path, kept)
+      this.#list = undefined
+    }
+    note(0)
+    return {
+      from: kept.bytes,
+      add: async (bytes) => {
+        if (kept.bytes + bytes.length > BYTES_MOST) {
+          throw new GateRefusal({ refused: 'size', message: 'it is too long' })
+        }
+        await file.appendFile(bytes)
+        note(bytes.length)
+      },
+      finish: () => file.sync(),
+      close: () => file.close(),
+    }
+  }
+
+  #all(): Map<string, KeptReport> {
+    this.#files ??= new Map(
+      filesBelow(this.#folder).flatMap(({ path, bytes, usedMs }) => {
+        const [owner = '', name = ''] = path.slice(this.#folder.length + 1).split('/')
+        const run = name.slice(0, -ENDING.length)
+        return isRunName(run) ? [[path, { run, path, owner, bytes, usedMs }]] : []
+      }),
+    )
+    return this.#files
+  }
+
+  /** The oldest go first; all that is too old goes. */
+  #makeRoom(mostBytes: number, isCounted: (one: KeptReport) => boolean): void {
+    const counted = [...this.#all().values()].filter(isCounted)
+    const oldestMs = this.#clock.wall() - AGE_MOST_MS
+    let total = counted.reduce((sum, one) => sum + sizeOf(one), BYTES_MOST)
+    if (total <= mostBytes && counted.every(({ usedMs }) => usedMs >= oldestMs)) return
+    for (const one of counted.toSorted((a, b) => a.usedMs - b.usedMs)) {
+      if (one.usedMs >= oldestMs && total <= mostBytes) return
+      removeFile(one.path)
+      this.#all().delete(one.path)
+      this.#list = undefined
+      total -= sizeOf(one)
+    }
+  }
+}

@@ -1,0 +1,323 @@
+// The roles that this node coordinates: whenever members, the desired state or a machine's own
+// state have changed, a unit goes one round over all of them
+// (cluster/reconciler/coordinator/round.ts), and again while something fails. Nothing is kept from
+// round to round, so that whoever is elected next goes on. Not here: elections, and what a round
+// does.
+import { createHash } from 'node:crypto'
+import type { Clock } from '../../../shared/sys/clock.ts'
+import type { Elections } from '../../election/driver/driver.ts'
+import type { ElectionEvent, Role } from '../../election/types.ts'
+import type { Gate } from '../../gate/gate.ts'
+import type { Call } from '../../gate/handlers.ts'
+import { Seldom, TOO_SOON } from '../../gate/rate-limit.ts'
+import { GateRefusal, type Refusal } from '../../gate/stream.ts'
+import type { MemberView } from '../../node/member-view.ts'
+import { Repeating } from '../../node/retry-loop.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import { MESH } from '../../services/builtin-roles.ts'
+import type { RoleWork, TokenView, Work } from '../assignment.ts'
+import type { Secrecy } from '../role-secrets.ts'
+import type { UnitPort } from './apply-handler.ts'
+import { BUSY, Planning } from './dry-runs.ts'
+import type { RoleUnits } from './units.ts'
+
+export interface CoordinatingPort {
+  readonly clock: Clock
+  readonly self: NodeId
+  readonly gate: Pick<Gate, 'calls' | 'peers'>
+  readonly elections: () => Pick<Elections, 'core' | 'input' | 'newcomers'> | undefined
+  readonly members: () => readonly MemberView[]
+  /** Of each role that is switched on and can be run here, as the desired state has it now. */
+  readonly work: () => readonly RoleWork[]
+  /** What this node knows of a secret that the machines of a role share. */
+  readonly secrecy: (role: string) => Secrecy
+  /** Each that is switched on, for elections. */
+  readonly roles: () => readonly Role[]
+  /** A role that was paused is no more. */
+  readonly onUnpaused: (role: string) => void
+  readonly log: (line: string) => void
+  readonly units: RoleUnits
+  /** So many voters are here that somebody can be elected. */
+  readonly canElect: () => boolean
+  /** Where members are had to look, for a plan. */
+  readonly looks: UnitPort
+}
+
+const TOGETHER_MS = 200
+/**
+ * Members make their tunnels by themselves at once, and the mesh's coordinator sees to it after them:
+ * when machines come or go the other roles have more need of the processors.
+ */
+const MESH_TOGETHER_MS = 8000
+const HEARD_MS = 10_000
+/** Voters that are away for a moment are waited for. */
+const LONELY_MS = 15_000
+const AGAIN_MS = 2000
+const AGAIN_MOST_MS = 10 * 60_000
+/** What nobody has noticed is found by looking at everything now and then. */
+const AUDIT_MS = 15 * 60_000
+
+const FENCED: Refusal = { refused: 'fenced', message: 'another node coordinates it' }
+const PAUSED: Refusal = { refused: 'paused', message: 'it is paused: cluster-os unpause ROLE' }
+
+export class Coordinating {
+  readonly #port: CoordinatingPort
+  readonly #rounds = new Map<string, Repeating>()
+  /** What this machine does by itself while nobody can be elected: roles of single nodes. */
+  readonly #lonely = new Map<string, Repeating>()
+  /** Rises with each word that a machine is not as its role has left it. */
+  readonly #drifts = new Map<string, number>()
+  /** Of members that say so, or ask for a round. */
+  readonly #heard: Seldom
+  /** Roles whose next round is to pass over nobody. */
+  readonly #pressing = new Set<string>()
+  readonly #planning: Planning
+  #audits = 0
+  #cancelAudit: () => void = () => undefined
+  #paused: readonly string[] = []
+  #cancelPause: () => void = () => undefined
+  #isClosed = false
+
+  constructor(port: CoordinatingPort) {
+    this.#port = port
+    this.#heard = new Seldom(port.clock, HEARD_MS)
+    port.gate.calls.add('drifted', {
+      for: 'members',
+      answer: async (call) => this.#hear(call),
+    })
+    port.gate.calls.add('resume', {
+      for: 'members',
+      answer: async (call) => this.#press(call),
+    })
+    const refusalOf = (role: string): Refusal | undefined => this.#refusalOf(role)
+    this.#planning = new Planning(port.gate.calls, { ...port.looks, refusalOf })
+  }
+
+  start(): void {
+    this.desiredChanged()
+    this.#audit()
+  }
+
+  #audit(): void {
+    this.#audits += 1
+    this.membersChanged()
+    this.#cancelAudit = this.#port.clock.after(AUDIT_MS, () => this.#audit())
+  }
+
+  desiredChanged(): void {
+    this.#port.elections()?.input({ kind: 'roles', roles: this.#port.roles() })
+    this.#lookAtPauses()
+    this.membersChanged()
+  }
+
+  /** Whoever paused a role may not be there when that ends. */
+  #lookAtPauses(): void {
+    const { clock, work, onUnpaused } = this.#port
+    const paused = work().filter(({ pausedUntilMs }) => pausedUntilMs !== undefined)
+    const before = this.#paused
+    this.#paused = paused.map(({ role }) => role)
+    for (const role of before.filter((each) => !this.#paused.includes(each))) {
+      onUnpaused(role)
+      // Nobody has looked at it meanwhile.
+      this.#rounds.get(role)?.again()
+    }
+    this.#cancelPause()
+    if (paused.length === 0) return
+    const endMs = Math.min(...paused.map(({ pausedUntilMs = 0 }) => pausedUntilMs))
+    this.#cancelPause = clock.after(endMs - clock.wall(), () => this.desiredChanged())
+  }
+
+  membersChanged(): void {
+    for (const round of this.#rounds.values()) round.look()
+    for (const { role, scope } of this.#port.work()) {
+      if (scope !== 'node' || role === MESH) continue
+      const lonely = this.#lonely.get(role) ?? this.#makeLonely(role)
+      this.#lonely.set(role, lonely)
+      lonely.look()
+    }
+  }
+
+  #makeLonely(role: string): Repeating {
+    const { clock, log, units, canElect } = this.#port
+    return new Repeating({
+      clock,
+      wanted: () => (canElect() ? undefined : this.#basis(role)),
+      run: () => this.#told(role, units.runHere(role)),
+      onFailure: () => log(`${role}: this machine is not as it should be; see: cluster-os runs`),
+      togetherMs: LONELY_MS,
+      againMs: AGAIN_MS,
+      againMostMs: AGAIN_MOST_MS,
+    })
+  }
+
+  /**
+   * Tells a role's coordinator that this machine is not as the last run has left it, or that a person
+   * wants a round now. Says why not.
+   */
+  async tell(kind: 'drifted' | 'resume', role: string): Promise<string | undefined> {
+    const { gate, elections } = this.#port
+    const coordinator = elections()?.core.mandates.of(role)?.body.coordinator
+    if (!this.#port.canElect()) this.#lonely.get(role)?.again()
+    if (coordinator === undefined) return `nobody coordinates ${role}`
+    try {
+      const { lane } = await gate.peers.ask(coordinator, { kind, role })
+      lane.end()
+      return undefined
+    } catch (error) {
+      return error instanceof Error ? error.message : String(error)
+    }
+  }
+
+  /** Whoever says so again and again is looked at no more often for it. */
+  #hear(call: Call): void {
+    const { role, round } = this.#roundOf(call)
+    // It says so again later, where it is still true.
+    if (!this.#heard.isDue(call.from, 'drifted', role)) throw new GateRefusal(TOO_SOON)
+    this.#drifts.set(role, (this.#drifts.get(role) ?? 0) + 1)
+    round.look()
+    call.lane.begin({})
+  }
+
+  #press(call: Call): void {
+    const { role, round } = this.#roundOf(call)
+    if (this.work(role)?.pausedUntilMs !== undefined) throw new GateRefusal(PAUSED)
+    if (!this.#heard.isDue(call.from, 'resume', role)) throw new GateRefusal(TOO_SOON)
+    this.#pressing.add(role)
+    round.again()
+    call.lane.begin({})
+  }
+
+  #roundOf({ ask }: Call): { readonly role: string; readonly round: Repeating } {
+    const role = typeof ask['role'] === 'string' ? ask['role'] : ''
+    const round = this.#rounds.get(role)
+    if (round === undefined) throw new GateRefusal(FENCED)
+    return { role, round }
+  }
+
+  #refusalOf(role: string): Refusal | undefined {
+    const round = this.#rounds.get(role)
+    if (round === undefined) return FENCED
+    return round.isRunning ? BUSY : undefined
+  }
+
+  event(event: ElectionEvent): void {
+    if (event.kind === 'expected') this.#expect(event.role)
+    if (event.kind === 'elected') this.#begin(event.role)
+    if (event.kind === 'ended') this.#end(event.role)
+  }
+
+  /** What this node is to do for a role, with its token where it coordinates it. */
+  work(role: string): Work | undefined {
+    const found = this.#port.work().find((each) => each.role === role)
+    if (found === undefined) return undefined
+    const { isStateful: _, hasSecret, ...plain } = found
+    const secrecy = hasSecret === true ? { secrecy: this.#port.secrecy(role) } : {}
+    const work = { ...plain, ...secrecy }
+    const token = this.#token(role)
+    if (token === undefined) return work
+    const isMoreDue = this.#rounds.get(role)?.isMoreDue === true
+    return { ...work, token, isMoreDue, newcomers: this.#port.elections()?.newcomers() ?? [] }
+  }
+
+  #token(role: string): TokenView | undefined {
+    const core = this.#port.elections()?.core
+    const mandate = core?.mandates.of(role)
+    const isOurs = mandate?.body.coordinator === this.#port.self
+    if (!isOurs || core?.leaseUntilMs(role) === undefined) return undefined
+    const { term, coordinator } = mandate.body
+    return { role, term, coordinator, certificate: Buffer.from(mandate.bytes).toString('base64') }
+  }
+
+  #expect(role: string): void {
+    const isSoon = role !== MESH && !this.#rounds.has(role) && this.#basis(role) !== undefined
+    if (isSoon && !this.#isClosed) this.#port.units.prepare(role)
+  }
+
+  /** Asked by the unit of a round that was begun ahead; see RoleUnits. */
+  turn(role: string): Promise<boolean> {
+    return this.#port.units.turn(role)
+  }
+
+  #begin(role: string): void {
+    // With another term, or anew.
+    this.#rounds.get(role)?.look()
+    if (this.#isClosed || this.#rounds.has(role)) return
+    const { clock, log, units, elections } = this.#port
+    const busy = (isBusy: boolean): void => elections()?.input({ kind: 'busy', role, isBusy })
+    const round = new Repeating({
+      clock,
+      wanted: () => this.#wanted(role),
+      run: async () => {
+        busy(true)
+        this.#planning.end(role)
+        try {
+          const end = await this.#told(role, units.run(role, this.#pressing.delete(role)))
+          return end === 'off' ? undefined : end === 'done'
+        } finally {
+          // The role may have been lost and won again.
+          if ((this.#rounds.get(role) ?? round) === round) busy(false)
+        }
+      },
+      onFailure: () => log(`${role}: not all members are as they should be; see: cluster-os runs`),
+      togetherMs: role === MESH ? MESH_TOGETHER_MS : TOGETHER_MS,
+      againMs: AGAIN_MS,
+      againMostMs: AGAIN_MOST_MS,
+    })
+    this.#rounds.set(role, round)
+    if (role === MESH) round.look()
+    else round.again()
+  }
+
+  /** Of a round whose unit did not start, or broke off, `cluster-os runs` tells nothing. */
+  #told<T>(role: string, round: Promise<T>): Promise<T | false> {
+    return round.catch((error: unknown) => {
+      this.#port.log(`${role}: the round broke off error=${String(error)}`)
+      return false
+    })
+  }
+
+  #end(role: string): void {
+    const round = this.#rounds.get(role)
+    if (round === undefined) return
+    this.#rounds.delete(role)
+    round.close()
+    if (!round.isRunning) return
+    this.#port.units.stop(role).catch((error: unknown) => {
+      this.#port.log(`${role}: its round does not end error=${String(error)}`)
+    })
+  }
+
+  /** A name of all that a round rests on. */
+  #wanted(role: string): string | undefined {
+    const token = this.#token(role)
+    // The role of voters is a matter of the elections alone.
+    const basis = this.#basis(role)
+    return token === undefined || basis === undefined ? undefined : `${token.term} ${basis}`
+  }
+
+  #basis(role: string): string | undefined {
+    const work = this.#port.work().find((each) => each.role === role)
+    if (work === undefined || work.pausedUntilMs !== undefined) return undefined
+    const members = this.#port.members().map((member) => {
+      const { id, state, hostname, addresses, roles, wireguardKey, overlayIpv4, details } = member
+      const { gpus, labels } = details ?? {}
+      const isThere = state === 'alive' || state === 'suspect'
+      const hasGpu = (gpus?.length ?? 0) > 0
+      return [id, isThere, hostname, addresses, roles, wireguardKey, overlayIpv4, hasGpu, labels]
+    })
+    // Another version of the desired state is no reason where it says the same of this role.
+    const { config: _, ...wish } = work
+    // Who was revoked may be forgotten already, and know it still.
+    const without = wish.hasSecret === true ? this.#port.secrecy(role).without : ''
+    const all = [wish, members, without, this.#drifts.get(role) ?? 0, this.#audits]
+    return createHash('sha256').update(JSON.stringify(all)).digest('hex')
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#cancelAudit()
+    this.#cancelPause()
+    for (const role of this.#rounds.keys()) this.#end(role)
+    for (const lonely of this.#lonely.values()) lonely.close()
+  }
+}

@@ -1,0 +1,56 @@
+// Who is revoked loses its tunnels here at once. A run of the mesh takes it out for good, and takes
+// its time on a busy machine. Not here: that run (mesh.ts).
+
+import { runProgram } from '../../../shared/sys/process.ts'
+import type { Gossip } from '../../gossip/core.ts'
+import { rootUnit } from '../../node/transient-unit.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+
+export interface CutOffPort {
+  readonly gossip: Pick<Gossip, 'roster'>
+  readonly isRevoked: (id: NodeId) => boolean
+  /** Takes the peer with this key, in base64, out of the table of tunnels. */
+  readonly cut: (key: string) => Promise<void>
+  readonly log: (line: string) => void
+}
+
+export class CutOff {
+  readonly #port: CutOffPort
+  /** Of members as they were: who is revoked is none any more. */
+  readonly #keys = new Map<NodeId, Uint8Array>()
+
+  constructor(port: CutOffPort) {
+    this.#port = port
+  }
+
+  /** These members have changed; where none are named, somebody was revoked. */
+  look(ids: Iterable<NodeId> = this.#all()): void {
+    const { gossip, isRevoked, cut, log } = this.#port
+    for (const id of ids) {
+      const key = this.#keys.get(id)
+      if (key !== undefined && isRevoked(id)) {
+        this.#keys.delete(id)
+        cut(Buffer.from(key).toString('base64')).catch((error: unknown) =>
+          log(`mesh: cannot cut off id=${id} error=${String(error)}`),
+        )
+        continue
+      }
+      const { wireguardKey } = gossip.roster.get(id)?.record.body ?? {}
+      if (wireguardKey !== undefined) this.#keys.set(id, wireguardKey)
+    }
+  }
+
+  #all(): ReadonlySet<NodeId> {
+    const members = [...this.#port.gossip.roster.all()].map(({ id }) => id)
+    return new Set([...this.#keys.keys(), ...members])
+  }
+}
+
+const LIMIT_MS = 10_000
+
+/** Where there are no tunnels yet there is nothing to cut, and wg says so. */
+export async function cutByUnit(key: string): Promise<void> {
+  const unit = `cluster-os-cut-${Buffer.from(key, 'base64').toString('hex').slice(0, 16)}.service`
+  const argv = ['wg', 'set', 'cos0', 'peer', key, 'remove']
+  await runProgram(rootUnit(unit, [], argv), { timeoutMs: LIMIT_MS })
+}

@@ -1,0 +1,120 @@
+// The mesh by itself: whenever members, their keys or their addresses change, a unit runs
+// playbooks/mesh.yml on this machine, as this process may touch no network. Not here: the playbook,
+// and the overlay's SSH (cluster/agent/gate-setup.ts).
+import { createHash } from 'node:crypto'
+import { dirname, join } from 'node:path'
+import type { Clock } from '../../../shared/sys/clock.ts'
+import { fileKind, writeAtomic } from '../../../shared/sys/files.ts'
+import { runProgram } from '../../../shared/sys/process.ts'
+import type { Gossip } from '../../gossip/core.ts'
+import { deriveKey } from '../../identity/derive.ts'
+import { Store } from '../../identity/files/node-store.ts'
+import { AGENT_SOCKET, tunnelHosts } from '../../node/live-inventory.ts'
+import { Repeating } from '../../node/retry-loop.ts'
+import type { AgentSettings } from '../../node/settings.ts'
+import { addressKey } from '../../protocol/encoding/address.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+
+export interface MeshPort {
+  readonly clock: Clock
+  readonly gossip: Gossip
+  /** Whose each IPv4 address of the overlay is. */
+  readonly ipv4Owners: () => ReadonlyMap<string, NodeId>
+  readonly log: (line: string) => void
+  /**
+   * As the desired state has the role. While it is paused tunnels stay as they are, until somebody
+   * is revoked; of one that is off they are nobody's.
+   */
+  readonly mode: () => 'on' | 'paused' | 'off'
+  readonly isRevoked: (id: NodeId) => boolean
+  /** Whom this node knew before it was started: they keep their tunnels until they are heard. */
+  readonly known: readonly NodeId[]
+  /** Runs the playbook to its end; false when it failed. Undefined where there is no such unit. */
+  readonly run: (() => Promise<boolean>) | undefined
+}
+
+const TOGETHER_MS = 500
+/** A run that failed, as no package archive could be reached for instance, is tried again. */
+const AGAIN_MS = 60_000
+
+/** Who is not heard by then after a start is gone: it is to be looked at again. */
+export const HEARD_MS = 10_000
+
+export function makeMesh(port: MeshPort): Repeating {
+  const { clock, gossip, ipv4Owners, log, mode, isRevoked, known, run } = port
+  const startMs = clock.now()
+  const areHeard = (): boolean =>
+    clock.now() - startMs >= HEARD_MS ||
+    known.every((id) => gossip.roster.get(id) !== undefined || isRevoked(id))
+  /** Who may have tunnels here. At the start it is not known who was revoked since the last run. */
+  const peers = new Set(known)
+  const wanted = (): string | undefined => {
+    const now = run === undefined ? 'off' : mode()
+    if (now === 'off' || !areHeard()) return undefined
+    const { nodeId, overlayIpv4 = '' } = gossip.record.body
+    const owners = ipv4Owners()
+    // An older member has its address: it claims another within seconds.
+    if ((owners.get(overlayIpv4) ?? nodeId) !== nodeId) return undefined
+    if (now === 'on') peers.clear()
+    // Also while it is paused, as a run for who was revoked makes the tunnels of all others.
+    for (const { id } of gossip.roster.all()) peers.add(id)
+    if (now === 'on') return tunnelsOf(gossip, owners)
+    const revoked = [...peers].filter(isRevoked)
+    return revoked.length === 0 ? undefined : `without ${revoked.join(' ')}`
+  }
+  return new Repeating({
+    clock,
+    wanted,
+    run: run ?? (() => Promise.resolve(false)),
+    onFailure: () => log('mesh: could not be set up; journalctl -u cluster-os-mesh has its words'),
+    togetherMs: TOGETHER_MS,
+    againMs: AGAIN_MS,
+    againMostMs: AGAIN_MS,
+  })
+}
+
+/** A name of all that the playbook makes of members. */
+function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): string {
+  const rows = [...gossip.roster.all()].map(({ id, agreed, record }) => {
+    const { status, wireguardKey, overlayIpv4 = '', addresses } = record.body
+    const isOut = status !== 'here' || agreed === 'quarantined'
+    const key = Buffer.from(wireguardKey ?? []).toString('hex')
+    const hosts = tunnelHosts(addresses.map(addressKey))
+    const ipv4 = ipv4Owners.get(overlayIpv4) === id ? overlayIpv4 : ''
+    return isOut ? '' : [id, key, ipv4, ...hosts].join(' ')
+  })
+  return createHash('sha256').update(rows.toSorted().join('\n')).digest('hex')
+}
+
+/**
+ * The secret key of the tunnels, for tasks/wireguard/key.yml: to start a program that derives it is
+ * a third of a second of work before a machine's first mesh. Only into the unit's own `folder`,
+ * which is on no disk and goes with the agent, and only by the agent whose socket is there.
+ */
+export function layKey(
+  settings: Pick<AgentSettings, 'mesh' | 'socket' | 'identity'>,
+  folder = dirname(AGENT_SOCKET),
+): void {
+  if (!settings.mesh || dirname(settings.socket) !== folder) return
+  const seed = new Store(settings.identity).seed()
+  const text = `${Buffer.from(deriveKey(seed, 'wireguard').secret).toString('base64')}\n`
+  try {
+    writeAtomic(join(folder, 'wireguard.key'), Buffer.from(text), 0o600)
+  } catch {
+    // The task starts that program then.
+  }
+}
+
+const UNIT = 'cluster-os-mesh.service'
+/** Packages may have to be installed. */
+const LIMIT_MS = 900_000
+
+/** By systemd, where the package has brought the unit and the settings do not forbid it. */
+export function meshUnit({ mesh }: Pick<AgentSettings, 'mesh'>): MeshPort['run'] {
+  const isThere = fileKind(`/usr/lib/systemd/system/${UNIT}`) === 'file'
+  if (!mesh || !isThere || fileKind('/run/systemd/system') !== 'folder') return undefined
+  return async () => {
+    const { code } = await runProgram(['systemctl', 'start', UNIT], { timeoutMs: LIMIT_MS })
+    return code === 0
+  }
+}

@@ -1,0 +1,87 @@
+// Whether the folder of a role may become a bundle: what a run would refuse, and what no member can
+// do. Each walks the play by itself, and has nothing but the bundle, signed records and the cluster's
+// configuration. Not here: rules for tasks (bundle-rules.ts), and for templates
+// (bundle-expressions.ts).
+import { join, relative, resolve } from 'node:path'
+import { ClusterError, formatWhere, type Position } from '../../shared/errors.ts'
+import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
+import type { YamlNode } from '../../shared/yaml/node.ts'
+import { parseYaml } from '../../shared/yaml/parse.ts'
+import { loadPlaybook } from '../playbook/load.ts'
+import { isVault } from '../vault/envelope.ts'
+import { codeInText, codeInTree, codeProblems, namesMadeIn } from './bundle-expressions.ts'
+import { type Problem, taskProblems } from './bundle-rules.ts'
+import { compareFindings, type Finding } from './finding.ts'
+import { lint } from './lint.ts'
+import { MISTAKE } from './rules.ts'
+
+/** `playbook`: its path below the folder. None of what it finds can be passed over. */
+export function lintRole(folder: string, playbook: string): Finding[] {
+  const home = resolve(folder)
+  const sources = { extraVars: new Map(), rolesPath: [], onRead: refuseOutside(home) }
+  const files = filesBelow(home).map((file) => ({ file, text: readFile(file) }))
+  const sealed = files.filter(({ text }) => isVault(text)).map(({ file }) => sealedFile(file))
+  const open = files.filter(({ text }) => !isVault(text))
+  const trees = open.flatMap(({ file, text }) => treeOf(file, text.toString('utf8')))
+  const made = new Set(trees.flatMap(namesMadeIn))
+  const code = [
+    ...trees.flatMap(codeInTree),
+    ...open
+      .filter(({ file }) => /\.j2$|\/templates\//.test(file))
+      .flatMap(({ file, text }) => codeInText(text.toString('utf8'), { file, line: 1, column: 1 })),
+  ]
+  const problems = [
+    ...sealed,
+    ...trees.flatMap((tree) => taskProblems(tree, home)),
+    ...code.flatMap((each) => codeProblems(each, made)),
+  ]
+  const own = problems.map(({ message, hint, at }): Finding => {
+    return { rule: 'bundle', severity: 'error', message, hint, at }
+  })
+  const { findings } = lint([home], { sources, skip: [], enable: [] })
+  const places = new Set(own.map(({ at }) => placeOf(at)))
+  const mistakes = findings.filter(({ rule, at }) => rule === MISTAKE && !places.has(placeOf(at)))
+  const all = [...own, ...mistakes].toSorted(compareFindings)
+  // What is no playbook to lint still has to be one.
+  if (all.length === 0) loadPlaybook(join(home, playbook), sources)
+  return all
+}
+
+const placeOf = (at: Position | undefined): string => (at === undefined ? '' : formatWhere(at))
+
+function filesBelow(folder: string): string[] {
+  return listFolder(folder).flatMap((name) => {
+    const path = join(folder, name)
+    if (name === '.git') return []
+    return fileKind(path) === 'folder' ? filesBelow(path) : [path]
+  })
+}
+
+function treeOf(file: string, text: string): YamlNode[] {
+  if (!/\.ya?ml$/.test(file)) return []
+  try {
+    return parseYaml(text, file)
+  } catch (error) {
+    // Told with the other mistakes.
+    if (error instanceof ClusterError) return []
+    throw error
+  }
+}
+
+function sealedFile(file: string): Problem {
+  return {
+    at: { file, line: 1, column: 1 },
+    message: 'members have no password for a vault',
+    hint: 'let the role make its secrets on each machine, or read them there',
+  }
+}
+
+/** By a name that the rules cannot follow, such as a role's. */
+function refuseOutside(home: string): (path: string) => void {
+  return (path) => {
+    if (!relative(home, path).startsWith('..')) return
+    throw new ClusterError('BUNDLE', `the playbook reads ${path}, which is outside of ${home}`, {
+      hint: 'copy it into the folder: members have nothing else',
+    })
+  }
+}

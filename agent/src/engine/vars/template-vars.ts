@@ -1,0 +1,55 @@
+// The names that only a template's text sees: where it lies, whose it is, when it was changed, and
+// the mark that `ansible_managed` of the settings makes of these. They stand above all variables,
+// as in Ansible. Not here: rendering.
+
+import type { Value } from '../../shared/value/value.ts'
+import type { AuthorFiles } from '../playbook/files/source-files.ts'
+import { formatFields } from '../template/runtime/format-spec.ts'
+import { strftime, timestamp } from '../template/runtime/time.ts'
+import type { VariableScope } from './scope.ts'
+
+export interface TemplateFile {
+  /** As the author wrote it. */
+  readonly name: string
+  readonly path: string
+  /** As the task gives it; empty for a lookup. */
+  readonly dest: string
+}
+
+/** As in Ansible, where the settings say nothing. */
+const MANAGED_DEFAULT = 'Ansible managed'
+
+/** `managed` is what `ansible_managed` of the settings says. */
+export function templateNames(
+  file: TemplateFile,
+  managed: string | undefined,
+  scope: VariableScope,
+  files: AuthorFiles,
+): Map<string, Value> {
+  const { now, zone } = scope.context
+  const nowMs = now?.() ?? 0
+  const { owner, modifiedMs } = files.stamp(file.path) ?? { owner: 'root', modifiedMs: nowMs }
+  const local = (ms: number): number => ms + (zone?.(ms).offsetMinutes ?? 0) * 60_000
+  const host = files.machine()
+  const fields = new Map<string, Value>([
+    ['file', file.name],
+    ['host', host],
+    ['uid', owner],
+  ])
+  const mark = formatFields(managed ?? MANAGED_DEFAULT, [], fields, noMember)
+  return new Map<string, Value>([
+    ['template_host', host],
+    ['template_path', file.name],
+    ['template_fullpath', file.path],
+    ['template_destpath', file.dest],
+    ['template_uid', owner],
+    ['template_mtime', timestamp(local(modifiedMs))],
+    ['template_run_date', timestamp(local(nowMs))],
+    ['ansible_managed', strftime(mark, modifiedMs, zone?.(modifiedMs))],
+  ])
+}
+
+/** The fields are texts, which have nothing within. */
+function noMember(): Value {
+  return ''
+}

@@ -1,0 +1,65 @@
+// Whole folders with all that is in them: read, and written so that they are complete or not there.
+// Not here: single files (files.ts, durable-write.ts).
+import { lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { disk } from './durable-write.ts'
+
+export interface TreeEntry {
+  /** Below the folder, with slashes. */
+  readonly path: string
+  /** Links are not followed: they are other things. */
+  readonly kind: 'file' | 'other'
+  readonly isExecutable: boolean
+  readonly bytes: number
+}
+
+/** What is below a folder, without folders themselves, in no order that means anything. */
+export function* entriesBelow(
+  folder: string,
+  isMeant: (path: string) => boolean,
+  above = '',
+): Generator<TreeEntry> {
+  for (const name of readdirSync(join(folder, above))) {
+    const path = above === '' ? name : `${above}/${name}`
+    if (!isMeant(path)) continue
+    const stats = lstatSync(join(folder, path))
+    if (stats.isDirectory()) yield* entriesBelow(folder, isMeant, path)
+    else {
+      const kind = stats.isFile() ? 'file' : 'other'
+      yield { path, kind, isExecutable: (stats.mode & 0o100) !== 0, bytes: stats.size }
+    }
+  }
+}
+
+export interface TreeFile {
+  /** Below the folder, with slashes; it must not lead out. */
+  readonly path: string
+  readonly isExecutable: boolean
+  readonly content: Uint8Array
+}
+
+/**
+ * Makes a folder that only its owner may enter, with these files, beside its place first: when it
+ * has its name it is complete, after a power cut too. Nothing but an empty folder may stand there.
+ */
+export function writeTree(folder: string, files: readonly TreeFile[], on = disk): void {
+  const draft = join(dirname(folder), `.${basename(folder)}.new`)
+  rmSync(draft, { recursive: true, force: true })
+  mkdirSync(draft, { mode: 0o700 })
+  const folders = new Set([draft])
+  for (const { path, isExecutable, content } of files) {
+    const whole = join(draft, path)
+    for (let above = dirname(whole); above !== draft; above = dirname(above)) folders.add(above)
+    mkdirSync(dirname(whole), { recursive: true, mode: 0o755 })
+    const file = on.open(whole, isExecutable ? 0o755 : 0o644)
+    try {
+      on.write(file, content)
+      on.sync(file)
+    } finally {
+      on.close(file)
+    }
+  }
+  for (const each of folders) on.syncFolder(each)
+  on.rename(draft, folder)
+  on.syncFolder(dirname(folder))
+}

@@ -1,0 +1,62 @@
+// Large files, in pieces, while other things go on. Not here: small ones, read and written whole
+// (files.ts, durable-write.ts).
+import { readdirSync, rmSync, statfsSync, statSync, utimesSync } from 'node:fs'
+import { type FileHandle, open, rename } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { disk } from './durable-write.ts'
+
+export interface FoundFile {
+  readonly path: string
+  readonly bytes: number
+  /** When it was written, or used as `markUsed` says. */
+  readonly usedMs: number
+}
+
+/** All files below a folder; none where there is no folder. */
+export function filesBelow(folder: string): FoundFile[] {
+  const stats = statSync(folder, { throwIfNoEntry: false })
+  if (stats?.isDirectory() !== true) return []
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
+  return entries
+    .filter((entry) => entry.isFile())
+    .flatMap(({ parentPath, name }) => {
+      const path = join(parentPath, name)
+      const found = statSync(path, { throwIfNoEntry: false })
+      return found === undefined ? [] : [{ path, bytes: found.size, usedMs: found.mtimeMs }]
+    })
+}
+
+/** 0 where there is none. */
+export function fileBytes(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0
+}
+
+export function openToRead(path: string): Promise<FileHandle> {
+  return open(path, 'r')
+}
+
+/** What is there stays, and what is written comes after it. */
+export function openToAppend(path: string): Promise<FileHandle> {
+  return open(path, 'a+', 0o600)
+}
+
+/** Gives a file that is whole its name, for good. */
+export async function settle(file: FileHandle, from: string, to: string): Promise<void> {
+  await file.sync()
+  await rename(from, to)
+  disk.syncFolder(dirname(to))
+}
+
+export function removeFile(path: string): void {
+  rmSync(path, { force: true })
+}
+
+export function markUsed(path: string, ms: number): void {
+  utimesSync(path, ms / 1000, ms / 1000)
+}
+
+/** Bytes that the disk of a folder still takes. */
+export function freeBytes(folder: string): number {
+  const { bavail, bsize } = statfsSync(folder)
+  return bavail * bsize
+}

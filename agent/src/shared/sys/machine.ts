@@ -1,0 +1,134 @@
+// What this machine is and how it is doing, read from the kernel. Not here: what of it is told to
+// others (cluster/node/details.ts).
+import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs'
+import { cpus, hostname, loadavg, totalmem } from 'node:os'
+
+export const machineName = (): string => hostname()
+
+export interface Processor {
+  readonly model: string
+  readonly cores: number
+}
+
+export function processor(): Processor {
+  const all = cpus()
+  return { model: all[0]?.model.trim() ?? 'unknown', cores: all.length }
+}
+
+export const memoryBytes = (): number => totalmem()
+
+/** Load of the last quarter of an hour. */
+export const load = (): number => loadavg()[2] ?? 0
+
+/**
+ * Share of memory that is still to be had, by the kernel's estimate; undefined when it says none.
+ */
+export function memoryLeft(): number | undefined {
+  const text = textOf('/proc/meminfo')
+  const kib = (name: string) => Number(new RegExp(`^${name}: +(\\d+) kB`, 'm').exec(text)?.[1])
+  const share = kib('MemAvailable') / kib('MemTotal')
+  return Number.isFinite(share) ? share : undefined
+}
+
+/** Share of the disk under a path that is free to us. */
+export function diskLeft(path: string): number | undefined {
+  try {
+    const { bavail, blocks } = statfsSync(path)
+    return blocks === 0 ? undefined : bavail / blocks
+  } catch {
+    return undefined
+  }
+}
+
+export interface BlockDevice {
+  readonly name: string
+  readonly bytes: number
+  readonly isRotational: boolean
+}
+
+export function blockDevices(): BlockDevice[] {
+  return namesIn('/sys/block')
+    .filter((name) => !/^(?:loop|ram|zram|dm-|md|sr)/.test(name))
+    .map((name) => ({
+      name,
+      bytes: Number(textOf(`/sys/block/${name}/size`)) * 512,
+      isRotational: textOf(`/sys/block/${name}/queue/rotational`).trim() === '1',
+    }))
+    .filter(({ bytes }) => bytes > 0)
+}
+
+/** Those without an address too. */
+export function interfaceNames(): string[] {
+  // Where interfaces may be bonded a file lies among them.
+  return namesIn('/sys/class/net').filter((name) => name !== 'bonding_masters')
+}
+
+/** Megabits a second of interfaces that say so. */
+export function interfaceSpeeds(): Record<string, number> {
+  const speeds = interfaceNames().map((name): [string, number] => [
+    name,
+    Number(textOf(`/sys/class/net/${name}/speed`)),
+  ])
+  return Object.fromEntries(speeds.filter(([, speed]) => speed > 0))
+}
+
+/**
+ * What the kernel counts an interface as, and 0 where there is none; one that is made anew by the
+ * same name has another number.
+ */
+export const interfaceNumber = (name: string): number =>
+  Number(textOf(`/sys/class/net/${name}/ifindex`))
+
+export interface Gpu {
+  readonly model: string
+  readonly memoryBytes?: number
+}
+
+const NVIDIA_GPUS = '/proc/driver/nvidia/gpus'
+
+export const hasNvidia = (): boolean => namesIn(NVIDIA_GPUS).length > 0
+
+/** The memory of NVIDIA's GPUs stands in no file; this program of its driver knows it. */
+export const ASK_NVIDIA: [string, ...string[]] = [
+  'nvidia-smi',
+  '--query-gpu=pci.bus_id,memory.total',
+  '--format=csv,noheader,nounits',
+]
+
+/** Bytes by the end of the GPU's PCI address, from lines like `00000000:3B:00.0, 81559` (MiB). */
+export function nvidiaMemory(said: string): ReadonlyMap<string, number> {
+  const lines = said.matchAll(/^[\da-f]*:([\da-f]+:[\da-f]+\.\d), (\d+)$/gim)
+  return new Map([...lines].map(([, at = '', mib]) => [at.toLowerCase(), Number(mib) * 2 ** 20]))
+}
+
+/** By the drivers' own files: NVIDIA's names its models, AMD's its memory. */
+export function gpus(memory: ReadonlyMap<string, number>): Gpu[] {
+  const nvidia = namesIn(NVIDIA_GPUS).map((name) => {
+    const text = textOf(`${NVIDIA_GPUS}/${name}/information`)
+    const model = /^Model:\s*(.+)$/m.exec(text)?.[1]?.trim() ?? 'NVIDIA'
+    const bytes = memory.get(name.slice(name.indexOf(':') + 1).toLowerCase())
+    return bytes === undefined ? { model } : { model, memoryBytes: bytes }
+  })
+  const amd = namesIn('/sys/class/drm')
+    .filter((name) => /^card\d+$/.test(name))
+    .map((name) => `/sys/class/drm/${name}/device`)
+    .filter((device) => textOf(`${device}/vendor`).trim() === '0x1002')
+    .map((device) => {
+      const bytes = Number(textOf(`${device}/mem_info_vram_total`))
+      const model = textOf(`${device}/product_name`).trim() || 'AMD'
+      return bytes > 0 ? { model, memoryBytes: bytes } : { model }
+    })
+  return [...nvidia, ...amd]
+}
+
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+function namesIn(path: string): string[] {
+  return existsSync(path) ? readdirSync(path).toSorted() : []
+}

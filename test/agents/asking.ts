@@ -1,9 +1,0 @@
-// What an agent answers by its control socket. Not here: how commands ask (commands/asking.ts).
-import { askUnix } from '../../agent/src/sys/unix.ts'
-
-/** All lines of an answer. */
-export async function answersAt(socket: string, request: unknown): Promise<unknown[]> {
-  const answers: unknown[] = []
-  for await (const line of askUnix(socket, JSON.stringify(request))) answers.push(JSON.parse(line))
-  return answers
-}

@@ -1,0 +1,105 @@
+// Goal: nobody hears of a promise that a power cut could undo, and no person of a hand-over that
+// cannot be. Method: an agent's elections, on a disk that takes nothing at first; the members are
+// simulated.
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Elections } from '../../../../agent/src/cluster/election/driver/driver.ts'
+import {
+  keepPromises,
+  keptPromises,
+} from '../../../../agent/src/cluster/election/driver/vote-file.ts'
+import { makeReset } from '../../../../agent/src/cluster/identity/issue.ts'
+import { suite as crypto } from '../../../../agent/src/cluster/protocol/crypto/suite.ts'
+import { NONE } from '../../../../agent/src/cluster/protocol/mandate.ts'
+import { makeStatement } from '../../../../agent/src/cluster/protocol/statement.ts'
+import { suite } from '../../../harness.ts'
+import { recordOf } from '../../gossip/forge.ts'
+import { Stage } from '../../gossip/stage.ts'
+import { CLUSTER_ID, hand, NOW, OPERATOR } from '../../identity/cluster.ts'
+
+const test = suite('cluster/election/driver/driver')
+
+const place = mkdtempSync(join(tmpdir(), 'elections-'))
+test.after(() => rmSync(place, { recursive: true }))
+
+/** Those of the first member. */
+function electionsOn(stage: Stage, folder: string) {
+  const { gossip } = stage.node(0)
+  assert.ok(gossip)
+  const [told, lines]: [string[], string[]] = [[], []]
+  const elections = new Elections({
+    clusterId: CLUSTER_ID,
+    sign: () => new Uint8Array(64),
+    clock: { now: () => 0, wall: () => NOW * 1000, after: () => () => undefined },
+    book: stage.bookOf(0),
+    gossip,
+    isInvited: false,
+    folder,
+    event: () => undefined,
+    log: (line) => lines.push(line),
+    tell: ({ kind }) => told.push(kind),
+    beat: () => undefined,
+    afterReading: (callback) => callback(),
+  })
+  return { elections, told, lines }
+}
+
+test('what is promised is on disk before all are to hold it', () => {
+  const folder = join(place, 'state')
+  const stage = new Stage(1)
+  const { elections, told, lines } = electionsOn(stage, folder)
+  // No folder can be made where a file is.
+  writeFileSync(folder, '')
+  const statement = makeReset(hand(OPERATOR), [stage.node(0).id], NOW)
+  elections.input({ kind: 'offered', statement, from: undefined })
+  elections.input({ kind: 'wake' })
+  assert.deepEqual(told, [])
+  assert.equal(lines.filter((line) => line.includes('cannot promise')).length, 1)
+  rmSync(folder)
+  elections.input({ kind: 'wake' })
+  assert.deepEqual(told, ['hold'])
+  assert.equal(keptPromises(folder).reset?.digest, statement.digest)
+})
+
+test('after a start a term below the one that was obeyed is still fenced', () => {
+  const folder = join(place, 'obeyed')
+  const stage = new Stage(3)
+  const obeyed = new Map([['mesh', { term: 5, candidate: stage.node(1).id }]])
+  keepPromises(folder, { links: [], ballots: new Map(), obeyed })
+  const coordinator = stage.node(2).id
+  const tenure = { role: 'mesh', term: 4, coordinator, since: 0, reason: 'vacant' } as const
+  const body = { ...tenure, genesis: NONE, version: 1, votes: [] }
+  const signer = { clusterId: CLUSTER_ID, sign: () => new Uint8Array(64) }
+  const old = makeStatement('mandate', body, signer, crypto)
+  const { elections } = electionsOn(stage, folder)
+  assert.deepEqual(elections.judge(old, coordinator), { kind: 'fenced', term: 5 })
+})
+
+test('who speaks only later versions of the protocol is not there for elections', () => {
+  const stage = new Stage(3)
+  const later = stage.node(3)
+  const record = recordOf(stage.world, later, { protocol: { lowest: 2, highest: 3 } })
+  stage.offers(stage.world.cluster.papers.admit(later.id), record)
+  stage.pass(1000)
+  const { elections } = electionsOn(stage, join(place, 'versions'))
+  elections.start()
+  const ids = [0, 1, 2].map((index) => stage.node(index).id)
+  assert.deepEqual(elections.newcomers().toSorted(), ids.toSorted())
+})
+
+test('a role is not handed to who cannot take it, and the reason is told', () => {
+  const stage = new Stage(3)
+  const { elections } = electionsOn(stage, join(place, 'moving'))
+  const [, well, gone] = [0, 1, 2].map((index) => stage.node(index))
+  assert.ok(well !== undefined && gone !== undefined)
+  stage.world.kill(gone)
+  stage.pass(30_000)
+  assert.match(elections.move('mesh', gone.id) ?? '', /is dead and cannot take mesh$/)
+  assert.equal(elections.move('mesh', well.id), 'nobody coordinates mesh')
+  stage.bookOf(0).mayCoordinate = () => false
+  assert.match(elections.move('mesh', well.id) ?? '', /may not coordinate/)
+})
+
+test.run()

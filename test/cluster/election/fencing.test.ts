@@ -1,0 +1,27 @@
+// Goal: machines that were clusters of their own obey one coordinator once they have met. Method:
+// two nodes in the simulator that cannot hear each other at first, over some seeds.
+import assert from 'node:assert/strict'
+import { suite } from '../../harness.ts'
+import { seed as SEED } from '../../seed.ts'
+import { ElectionWorld } from './world.ts'
+
+const test = suite('cluster/election/fencing')
+
+test('who has obeyed itself obeys the coordinator that it finds, in a term above both', () => {
+  for (let seed = SEED; seed < SEED + 12; seed++) {
+    const world = new ElectionWorld({ seed, nodes: 2 })
+    world.network.split([0], [1])
+    for (const node of world.nodes) world.start(node)
+    world.run(20_000)
+    assert.ok(world.nodes.every((node) => world.holds(node, 'mesh')))
+    world.network.heal()
+    // Acts that hang on their way for half a minute are over.
+    world.run(60_000)
+    const verdicts = new Set<string>()
+    world.onAct = ({ on, verdict }) => verdicts.add(`${on} ${verdict.kind}`)
+    world.run(70_000)
+    assert.deepEqual([...verdicts].toSorted(), ['0 accepted', '1 accepted'], `seed ${seed}`)
+  }
+})
+
+test.run()

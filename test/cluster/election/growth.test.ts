@@ -1,0 +1,164 @@
+// Goal: a cluster that grows from one node to five and shrinks back one by one is never stopped,
+// whoever goes: each role has a coordinator but for the moment in which the next takes over, and
+// there are as many voters as so many members are to have. Method: seeds in the simulator; who goes
+// is in turn the coordinator, another voter, and who has no vote.
+import assert from 'node:assert/strict'
+import { suite } from '../../harness.ts'
+import { seed as SEED } from '../../seed.ts'
+import { ElectionWorld, type SimVoter } from './world.ts'
+
+const test = suite('cluster/election/growth')
+
+const SEEDS = Array.from({ length: 12 }, (_, index) => SEED + index)
+/** Of so many members, from none on. */
+const VOTERS = [0, 1, 1, 3, 3, 5]
+/**
+ * docs/cluster/nodes.md has it. The longest time without a coordinator in 1,200 seeds was 3.1 s
+ * where members left, each the moment after another, and 6.5 s where they died.
+ */
+const VACANT_MOST_MS = 8000
+/** Members are the same for 3 s, the next set is proposed within 2 s, and settles for 3.4 s. */
+const JOINED_MS = 10_000
+/** The dead are noticed after 4 s and replaced 10 s later; the next set is as above. */
+const REPLACED_MS = 20_000
+/** The next set as above, and a coordinator for it where that has left too. */
+const LEFT_MS = 15_000
+const TICK_MS = 20
+
+class Cluster {
+  readonly world: ElectionWorld
+  /** When each role last had a coordinator. */
+  readonly #heldMs = new Map<string, number>()
+  /** For people, with what went wrong. */
+  readonly #again: string
+
+  /** Of one node, which others join until there are so many. */
+  constructor(seed: number, nodes: number) {
+    this.#again = `again: SEED=${seed} make test FILE=test/cluster/election/growth.test.ts`
+    this.world = new ElectionWorld({ seed, nodes })
+    // Who joins takes over no cluster.
+    this.world.onEvent = (_, { kind }) => assert.notEqual(kind, 'history', this.#again)
+    for (const node of this.world.nodes) {
+      this.world.start(node)
+      this.run(JOINED_MS)
+      this.look()
+    }
+  }
+
+  get members(): SimVoter[] {
+    return this.world.nodes.filter(({ election }) => election !== undefined)
+  }
+
+  holder(role: string): SimVoter | undefined {
+    return this.members.find((node) => this.world.holds(node, role))
+  }
+
+  isVoter({ id }: SimVoter): boolean {
+    return this.members[0]?.election?.electorate.current?.voters.includes(id) === true
+  }
+
+  /** Time passes, up to a second more than is said, and no role is vacant for long. */
+  run(mostMs: number, isOver = () => false): void {
+    const { world } = this
+    const endMs = world.nowMs + mostMs + world.dice.below(1000)
+    while (world.nowMs < endMs && !isOver()) {
+      world.run(world.nowMs + TICK_MS)
+      for (const role of ['voters', ...world.roles.map(({ name }) => name)]) {
+        const isHeld = this.holder(role) !== undefined
+        if (isHeld || !this.#heldMs.has(role)) this.#heldMs.set(role, world.nowMs)
+        const vacantMs = world.nowMs - (this.#heldMs.get(role) ?? 0)
+        assert.ok(vacantMs <= VACANT_MOST_MS, `${role} has no coordinator; ${this.#again}`)
+      }
+    }
+  }
+
+  /** All know the same voters, which are there, and as many as there are to be. */
+  look(): void {
+    const { members } = this
+    const sets = members.map(({ election }) => election?.electorate.current?.voters ?? [])
+    const wanted = VOTERS[members.length]
+    const there = members.filter((node) => this.isVoter(node)).length
+    const seen = [new Set(sets.map(String)).size, sets[0]?.length, there]
+    assert.deepEqual(seen, [1, wanted, wanted], this.#again)
+  }
+
+  /** The coordinator of the voters, another voter, or who has no vote: the next that there is. */
+  chosen(turn: number): SimVoter {
+    const holder = this.holder('voters')
+    const others = this.members.filter((node) => node !== holder)
+    const voter = others.find((node) => this.isVoter(node))
+    const kinds = [holder, voter, others.find((node) => !this.isVoter(node))]
+    const [node] = [0, 1, 2].flatMap((step) => kinds[(turn + step) % kinds.length] ?? [])
+    assert.ok(node !== undefined)
+    return node
+  }
+
+  /** It leaves, and has others vote first. */
+  leave(node: SimVoter): void {
+    this.world.input(node, { kind: 'leave' })
+    this.run(LEFT_MS, () => node.election === undefined)
+    assert.equal(node.election, undefined, this.#again)
+  }
+}
+
+test('from one node to five and back there is a coordinator, whoever leaves', () => {
+  for (const seed of SEEDS) {
+    const cluster = new Cluster(seed, 5)
+    // Each as soon as the one before is gone.
+    for (let turn = seed; cluster.members.length > 1; turn++) {
+      cluster.leave(cluster.chosen(turn))
+      cluster.look()
+    }
+    cluster.run(REPLACED_MS)
+  }
+})
+
+test('from one node to five and back there is a coordinator, whoever dies', () => {
+  for (const seed of SEEDS) {
+    const cluster = new Cluster(seed, 5)
+    for (let turn = seed; cluster.members.length > 1; turn++) {
+      const node = cluster.chosen(turn)
+      // Of two the one that votes cannot be done without: see below.
+      const isOnly = cluster.members.length === 2 && cluster.isVoter(node)
+      cluster.world.kill(isOnly ? cluster.chosen(2) : node)
+      cluster.run(REPLACED_MS)
+      cluster.look()
+    }
+  }
+})
+
+test('of five nodes three may leave at once', () => {
+  const cluster = new Cluster(SEED, 5)
+  const leaving = cluster.members.slice(0, 3)
+  for (const node of leaving) cluster.world.input(node, { kind: 'leave' })
+  cluster.run(REPLACED_MS)
+  assert.equal(cluster.members.length, 2)
+  cluster.look()
+})
+
+test('of two nodes the one that votes hands that over when it leaves', () => {
+  const cluster = new Cluster(SEED, 2)
+  const [voter, other] = [true, false].map((votes) =>
+    cluster.members.find((node) => cluster.isVoter(node) === votes),
+  )
+  assert.ok(voter !== undefined && other !== undefined)
+  cluster.leave(voter)
+  assert.ok(cluster.isVoter(other))
+  cluster.run(REPLACED_MS)
+})
+
+test('of two nodes the one that votes stops elections when it dies, until it is back', () => {
+  const cluster = new Cluster(SEED, 2)
+  const { world } = cluster
+  const voter = cluster.members.find((node) => cluster.isVoter(node))
+  assert.ok(voter !== undefined)
+  world.kill(voter)
+  world.run(world.nowMs + REPLACED_MS)
+  assert.equal(cluster.holder('voters'), undefined)
+  world.start(voter)
+  world.run(world.nowMs + VACANT_MOST_MS)
+  assert.ok(cluster.holder('voters') !== undefined)
+  cluster.look()
+})
+
+test.run()

@@ -1,0 +1,340 @@
+// Which faults come when, drawn from the seed: each seed has its own mix. After the chaos
+// everything is mended, and what must hold in the end is asked. Not here: how a fault is done
+// (world.ts).
+import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import {
+  makeStatement,
+  type ResetStatement,
+} from '../../../agent/src/cluster/protocol/statement.ts'
+import type { NetworkOptions } from '../sim/network.ts'
+import { publicHalf, simSuite } from '../sim/suite.ts'
+import { CLUSTER, type ElectionWorld, ROLES, type SimVoter, START_S } from './world.ts'
+
+export interface Fault {
+  readonly name: string
+  readonly atMs: number
+  readonly lastsMs: number
+  begin(world: ElectionWorld): void
+  end(world: ElectionWorld): void
+}
+
+export interface Plan {
+  readonly nodes: number
+  readonly expected: number
+  readonly network: NetworkOptions
+  readonly faults: readonly Fault[]
+  /** Faults are over from here on. */
+  readonly calmMs: number
+  readonly endMs: number
+}
+
+/**
+ * After the last fault: the first set waits half a minute for members, the others follow in a few.
+ */
+export const CALM_MS = 60_000
+
+const HOUR_MS = 3_600_000
+/** Of a run in which a coordinator sleeps for an hour, whatever else happens. */
+export const HOUR_TICKS = (HOUR_MS + 2 * CALM_MS) / 100
+
+const LOSSES = [0, 0, 0.01, 0.05, 0.1, 0.25]
+const DELAYS_MS = [0.2, 1, 5, 20, 60]
+
+export function planOf(seed: number, ticks: number): Plan {
+  const dice = new Dice(seed ^ 0xfa17)
+  const nodes = 1 + dice.below(8)
+  const endMs = ticks * 100
+  const calmMs = endMs - CALM_MS
+  const network: NetworkOptions = {
+    loss: oneOf(dice, LOSSES),
+    delayLeastMs: 0.1,
+    delayMeanMs: oneOf(dice, DELAYS_MS),
+    duplicates: dice.fraction() < 0.3 ? 0.2 : 0,
+    corruption: 0,
+  }
+  const kinds = dice.pick(KINDS, 2 + dice.below(4))
+  const faults: Fault[] = []
+  for (
+    let atMs = 1000 + dice.below(20_000);
+    atMs < calmMs - 5000;
+    atMs += 1000 + dice.below(30_000)
+  ) {
+    const lastsMs = Math.min(200 + dice.below(dice.fraction() < 0.3 ? 60_000 : 8000), calmMs - atMs)
+    faults.push({ atMs, lastsMs, ...oneOf(dice, kinds)(dice, nodes) })
+  }
+  if (ticks >= HOUR_TICKS) {
+    const atMs = calmMs - HOUR_MS
+    faults.push({ atMs, lastsMs: HOUR_MS, ...coordinator('sleep')(dice, nodes) })
+  }
+  const expected = dice.fraction() < 0.5 ? 1 : nodes
+  for (let count = dice.fraction() < 0.3 ? 1 + dice.below(4) : 0; count > 0; count--) {
+    const lastsMs = 1000 + dice.below(30_000)
+    faults.push({ atMs: dice.below(calmMs - lastsMs), lastsMs, ...outage(dice, nodes) })
+  }
+  for (let count = dice.fraction() < 0.3 ? 1 + dice.below(nodes) : 0; count > 0; count--) {
+    faults.push({ atMs: dice.below(calmMs), lastsMs: endMs, ...unable(dice, nodes) })
+  }
+  return { nodes, expected, network, faults, calmMs, endMs }
+}
+
+type Doing = Pick<Fault, 'name' | 'begin' | 'end'>
+type Kind = (dice: Dice, nodes: number) => Doing
+
+const restart: Kind = (dice, nodes) => {
+  const index = dice.below(nodes)
+  return {
+    name: `restart of ${index}`,
+    begin: (world) => world.kill(world.node(index)),
+    end: (world) => world.start(world.node(index)),
+  }
+}
+
+/** It goes while the next promise is written, if there is one; of the voters' coordinator often. */
+const outage: Kind = (dice, nodes) => {
+  let index = dice.below(nodes)
+  const isOfCoordinator = dice.fraction() < 0.5
+  return {
+    name: `power cut of ${isOfCoordinator ? 'the coordinator' : index} as it promises`,
+    begin: (world) => {
+      const holder = world.nodes.find((node) => world.holds(node, 'voters'))
+      if (isOfCoordinator && holder !== undefined) index = holder.index
+      world.node(index).disk.failWithinWrite(world.dice)
+    },
+    end: (world) => {
+      world.cutPower(world.node(index))
+      world.start(world.node(index))
+    },
+  }
+}
+
+/** Faster than anybody notices. */
+const blink: Kind = (dice, nodes) => {
+  const index = dice.below(nodes)
+  return {
+    name: `quick restart of ${index}`,
+    begin: (world) => {
+      world.kill(world.node(index))
+      world.start(world.node(index))
+    },
+    end: () => undefined,
+  }
+}
+
+/** It says good-bye, or is about to, and is started again. */
+const leave: Kind = (dice, nodes) => {
+  const index = dice.below(nodes)
+  return {
+    name: `leave of ${index}`,
+    begin: (world) => {
+      const node = world.node(index)
+      if (!node.isFrozen) world.input(node, { kind: 'leave' })
+    },
+    end: (world) => {
+      world.kill(world.node(index))
+      world.start(world.node(index))
+    },
+  }
+}
+
+const freeze: Kind = (dice, nodes) => {
+  const index = dice.below(nodes)
+  return {
+    name: `sleep of ${index}`,
+    begin: (world) => world.freeze(world.node(index)),
+    end: (world) => world.thaw(world.node(index)),
+  }
+}
+
+/** Whoever coordinates something now. */
+const coordinator = (what: 'sleep' | 'cut'): Kind => {
+  return (dice) => {
+    const pick = dice.fraction()
+    let index = 0
+    return {
+      name: `${what} of a coordinator`,
+      begin: (world) => {
+        const holders = world.nodes.filter((node) =>
+          world.roles.some(({ name }) => world.holds(node, name)),
+        )
+        index = holders[Math.floor(pick * holders.length)]?.index ?? 0
+        if (what === 'sleep') world.freeze(world.node(index))
+        else
+          world.network.split(
+            [index],
+            indices(world.nodes.length).filter((one) => one !== index),
+          )
+      },
+      end: (world) => {
+        if (what === 'sleep') world.thaw(world.node(index))
+        else world.network.heal()
+      },
+    }
+  }
+}
+
+const split: Kind = (dice, nodes) => {
+  const order = dice.shuffled(indices(nodes))
+  const at = dice.below(nodes)
+  return {
+    name: `split of ${order.slice(0, at).join(' ')}`,
+    begin: (world) => world.network.split(order.slice(0, at), order.slice(at)),
+    end: (world) => world.network.heal(),
+  }
+}
+
+const oneWay: Kind = (dice, nodes) => {
+  const [from = 0, to = 0] = dice.pick(indices(nodes), 2)
+  return {
+    name: `one way from ${from} to ${to}`,
+    begin: (world) => world.network.cut(from, to),
+    end: (world) => world.network.heal(),
+  }
+}
+
+const deaf: Kind = (dice, nodes) => {
+  const index = dice.below(nodes)
+  const share = oneOf(dice, [0.5, 0.8, 1])
+  const isDeaf = dice.fraction() < 0.5
+  return {
+    name: `${isDeaf ? 'deaf' : 'mute'} ${index} by ${share}`,
+    begin: ({ network }) => (isDeaf ? network.deaf : network.mute).set(index, share),
+    end: (world) => world.network.heal(),
+  }
+}
+
+const bridge: Kind = (dice, nodes) => {
+  const [middle = 0, ...others] = dice.shuffled(indices(nodes))
+  const half = Math.ceil(others.length / 2)
+  return {
+    name: `bridge over ${middle}`,
+    begin: (world) => world.network.split(others.slice(0, half), others.slice(half)),
+    end: (world) => world.network.heal(),
+  }
+}
+
+const clocks: Kind = (dice, nodes) => {
+  const index = dice.below(nodes)
+  const rate = 0.9 + 0.2 * dice.fraction()
+  return {
+    name: `clock of ${index} at ${rate.toFixed(2)}`,
+    begin: (world) => world.setRate(world.node(index), rate),
+    end: (world) => world.setRate(world.node(index), 1),
+  }
+}
+
+const power: Kind = (_, nodes) => ({
+  name: 'power cut',
+  begin: (world) => {
+    for (const index of indices(nodes)) world.cutPower(world.node(index))
+  },
+  end: (world) => {
+    for (const index of indices(nodes)) world.start(world.node(index))
+  },
+})
+
+/** A person gives a role to another node. */
+const move: Kind = (dice, nodes) => {
+  const to = dice.below(nodes)
+  const role = oneOf(dice, ROLES).name
+  return {
+    name: `${role} is to move to ${to}`,
+    begin: (world) => {
+      const holder = world.nodes.find((node) => world.holds(node, role))
+      if (holder !== undefined && !holder.isFrozen) {
+        world.input(holder, { kind: 'move', role, to: world.node(to).id })
+      }
+    },
+    end: () => undefined,
+  }
+}
+
+/**
+ * For good: its disk is full, or its program too old for the role. Somebody is left who can do it.
+ */
+const unable: Kind = (dice, nodes) => {
+  const index = dice.below(nodes)
+  const { name } = oneOf(dice, ROLES)
+  return {
+    name: `${index} cannot do ${name}`,
+    begin: (world) => {
+      const node = world.node(index)
+      if (!world.nodes.some((other) => other !== node && isReady(other, name))) return
+      node.roles = node.roles.map((role) =>
+        role.name === name ? { ...role, isReady: false } : role,
+      )
+      if (!node.isFrozen) world.input(node, { kind: 'roles', roles: node.roles })
+    },
+    end: () => undefined,
+  }
+}
+
+export function isReady({ roles }: SimVoter, role: string): boolean {
+  return roles.every(({ name, isReady: isAble }) => name !== role || isAble)
+}
+
+/** No node has it. */
+const OPERATOR_SECRET = simSuite.digest(new Uint8Array([255]))
+
+/** What an operator signs when voters are lost. */
+export function resetTo(world: ElectionWorld, voters: readonly number[]): ResetStatement {
+  const sign = (message: Uint8Array) => simSuite.sign(OPERATOR_SECRET, message)
+  const body = {
+    voters: voters.map((index) => world.node(index).id).toSorted(),
+    date: START_S + Math.floor(world.nowMs / 1000),
+    signer: publicHalf(OPERATOR_SECRET),
+  }
+  return makeStatement('reset', body, { clusterId: CLUSTER, sign }, simSuite)
+}
+
+/** An operator names other voters, to whoever listens. */
+const reset: Kind = (dice, nodes) => {
+  const order = dice.shuffled(indices(nodes))
+  const count = nodes < 3 ? 1 : 3
+  return {
+    name: `voters are ${order.slice(0, count).join(' ')}`,
+    begin: (world) => {
+      const statement = resetTo(world, order.slice(0, count))
+      const to = world.nodes.find(({ election, isFrozen }) => election !== undefined && !isFrozen)
+      if (to !== undefined) world.input(to, { kind: 'offered', statement, from: undefined })
+    },
+    end: () => undefined,
+  }
+}
+
+const KINDS: readonly Kind[] = [
+  move,
+  reset,
+  restart,
+  blink,
+  freeze,
+  coordinator('sleep'),
+  coordinator('cut'),
+  split,
+  oneWay,
+  deaf,
+  bridge,
+  clocks,
+  power,
+  leave,
+]
+
+/** All is well from now on. */
+export function mend(world: ElectionWorld, plan: Plan): void {
+  world.network.heal()
+  world.network.options = { ...plan.network, loss: Math.min(plan.network.loss, 0.05) }
+  for (const node of world.nodes) {
+    world.setRate(node, 1)
+    world.thaw(node)
+    world.start(node)
+    // Who slept has not heard of it.
+    world.input(node, { kind: 'roles', roles: node.roles })
+  }
+}
+
+function indices(count: number): number[] {
+  return Array.from({ length: count }, (_, index) => index)
+}
+
+function oneOf<T>(dice: Dice, items: readonly T[]): T {
+  return items[dice.below(items.length)] as T
+}

@@ -1,0 +1,219 @@
+// Bugs on purpose: each takes a guard out of elections, or out of the disk and clock beneath, and
+// names the checker that must find it within some seeds. Not here: the checkers.
+import { Campaign } from '../../../agent/src/cluster/election/candidate.ts'
+import { Election } from '../../../agent/src/cluster/election/core.ts'
+import { Fence } from '../../../agent/src/cluster/election/fencing.ts'
+import { Tenures } from '../../../agent/src/cluster/election/leases.ts'
+import { Mandates } from '../../../agent/src/cluster/election/mandates.ts'
+import { Tally } from '../../../agent/src/cluster/election/tally.ts'
+import { Handover } from '../../../agent/src/cluster/election/transfer.ts'
+import { Ledger } from '../../../agent/src/cluster/election/vote-log.ts'
+import { Voter } from '../../../agent/src/cluster/election/voter.ts'
+import { Electorate } from '../../../agent/src/cluster/election/voter-set.ts'
+import type { WorldOptions } from './world.ts'
+
+export interface Planted {
+  readonly name: string
+  readonly found: string
+  readonly options?: Partial<WorldOptions>
+  /** Puts the bug in; the answer takes it out. */
+  readonly plant?: () => () => void
+}
+
+/** Puts another method in the place of one of a class. */
+function replace<T extends object, K extends keyof T>(
+  prototype: T,
+  name: K,
+  make: (own: T[K]) => T[K],
+): () => void {
+  const own = prototype[name]
+  prototype[name] = make(own)
+  return () => {
+    prototype[name] = own
+  }
+}
+
+/** Puts another getter in the place of one of a class. */
+function replaceGetter<T extends object>(prototype: T, name: keyof T, value: (this: T) => unknown) {
+  const own = Object.getOwnPropertyDescriptor(prototype, name) as PropertyDescriptor
+  Object.defineProperty(prototype, name, { ...own, get: value })
+  return () => void Object.defineProperty(prototype, name, own)
+}
+
+/** A lease that its holder believes longer than the voters do. */
+function longer(real: Tenures['leaseUntilMs']): Tenures['leaseUntilMs'] {
+  const ends = new WeakMap<Tenures, Map<string, number>>()
+  return function (this: Tenures, role) {
+    const untilMs = real.call(this, role)
+    const own = ends.get(this) ?? new Map<string, number>()
+    ends.set(this, own)
+    if (untilMs !== undefined) own.set(role, untilMs + 3000)
+    return own.get(role)
+  }
+}
+
+/** Voters' answers that a coordinator hears no more after so many. */
+const HEARD_MOST = 120
+
+function deaf(real: Tenures['renewed']): Tenures['renewed'] {
+  const heard = new WeakMap<Tenures, number>()
+  return function (this: Tenures, from, message) {
+    const count = (heard.get(this) ?? 0) + 1
+    heard.set(this, count)
+    return count <= HEARD_MOST && real.call(this, from, message)
+  }
+}
+
+export const PLANTED: readonly Planted[] = [
+  {
+    name: 'a change of the voters needs the majority of one set alone',
+    found: 'leases',
+    plant: () =>
+      replaceGetter(Electorate.prototype, 'counted', function (this: Electorate) {
+        return [this.successor ?? this.current]
+      }),
+  },
+  {
+    name: 'a voter forgets which next set it has agreed to',
+    found: 'successions',
+    plant: () => replaceGetter(Ledger.prototype, 'successor', () => undefined),
+  },
+  {
+    name: 'a coordinator stops hearing its voters',
+    found: 'stability',
+    plant: () => replace(Tenures.prototype, 'renewed', deaf),
+  },
+  {
+    name: 'who knows a coordinator takes no other',
+    found: 'views',
+    plant: () =>
+      replace(
+        Mandates.prototype,
+        'take',
+        (own) =>
+          function (this: Mandates, mandate) {
+            return this.of(mandate.body.role) === undefined && own.call(this, mandate)
+          },
+      ),
+  },
+  {
+    name: 'all is said ten times',
+    found: 'bounds',
+    plant: () =>
+      replace(
+        Election.prototype,
+        'handle',
+        (own) =>
+          function (this: Election, input, moment) {
+            const effects = own.call(this, input, moment)
+            return effects.flatMap((one) => (one.kind === 'tell' ? Array(10).fill(one) : one))
+          },
+      ),
+  },
+  {
+    name: 'votes are not on disk when they are given',
+    found: 'terms',
+    options: { forgets: (now, synced) => ({ ...now, ballots: synced.ballots }) },
+  },
+  {
+    name: 'a member forgets whom it has obeyed',
+    found: 'fences',
+    options: { forgets: (now, synced) => ({ ...now, obeyed: synced.obeyed }) },
+  },
+  {
+    name: 'what was promised gets its place before it is synced',
+    found: 'terms',
+    options: { unsynced: 'file' },
+  },
+  {
+    name: 'the folder of what was promised is not synced',
+    found: 'fences',
+    options: { unsynced: 'folder' },
+  },
+  {
+    name: 'leases run on a clock that stands still while the machine sleeps',
+    found: 'leases',
+    options: { isClockStoppedInSleep: true },
+  },
+  {
+    name: 'a member obeys whoever has a mandate',
+    found: 'fences',
+    plant: () => replace(Fence.prototype, 'judge', () => () => ({ kind: 'accepted' })),
+  },
+  {
+    name: 'a voter votes again as soon as it is back',
+    found: 'leases',
+    plant: () => replaceGetter(Ledger.prototype, 'hasVoted', () => false),
+  },
+  {
+    name: 'a voter votes while another holds the role',
+    found: 'leases',
+    plant: () => replace(Voter.prototype, 'leaseOf', () => () => undefined),
+  },
+  {
+    name: 'a voter renews the lease of whoever asks',
+    found: 'leases',
+    plant: () => replace(Voter.prototype, 'renew', () => () => []),
+  },
+  {
+    name: 'one voice is enough',
+    found: 'leases',
+    plant: () => replaceGetter(Tally.prototype, 'isEnough', () => true),
+  },
+  {
+    name: 'nobody asks whether it would be elected before it asks for votes',
+    found: 'thrift',
+    plant: () =>
+      replace(
+        Campaign.prototype,
+        'stand',
+        () =>
+          function (this: Campaign) {
+            this.raise(0)
+          },
+      ),
+  },
+  {
+    name: 'a coordinator acts on after its lease',
+    found: 'leases',
+    plant: () => replace(Tenures.prototype, 'leaseUntilMs', longer),
+  },
+  {
+    name: 'a coordinator that gives its role away goes on',
+    found: 'leases',
+    plant: () =>
+      replace(
+        Tenures.prototype,
+        'end',
+        (own) =>
+          function (this: Tenures, role, reason) {
+            if (reason !== 'moved') own.call(this, role, reason)
+          },
+      ),
+  },
+  {
+    name: 'who has lost a role does not stand again',
+    found: 'liveness',
+    plant: () => replace(Campaign.prototype, 'look', () => () => undefined),
+  },
+  {
+    name: 'who cannot do its role keeps it',
+    found: 'liveness',
+    plant: () => replace(Handover.prototype, 'rolesChanged', () => () => undefined),
+  },
+  {
+    name: 'two clusters that meet stay two',
+    found: 'liveness',
+    plant: () =>
+      replace(
+        Electorate.prototype,
+        'take',
+        (own) =>
+          function (this: Electorate, statement, from) {
+            return this.current === undefined || from === undefined
+              ? own.call(this, statement, from)
+              : false
+          },
+      ),
+  },
+]

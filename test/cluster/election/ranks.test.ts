@@ -1,0 +1,53 @@
+// Goal: who draws keys until the id of one ranks first for a role takes it from nobody, and has no
+// advantage over those who were there before. Method: a settled cluster that such a machine joins.
+import assert from 'node:assert/strict'
+import { Peers } from '../../../agent/src/cluster/election/ranking.ts'
+import { suite } from '../../harness.ts'
+import { simSuite } from '../sim/suite.ts'
+import { ElectionWorld, type SimVoter } from './world.ts'
+
+const test = suite('cluster/election/ranks')
+
+const ROLE = 'mesh'
+const MINUTE_MS = 60_000
+
+/** Ids are drawn by the seed of a world: of many one has the last machine first. */
+function drawn(): { readonly world: ElectionWorld; readonly comer: SimVoter } {
+  for (let seed = 0; ; seed++) {
+    const world = new ElectionWorld({ seed, nodes: 5 })
+    const comer = world.node(4)
+    const peers = new Peers(simSuite)
+    const well = { isHere: true, mayCoordinate: true, isHealthy: true, sinceMs: 0, roles: [] }
+    peers.set(world.nodes.map(({ id }) => ({ id, ...well })))
+    if (peers.candidates(ROLE, 0)[0] === comer.id) return { world, comer }
+  }
+}
+
+/** The others have been there for two minutes when it comes. */
+function joined() {
+  const { world, comer } = drawn()
+  for (const node of world.nodes) if (node !== comer) world.start(node)
+  world.run(2 * MINUTE_MS)
+  const holder = world.nodes.find((node) => world.holds(node, ROLE))
+  assert.ok(holder)
+  world.start(comer)
+  return { world, comer, holder }
+}
+
+test('an id that was drawn to rank first takes no role from who has it', () => {
+  const { world, comer, holder } = joined()
+  world.onEvent = (node, { kind }) => assert.ok(kind !== 'elected' || node !== comer)
+  world.run(30 * MINUTE_MS)
+  assert.ok(world.holds(holder, ROLE))
+})
+
+test('an id that was drawn to rank first is behind those that have been there for longer', () => {
+  const { world, comer, holder } = joined()
+  world.run(world.nowMs + 20_000)
+  world.kill(holder)
+  world.run(world.nowMs + 10_000)
+  const next = world.nodes.find((node) => world.holds(node, ROLE))
+  assert.ok(next !== undefined && next !== comer)
+})
+
+test.run()

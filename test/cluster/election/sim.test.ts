@@ -1,0 +1,72 @@
+// Goal: under any mix of faults a role has at most one coordinator at any moment and gets one soon,
+// and members obey no lower term after a higher one; and the checkers that say so are not blind.
+// Method: seeds, each a cluster of its own under faults of its own. COUNT seeds from SEED on, TICKS
+// of 100 ms.
+import assert from 'node:assert/strict'
+import { runSeeds } from '../../allcores.ts'
+import { suite } from '../../harness.ts'
+import { seed as SEED } from '../../seed.ts'
+import { tellTried } from '../../tried.ts'
+import { HOUR_TICKS } from './nemesis.ts'
+import { PLANTED } from './planted.ts'
+import { type ElectionBrief, runSeed } from './run.ts'
+
+const COUNT = Number(process.env['COUNT'] ?? 64)
+const TICKS = Number(process.env['TICKS'] ?? 1500)
+
+const RUN = new URL('run.ts', import.meta.url)
+
+const test = suite('cluster/election/sim', { timeoutMs: 10_000_000 })
+
+test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
+  const first = { seed: SEED, ticks: TICKS }
+  const { outcomes, failures } = await runSeeds<ElectionBrief>(RUN, COUNT, first)
+  const sum = (of: (outcome: ElectionBrief) => number): number =>
+    outcomes.reduce((all, outcome) => all + of(outcome), 0)
+  tellTried({
+    count: COUNT,
+    ticks: TICKS,
+    faults: sum(({ faults }) => faults),
+    elections: sum(({ elections }) => elections),
+    accepted: sum(({ accepted }) => accepted),
+    seconds: Math.round(process.cpuUsage().user / 1_000_000),
+    failures: failures.length,
+  })
+  assert.equal(failures.length, 0, failures.slice(0, 3).join('\n'))
+  // Where nobody is elected and nobody acts every promise is kept too.
+  assert.ok(outcomes.every(({ elections }) => elections > 0))
+  assert.ok(outcomes.every(({ accepted, nodes }) => accepted > 0 || nodes === 1))
+})
+
+const HOURS = Math.ceil(COUNT / 32)
+
+test(`nobody acts by what it held before an hour of sleep, in ${HOURS} seeds`, async () => {
+  const first = { seed: SEED, ticks: HOUR_TICKS }
+  const { failures } = await runSeeds<ElectionBrief>(RUN, HOURS, first)
+  assert.equal(failures.length, 0, failures.slice(0, 3).join('\n'))
+})
+
+test('two runs of a seed are the same to the last message', () => {
+  const [first, second] = [runSeed(SEED, 1500), runSeed(SEED, 1500)]
+  assert.equal(first.trace, second.trace)
+  assert.notEqual(first.trace, runSeed(SEED + 1, 1500).trace)
+})
+
+/** The rarest needs an agreement that is forgotten between two sets of voters. */
+const SEEDS_MOST = 1000
+
+for (const { name, found, options, plant } of PLANTED) {
+  test(`the simulator finds a bug: ${name}`, () => {
+    const undo = plant?.()
+    try {
+      for (let at = 0; at < SEEDS_MOST; at++) {
+        if (runSeed(SEED + at, 1500, options, found).violations.length > 0) return
+      }
+    } finally {
+      undo?.()
+    }
+    assert.fail(`${found} saw nothing in ${SEEDS_MOST} seeds`)
+  })
+}
+
+test.run()

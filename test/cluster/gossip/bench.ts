@@ -1,0 +1,66 @@
+// One part of the core alone: records of a simulated cluster as its members, a clock of the test,
+// and what it tells others. Not here: whole nodes (stage.ts).
+import assert from 'node:assert/strict'
+import { type Member, Roster } from '../../../agent/src/cluster/gossip/state/member-table.ts'
+import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Agenda } from '../../../agent/src/cluster/gossip/state/timers.ts'
+import type { Message } from '../../../agent/src/cluster/protocol/message.ts'
+import type { RecordBody } from '../../../agent/src/cluster/protocol/record.ts'
+import { simSuite } from '../sim/suite.ts'
+import { World } from '../sim/world.ts'
+import { recordOf } from './forge.ts'
+
+export class Bench {
+  readonly told: { readonly member: Member; readonly message: Message }[] = []
+  readonly members: Member[]
+  readonly roster: Roster
+  readonly runtime
+  readonly world: World
+  readonly #agenda = new Agenda()
+  readonly #moment = { nowMs: 0, dateS: 0 }
+
+  constructor(nodes: number, changeOf: (index: number) => Partial<RecordBody> = () => ({})) {
+    const world = new World({ seed: 3, nodes })
+    this.world = world
+    this.roster = new Roster(world.node(0).id, simSuite)
+    this.members = world.nodes.map((node) => {
+      const { member } = this.roster.merge(recordOf(world, node, changeOf(node.index)))
+      assert.ok(member)
+      return member
+    })
+    this.runtime = {
+      suite: simSuite,
+      dice: new Dice(3),
+      agenda: this.#agenda,
+      moment: this.#moment,
+      emit: () => undefined,
+      ignore: () => undefined,
+      tell: (member: Member, messages: readonly Message[]) => {
+        this.told.push(...messages.map((message) => ({ member, message })))
+      },
+    }
+  }
+
+  /** The process stands still for so long, and then does all that was due. */
+  stall(ms: number): void {
+    this.#moment.nowMs += ms
+    this.#agenda.runDue(this.#moment.nowMs)
+  }
+
+  /** Lets time pass in small steps. */
+  pass(ms: number): void {
+    for (let passed = 0; passed < ms; passed += 10) {
+      this.#moment.nowMs += 10
+      this.#agenda.runDue(this.#moment.nowMs)
+    }
+  }
+
+  member(index: number): Member {
+    return this.members[index] as Member
+  }
+
+  /** What was told since this was last asked. */
+  tell(type: Message['type']) {
+    return this.told.splice(0).filter(({ message }) => message.type === type)
+  }
+}

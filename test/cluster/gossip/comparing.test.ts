@@ -1,0 +1,62 @@
+// Goal: who is the last to lack something of what came with many soon asks for it, however slow all
+// were until then.
+// Method: the comparing part alone, among members whose answers took seconds.
+import assert from 'node:assert/strict'
+import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
+import { Graves } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
+import { Sync } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
+import { Answers } from '../../../agent/src/cluster/gossip/spread/reply-budget.ts'
+import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { Holdings } from '../../../agent/src/cluster/gossip/state/statement-store.ts'
+import { suite } from '../../harness.ts'
+import { Bench } from './bench.ts'
+import { signerOf } from './forge.ts'
+
+const test = suite('cluster/gossip/comparing')
+
+const nothing = (): void => undefined
+const dateS = (): number => 1000
+
+/** A newcomer among 100 that have all just come, and whose answers take so long. */
+function newcomer(answersMs: number): { readonly bench: Bench; readonly sync: Sync } {
+  const bench = new Bench(100)
+  const { runtime, roster } = bench
+  const pace = new Pace()
+  for (const { id } of roster.living().slice(0, 16)) pace.answered(id, answersMs)
+  const storm = new Storm(runtime, roster)
+  for (let slot = 0; slot < 50; slot++) storm.note(`record ${slot}`)
+  const nodeId = bench.member(0).id
+  const signer = signerOf(bench.world, bench.world.node(0).machine.seed)
+  const port = { dateS, confirm: nothing, died: nothing, changed: nothing }
+  const suspicions = new Suspicions(runtime, roster, pace, storm, nodeId, port)
+  const holdings = new Holdings()
+  const answers = new Answers(runtime, roster, holdings)
+  const graves = new Graves(runtime, suspicions, { nodeId, ...signer }, dateS)
+  const parts = { runtime, answers, roster, holdings, suspicions, graves, storm, pace }
+  return { bench, sync: new Sync(parts) }
+}
+
+/** Seconds at which it asks while news keep coming, of the first 8. */
+function asksAt({ bench, sync }: ReturnType<typeof newcomer>): number[] {
+  const seconds: number[] = []
+  for (let second = 0.5; second <= 8; second += 0.5) {
+    sync.changed()
+    bench.pass(500)
+    if (bench.tell('buckets').length > 0) seconds.push(second)
+  }
+  return seconds
+}
+
+test('who lacks little asks again soon enough, however slow all are', () => {
+  const one = newcomer(8000)
+  const other = one.bench.member(1)
+  one.sync.begin(other)
+  const ids = [{ short: '0000000000000001', version: 1 }]
+  one.sync.ids(other, [{ type: 'ids', bucket: 0, hasBefore: false, hasMore: false, ids }])
+  one.sync.gave(other)
+  const [, again] = asksAt(one)
+  assert.ok(again !== undefined && again <= 7, `asked again after ${again} s`)
+})
+
+test.run()

@@ -1,0 +1,44 @@
+// Goal: looking for the lost shares a waking with other work, at its own pace. Method: the healer
+// alone, with a hint where nobody is and a clock of the test.
+import assert from 'node:assert/strict'
+import { Healer } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
+import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { makeAddress } from '../../../agent/src/cluster/protocol/encoding/address.ts'
+import { suite } from '../../harness.ts'
+import { Bench } from './bench.ts'
+
+const test = suite('cluster/gossip/healer')
+
+/** When it has looked, of half a minute with beats so far apart. Of two members each always does. */
+function lookedAt(beatMs: number): number[] {
+  const bench = new Bench(2)
+  const { runtime, roster } = bench
+  const times: number[] = []
+  const hint = makeAddress('192.0.2.1', 7946)
+  assert.ok(hint)
+  const healer = new Healer(runtime, roster, new Storm(runtime, roster), [hint], {
+    beacon: () => times.push(runtime.moment.nowMs),
+    hello: () => undefined,
+    isDue: () => false,
+    forget: () => undefined,
+  })
+  healer.start()
+  while (runtime.moment.nowMs < 30_000) {
+    bench.pass(10)
+    if (runtime.moment.nowMs % beatMs === 0) healer.beat()
+  }
+  return times
+}
+
+test('looks for the lost fall in with what wakes a member a little more often', () => {
+  const late = lookedAt(900).filter((atMs) => atMs > 15_000)
+  assert.deepEqual([late.length, late.filter((atMs) => atMs % 900 !== 0)], [17, []])
+})
+
+test('a flood of beats brings looks for the lost forward by a fifth at most', () => {
+  const times = lookedAt(10)
+  const gaps = times.slice(1).map((atMs, at) => atMs - (times[at] ?? 0))
+  assert.deepEqual(new Set(gaps), new Set([800]))
+})
+
+test.run()

@@ -1,0 +1,39 @@
+// Goal: members find one another again, whatever came together. Method: the core in the simulator.
+// Not here: splits, deaths and restarts as the dice have them (test/cluster/sim).
+import assert from 'node:assert/strict'
+import { suite } from '../../harness.ts'
+import { Stage } from './stage.ts'
+
+const test = suite('cluster/gossip/healing')
+
+test('after a power cut in a split the halves find one another, though nobody hears beacons', () => {
+  // All know the first node by their seeds, and it is gone for good.
+  const stage = new Stage(5, { hasNoBeacons: true })
+  const [first, ...others] = stage.world.nodes.slice(0, 5)
+  if (first !== undefined) stage.world.kill(first)
+  stage.world.network.split([1, 2], [3, 4])
+  stage.pass(30_000)
+  for (const node of others) stage.world.kill(node)
+  stage.world.network.heal()
+  for (const node of others) stage.world.start(node)
+  stage.pass(20_000)
+  assert.deepEqual(
+    [1, 2, 3, 4].map((index) => stage.listed(index)),
+    [4, 4, 4, 4],
+  )
+})
+
+test('of two members none holds the other dead while it hears it', () => {
+  const stage = new Stage(2)
+  stage.world.network.cut(0, 1)
+  // The other one hears nothing, asks for some 12 s, and is silent from then on.
+  stage.pass(16_000)
+  assert.deepEqual([stage.listed(0), stage.listed(1)], [2, 1])
+  stage.pass(16_000)
+  assert.equal(stage.listed(0), 1)
+  stage.world.network.heal()
+  stage.pass(10_000)
+  assert.deepEqual([stage.listed(0), stage.listed(1)], [2, 2])
+})
+
+test.run()

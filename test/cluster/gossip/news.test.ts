@@ -1,0 +1,281 @@
+// Goal: when very much is new all learn it by few datagrams, and what is urgent does not wait for
+// it. Method: parts of the core on a bench, and the core in the simulator.
+import assert from 'node:assert/strict'
+import { Rumours } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
+import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { packedBy } from '../../../agent/src/cluster/gossip/state/packing.ts'
+import { Agenda } from '../../../agent/src/cluster/gossip/state/timers.ts'
+import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import { suite } from '../../harness.ts'
+import type { SimNode } from '../sim/node.ts'
+import { World } from '../sim/world.ts'
+import { Bench } from './bench.ts'
+import { revocationOf } from './forge.ts'
+import { Stage } from './stage.ts'
+
+const test = suite('cluster/gossip/news', { timeoutMs: 60_000 })
+
+const NODES = 60
+
+class RumourBench extends Bench {
+  readonly rumours: Rumours
+
+  constructor() {
+    super(NODES)
+    this.rumours = new Rumours(this.runtime, this.roster, new Storm(this.runtime, this.roster))
+  }
+
+  /** All but the first twenty members are new at once. */
+  storm(): void {
+    for (const { record } of this.members.slice(20)) this.rumours.add(record)
+  }
+
+  /** How often a member's record was told. */
+  timesTold(index: number): number {
+    const { record } = this.member(index)
+    return this.told.filter(
+      ({ message }) => message.type === 'statements' && message.statements.includes(record),
+    ).length
+  }
+}
+
+/** Of who starts late: what it and others have told since. */
+interface Late {
+  /** Its datagrams in the half second after which it knows all. */
+  readonly datagrams: number
+  /** Receipts that each has told within a second; the one that it asks is the first. */
+  readonly receipts: readonly number[]
+  /** Records that it has told within five seconds. */
+  readonly records: number
+}
+
+/** One node more starts in a settled room. */
+function startLate(seed: number): Late {
+  const world = new World({ seed, nodes: NODES, hasNoBeacons: true })
+  const [late, ...others] = world.nodes.toReversed()
+  assert.ok(late)
+  for (const node of others) world.start(node)
+  world.run(120_000)
+  const before = world.nodes.map(receiptsTold)
+  world.start(late)
+  const startMs = world.nowMs
+  world.run(startMs + 500)
+  assert.equal(late.gossip?.roster.living().length, NODES - 1)
+  const datagrams = late.sentDatagrams
+  world.run(startMs + 1000)
+  const receipts = world.nodes.map((node, at) => receiptsTold(node) - (before[at] ?? 0))
+  world.run(startMs + 5000)
+  const records = late.gossip?.traffic.sentStatements.get('record') ?? 0
+  return { datagrams, receipts, records }
+}
+
+/** Rooms take long to settle: all that look at one share them. */
+let seen: readonly Late[] | undefined
+const allLate = (): readonly Late[] => (seen ??= [1, 2, 3].map(startLate))
+
+function receiptsTold({ gossip }: SimNode): number {
+  return gossip?.traffic.sentStatements.get('receipt') ?? 0
+}
+
+function comparisons({ nodes }: World): number {
+  return nodes.reduce(
+    (sum, { gossip }) => sum + (gossip?.traffic.sentMessages.get('buckets') ?? 0),
+    0,
+  )
+}
+
+test('in a storm news wait for others, and a refutation does not', () => {
+  const bench = new RumourBench()
+  bench.storm()
+  bench.rumours.add(bench.member(1).record)
+  bench.rumours.add(bench.member(2).record, undefined, 'urgent')
+  bench.pass(20)
+  assert.equal(bench.timesTold(1), 0)
+  assert.ok(bench.timesTold(2) > 0)
+  bench.pass(1000)
+  assert.ok(bench.timesTold(1) > 0)
+})
+
+test('in a storm a revocation does not wait, and is told on', () => {
+  const bench = new RumourBench()
+  bench.storm()
+  const { papers } = bench.world.cluster
+  const target = { kind: 'node', key: keyOf(bench.member(1).id) } as const
+  const revocation = revocationOf(bench.world, papers.operatorSecret, target)
+  bench.rumours.add(revocation, bench.member(2).id)
+  bench.pass(20)
+  assert.ok(
+    bench.told.some(
+      ({ message }) => message.type === 'statements' && message.statements.includes(revocation),
+    ),
+  )
+})
+
+test('a revocation reaches all at once while a whole room starts', () => {
+  const world = new World({ seed: 5, nodes: 40 })
+  for (const node of world.nodes) world.start(node)
+  world.run(1500)
+  const [first, ...others] = world.nodes
+  const lost = others.pop()
+  assert.ok(first && lost)
+  const target = { kind: 'node', key: keyOf(lost.id) } as const
+  const revocation = revocationOf(world, world.cluster.papers.operatorSecret, target)
+  world.input(first, { kind: 'statements', statements: [revocation] })
+  world.run(1650)
+  const isOut = ({ gossip }: SimNode): boolean => gossip?.roster.get(lost.id) === undefined
+  assert.equal(others.filter(isOut).length, others.length)
+})
+
+test('a storm goes on while a few new things come', () => {
+  const bench = new RumourBench()
+  bench.storm()
+  bench.pass(3000)
+  for (const index of [1, 2, 3, 4]) bench.rumours.add(bench.member(index).record)
+  bench.pass(3010)
+  bench.rumours.add(bench.member(5).record)
+  bench.pass(20)
+  assert.equal(bench.timesTold(5), 0)
+})
+
+test('a refutation does not wait for the next round of what may wait', () => {
+  const bench = new RumourBench()
+  bench.storm()
+  bench.pass(300)
+  bench.rumours.add(bench.member(2).record, undefined, 'urgent')
+  bench.pass(20)
+  assert.ok(bench.timesTold(2) > 0)
+})
+
+test('in a storm who makes a thing tells it, and nobody else', () => {
+  const bench = new RumourBench()
+  bench.storm()
+  bench.rumours.add(bench.member(1).record, bench.member(1).id)
+  bench.rumours.add(bench.member(2).record)
+  bench.pass(2000)
+  assert.equal(bench.timesTold(1), 0)
+  assert.equal(bench.timesTold(2), 3)
+})
+
+test('who starts late is told of all in half a second, and asks for it by few datagrams', () => {
+  for (const { datagrams } of allLate()) assert.ok(datagrams < NODES / 2, `${datagrams} datagrams`)
+})
+
+test('who starts late is told of all once, by one member, in whatever order it comes', () => {
+  for (const { receipts } of allLate()) {
+    const [first = 0, ...others] = receipts
+    // Two of each member, and the others tell on those of the new one.
+    assert.ok(first < 2.5 * NODES, `${first} receipts told by the first`)
+    assert.ok(Math.max(...others) < NODES / 3, `${Math.max(...others)} told by another`)
+  }
+})
+
+test('who starts late tells nobody what it has been told of all that were there', () => {
+  for (const { records } of allLate()) assert.ok(records < NODES / 2, `${records} records told`)
+})
+
+test('while news are on their way nobody compares views that differ by them', () => {
+  const world = new World({ seed: 1, nodes: NODES })
+  for (const node of world.nodes) world.start(node)
+  world.run(120_000)
+  const before = comparisons(world)
+  for (const subject of world.nodes.slice(0, 10)) {
+    world.input(subject, { kind: 'publish', particulars: { roles: ['new'] } })
+    world.run(world.nowMs + 5000)
+    for (const { gossip } of world.nodes) {
+      assert.deepEqual(gossip?.roster.get(subject.id)?.record.body.roles, ['new'])
+    }
+  }
+  assert.equal(comparisons(world), before)
+})
+
+test('what a storm did not bring is mostly asked for a second after it', () => {
+  const knowing = [1, 2, 3, 4, 5, 6, 7, 8].filter((seed) => {
+    const world = new World({ seed, nodes: NODES })
+    for (const node of world.nodes) world.start(node)
+    world.run(300)
+    const [subject, missed] = [world.node(0), world.node(NODES - 1)]
+    world.network.deaf.set(missed.index, 1)
+    world.input(subject, { kind: 'publish', particulars: { roles: ['new'] } })
+    world.run(600)
+    world.network.heal()
+    world.run(2000)
+    return missed.gossip?.roster.get(subject.id)?.record.body.roles[0] === 'new'
+  })
+  assert.ok(knowing.length > 4, `only seeds ${knowing.join()}`)
+})
+
+test('what is small fills the room that what is large leaves', () => {
+  const sizes = [132, 460, 132, 460, 132, 460, 132, 460, 132, 460, 132, 460]
+  const datagrams = packedBy(sizes, (bytes) => bytes)
+  assert.equal(datagrams.length, 4)
+  for (const one of datagrams) assert.ok(one.reduce((sum, bytes) => sum + bytes, 0) <= 1200)
+  assert.equal(datagrams.flat().length, sizes.length)
+})
+
+test('who has just started has nobody on probation: all may have been slow', () => {
+  const stage = new Stage(4)
+  const killed = stage.node(3)
+  stage.world.freeze(killed)
+  stage.pass(12_000)
+  assert.equal(stage.listed(0), 3)
+  stage.world.thaw(killed)
+  stage.pass(5000)
+  assert.equal(stage.listed(0), 4)
+})
+
+test('who died alone and is soon back is there for all at once, and news only once it stays', () => {
+  const stage = new Stage(5)
+  stage.pass(60_000)
+  const flapping = stage.node(4)
+  stage.world.freeze(flapping)
+  stage.pass(12_000)
+  const thawedMs = stage.world.nowMs
+  stage.world.thaw(flapping)
+  stage.pass(5000)
+  const heard = (kind: string): number => {
+    const since = stage.world.observed.filter(({ atMs }) => atMs > thawedMs)
+    const observers = since.flatMap(({ observer, event }) => {
+      const isOfIt = event.kind === kind && 'id' in event && event.id === flapping.id
+      return isOfIt && observer !== flapping.index ? observer : []
+    })
+    return new Set(observers).size
+  }
+  for (const { gossip } of [0, 1, 2, 3].map((index) => stage.node(index))) {
+    const member = gossip?.roster.get(flapping.id)
+    assert.equal(member && gossip?.stateOf(member), 'alive')
+  }
+  // Coordinators and members that did not look again would not agree on whom a play is for.
+  assert.deepEqual([heard('updated'), heard('member')], [4, 0])
+  stage.pass(30_000)
+  assert.equal(heard('member'), 4)
+})
+
+test('who hears for 20 s and is deaf for 20 s, again and again, dies once for people', () => {
+  // Seeds by which it is found deaf again only after five seconds.
+  for (const seed of [4, 13]) {
+    const world = new World({ seed, nodes: 10 })
+    for (const node of world.nodes) world.start(node)
+    world.run(60_000)
+    world.observed.length = 0
+    for (let round = 0; round < 3; round++) {
+      world.network.deaf.set(9, 1)
+      world.run(world.nowMs + 20_000)
+      world.network.heal()
+      world.run(world.nowMs + 20_000)
+    }
+    const { id } = world.node(9)
+    const deaths = world.observed.filter(({ event, observer }) => {
+      return observer === 0 && event.kind === 'member' && event.id === id && event.state === 'dead'
+    })
+    assert.equal(deaths.length, 1, `seed ${seed}`)
+  }
+})
+
+test('what is moved again and again leaves no heap of what it was', () => {
+  const agenda = new Agenda()
+  for (let at = 0; at < 10_000; at++) agenda.set('moved', 20_000 - at, () => undefined)
+  assert.ok(agenda.size < 100, `${agenda.size} entries`)
+  assert.equal(agenda.nextMs(), 10_001)
+})
+
+test.run()

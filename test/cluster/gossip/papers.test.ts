@@ -1,0 +1,155 @@
+// Goal: papers that are not in order make nobody a member. Method: the core in the simulator, with
+// an attacker who knows the discovery secret.
+import assert from 'node:assert/strict'
+import {
+  type AdmissionStatement,
+  type CertificateStatement,
+  makeStatement,
+} from '../../../agent/src/cluster/protocol/statement.ts'
+import { suite } from '../../harness.ts'
+import { publicHalf, simSuite } from '../sim/suite.ts'
+import { World } from '../sim/world.ts'
+import {
+  certificateOf,
+  type DelegationForgery,
+  delegationOf,
+  EXPIRED,
+  receiptOf,
+  revocationOf,
+  START_S,
+  secretOf,
+  signerOf,
+  WEEK_S,
+} from './forge.ts'
+import { Stage } from './stage.ts'
+
+const test = suite('cluster/gossip/papers', { timeoutMs: 60_000 })
+
+const OTHER = secretOf('other')
+
+// Papers that are not in order: whoever has the discovery secret and these is no member.
+
+interface Forgery {
+  readonly name: string
+  readonly papers: (stage: Stage) => AdmissionStatement[]
+}
+
+/** The attacker's own papers, with one of them made anew. */
+const own = (stage: Stage): AdmissionStatement[] =>
+  stage.world.cluster.papers.admit(stage.node(3).id)
+
+function withSeed(
+  stage: Stage,
+  forgery: DelegationForgery,
+  mayCoordinate = false,
+): AdmissionStatement[] {
+  const delegation = delegationOf(stage.world, { admissionKey: publicHalf(OTHER), ...forgery })
+  const certificate = certificateOf(stage.world, stage.node(3).id, delegation, mayCoordinate, OTHER)
+  return [stage.world.cluster.papers.operator, delegation, certificate]
+}
+
+function reSigned(stage: Stage, at: number, secret: Uint8Array): AdmissionStatement[] {
+  const papers = own(stage)
+  const paper = papers[at] as AdmissionStatement
+  papers[at] = makeStatement(
+    paper.kind,
+    paper.body as never,
+    signerOf(stage.world, secret),
+    simSuite,
+  ) as AdmissionStatement
+  return papers
+}
+
+const FORGERIES: readonly Forgery[] = [
+  { name: 'no papers at all', papers: () => [] },
+  { name: 'no certificate', papers: (stage) => own(stage).slice(0, 2) },
+  {
+    name: 'no delegation',
+    papers: (stage) => own(stage).filter(({ kind }) => kind !== 'delegation'),
+  },
+  { name: 'no operator', papers: (stage) => own(stage).slice(1) },
+  { name: 'a certificate by the wrong key', papers: (stage) => reSigned(stage, 2, OTHER) },
+  {
+    name: 'a certificate by the node itself',
+    papers: (stage) => reSigned(stage, 2, stage.node(3).machine.seed),
+  },
+  { name: 'an operator by the wrong root', papers: (stage) => reSigned(stage, 0, OTHER) },
+  {
+    name: 'a delegation of its own making',
+    papers: (stage) => withSeed(stage, { operatorSecret: OTHER }),
+  },
+  {
+    name: 'a delegation that the admission key has signed',
+    papers: (stage) =>
+      withSeed(stage, { operatorSecret: stage.world.cluster.papers.admissionSecret }),
+  },
+  {
+    name: 'an expired delegation',
+    papers: (stage) => withSeed(stage, EXPIRED),
+  },
+  {
+    name: 'a delegation that is not good yet',
+    papers: (stage) => withSeed(stage, { notBefore: START_S + WEEK_S / 2 }),
+  },
+  {
+    name: 'a certificate with a right that its delegation lacks',
+    papers: (stage) => withSeed(stage, { mayCoordinate: false }, true),
+  },
+  {
+    name: 'the certificate of another node',
+    papers: (stage) => stage.world.cluster.papers.admit(stage.node(1).id),
+  },
+  {
+    name: 'papers of another cluster',
+    papers: (stage) => {
+      const other = new World({ seed: 77, nodes: 1 })
+      return other.cluster.papers.admit(stage.node(3).id)
+    },
+  },
+]
+
+for (const { name, papers } of FORGERIES) {
+  test(`no member by ${name}`, () => {
+    const stage = new Stage()
+    const attacker = stage.node(3)
+    attacker.machine.disk.statements = papers(stage)
+    stage.world.start(attacker)
+    stage.pass(20_000)
+    for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3, `node ${index}`)
+  })
+}
+
+test('with papers in order the same machine is a member', () => {
+  const stage = new Stage()
+  stage.world.start(stage.node(3))
+  stage.pass(5000)
+  assert.equal(stage.listed(0), 4)
+})
+
+test('a node with a revoked seed is told so by whom it came to', () => {
+  const stage = new Stage()
+  const { operatorSecret, delegation } = stage.world.cluster.papers
+  const target = { kind: 'admission', key: delegation.body.admissionKey } as const
+  const statement = revocationOf(stage.world, operatorSecret, target)
+  stage.brings(statement)
+  stage.pass(5000)
+  const late = stage.node(3)
+  stage.world.start(late)
+  stage.pass(20_000)
+  for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3, `node ${index}`)
+  assert.ok(late.machine.disk.statements.some(({ digest }) => digest === statement.digest))
+})
+
+test('an expired seed does not come in by a receipt that it gives itself', () => {
+  const stage = new Stage()
+  const papers = withSeed(stage, EXPIRED)
+  const receipts = [stage.node(3).machine.seed, secretOf('accomplice')].map((acceptor) =>
+    receiptOf(stage.world, acceptor, papers[2] as CertificateStatement, EXPIRED.notAfter - 60),
+  )
+  stage.node(3).machine.disk.statements = [...papers, ...receipts]
+  stage.world.start(stage.node(3))
+  stage.pass(20_000)
+  assert.equal(stage.listed(0), 3)
+})
+
+test.run()

@@ -1,0 +1,95 @@
+// Goal: who has just come with many others is not held dead for being busy, and who has been there
+// for long is found dead as soon as ever; nor do a few that start together wait for each other.
+// Method: accusations of one member, with a storm noted and answers that take seconds; clusters in
+// the simulator.
+import assert from 'node:assert/strict'
+import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
+import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { makeStatement } from '../../../agent/src/cluster/protocol/statement.ts'
+import { suite } from '../../harness.ts'
+import { simSuite } from '../sim/suite.ts'
+import { World } from '../sim/world.ts'
+import { Bench } from './bench.ts'
+import { signerOf } from './forge.ts'
+
+const test = suite('cluster/gossip/patience')
+
+const noted = (): void => undefined
+
+/** Milliseconds from the second of two accusations to the death of a member that was met then. */
+function diesAfter(metMs: number, isStorm: boolean, betweenMs = 0): number {
+  const bench = new Bench(12)
+  const world = new World({ seed: 3, nodes: 12 })
+  const subject = bench.member(11)
+  bench.pass(metMs)
+  subject.metMs = 0
+  const pace = new Pace()
+  for (const index of [1, 2, 3, 4, 5, 6, 7, 8, 9]) pace.answered(bench.member(index).id, 2000)
+  const storm = new Storm(bench.runtime, bench.roster)
+  for (let slot = isStorm ? 20 : 0; slot > 0; slot--) storm.note(`record ${slot}`)
+  const port = { dateS: () => 1000, confirm: noted, died: noted, changed: noted }
+  const own = bench.member(0).id
+  const suspicions = new Suspicions(bench.runtime, bench.roster, pace, storm, own, port)
+  const { boot, incarnation } = subject.record.body
+  for (const index of [1, 2]) {
+    const accuser = bench.member(index).id
+    const body = { accuser, subject: subject.id, boot, incarnation, since: 1000 }
+    const signer = signerOf(world, world.node(index).machine.seed)
+    suspicions.add(subject, makeStatement('accusation', body, signer, simSuite))
+    if (index === 1) bench.pass(betweenMs)
+  }
+  for (let ms = 0; ; ms += 100) {
+    if (subject.agreed === 'dead') return ms
+    bench.pass(100)
+  }
+}
+
+test('a newcomer of many has as much longer as answers take', () => {
+  assert.ok(diesAfter(0, true) > 3 * diesAfter(0, false))
+})
+
+test('who was there long before them has not', () => {
+  assert.equal(diesAfter(120_000, true), diesAfter(120_000, false))
+})
+
+test('who is accused a second time long after the first has time to answer', () => {
+  assert.ok(diesAfter(120_000, false, 14_000) > diesAfter(120_000, false) / 4)
+})
+
+test('one of a few that have just started together is found dead as soon as any other', () => {
+  for (const nodes of [5, 10]) {
+    const world = new World({ seed: 7, nodes })
+    for (const node of world.nodes) world.start(node)
+    world.run(10_000)
+    const [lost, ...others] = world.nodes
+    assert.ok(lost)
+    world.kill(lost)
+    world.run(17_000)
+    for (const { gossip } of others) {
+      assert.equal(gossip?.roster.get(lost.id)?.agreed, 'dead', `one of ${nodes}`)
+    }
+  }
+})
+
+test('who has just started again, alone, finds another dead when all others do', () => {
+  for (const nodes of [10, 20]) {
+    const world = new World({ seed: 7, nodes })
+    for (const node of world.nodes) world.start(node)
+    world.run(20_000)
+    const [again, lost, ...others] = world.nodes
+    assert.ok(again && lost)
+    world.kill(again)
+    world.run(30_000)
+    world.start(again)
+    world.run(32_000)
+    world.kill(lost)
+    const isDead = ({ gossip }: typeof again): boolean =>
+      gossip?.roster.get(lost.id)?.agreed === 'dead'
+    while (!others.every(isDead)) world.run(world.nowMs + 100)
+    world.run(world.nowMs + 300)
+    assert.ok(isDead(again), `one of ${nodes}`)
+  }
+})
+
+test.run()

@@ -1,0 +1,121 @@
+// Goal: what others say in probes has bounds, and counts only from those who were asked. Method:
+// the prober alone, with records of a simulated cluster and a clock of the test.
+import assert from 'node:assert/strict'
+import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
+import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import type { Member } from '../../../agent/src/cluster/gossip/state/member-table.ts'
+import { suite } from '../../harness.ts'
+import { Bench } from './bench.ts'
+
+const test = suite('cluster/gossip/probes', { timeoutMs: 60_000 })
+
+class ProberBench extends Bench {
+  readonly prober: Prober
+  accused = 0
+
+  constructor(nodes: number) {
+    super(nodes)
+    const port = {
+      hello: () => undefined,
+      accuse: () => this.accused++,
+      view: () => 0n,
+    }
+    const storm = new Storm(this.runtime, this.roster)
+    this.prober = new Prober(this.runtime, this.roster, new Pace(), storm, port)
+  }
+
+  /** The member is probed until others are asked; who they are, and by which sequence. */
+  asks(index: number): { readonly asked: readonly Member[]; readonly sequence: number } {
+    this.prober.confirm(this.member(index))
+    this.pass(1000)
+    const requests = this.told.splice(0).flatMap(({ member, message }) => {
+      return message.type === 'ping-req' ? [{ member, sequence: message.sequence }] : []
+    })
+    const [first] = requests
+    assert.ok(first)
+    return { asked: requests.map(({ member }) => member), sequence: first.sequence }
+  }
+}
+
+test('a member that asks for a thousand pings of another gets a few at a time', () => {
+  const bench = new ProberBench(3)
+  for (let sequence = 0; sequence < 1000; sequence++) {
+    bench.prober.help(bench.member(1), sequence, bench.member(2).short)
+  }
+  assert.equal(bench.tell('ping').length, 16)
+  bench.pass(1000)
+  assert.equal(bench.tell('nack').length, 16)
+  bench.prober.help(bench.member(1), 1, bench.member(2).short)
+  assert.equal(bench.tell('ping').length, 1)
+})
+
+test('as many members as there are ask for no more pings than a bound', () => {
+  const bench = new ProberBench(102)
+  for (let sequence = 0; sequence < 16; sequence++) {
+    for (let asker = 2; asker < 102; asker++) {
+      bench.prober.help(bench.member(asker), sequence, bench.member(1).short)
+    }
+  }
+  assert.equal(bench.tell('ping').length, 512)
+})
+
+test('the word of an asked member ends a probe, that of others does not', () => {
+  for (const [who, accused] of [
+    ['asked', 0],
+    ['another', 1],
+    ['accused', 1],
+    ['asked, quarantined', 1],
+  ] as const) {
+    const bench = new ProberBench(8)
+    const { asked, sequence } = bench.asks(1)
+    const others = bench.members.filter((one) => !asked.includes(one) && one !== bench.member(1))
+    const by = { another: others[1], accused: bench.member(1) }[who as string] ?? asked[0]
+    assert.ok(by)
+    if (who === 'asked, quarantined') bench.roster.setAgreed(by, 'quarantined')
+    bench.prober.relayed(by, sequence)
+    bench.pass(2000)
+    assert.equal(bench.accused, accused, who)
+  }
+})
+
+test('who comes late to the end of a probe asks anew before it accuses', () => {
+  const bench = new ProberBench(8)
+  bench.prober.confirm(bench.member(1))
+  bench.stall(3000)
+  assert.equal(bench.accused, 0)
+  bench.pass(3000)
+  assert.equal(bench.accused, 1)
+})
+
+/** When it has probed, of half a minute with beats so far apart; each ping is answered. */
+function probedAt(beatMs: number): number[] {
+  const bench = new ProberBench(5)
+  for (const member of bench.members.slice(1)) bench.prober.add(member)
+  bench.prober.start()
+  const times: number[] = []
+  for (let nowMs = 10; nowMs <= 30_000; nowMs += 10) {
+    bench.pass(10)
+    if (nowMs % beatMs === 0) bench.prober.beat()
+    for (const { member } of bench.tell('ping')) {
+      times.push(nowMs)
+      bench.prober.seen(member)
+    }
+  }
+  return times
+}
+
+test('probes fall in with what wakes a member once a second', () => {
+  const late = probedAt(1010).filter((atMs) => atMs > 15_000)
+  assert.deepEqual([late.length, late.filter((atMs) => atMs % 1010 !== 0)], [15, []])
+})
+
+for (const beatMs of [10, 330, 600, 1500]) {
+  test(`beats ${beatMs} ms apart neither hurry probes nor hold them up`, () => {
+    const times = probedAt(beatMs).slice(1)
+    const gaps = times.slice(1).map((atMs, at) => atMs - (times[at] ?? 0))
+    assert.ok(Math.min(...gaps) >= 800 && Math.max(...gaps) <= 1100, gaps.join())
+  })
+}
+
+test.run()

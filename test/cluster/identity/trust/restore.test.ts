@@ -1,0 +1,40 @@
+// Goal: who was a member is one after a restart, whatever has become of the dates since. Method:
+// statements as they lie on the disk of one node. Not here: how they get there
+// (test/cluster/identity/files/node-store.test.ts).
+import assert from 'node:assert/strict'
+import { suite } from '../../../harness.ts'
+import { bookOf, receiptBy } from '../cluster.ts'
+import { a, b, base, c, me } from '../members.ts'
+
+const test = suite('cluster/identity/trust/restore')
+
+test('all who had accepted a node are so again after a restart', () => {
+  const held = [...base, me.certificate, a.certificate, b.certificate]
+  const book = bookOf('me', [...held, receiptBy(a, me), receiptBy(b, me)])
+  assert.deepEqual(
+    [a, b].map(({ id }) => book.standing(id)),
+    ['admitted', 'admitted'],
+  )
+})
+
+test('what a node has held is taken from its disk in any order', () => {
+  const held = [receiptBy(b, c), receiptBy(a, b), receiptBy(a, me), ...base.toReversed()]
+  const certificates = [a, b, c, me].map(({ certificate }) => certificate)
+  const book = bookOf('me', [...held, ...certificates])
+  assert.deepEqual(
+    [a, b, c].map(({ id }) => book.standing(id)),
+    ['admitted', 'admitted', 'admitted'],
+  )
+})
+
+test('after a restart those who were accepted by one another alone are members too', () => {
+  const certificates = [a, b, c, me].map(({ certificate }) => certificate)
+  const receipts = [receiptBy(a, me), receiptBy(b, c), receiptBy(c, b)]
+  const book = bookOf('me', [...base, ...certificates, ...receipts])
+  assert.deepEqual(
+    [a, b, c].map(({ id }) => book.standing(id)),
+    ['admitted', 'admitted', 'admitted'],
+  )
+})
+
+test.run()

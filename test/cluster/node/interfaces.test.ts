@@ -1,0 +1,50 @@
+// Goal: a node says to be where other machines reach it, and calls where they hear it. Method:
+// interfaces as the system lists them.
+import assert from 'node:assert/strict'
+import { linksOf } from '../../../agent/src/cluster/node/interfaces.ts'
+import { addressKey } from '../../../agent/src/cluster/protocol/encoding/address.ts'
+import { suite } from '../../harness.ts'
+
+const test = suite('cluster/node/interfaces')
+
+const CHOICE = { port: 4665, interfaces: [], advertise: [] }
+
+function on(interfaceName: string, host = '10.0.0.7', prefix = 24) {
+  const family = host.includes(':') ? (6 as const) : (4 as const)
+  return { interfaceName, host, prefix, family, isInternal: false }
+}
+
+const OTHERS =
+  'cos0 docker0 br-1f2e veth12 cni0 flannel.1 cali1 cilium_host kube-ipvs0 podman0 lxcbr0'
+const MORE = 'lxdbr0 incusbr0 virbr0 vnet3 vmnet8 vboxnet0 wg0 tailscale0 ztabcd tun0 tap0'
+
+test('addresses of containers, virtual machines, tunnels and VPNs are told to nobody', () => {
+  const found = `${OTHERS} ${MORE}`.split(' ').map((name) => on(name))
+  assert.deepEqual(linksOf(found, CHOICE), { addresses: [], links: [] })
+})
+
+test('networks of machines are used, be they bridged, bonded or wireless', () => {
+  for (const name of ['eth0', 'enp3s0', 'eno1', 'wlan0', 'bond0', 'br0', 'vmbr0', 'ib0']) {
+    const { addresses, links } = linksOf([on(name)], CHOICE)
+    assert.deepEqual(addresses.map(addressKey), ['10.0.0.7:4665'], name)
+    assert.deepEqual(links[0]?.beacons.map(addressKey), ['10.0.0.255:4665'], name)
+  }
+})
+
+test('an interface that is named is used whatever it is', () => {
+  const { links } = linksOf([on('eth0'), on('wg0')], { ...CHOICE, interfaces: ['wg0'] })
+  assert.deepEqual(
+    links.map(({ name }) => name),
+    ['wg0'],
+  )
+})
+
+test('what is advertised comes first, and addresses of one link last', () => {
+  const outer = { family: 4, host: '203.0.113.5', port: 4665 } as const
+  const found = [on('eth0', 'fe80::1', 64), on('eth0', '2001:db8::1', 64), on('eth0')]
+  const { addresses } = linksOf(found, { ...CHOICE, advertise: [outer] })
+  const hosts = addresses.map(({ host }) => host)
+  assert.deepEqual(hosts, [outer.host, '10.0.0.7', '2001:db8::1', 'fe80::1'])
+})
+
+test.run()

@@ -1,0 +1,151 @@
+// Goal: what rests on something is done again when that has changed, and never twice at a time.
+// Method: a clock that is moved by hand, and runs that end when they are told to.
+import assert from 'node:assert/strict'
+import { Repeating } from '../../../agent/src/cluster/node/retry-loop.ts'
+import { suite } from '../../harness.ts'
+import { handClock } from '../manual-clock.ts'
+
+const test = suite('cluster/node/retry-loop')
+
+const TOGETHER_MS = 10
+const AGAIN_MS = 100
+const AGAIN_MOST_MS = 400
+
+function bench(answer: () => boolean | Promise<boolean> = () => true) {
+  const clock = handClock()
+  const runs: [atMs: number, wanted: string | undefined][] = []
+  const failures: number[] = []
+  const said = { wanted: 'a' as string | undefined }
+  const repeating = new Repeating({
+    clock,
+    wanted: () => said.wanted,
+    run: async () => {
+      runs.push([clock.now(), said.wanted])
+      return answer()
+    },
+    onFailure: () => void failures.push(clock.now()),
+    togetherMs: TOGETHER_MS,
+    againMs: AGAIN_MS,
+    againMostMs: AGAIN_MOST_MS,
+  })
+  const want = (wanted: string | undefined): void => {
+    said.wanted = wanted
+    repeating.look()
+  }
+  return { want, said, repeating, runs, failures, pass: (ms: number) => clock.pass(ms) }
+}
+
+test('it is done once for what comes together, and not again for what is the same', async () => {
+  const { want, runs, pass } = bench()
+  for (const word of ['a', 'b', 'c']) want(word)
+  await pass(1000)
+  want('c')
+  await pass(1000)
+  assert.deepEqual(runs, [[10, 'c']])
+  want(undefined)
+  await pass(1000)
+  assert.equal(runs.length, 1)
+})
+
+test('as long as more comes it is waited for, but not for ever', async () => {
+  const { want, runs, pass } = bench()
+  for (let count = 0; count < 100; count++) {
+    want(`${count}`)
+    await pass(9)
+  }
+  assert.ok((runs[0]?.[0] ?? 0) > 3 * TOGETHER_MS, String(runs[0]))
+  assert.ok((runs[0]?.[0] ?? 0) < 6 * TOGETHER_MS, String(runs[0]))
+})
+
+test('what changes while it runs is seen when that has ended, and never beside it', async () => {
+  const running = Promise.withResolvers<boolean>()
+  const { want, runs, pass, repeating } = bench(() => running.promise)
+  want('a')
+  await pass(50)
+  want('b')
+  await pass(1000)
+  assert.deepEqual([runs.length, repeating.isRunning], [1, true])
+  running.resolve(true)
+  await new Promise(setImmediate)
+  await pass(50)
+  assert.deepEqual(runs.at(-1), [1060, 'b'])
+})
+
+test('each failure doubles the pause up to its bound, and the first one is told', async () => {
+  const { want, runs, failures, pass } = bench(() => false)
+  want('a')
+  await pass(1600)
+  assert.deepEqual(
+    runs.map(([atMs]) => atMs),
+    [10, 110, 310, 710, 1110, 1510],
+  )
+  assert.deepEqual(failures, [10])
+})
+
+test('what failed, and was then not wanted for a while, is done when it is wanted again', async () => {
+  const { want, said, runs, pass } = bench(() => false)
+  want('a')
+  await pass(20)
+  // Nobody has it look meanwhile.
+  said.wanted = undefined
+  await pass(1000)
+  want('a')
+  await pass(20)
+  assert.equal(runs.length, 2)
+})
+
+test('a run that throws is one that failed', async () => {
+  const { want, runs, pass } = bench(() => Promise.reject(new Error('no')))
+  want('a')
+  await pass(150)
+  assert.equal(runs.length, 2)
+})
+
+test('what changes ends the pause after a failure, and what does not change leaves it', async () => {
+  const { want, runs, pass } = bench(() => false)
+  want('a')
+  await pass(20)
+  want('a')
+  await pass(30)
+  assert.equal(runs.length, 1)
+  want('b')
+  await pass(20)
+  assert.deepEqual(runs.at(-1), [60, 'b'])
+})
+
+test('it is done again at once where somebody says that it is not as it was left', async () => {
+  const { want, runs, pass, repeating } = bench()
+  want('a')
+  await pass(1000)
+  repeating.again()
+  await pass(1)
+  assert.deepEqual(runs.at(-1), [1000, 'a'])
+})
+
+test('where something changes all the time more and more is taken together, until there is a rest', async () => {
+  const { want, runs, pass } = bench()
+  const runsIn = async (changes: number): Promise<number> => {
+    const before = runs.length
+    for (let count = 0; count < changes; count++) {
+      want(`${runs.length}.${count}`)
+      await pass(100)
+    }
+    return runs.length - before
+  }
+  assert.equal(await runsIn(8), 8)
+  assert.ok((await runsIn(1000)) < 300)
+  await pass(1_000_000)
+  assert.equal(await runsIn(8), 8)
+})
+
+test('after it was closed nothing begins any more', async () => {
+  const { want, runs, pass, repeating } = bench()
+  want('a')
+  repeating.close()
+  want('b')
+  repeating.again()
+  await pass(1000)
+  assert.deepEqual(runs, [])
+})
+
+test.run()

@@ -1,0 +1,65 @@
+// Goal: of a role that goes from machine to machine a mistake stays on the first, and no machine
+// that is broken keeps it from the others. Method: rounds of one machine at a time, with members
+// that are streams of lines.
+import assert from 'node:assert/strict'
+import { Readable } from 'node:stream'
+import type { Peers } from '../../../../agent/src/cluster/gate/client.ts'
+import { GateRefusal } from '../../../../agent/src/cluster/gate/stream.ts'
+import { Round } from '../../../../agent/src/cluster/reconciler/coordinator/round.ts'
+import type { Stage } from '../../../../agent/src/engine/run/play-hosts.ts'
+import { ClusterError } from '../../../../agent/src/shared/errors.ts'
+import { systemClock } from '../../../../agent/src/shared/sys/clock.ts'
+import { suite } from '../../../harness.ts'
+
+const test = suite('cluster/reconciler/coordinator/round')
+
+const HOSTS = ['a', 'b', 'c']
+const GOOD = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 0 }
+const FAILED = { ...GOOD, failure: 'no room' }
+const RESTED = { event: 'settled', did: 'rested', untilMs: 1, failure: 'no room' }
+
+/** Who is asked in a round where the first one answers so, and how that ends. */
+async function roundWith(answer: object): Promise<readonly [string, number]> {
+  let asked = ''
+  const ask = async (node: string): Promise<unknown> => {
+    asked += node
+    const said = node === HOSTS[0] ? answer : GOOD
+    if (said instanceof Error) throw said
+    const lines = Readable.from([JSON.stringify(said)], { objectMode: false })
+    return { head: {}, lane: Object.assign(lines, { writableEnded: true }) }
+  }
+  const token = { role: 'web', term: 1, coordinator: 'a', certificate: '' }
+  const view = { token, basis: '', isMoreDue: false, nodes: new Set(HOSTS), newcomers: [] }
+  const round = new Round({
+    clock: systemClock,
+    peers: { ask } as unknown as Peers,
+    nodeOf: (host) => host,
+    report: { note: () => undefined, end: () => Promise.resolve() },
+    view: () => Promise.resolve(view),
+    isCheck: false,
+    isPressing: false,
+  })
+  const stage = { play: { index: 0 }, batches: HOSTS.map((host) => [host]) } as unknown as Stage
+  const exitCode = await round.go([stage], new AbortController().signal)
+  return [asked, exitCode]
+}
+
+const CASES: readonly [string, object, string, number][] = [
+  ['is well', GOOD, 'abc', 0],
+  ['fails', FAILED, 'a', 2],
+  ['rests after it failed', { ...RESTED, isQuarantined: false }, 'a', 2],
+  ['has broken off', new GateRefusal({ refused: 'gone' }), 'a', 4],
+  ['is still at work', new GateRefusal({ refused: 'working' }), 'a', 0],
+  ['is in quarantine', { ...RESTED, isQuarantined: true }, 'abc', 2],
+  ['fails once more in quarantine', { ...FAILED, isQuarantined: true }, 'abc', 2],
+  ['cannot be reached', new ClusterError('UNREACHABLE', 'no way', { hint: '' }), 'abc', 4],
+]
+
+for (const [what, answer, asked, exitCode] of CASES) {
+  const who = asked === 'a' ? 'no other' : 'each other'
+  test(`where the first machine ${what} ${who} has its turn`, async () => {
+    assert.deepEqual(await roundWith(answer), [asked, exitCode])
+  })
+}
+
+test.run()

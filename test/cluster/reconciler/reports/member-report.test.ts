@@ -1,0 +1,100 @@
+// Goal: of a run its coordinator hears what changed, failed or is unknown, within bounds, and the
+// machine remembers what tasks have named. Method: lines as a run writes them.
+import assert from 'node:assert/strict'
+import {
+  type ActEvent,
+  ActReport,
+} from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import { suite } from '../../../harness.ts'
+
+const test = suite('cluster/reconciler/reports/member-report')
+
+/** A result of a task of this action. */
+const task = (action: string, fields: object): object[] => [
+  { event: 'task', id: 't', action },
+  { event: 'result', task: 't', name: 'Do it', ...fields },
+]
+
+function told(lines: readonly object[], isCheck = false) {
+  const events: ActEvent[] = []
+  const report = new ActReport(isCheck, (event) => void events.push(event))
+  report.take(lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
+  return { events, report }
+}
+
+test('what changes is told, and what is as it should be is counted', () => {
+  const change = task('file', { status: 'changed', result: { diff: [{ before: 'a' }] } })
+  const { events, report } = told([...change, ...task('ping', { status: 'ok' })])
+  assert.deepEqual(events, [
+    { event: 'task', task: 'Do it', id: 't', status: 'changed', diff: [{ before: 'a' }] },
+  ])
+  assert.deepEqual(report.tally, { changed: 1, unknown: 0, ok: 1 })
+})
+
+test('of a look it is told what would change', () => {
+  const { events } = told(task('file', { status: 'changed' }), true)
+  assert.deepEqual(events, [{ event: 'task', task: 'Do it', id: 't', status: 'would change' }])
+})
+
+test('of what a look cannot know it is told why', () => {
+  const result = { unknown: 'its command was not run', stdout: '' }
+  const [event] = told(task('command', { status: 'unknown', result }), true).events
+  assert.ok(event?.event === 'task')
+  assert.equal(event.message, 'its command was not run')
+})
+
+const failed = (msg: string, more = {}) =>
+  task('command', { status: 'failed', result: { msg }, ...more })
+
+test('the first task that failed is the failure; one that was ignored or rescued is none', () => {
+  const spared = [...failed('a', { ignored: true }), ...failed('b', { rescued: true })]
+  assert.equal(told(spared).report.tally.failure, undefined)
+  const { report } = told([...spared, ...failed('c'), ...failed('d')])
+  assert.equal(report.tally.failure, 'Do it: c')
+})
+
+test('long words and differences are cut, and stay on the member', () => {
+  const result = { msg: 'x'.repeat(9000), diff: [{ before: 'y'.repeat(30_000) }] }
+  const [event] = told(task('command', { status: 'failed', result })).events
+  assert.ok(event?.event === 'task')
+  assert.deepEqual([event.message?.length, event.diff], [2000, undefined])
+})
+
+test('keys, passwords and tokens stay on the machine, also where nobody thought of no_log', () => {
+  const secrets = 'PrivateKey = abcd\n-----BEGIN PRIVATE KEY-----\nabcd\n'
+  const result = { diff: [{ before: '', after: secrets }] }
+  const lines = [...task('copy', { status: 'changed', result }), ...failed('--token abcd')]
+  const { events, report } = told(lines)
+  assert.equal(events.length, 2)
+  assert.doesNotMatch(JSON.stringify([events, report.tally]), /abcd/)
+})
+
+test('files and units that tasks have named are remembered, and nothing that is no name', () => {
+  const lines = [
+    ...task('ansible.builtin.copy', { status: 'ok', result: { dest: '/etc/a' } }),
+    ...task('file', { status: 'ok', result: { results: [{ path: '/etc/b' }, { path: 'c' }] } }),
+    ...task('copy', { status: 'ok', result: { dest: '/etc/d\n/etc/shadow' } }),
+    ...task('systemd', { status: 'ok', result: { name: 'web.service' } }),
+    ...task('service', { status: 'ok', result: { name: '--help me' } }),
+    ...task('user', { status: 'ok', result: { name: 'ada' } }),
+    ...task('file', { status: 'skipped', result: { path: '/etc/e' } }),
+  ]
+  assert.deepEqual(told(lines).report.things, {
+    files: ['/etc/a', '/etc/b'],
+    units: ['web.service'],
+  })
+})
+
+test('what an earlier run has left is told on', () => {
+  const lines = [
+    { event: 'owed', handlers: ['restart'] },
+    { event: 'task', id: 't', name: 'Do it' },
+    { event: 'again', task: 't', command: true },
+  ]
+  assert.deepEqual(told(lines).events, [
+    { event: 'owed', handlers: ['restart'] },
+    { event: 'again', task: 'Do it', id: 't', command: true },
+  ])
+})
+
+test.run()

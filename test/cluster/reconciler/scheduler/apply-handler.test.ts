@@ -1,0 +1,291 @@
+// Goal: a coordinator has this machine do what it may, one thing after the other, and all of it
+// ends with the coordinator. Method: wires to a gate's socket, and shell scripts for units.
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Mux } from '../../../../agent/src/cluster/gate/mux.ts'
+import { type Head, LATER, type Lane } from '../../../../agent/src/cluster/gate/stream.ts'
+import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import { untoldFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
+import type { ActEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import {
+  answerActs,
+  type UnitPort,
+} from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
+import { Settled } from '../../../../agent/src/cluster/reconciler/scheduler/in-sync.ts'
+import { isAlive, processStamp } from '../../../../agent/src/shared/sys/process.ts'
+import { suite } from '../../../harness.ts'
+import { memberAt, openRoom, type Room, type TestGate, wireTo } from '../../gate/gates.ts'
+import { type HandClock, handClock } from '../../manual-clock.ts'
+
+const test = suite('cluster/reconciler/scheduler/apply-handler')
+
+const [FIRST, SECOND] = [72, 73].map((place) => memberAt(place).member.id) as [NodeId, NodeId]
+const BASIS = 'a'.repeat(64)
+
+const folder = mkdtempSync(join(tmpdir(), 'cluster-os-acting-'))
+const settled = new Settled()
+
+let room: Room
+let gate: TestGate
+let first: Mux
+let second: Mux
+/** What each unit does instead; `$*` are its words. */
+let script: string
+/** What was started and stopped, in order. */
+let done: string[]
+/** Of each that was started, whether journals are spared it. */
+let quiet: boolean[]
+let clock: HandClock
+let stop: UnitPort['stop']
+
+test.before(async () => {
+  room = await openRoom(71, 72, 73)
+  gate = await room.gate(71, { judge: () => undefined })
+  answerActs(gate.gate.calls, {
+    settled,
+    folder,
+    clock: {
+      now: () => clock.now(),
+      wall: () => clock.wall(),
+      after: (delayMs, callback) => clock.after(delayMs, callback),
+    },
+    command: (unit, words, isQuiet) => {
+      done.push(`start ${unit}`)
+      quiet.push(isQuiet === true)
+      return ['sh', '-c', script, ...words]
+    },
+    stop: (unit) => stop(unit),
+    secrets: {
+      take: (role, { value }, { isLent }) => {
+        done.push(`${role} ${isLent ? 'is lent' : 'keeps'} ${value.slice(0, 2)}`)
+      },
+      giveBack: () => undefined,
+    },
+    onLate: (role) => void done.push(`${role} has come to its end`),
+  })
+  ;[first, second] = [await wireTo(gate, FIRST), await wireTo(gate, SECOND)]
+})
+
+test.after(async () => {
+  for (const wire of [first, second]) wire.close()
+  await room.close()
+  rmSync(folder, { recursive: true })
+})
+
+test.before.each(() => {
+  script = 'echo "$0 $*"'
+  done = []
+  quiet = []
+  clock = handClock()
+  stop = (unit) => {
+    done.push(`stop ${unit}`)
+    return Promise.resolve()
+  }
+})
+
+function act(ask: Head = {}, wire = first, term = 1): Lane {
+  const coordinator = wire === second ? SECOND : FIRST
+  const token = { role: 'web', term, coordinator, certificate: '' }
+  return wire.open({ kind: 'act', token, play: 0, basis: BASIS, ...ask })
+}
+
+async function read(lane: Lane): Promise<string> {
+  let text = ''
+  for await (const chunk of lane) text += String(chunk)
+  return text
+}
+
+async function until(isSo: () => boolean): Promise<void> {
+  while (!isSo()) await new Promise(setImmediate)
+}
+
+const UNIT = 'cluster-os-act-web'
+
+test('a coordinator hears what the unit says, which has been told the play and its basis', async () => {
+  assert.equal(
+    await read(act({ play: 2, check: true })),
+    `act web --play 2 --basis ${BASIS} --check\n`,
+  )
+  assert.deepEqual(done, [`stop ${UNIT}`, `start ${UNIT}`])
+})
+
+test('its agent has the secret of the role before a unit starts, whose words do not tell it', async () => {
+  const secret = { value: 'c'.repeat(64), without: BASIS }
+  assert.equal(await read(act({ secret })), `act web --play 0 --basis ${BASIS}\n`)
+  assert.deepEqual(done, [`stop ${UNIT}`, 'web keeps cc', `start ${UNIT}`])
+  await read(act({ secret, check: true }))
+  assert.equal(done.at(-2), 'web is lent cc')
+})
+
+const WELL = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 3 } as const
+
+const saying = (event: ActEvent): string => `echo '${JSON.stringify(event)}'`
+
+test('journals hear of what follows a refusal, a failure, a rest or a drift', async () => {
+  const ends: ActEvent[] = [
+    { event: 'refused', reason: 'differs', message: 'another view' },
+    { ...WELL, failure: 'no disk' },
+    { event: 'settled', did: 'rested', isQuarantined: false, untilMs: 1, failure: 'no disk' },
+    WELL,
+    WELL,
+  ]
+  for (const end of ends) {
+    script = saying(end)
+    await read(act({ play: 8 }))
+  }
+  settled.forget('web')
+  await read(act({ play: 8 }))
+  assert.deepEqual(quiet, [false, false, false, false, true, false])
+})
+
+test('what came to its end before is gone through quietly, until it is by something else', async () => {
+  script = saying(WELL)
+  const other = 'b'.repeat(64)
+  for (const basis of [other, other, BASIS, BASIS]) await read(act({ basis, play: 7 }))
+  script = 'exit 3'
+  await read(act({ play: 7 })).catch(() => undefined)
+  await read(act({ play: 7 })).catch(() => undefined)
+  await read(act({ play: 7, check: true })).catch(() => undefined)
+  assert.deepEqual(quiet, [false, true, false, true, true, false, true])
+})
+
+test('a unit that fails is told with its last words', async () => {
+  script = 'echo no disk >&2; exit 3'
+  await assert.rejects(read(act()), { reason: 'failed', message: 'ended with 3: no disk' })
+})
+
+/** What a coordinator gone bad asks for. */
+const REFUSED: readonly [string, Head][] = [
+  ['a play below the first', { play: -1 }],
+  ['a play of 2^60', { play: 2 ** 60 }],
+  ['half a play', { play: 0.5 }],
+  ['a play that is a flag', { play: '0 --here' }],
+  ['no play', { play: null }],
+  ['a secret that is a template', { secret: { value: '{{ x }}', without: BASIS } }],
+  ['no basis', { basis: undefined }],
+  ['a basis that is a flag', { basis: `--here${'a'.repeat(58)}` }],
+  ['a basis with a second line', { basis: `${BASIS}\n` }],
+  ['a basis in a list', { basis: [BASIS] }],
+]
+
+for (const [what, ask] of REFUSED) {
+  test(`a coordinator that asks for ${what} has nothing started`, async () => {
+    await assert.rejects(read(act(ask)), { reason: 'unknown' })
+    assert.deepEqual(done, [])
+  })
+}
+
+test('changes are kept until a coordinator says that it has heard of them', async () => {
+  const untold = untoldFile(join(folder, 'web'), 0)
+  mkdirSync(join(folder, 'web'))
+  writeFileSync(untold, '')
+  await read(act().end())
+  await read(act({ check: true }).end('heard\n'))
+  const silent = act().resume()
+  while (!silent.readableEnded) await clock.pass(1000).then(() => new Promise(setImmediate))
+  assert.ok(existsSync(untold))
+  await read(act().end('heard\n'))
+  assert.ok(!existsSync(untold))
+})
+
+test('changes of a visit that was cut off ask for another, where none comes by itself', async () => {
+  const untold = untoldFile(join(folder, 'web'), 0)
+  script = `mkdir -p ${folder}/web; touch ${untold}; echo here; exec sleep 1000`
+  const wire = await wireTo(gate, FIRST)
+  await once(act({}, wire), 'readable')
+  wire.close()
+  while (done.length < 4) await clock.pass(1000).then(() => new Promise(setImmediate))
+  rmSync(untold)
+  assert.deepEqual(done.slice(2), [`stop ${UNIT}`, 'web has come to its end'])
+})
+
+test('with its coordinator the unit goes too', async () => {
+  script = 'echo here; exec sleep 1000'
+  const wire = await wireTo(gate, FIRST)
+  await act({}, wire).answer
+  assert.deepEqual(done, [`stop ${UNIT}`, `start ${UNIT}`])
+  wire.close()
+  await until(() => done.length > 2)
+  assert.deepEqual(done.slice(2), [`stop ${UNIT}`])
+})
+
+test('a unit is stopped once nobody can start it any more', async () => {
+  const pid = join(folder, 'pid')
+  script = `echo $$ > ${pid}; echo here; exec sleep 1000`
+  const wire = await wireTo(gate, FIRST)
+  const lane = act({}, wire)
+  await lane.answer
+  await once(lane, 'readable')
+  const stamp = processStamp(Number(readFileSync(pid, 'utf8')))
+  stop = async () => void done.push(isAlive(stamp ?? '') ? 'still starting' : 'stopped')
+  wire.close()
+  await until(() => done.length > 2)
+  assert.ok(stamp !== undefined)
+  assert.deepEqual(done.slice(2), ['stopped'])
+})
+
+test('a coordinator that never reads has its unit stopped after a minute', async () => {
+  script = 'while echo 0123456789012345678901234567890123456789; do :; done'
+  const lane = act()
+  await lane.answer
+  while (done.length < 3) {
+    await clock.pass(1000)
+    await new Promise(setImmediate)
+  }
+  assert.ok(clock.now() >= 60_000)
+  await assert.rejects(read(lane), { reason: 'slow' })
+})
+
+test('what its coordinator does not wait for goes on, keeps others out, and is told at its end', async () => {
+  const fifo = join(folder, 'fifo')
+  execFileSync('mkfifo', [fifo])
+  script = `echo here; read go < ${fifo}; echo there`
+  const left = act()
+  await left.answer
+  left.refuse(LATER)
+  await until(() => left.destroyed)
+  for (const term of [1, 2]) {
+    await assert.rejects(act({}, first, term).answer, { reason: 'working' })
+  }
+  assert.deepEqual(done.slice(2), [])
+  writeFileSync(fifo, 'go\n')
+  await until(() => done.length > 2)
+  assert.deepEqual(done.slice(2), ['web has come to its end'])
+})
+
+test('what an older coordinator did not wait for ends with its term', async () => {
+  script = 'echo here; exec sleep 1000'
+  const left = act()
+  await left.answer
+  left.refuse(LATER)
+  await until(() => left.destroyed)
+  script = 'echo next'
+  assert.equal(await read(act({}, second, 2)), 'next\n')
+  assert.deepEqual(done.slice(2), [`stop ${UNIT}`, `stop ${UNIT}`, `start ${UNIT}`])
+})
+
+test('what an older coordinator had begun is over before the next one begins', async () => {
+  script = 'echo here; exec sleep 1000'
+  const older = act()
+  await older.answer
+  const stopping = Promise.withResolvers<void>()
+  stop = (unit) => {
+    done.push(`stop ${unit}`)
+    return stopping.promise
+  }
+  const newer = act({}, second, 2)
+  await assert.rejects(read(older), { reason: 'fenced' })
+  await until(() => done.length > 2)
+  for (let turn = 0; turn < 50; turn++) await new Promise(setImmediate)
+  assert.deepEqual(done.slice(2), [`stop ${UNIT}`])
+  script = 'echo next'
+  stopping.resolve()
+  assert.equal(await read(newer), 'next\n')
+  assert.deepEqual(done.slice(2), [`stop ${UNIT}`, `stop ${UNIT}`, `start ${UNIT}`])
+})
+
+test.run()

@@ -1,0 +1,168 @@
+// Goal: a tunnel goes to the address of a member that this machine has a network for, and stays
+// there while nothing changes. Method: the program behind cos0.service, with files of a test, and
+// `ip` and `wg` that say what they are to. Not here: real tunnels (test/lab/mesh.test.ts).
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { suite } from '../../../harness.ts'
+
+const test = suite('cluster/services/mesh/cos0mesh')
+
+const SOURCE = resolve(import.meta.dirname, '../../../../tasks/wireguard/cos0-mesh')
+
+const folder = mkdtempSync(join(tmpdir(), 'cos0mesh-'))
+const at = (name: string): string => join(folder, name)
+test.after(() => rmSync(folder, { recursive: true }))
+
+function program(name: string, script: string): void {
+  writeFileSync(at(name), `#!/bin/sh\n${script}\n`)
+  chmodSync(at(name), 0o755)
+}
+
+program(
+  'cos0-mesh',
+  readFileSync(SOURCE, 'utf8')
+    .replace('/etc/cluster-os/wireguard', folder)
+    .replace('/run/cos0.endpoints', at('told')),
+)
+// The tunnels: a heard one, whose addresses are right.
+program(
+  'wg',
+  `case "$*" in
+  *latest-handshakes) echo "A $(date +%s)"; tail -n +2 ${at('dump')} 2>&- | cut -f 1,5;;
+  *dump) cat ${at('dump')};;
+  *allowed-ips) printf 'A\\t10.77.0.1/32\\nB\\t10.77.0.2/32\\n';;
+  *listen-port) echo 51820;;
+  set*) echo "$*" >${at('set')};;
+esac`,
+)
+
+/** What the system says of a way to an address, and of its neighbours on a link. */
+function setNetwork(routes: Readonly<Record<string, string>>, neighbours = ''): void {
+  const cases = Object.entries(routes).map(([host, way]) => `*' ${host}') echo "${host} ${way}";;`)
+  const answers = `while read -r asked; do case "$asked" in ${cases.join(' ')} esac; done`
+  const others = `*neigh*) printf "${neighbours}";; *address*) cat ${at('addresses')};;`
+  program('ip', `case "$*" in *batch*) ${answers};; ${others} esac`)
+  writeFileSync(at('addresses'), '3: cos0 inet 10.77.0.9/32\n3: cos0 inet6 fd00::9/128\n')
+}
+
+/** Members by their keys, with their places. */
+function setPeers(peers: Readonly<Record<string, readonly string[]>>): void {
+  const stanzas = Object.entries(peers).map(([key, places], at) => {
+    const lines = places.map((place, at) => {
+      const host = place.includes(':') ? `[${place}]` : place
+      return `${at === 0 ? '' : '# '}Endpoint = ${host}:51820`
+    })
+    return `[Peer]\nPublicKey = ${key}\n${lines.join('\n')}\nAllowedIPs = 10.77.0.${at + 1}/32\n`
+  })
+  writeFileSync(at('cos0.conf'), `[Interface]\nListenPort = 51820\n\n${stanzas.join('\n')}`)
+}
+
+function call(word: string): string {
+  const env = { ...process.env, PATH: `${folder}:${process.env['PATH']}` }
+  const { status, stdout, stderr } = spawnSync(at('cos0-mesh'), [word], { env, encoding: 'utf8' })
+  assert.equal(status, 0, stderr)
+  return stdout
+}
+
+/** Where the peers are told to be. */
+function placesTold(): string[] {
+  call('reload')
+  return readFileSync(at('told'), 'utf8').trim().split('\n')
+}
+
+const ROUTED = 'via 10.0.0.1 dev eth0 src 10.0.0.9'
+const NEAR = 'dev eth1 src 10.2.0.9'
+
+test('a tunnel goes to the first address on a network of this machine, or else to the first', () => {
+  setPeers({ A: ['10.1.0.5', '10.2.0.5'], B: ['10.1.0.6', '10.3.0.6'] })
+  setNetwork({ '10.1.0.5': ROUTED, '10.2.0.5': NEAR, '10.1.0.6': ROUTED })
+  assert.deepEqual(placesTold(), ['A 10.2.0.5:51820', 'B 10.1.0.6:51820'])
+  assert.match(readFileSync(at('set'), 'utf8'), /peer A .*endpoint 10\.2\.0\.5:51820.* peer B /)
+  assert.equal(call('differences'), '')
+  setNetwork({ '10.1.0.5': NEAR, '10.2.0.5': NEAR })
+  assert.equal(call('differences'), 'A 10.1.0.5:51820\nA 10.2.0.5:51820\n')
+  assert.deepEqual(placesTold(), ['A 10.1.0.5:51820', 'B 10.1.0.6:51820'])
+})
+
+test('a peer that only the file has, or only the interface, is a difference', () => {
+  setPeers({ A: ['10.1.0.5'], C: ['10.1.0.7'] })
+  setNetwork({})
+  placesTold()
+  const differences = call('differences').trim().split('\n')
+  assert.deepEqual(differences.toSorted(), ['B 10.77.0.2/32', 'C 10.77.0.2/32'])
+})
+
+test('an interface that is gone, or lacks one of its addresses, is a difference', () => {
+  setPeers({ A: ['10.1.0.5'], B: ['10.1.0.6'] })
+  setNetwork({})
+  placesTold()
+  for (const left of ['', '3: cos0 inet 10.77.0.9/32\n', '3: cos0 inet6 fd00::9/128\n']) {
+    writeFileSync(at('addresses'), left)
+    assert.equal(call('differences'), 'cos0 is gone, down or without its addresses\n')
+  }
+})
+
+test('an address of one link has the interface by which it was heard, and keeps it', () => {
+  setPeers({ A: ['fe80::5'], B: ['fd00::6', 'fe80::6'] })
+  // The system names some interface for such an address, whether it is there or not.
+  setNetwork({ 'fe80::5': 'from :: dev eth0 proto kernel' })
+  assert.deepEqual(placesTold(), ['B [fd00::6]:51820'])
+  setNetwork({ 'fd00::6': 'from :: dev eth0 proto kernel' }, 'fe80::5 dev lo lladdr 02:00 STALE\\n')
+  assert.deepEqual(placesTold(), ['A [fe80::5%lo]:51820', 'B [fd00::6]:51820'])
+  setNetwork({ 'fd00::6': 'from :: dev eth0 proto kernel' })
+  assert.equal(call('differences'), '')
+  // One that was unplugged is no way any more.
+  writeFileSync(at('told'), 'A [fe80::5%gone0]:51820\nB [fd00::6]:51820\n')
+  assert.deepEqual(placesTold(), ['B [fd00::6]:51820'])
+})
+
+test('who was heard stays where it spoke until its place is another', () => {
+  setPeers({ A: ['10.1.0.5'], B: ['node-b'] })
+  setNetwork({})
+  assert.deepEqual(placesTold(), ['A 10.1.0.5:51820', 'B node-b:51820'])
+  call('reload')
+  const words = readFileSync(at('set'), 'utf8')
+  assert.doesNotMatch(words, /endpoint 10\.1/)
+  assert.match(words, /endpoint node-b:51820/)
+})
+
+test('routes that lack or are too many are told in one go, and the others not at all', () => {
+  setPeers({ A: ['10.1.0.5'], B: ['10.1.0.6'] })
+  program(
+    'ip',
+    `case "$*" in
+  '-4 route show'*) printf '10.77.0.1 scope link\\n10.77.0.9 scope link\\n';;
+  '-6 route show'*) echo 'fd00::9 metric 1024';;
+  '-batch -') sort >>${at('routed')};;
+esac`,
+  )
+  writeFileSync(at('routed'), '')
+  call('reload')
+  const told = ['del 10.77.0.9', 'del fd00::9', 'replace 10.77.0.2']
+  const lines = told.map((words) => `route ${words} dev cos0 proto static\n`)
+  assert.equal(readFileSync(at('routed'), 'utf8'), lines.join(''))
+})
+
+/** A line of `wg show cos0 dump`. */
+const peer = (key: string, shakenAt: number, heardBytes: number): string =>
+  `${key} (none) 10.1.0.5:7 10.77.0.1/32,fd00::1/128 ${shakenAt} ${heardBytes} 148 25`
+
+test('of two whose greetings have crossed the one with the lesser key greets again at once', () => {
+  setPeers({})
+  setNetwork({})
+  // This machine is B. C has crossed it, and so has A; D is not there, and E is well.
+  const peers = [peer('A', 0, 148), peer('C', 0, 148), peer('D', 0, 0), peer('E', 9, 180)]
+  writeFileSync(at('dump'), ['secret B 51820 off', ...peers, ''].join('\n').replaceAll(' ', '\t'))
+  call('reload')
+  rmSync(at('dump'))
+  assert.equal(
+    readFileSync(at('set'), 'utf8'),
+    'set cos0 peer C remove peer C endpoint 10.1.0.5:7 allowed-ips 10.77.0.1/32,fd00::1/128 ' +
+      'persistent-keepalive 25\n',
+  )
+})
+
+test.run()

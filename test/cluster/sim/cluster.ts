@@ -1,0 +1,236 @@
+// The keys and papers of a simulated cluster: a root, an operator, a seed, and machines that were
+// installed by it. Not here: what the machines do (world.ts).
+
+import { Gossip } from '../../../agent/src/cluster/gossip/core.ts'
+import { placesOfMembers } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
+import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import type { Moment } from '../../../agent/src/cluster/gossip/state/types.ts'
+import { bytesOfPapers, papersIn } from '../../../agent/src/cluster/identity/files/node-store.ts'
+import { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import { bytesOfPlaces, Memory, placesIn } from '../../../agent/src/cluster/node/peer-cache.ts'
+import type { Suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
+import type { Address } from '../../../agent/src/cluster/protocol/encoding/address.ts'
+import { type NodeId, nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import {
+  type AdmissionStatement,
+  type DelegationStatement,
+  makeStatement,
+  type OperatorStatement,
+} from '../../../agent/src/cluster/protocol/statement.ts'
+import type { Clock } from '../../../agent/src/shared/sys/clock.ts'
+import { PowerCut, SimDisk, type Unsynced } from './disk.ts'
+import { publicHalf } from './suite.ts'
+
+/** What a start finds. */
+export interface Disk {
+  boot: number
+  /** How often a copy of it from before has been put in its place. */
+  rollbacks?: number
+  statements: AdmissionStatement[]
+  /** Where members were, as the agent remembers it from one start to the next. */
+  peers: readonly Address[]
+}
+
+export interface Machine {
+  readonly id: NodeId
+  readonly seed: Uint8Array
+  readonly gossipSecret: Uint8Array
+  readonly gossipKey: Uint8Array
+  readonly disk: Disk
+  /** Where all of it lies, in the files that the agent has. */
+  readonly files: SimDisk
+}
+
+interface StartOptions {
+  readonly suite: Suite
+  readonly hints: readonly Address[]
+  readonly dice: Dice
+  readonly moment: Moment
+  readonly keepsSalt: boolean
+  readonly deadRememberedMs: number | undefined
+  /** Of the process: nothing comes of it after its end. */
+  readonly clock: Pick<Clock, 'now' | 'after'>
+}
+
+export interface Cluster {
+  readonly machines: readonly Machine[]
+  readonly clusterId: Uint8Array
+  readonly discoverySecret: Uint8Array
+  /** For those who forge papers. */
+  readonly papers: Papers
+  /** What the newest process of a machine has of admission. */
+  bookOf(machine: Machine): Book | undefined
+  /** What that process keeps for the next one. */
+  memoryOf(machine: Machine): Memory | undefined
+  start(machine: Machine, options: StartOptions): Gossip
+}
+
+const WEEK_S = 7 * 86_400
+
+export function makeCluster(
+  nodes: number,
+  seed: number,
+  suite: Suite,
+  dateS: number,
+  unsynced?: Unsynced,
+): Cluster {
+  const dice = new Dice(seed ^ 0xc105)
+  const root = bytes(dice, 32)
+  const clusterId = publicHalf(root)
+  const discoverySecret = bytes(dice, 32)
+  const papers = papersOf(dice, root, clusterId, suite, dateS)
+  const machines = Array.from({ length: nodes }, () => machineOf(dice, papers, suite, unsynced))
+  const books = new Map<NodeId, Book>()
+  const memories = new Map<Machine, Memory>()
+  return {
+    machines,
+    clusterId,
+    discoverySecret,
+    papers,
+    bookOf: ({ id }) => books.get(id),
+    memoryOf: (machine) => memories.get(machine),
+    start(machine, { hints, dice: chance, moment, keepsSalt, deadRememberedMs, clock }) {
+      machine.disk.boot++
+      const salt = bytes(chance, 16)
+      const book = new Book({
+        clusterId,
+        self: machine.id,
+        suite,
+        held: machine.disk.statements,
+        isKey: () => true,
+      })
+      books.set(machine.id, book)
+      const gossip = new Gossip(
+        {
+          suite,
+          clusterId,
+          discoverySecret,
+          nodeId: machine.id,
+          gossipSecret: machine.gossipSecret,
+          gossipKey: machine.gossipKey,
+          salt: keepsSalt ? machine.seed.slice(0, 16) : salt,
+          boot: machine.disk.boot,
+          seed: chance.next(),
+          hints,
+          particulars: { roles: [] },
+          book,
+          ...(deadRememberedMs === undefined ? {} : { deadRememberedMs }),
+          sign: (message) => suite.sign(machine.seed, message),
+        },
+        moment,
+      )
+      memories.set(machine, new Memory(clock, () => keep(machine.disk, book, gossip), fail))
+      return gossip
+    },
+  }
+}
+
+/** With nobody there what was known before stays, as in the agent. */
+function keep(disk: Disk, book: Book, { roster }: Gossip): void {
+  try {
+    disk.statements = [...book.statements()]
+    const peers = placesOfMembers(roster)
+    if (peers.length > 0) disk.peers = peers
+  } catch (error) {
+    // Who cut it ends the process.
+    if (!(error instanceof PowerCut)) throw error
+  }
+}
+
+function fail(line: string): never {
+  throw new Error(line)
+}
+
+type Admit = (id: NodeId) => AdmissionStatement[]
+
+export interface Papers {
+  readonly admit: Admit
+  readonly root: Uint8Array
+  readonly operatorSecret: Uint8Array
+  readonly admissionSecret: Uint8Array
+  readonly operator: OperatorStatement
+  readonly delegation: DelegationStatement
+}
+
+/** An operator of the root, and by him a seed of a week that gives nodes their certificates. */
+function papersOf(
+  dice: Dice,
+  root: Uint8Array,
+  clusterId: Uint8Array,
+  suite: Suite,
+  dateS: number,
+): Papers {
+  const [operatorSecret, admissionSecret] = [bytes(dice, 32), bytes(dice, 32)]
+  const signer = (secret: Uint8Array) => ({
+    clusterId,
+    sign: (message: Uint8Array) => suite.sign(secret, message),
+  })
+  const dates = { notBefore: dateS - WEEK_S, notAfter: dateS + WEEK_S }
+  const operator = makeStatement(
+    'operator',
+    { operatorKey: publicHalf(operatorSecret), ...dates, name: 'operator' },
+    signer(root),
+    suite,
+  )
+  const delegation = makeStatement(
+    'delegation',
+    {
+      admissionKey: publicHalf(admissionSecret),
+      operator: operator.digest,
+      ...dates,
+      mayCoordinate: true,
+      mostJoins: 0,
+      mostCoordinators: 0,
+      expectedMembers: 1,
+      roles: [],
+      name: 'seed',
+    },
+    signer(operatorSecret),
+    suite,
+  )
+  const admit: Admit = (nodeId) => {
+    const body = { nodeId, delegation: delegation.digest, mayCoordinate: true }
+    const certificate = makeStatement('certificate', body, signer(admissionSecret), suite)
+    return [operator, delegation, certificate]
+  }
+  return { admit, root, operatorSecret, admissionSecret, operator, delegation }
+}
+
+function machineOf(dice: Dice, { admit }: Papers, suite: Suite, unsynced?: Unsynced): Machine {
+  const seed = bytes(dice, 32)
+  const gossipSecret = bytes(dice, 32)
+  const id = nodeIdOf(publicHalf(seed))
+  const files = new SimDisk(unsynced)
+  files.write('papers', bytesOfPapers(admit(id)))
+  return {
+    id,
+    seed,
+    gossipSecret,
+    gossipKey: publicHalf(gossipSecret),
+    files,
+    disk: {
+      get statements() {
+        return papersIn(files.read('papers'), suite)
+      },
+      set statements(statements) {
+        files.write('papers', bytesOfPapers(statements))
+      },
+      get peers() {
+        return placesIn(files.read('peers'))
+      },
+      set peers(peers) {
+        files.write('peers', bytesOfPlaces(peers))
+      },
+      get boot() {
+        return Number(Buffer.from(files.read('boot') ?? []).toString())
+      },
+      set boot(boot) {
+        files.write('boot', Buffer.from(String(boot)))
+      },
+    },
+  }
+}
+
+function bytes(dice: Dice, length: number): Uint8Array {
+  return Uint8Array.from({ length }, () => dice.below(256))
+}

@@ -1,0 +1,118 @@
+// What a large cluster's members learn of each other, and how fast: as the benchmark beside serf
+// asks of real processes, of more than a machine has room for. Not here: more than
+// some thousand members (shared.ts).
+import { quantile } from '../../quantile.ts'
+import { tellTried } from '../../tried.ts'
+import { deathsIn, sentBytes } from './loss.ts'
+import type { SimNode } from './node.ts'
+import { World } from './world.ts'
+
+export interface LargeTrial {
+  readonly seed: number
+  readonly nodes: number
+  readonly changes: number
+  readonly crashes: number
+}
+
+/** Milliseconds of simulated time, and bytes with headers. */
+export interface Large {
+  readonly joinedMs: number
+  readonly changeP99Ms: number
+  readonly crashP50Ms: number
+  readonly halfKilledMs: number
+  readonly bytesPerSecond: number
+  /** In the idle minute, by each that holds a living one dead. */
+  readonly falseDeaths: number
+}
+
+const ALWAYS = { bytesPerSecond: 230, falseDeaths: 0 }
+/** What is wanted of up to so many members. */
+const GOALS: readonly (readonly [members: number, most: Partial<Large>])[] = [
+  [10, { ...ALWAYS, changeP99Ms: 100, crashP50Ms: 4000, halfKilledMs: 8000 }],
+  [100, { ...ALWAYS, changeP99Ms: 250, crashP50Ms: 5500, halfKilledMs: 14_000 }],
+  [1000, { ...ALWAYS, changeP99Ms: 500, crashP50Ms: 7000, halfKilledMs: 20_000 }],
+  [10_000, { ...ALWAYS, changeP99Ms: 800, crashP50Ms: 10_000, bytesPerSecond: 250 }],
+]
+
+/** Tells a campaign what was found of so many members, and who asks what is above the goals. */
+export function judge(nodes: number, found: Partial<Large>): string[] {
+  const most: Partial<Large> = GOALS.find(([members]) => members >= nodes)?.[1] ?? ALWAYS
+  const figures = Object.entries(found)
+  const missed = figures.filter(
+    ([name, value]) => !(value <= (most[name as keyof Large] ?? Number.POSITIVE_INFINITY)),
+  )
+  const rounded = figures.map(([name, value]) => [name, Math.round(value)])
+  tellTried({ nodes, failures: missed.length, ...Object.fromEntries(rounded) })
+  return missed.map(([name, value]) => `${name} ${value}`)
+}
+
+const STARTS_EVERY_MS = 20
+const IDLE_MS = 60_000
+const STEP_MS = 10
+const LIMIT_MS = 600_000
+
+export function runLarge({ seed, nodes, changes, crashes }: LargeTrial): Large {
+  const world = new World({ seed, nodes, forgetsNonces: true })
+  for (const node of world.nodes) {
+    world.at(node.index * STARTS_EVERY_MS, () => world.start(node))
+  }
+  const joinedMs = passUntil(world, () => world.nodes.every((one) => known(one) === nodes - 1))
+  // Papers are signed for a while after.
+  world.run(world.nowMs + 120_000 + 150 * nodes)
+  const idle = passIdle(world)
+  const changeMs = Array.from({ length: changes }, (_, at) => change(world, at))
+  const crashMs = Array.from({ length: crashes }, () => kill(world, 1))
+  const halfKilledMs = kill(world, Math.floor(living(world).length / 2))
+  return {
+    joinedMs,
+    changeP99Ms: quantile(changeMs, 0.99),
+    crashP50Ms: quantile(crashMs, 0.5),
+    halfKilledMs,
+    ...idle,
+  }
+}
+
+const living = ({ nodes }: World): SimNode[] => nodes.filter(({ gossip }) => gossip !== undefined)
+
+const known = ({ gossip }: SimNode): number => gossip?.roster.living().length ?? 0
+
+function passIdle(world: World): Pick<Large, 'bytesPerSecond' | 'falseDeaths'> {
+  const before = sentBytes(world)
+  world.observed.length = 0
+  world.run(world.nowMs + IDLE_MS)
+  const falseDeaths = deathsIn(world)
+  const bytesPerSecond = (sentBytes(world) - before) / world.nodes.length / (IDLE_MS / 1000)
+  return { bytesPerSecond, falseDeaths }
+}
+
+/** Until all others know what one tells anew of itself. */
+function change(world: World, at: number): number {
+  const [subject] = world.dice.pick(living(world), 1)
+  if (subject === undefined) return Number.NaN
+  const roles = [`r${at}`]
+  world.input(subject, { kind: 'publish', particulars: { roles } })
+  const knows = ({ gossip }: SimNode): boolean =>
+    gossip?.roster.get(subject.id)?.record.body.roles[0] === roles[0]
+  const tookMs = passUntil(world, () => living(world).every(knows))
+  world.run(world.nowMs + 1000)
+  return tookMs
+}
+
+/** Until all that live hold dead whoever is killed now. */
+function kill(world: World, count: number): number {
+  for (const node of world.dice.pick(living(world), count)) world.kill(node)
+  const left = living(world)
+  const tookMs = passUntil(world, () => left.every((one) => known(one) === left.length - 1))
+  world.run(world.nowMs + 2000)
+  return tookMs
+}
+
+/** Simulated milliseconds that it took. */
+function passUntil(world: World, isDone: () => boolean): number {
+  const startMs = world.nowMs
+  while (!isDone()) {
+    if (world.nowMs - startMs > LIMIT_MS) return Number.POSITIVE_INFINITY
+    world.run(world.nowMs + STEP_MS)
+  }
+  return world.nowMs - startMs
+}

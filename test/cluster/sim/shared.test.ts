@@ -1,0 +1,28 @@
+// Goal: a cluster of more members than whole nodes have room for is as quick as the goals want, and
+// as quiet. Method: members that share a table; NODES says how many, a thousand and ten thousand in
+// the campaigns.
+import assert from 'node:assert/strict'
+import { suite } from '../../harness.ts'
+import { seed } from '../../seed.ts'
+import { judge, runLarge } from './large.ts'
+import { runShared } from './shared.ts'
+
+const NODES = Number(process.env['NODES'] ?? 300)
+
+const test = suite('cluster/sim/shared', { timeoutMs: 10_800_000 })
+
+test(`${NODES} members that share a table hear of changes and deaths in time`, () => {
+  const found = runShared({ seed, nodes: NODES, changes: 10, crashes: 5 })
+  assert.deepEqual(judge(NODES, found), [])
+})
+
+test('members that share a table are as quick and as quiet as whole nodes', () => {
+  const trial = { seed, nodes: 20, changes: 10, crashes: 5 }
+  const [whole, shared] = [runLarge(trial), runShared(trial)]
+  const told = JSON.stringify([whole, shared])
+  for (const name of ['changeP99Ms', 'crashP50Ms', 'bytesPerSecond'] as const) {
+    assert.ok(shared[name] < 1.5 * whole[name] && whole[name] < 1.5 * shared[name], told)
+  }
+})
+
+test.run()

@@ -1,0 +1,319 @@
+// News and deaths among more members than there is room for as whole nodes, each of which holds all
+// others: here one table serves all, and a node has its own view of one member alone. Rumours,
+// probes and accusations are the product's; each node is among those that it asks. Not here:
+// joining, repair and papers (large.ts).
+
+import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
+import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
+import { Graves } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
+import { Intake, type Parts } from '../../../agent/src/cluster/gossip/merge.ts'
+import { Rumours } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
+import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { Self } from '../../../agent/src/cluster/gossip/state/local-record.ts'
+import {
+  compareRecords,
+  isHere,
+  type Member,
+  Roster,
+} from '../../../agent/src/cluster/gossip/state/member-table.ts'
+import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import type { Runtime } from '../../../agent/src/cluster/gossip/state/runtime.ts'
+import { Agenda } from '../../../agent/src/cluster/gossip/state/timers.ts'
+import {
+  DATAGRAM_MAX_BYTES,
+  PLAIN_MAX_BYTES,
+} from '../../../agent/src/cluster/protocol/datagram.ts'
+import type { NodeId, ShortId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import { encodeMessages, type Message } from '../../../agent/src/cluster/protocol/message.ts'
+import type { RecordStatement } from '../../../agent/src/cluster/protocol/statement.ts'
+import { quantile } from '../../quantile.ts'
+import { type Machine, makeCluster } from './cluster.ts'
+import type { Large, LargeTrial } from './large.ts'
+import { Network, QUIET } from './network.ts'
+import { Queue } from './queue.ts'
+import { simSuite } from './suite.ts'
+import { HEADERS_BYTES, START_S } from './world.ts'
+
+export type Shared = Omit<Large, 'joinedMs' | 'halfKilledMs'>
+
+/** All have probed enough to know how long answers take. */
+const SETTLING_MS = 20_000
+const IDLE_MS = 20_000
+const STEP_MS = 10
+const LIMIT_MS = 60_000
+const SEALING_BYTES = DATAGRAM_MAX_BYTES - PLAIN_MAX_BYTES.pair + HEADERS_BYTES
+
+/** The one table, but for a member that this node has a view of its own of. */
+class View extends Roster {
+  readonly #table: Roster
+  readonly #self: NodeId
+  #own: Member | undefined
+
+  constructor(self: NodeId, table: Roster) {
+    super(self, simSuite)
+    this.#self = self
+    this.#table = table
+  }
+
+  /** From now on what others hold of this one is theirs. */
+  watch({ id }: Member): void {
+    const held = this.#table.get(id) as Member
+    this.#own = { ...held, isSelf: id === this.#self }
+  }
+
+  override get(id: NodeId): Member | undefined {
+    return this.#own?.id === id ? this.#own : this.#table.get(id)
+  }
+
+  override byShort(short: ShortId): Member | undefined {
+    return this.#own?.short === short ? this.#own : this.#table.byShort(short)
+  }
+
+  override living(): readonly Member[] {
+    return this.#table.living()
+  }
+
+  override count(): number {
+    return this.#table.count()
+  }
+
+  override setAgreed(member: Member, agreed: Member['agreed']): void {
+    member.agreed = agreed
+  }
+
+  override setLoneDead(member: Member, isDead: boolean): void {
+    member.isLoneDead = isDead
+  }
+}
+
+interface Peer {
+  readonly self: Self
+  readonly view: View
+  readonly agenda: Agenda
+  readonly pace: Pace
+  readonly rumours: Rumours
+  readonly prober: Prober
+  readonly suspicions: Suspicions
+  readonly intake: Intake
+  wakeMs: number
+  isGone: boolean
+}
+
+/** What `runLarge` tells of whole nodes, of as many as one likes. */
+export function runShared({ seed, nodes, changes, crashes }: LargeTrial): Shared {
+  const table = new SharedTable(nodes, seed)
+  table.run(SETTLING_MS)
+  const before = table.sentBytes
+  table.run(IDLE_MS)
+  const bytesPerSecond = (table.sentBytes - before) / nodes / (IDLE_MS / 1000)
+  const changeMs = Array.from({ length: changes }, (_, at) => {
+    const tookMs = table.change(`r${at}`)
+    table.run(1000)
+    return tookMs
+  })
+  const crashMs = Array.from({ length: crashes }, () => {
+    const tookMs = table.crash()
+    table.run(2000)
+    return tookMs
+  })
+  return {
+    changeP99Ms: quantile(changeMs, 0.99),
+    crashP50Ms: quantile(crashMs, 0.5),
+    bytesPerSecond,
+    falseDeaths: table.falseDeaths,
+  }
+}
+
+class SharedTable {
+  sentBytes = 0
+  /** Living members that were accused: here they cannot answer. */
+  falseDeaths = 0
+  readonly #dice: Dice
+  readonly #queue = new Queue()
+  readonly #network: Network
+  readonly #moment = { nowMs: 0, dateS: START_S }
+  readonly #table: Roster
+  readonly #peers: readonly Peer[]
+  readonly #byId: ReadonlyMap<NodeId, Peer>
+  readonly #clusterId: Uint8Array
+
+  constructor(nodes: number, seed: number) {
+    this.#dice = new Dice(seed)
+    this.#network = new Network(QUIET, new Dice(this.#dice.next()))
+    const cluster = makeCluster(nodes, seed, simSuite, START_S)
+    this.#clusterId = cluster.clusterId
+    // Of nobody who is in it.
+    this.#table = new Roster('', simSuite)
+    this.#peers = cluster.machines.map((machine) => this.#peer(machine))
+    this.#byId = new Map(this.#peers.map((peer) => [peer.self.id, peer]))
+    for (const peer of this.#peers) this.#do(peer, () => peer.prober.start())
+  }
+
+  run(ms: number): void {
+    this.#queue.run(this.#moment.nowMs + ms, this.#moment)
+  }
+
+  /** One tells something new of itself; milliseconds until all know. */
+  change(role: string): number {
+    const { subject, others } = this.#draw()
+    subject.self.setParticulars({ ...subject.self.particulars, roles: [role] })
+    const { record } = subject.self
+    this.#do(subject, () => subject.rumours.add(record))
+    const knows = ({ view }: Peer): boolean => view.get(subject.self.id)?.record === record
+    const tookMs = this.#passUntil(() => others.every(knows))
+    this.#table.merge(record)
+    return tookMs
+  }
+
+  /** One is gone; milliseconds until all hold it dead. */
+  crash(): number {
+    const { subject, others } = this.#draw()
+    subject.isGone = true
+    const isKnown = ({ view }: Peer): boolean => !isHere(view.get(subject.self.id) as Member)
+    const tookMs = this.#passUntil(() => others.every(isKnown))
+    this.#table.setAgreed(this.#table.get(subject.self.id) as Member, 'dead')
+    return tookMs
+  }
+
+  /** Somebody whom all others have a view of their own of. */
+  #draw(): { readonly subject: Peer; readonly others: readonly Peer[] } {
+    const living = this.#peers.filter(({ isGone }) => !isGone)
+    const [subject] = this.#dice.pick(living, 1)
+    if (subject === undefined) throw new Error('nobody is left')
+    const member = this.#table.get(subject.self.id) as Member
+    for (const { view } of living) view.watch(member)
+    return { subject, others: living.filter((peer) => peer !== subject) }
+  }
+
+  #passUntil(isDone: () => boolean): number {
+    const startMs = this.#moment.nowMs
+    while (!isDone()) {
+      // There is no repair here: what has missed somebody stays unknown.
+      if (this.#moment.nowMs - startMs > LIMIT_MS) return Number.POSITIVE_INFINITY
+      this.run(STEP_MS)
+    }
+    return this.#moment.nowMs - startMs
+  }
+
+  #peer(machine: Machine): Peer {
+    const signer = {
+      clusterId: this.#clusterId,
+      sign: (message: Uint8Array) => simSuite.sign(machine.seed, message),
+    }
+    const { id: nodeId, gossipKey } = machine
+    const salt = machine.seed.slice(0, 16)
+    const options = { ...signer, nodeId, gossipKey, salt, boot: 1, particulars: { roles: [] } }
+    const self = new Self(options, simSuite)
+    this.#table.merge(self.record)
+    const agenda = new Agenda()
+    const view = new View(nodeId, this.#table)
+    const runtime: Runtime = {
+      suite: simSuite,
+      dice: new Dice(this.#dice.next()),
+      agenda,
+      moment: this.#moment,
+      emit: ignored,
+      ignore: ignored,
+      tell: (member, messages) => this.#send(peer, member, messages),
+    }
+    const pace = new Pace()
+    const storm = new Storm(runtime, view)
+    const rumours = new Rumours(runtime, view, storm)
+    const suspicions = new Suspicions(runtime, view, pace, storm, nodeId, {
+      dateS: () => START_S,
+      confirm: (member) => prober.confirm(member),
+      died: ignored,
+      changed: ignored,
+    })
+    const prober = new Prober(runtime, view, pace, storm, {
+      hello: ignored,
+      accuse: (member) => {
+        if (this.#byId.get(member.id)?.isGone !== true) this.falseDeaths++
+        else intake.accuse(member)
+      },
+      view: () => 0n,
+    })
+    const admission = { dateS: START_S, isMember: () => true }
+    const graves = new Graves(runtime, suspicions, options, () => START_S)
+    const parts = { runtime, signer, self, roster: view, admission, rumours, suspicions, graves }
+    // Accusations of who is gone need no more of it: nobody answers them.
+    const intake = new Intake(parts as unknown as Parts)
+    const peer: Peer = {
+      self,
+      view,
+      agenda,
+      pace,
+      rumours,
+      prober,
+      suspicions,
+      intake,
+      wakeMs: Number.POSITIVE_INFINITY,
+      isGone: false,
+    }
+    return peer
+  }
+
+  /** Whatever happens to a node, and then when it is to be woken. */
+  #do(peer: Peer, action: () => void): void {
+    if (peer.isGone) return
+    const { nowMs } = this.#moment
+    peer.pace.passed(nowMs, peer.agenda.nextMs())
+    action()
+    const atMs = Math.max(peer.agenda.nextMs() ?? Number.POSITIVE_INFINITY, nowMs)
+    if (atMs >= peer.wakeMs) return
+    peer.wakeMs = atMs
+    this.#queue.at(atMs, () => {
+      if (peer.wakeMs !== atMs) return
+      peer.wakeMs = Number.POSITIVE_INFINITY
+      this.#do(peer, () => peer.agenda.runDue(atMs))
+    })
+  }
+
+  #send(from: Peer, to: Member, messages: readonly Message[]): void {
+    this.sentBytes += encodeMessages(messages).length + SEALING_BYTES
+    const target = this.#byId.get(to.id)
+    if (target === undefined) return
+    for (const { delayMs } of this.#network.ways(0, 0, NONE)) {
+      this.#queue.at(this.#moment.nowMs + delayMs, () =>
+        this.#do(target, () => {
+          for (const message of messages) this.#take(target, from.self.id, message)
+        }),
+      )
+    }
+  }
+
+  #take(peer: Peer, from: NodeId, message: Message): void {
+    const { view, prober, suspicions } = peer
+    const member = view.get(from) as Member
+    const tell = (answer: Message): void => this.#send(peer, member, [answer])
+    if (message.type === 'ping') {
+      tell({ type: 'ack', sequence: message.sequence, view: 0n })
+      const statements = suspicions.against(member)
+      if (statements.length > 0) tell({ type: 'statements', statements })
+    } else if (message.type === 'ack') prober.answered(member, message.sequence)
+    else if (message.type === 'ping-req') prober.help(member, message.sequence, message.target)
+    else if (message.type === 'relayed-ack') prober.relayed(member, message.sequence)
+    else if (message.type === 'statements') {
+      for (const statement of message.statements) {
+        peer.rumours.heard(statement, from)
+        if (statement.kind === 'record') learn(view, peer.rumours, statement, from)
+        else peer.intake.take(statement, member.record)
+      }
+    }
+  }
+}
+
+/** As whole nodes do with a record that is newer. */
+function learn(view: View, rumours: Rumours, record: RecordStatement, from: NodeId): void {
+  const held = view.get(record.body.nodeId)
+  if (held === undefined || compareRecords(record, held.record) <= 0) return
+  held.record = record
+  rumours.add(record, from)
+}
+
+function ignored(): void {
+  // Nobody waits for it.
+}
+
+const NONE = new Uint8Array(0)

@@ -1,0 +1,41 @@
+// Goal: a socket is for its owner alone from its first moment, and only the socket is; nobody waits
+// for ever for who says nothing. Method: two are opened at a time, and files are looked at before
+// either is ready; one takes a question and never answers.
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { askUnix, serveBytes } from '../../../agent/src/shared/net/unix.ts'
+import { suite } from '../../harness.ts'
+
+const test = suite('shared/net/unix')
+
+test('what is written while sockets are opened has the mode that it was given', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'cluster-os-unix-'))
+  const modeOf = (name: string): number => statSync(join(folder, name)).mode & 0o777
+  const before = process.umask(0o022)
+  const opening = ['one', 'other'].map((name) => serveBytes(join(folder, name), () => undefined))
+  writeFileSync(join(folder, 'program'), '', { mode: 0o755 })
+  try {
+    assert.deepEqual(['one', 'other', 'program'].map(modeOf), [0o600, 0o600, 0o755])
+  } finally {
+    for (const server of await Promise.all(opening)) await server.close()
+    assert.equal(process.umask(before), 0o022)
+    rmSync(folder, { recursive: true })
+  }
+})
+
+test('who takes a question and says nothing is waited for only so long', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'cluster-os-unix-'))
+  const path = join(folder, 'mute')
+  const server = await serveBytes(path, (socket) => socket.resume())
+  try {
+    const answer = askUnix(path, '{}', { silenceMs: 50 })
+    await assert.rejects(answer.next(), { code: 'ETIMEDOUT' })
+  } finally {
+    await server.close()
+    rmSync(folder, { recursive: true })
+  }
+})
+
+test.run()
