@@ -12,6 +12,11 @@ import { guardedLine, trialScript } from './validate.ts'
 /** Above this a content travels apart from the script that puts it in place. */
 const INLINE_BYTES_MAX = 96 * 1024
 
+/** The directory of a bind-mounted file may be read-only: the new content is then staged in /tmp. */
+const TEMPORARY_ELSEWHERE =
+  'elsewhere=; ( : > "$t" ) 2>/dev/null || ' +
+  '{ elsewhere=1; t=$(mktemp "${TMPDIR:-/tmp}/.cluster-os.XXXXXXXX") || exit 1; }'
+
 export interface Ownership {
   readonly uid: number | Unknown
   readonly gid: number | Unknown
@@ -38,24 +43,37 @@ export interface FileWish extends Ownership {
   readonly hasBackup?: boolean
   /** A command with %s, which must accept the new file before it is moved into place. */
   readonly validate?: string | undefined
+  /** `unsafe_writes`: a file that cannot be replaced by a rename is overwritten in place. */
+  readonly mayWriteInPlace?: boolean
 }
 
 /** Writes a file whole, or not at all. */
 export function writeFile(wish: FileWish): Change {
   const { path, content } = wish
+  const mayWriteInPlace = wish.mayWriteInPlace === true && wish.before?.type === 'file'
   const temporary = `${dirname(path)}/.${basename(path)}.cos-`
   const lines = [
     `t=${quoteWord(temporary)}$$; umask 077`,
     'if [ -e "$t" ] || [ -L "$t" ]; then rm -f -- "$t" || exit 1; fi',
     'set -C',
+    ...(mayWriteInPlace ? [TEMPORARY_ELSEWHERE] : []),
     `trap 'rm -f -- "$t"' EXIT; trap 'exit 143' HUP INT TERM`,
+    ...(mayWriteInPlace ? ['set +C'] : []),
     ...contentLines(content),
     ...ownershipLines('"$t"', wish, wish.identity),
     `chmod ${wish.mode.toString(8).padStart(5, '0')} "$t" || exit 1`,
   ]
   if (wish.validate !== undefined) lines.push(validateLine(wish.validate))
   if (wish.hasBackup === true && wish.before !== null) lines.push(backupLine(path))
-  lines.push(`mv -f -- "$t" ${pathWord(path)} || exit 1`, 'trap - EXIT')
+  const rename = `mv -f -- "$t" ${pathWord(path)}`
+  if (mayWriteInPlace) {
+    lines.push(
+      `if [ -n "$elsewhere" ] || ! ${rename} 2>/dev/null; then`,
+      ...inPlaceLines(wish),
+      'fi',
+    )
+  } else lines.push(`${rename} || exit 1`)
+  lines.push('trap - EXIT')
   if (isHostContent(content)) lines.push(`rm -f -- ${pathWord(content.path)}`)
   const state = newState('file', wish, sizeOf(content))
   return {
@@ -65,6 +83,20 @@ export function writeFile(wish: FileWish): Change {
     effects: [{ kind: 'file', path, state, content: believed(path, content) }],
     ...(wish.validate === undefined ? {} : { trial: validation(path, content, wish.validate) }),
   }
+}
+
+/** Overwrites the file through its inode, which is all that a bind mount permits. */
+function inPlaceLines(wish: FileWish): string[] {
+  const word = pathWord(wish.path)
+  const isSameOwner = wish.uid === wish.before?.uid && wish.gid === wish.before.gid
+  const isSameMode = isSameOwner && wish.mode === wish.before?.mode
+  return [
+    // Owner and mode come first, so that a new secret is never readable under the old ones.
+    ...(isSameOwner ? [] : [`chown ${ownerWord(wish)} ${word} || exit 1`]),
+    ...(isSameMode ? [] : [`chmod ${wish.mode.toString(8).padStart(5, '0')} ${word} || exit 1`]),
+    `cat < "$t" > ${word} || exit 1`,
+    'rm -f -- "$t"',
+  ]
 }
 
 export function isHostContent(content: Buffer | HostContent | Unknown): content is HostContent {

@@ -75,7 +75,7 @@ export async function executeModule(run: ModuleRun): Promise<Attempt> {
     return { kind: 'unknown', unknown: parsed.unknown }
   }
   const params = await expandHomes(module, parsed.params, host)
-  const context = run.makeContext(raw)
+  const context = { ...run.makeContext(raw), mayWriteInPlace: params['unsafe_writes'] === true }
   try {
     if (module.effect === 'runs') await run.release()
     const probe = async () => module.probe(params, probeContext(module, context))

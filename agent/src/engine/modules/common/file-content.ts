@@ -85,6 +85,7 @@ export async function planContent(context: ModuleContext, wish: ContentWish): Pr
     identity,
     hasBackup: wish.hasBackup,
     validate: wish.validate,
+    mayWriteInPlace: context.mayWriteInPlace === true && before !== null,
   })
   const effect = write.effects[0]
   if (effect?.kind !== 'file') throw new Error('writeFile has a file effect')

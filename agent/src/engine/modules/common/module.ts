@@ -135,6 +135,8 @@ export interface ModuleContext {
   /** `environment:` of the task. */
   readonly environment: Readonly<Record<string, string>>
   readonly isDiff: boolean
+  /** The task has `unsafe_writes: true`. */
+  readonly mayWriteInPlace?: boolean
   /** Of -v; some modules say more. */
   readonly verbosity: number
   /** What the module may take as it was written, not rendered: conditions of assert. */

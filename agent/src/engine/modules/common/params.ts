@@ -33,9 +33,11 @@ export const bool = shared(() =>
     .meta({ type: 'bool' }),
 )
 
-/** What Ansible may need where files cannot be replaced at once; ours always are. */
+/** The runner passes this argument to every file write as `ModuleContext.mayWriteInPlace`. */
 export function unsafeWrites() {
-  return bool().default(false).describe('accepted; files are always written whole')
+  return bool()
+    .default(false)
+    .describe('overwrite in place if the atomic rename fails (a bind mount)')
 }
 
 export const int = shared(() =>

@@ -3,7 +3,7 @@ import * as z from 'zod'
 import type { FileState } from '../../host/host.ts'
 import { attributeParams } from '../common/file-attributes.ts'
 import type { ModuleContext } from '../common/module.ts'
-import { bool, choice, path, text, unsafeWrites } from '../common/params.ts'
+import { bool, choice, path, text } from '../common/params.ts'
 
 const TIME_FORMAT = '%Y%m%d%H%M.%S'
 
@@ -22,7 +22,7 @@ export const fileSchema = z.object({
   access_time_format: text().default(TIME_FORMAT).describe('how access_time is written'),
   modification_time: text().optional().describe('`preserve`, `now` or a time; touch means now'),
   modification_time_format: text().default(TIME_FORMAT).describe('how that one is written'),
-  unsafe_writes: unsafeWrites(),
+  unsafe_writes: bool().default(false).describe('accepted; this module writes no content'),
   ...attributeParams,
 })
 
