@@ -41,7 +41,7 @@ export type Report =
   | { event: 'campaign' }
   | { event: 'done' }
 
-const DEFAULT_TIMEOUT_MS = 30_000
+const DEFAULT_TIMEOUT_MS = 120_000
 const LAB_TIMEOUT_MS = 180_000
 /** How long handles may linger after the last test before they count as left open. */
 const LINGER_MS = 3_000

@@ -16,7 +16,7 @@ import { join, resolve } from 'node:path'
 import { PROGRAMS } from '../../agent/src/cli/common/program-digest.ts'
 import { suite } from '../harness.ts'
 
-const test = suite('build/bundle', { timeoutMs: 60_000 })
+const test = suite('build/bundle')
 
 const root = resolve(import.meta.dirname, '../..')
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-bundle-'))

@@ -11,7 +11,7 @@ import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 import { at, done, failed, WITH, withHome } from './operator.ts'
 
-const test = suite('cli/agents', { timeoutMs: 60_000 })
+const test = suite('cli/agents')
 withHome(test)
 
 interface Node {

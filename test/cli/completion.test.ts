@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
-const test = suite('cli/completion', { timeoutMs: 30_000 })
+const test = suite('cli/completion')
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-completion-'))
 test.after(() => rmSync(folder, { recursive: true }))

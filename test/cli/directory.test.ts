@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { LAUNCHER, lines, type Place, placesOf, type Said, start } from '../engine/journal/run.ts'
 import { suite } from '../harness.ts'
 
-const test = suite('cli/directory', { timeoutMs: 60_000 })
+const test = suite('cli/directory')
 
 const place = placesOf(test)
 

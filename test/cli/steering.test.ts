@@ -9,7 +9,7 @@ import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { suite } from '../harness.ts'
 import { callCli, type Surroundings } from './call.ts'
 
-const test = suite('cli/steering', { timeoutMs: 30_000 })
+const test = suite('cli/steering')
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-steering-'))
 test.after(() => rmSync(folder, { recursive: true }))

@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
-const test = suite('cli/words', { timeoutMs: 30_000 })
+const test = suite('cli/words')
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-words-'))
 test.after(() => rmSync(folder, { recursive: true }))

@@ -62,7 +62,7 @@ test('nodes that have no IPv4 address find and list one another', async () => {
   await untilAllKnow(three, three, (one) => `${one.ipv4}:4665`)
 })
 
-/** Waits, for three seconds, until all know an address of each of the members. */
+/** Waits until all know an address of each of the members. */
 async function untilAllKnow(
   members: readonly TestNode[],
   on: readonly TestNode[],

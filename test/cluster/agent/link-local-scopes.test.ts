@@ -12,7 +12,7 @@ import { suite } from '../../harness.ts'
 import { Mouth } from '../gossip/forge.ts'
 import { Stage } from '../gossip/stage.ts'
 
-const test = suite('cluster/agent/link-local-scopes', { timeoutMs: 60_000 })
+const test = suite('cluster/agent/link-local-scopes')
 
 test('a captured datagram from another interface does not move a member', () => {
   const stage = new Stage()

@@ -11,7 +11,7 @@ import { chanceOf, changed } from '../protocol/changes.ts'
 import { newCluster } from './process/cluster.ts'
 import { type Running, startAgent } from './running.ts'
 
-const test = suite('cluster/agent/strangers', { timeoutMs: 60_000 })
+const test = suite('cluster/agent/strangers')
 
 const at = (port: number): Address => ({ family: 4, host: '127.0.0.1', port })
 

@@ -4,14 +4,14 @@
 // of 100 ms.
 import assert from 'node:assert/strict'
 import { runSeeds } from '../../allcores.ts'
-import { suite } from '../../harness.ts'
+import { isCampaign, suite } from '../../harness.ts'
 import { seed as SEED } from '../../seed.ts'
 import { tellTried } from '../../tried.ts'
 import { HOUR_TICKS } from './nemesis.ts'
 import { PLANTED } from './planted.ts'
 import { type ElectionBrief, runSeed } from './run.ts'
 
-const COUNT = Number(process.env['COUNT'] ?? 64)
+const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 64 : 16))
 const TICKS = Number(process.env['TICKS'] ?? 1500)
 
 const RUN = new URL('run.ts', import.meta.url)

@@ -6,7 +6,7 @@ import type { SimNode } from '../sim/node.ts'
 import { addressOf, World } from '../sim/world.ts'
 import { Mouth, recordOf } from './forge.ts'
 
-const test = suite('cluster/gossip/after-handshake', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/after-handshake')
 
 const NODES = 40
 const STARTED_MS = 2000

@@ -7,7 +7,7 @@ import { identity, takenOver } from './floods.ts'
 import { Mouth, recordOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/demands', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/demands')
 
 /** What the first node has told of a kind. */
 function told(stage: Stage, kind: 'operator' | 'record'): number {

@@ -11,7 +11,7 @@ import { publicHalf, simSuite } from '../sim/suite.ts'
 import { operatorOf, revocationOf, START_S, secretOf, signerOf, WEEK_S } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/desired', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/desired')
 
 const other = secretOf('another operator')
 

@@ -31,7 +31,7 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/floods', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/floods')
 
 const COUNT = 10_000
 

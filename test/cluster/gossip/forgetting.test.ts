@@ -18,7 +18,7 @@ import { Bench } from './bench.ts'
 import { certificateOf, delegationOf, recordOf, signerOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/forgetting', { timeoutMs: 120_000 })
+const test = suite('cluster/gossip/forgetting')
 
 const DAY_MS = 600_000
 const DAY_S = DAY_MS / 1000

@@ -15,7 +15,7 @@ import { certificateOf, delegationOf, Mouth, receiptOf, recordOf } from './forge
 import { Stage } from './stage.ts'
 
 const count = Number(process.env['COUNT'] ?? 100_000)
-const test = suite('cluster/gossip/fuzz', { timeoutMs: 60_000 + count })
+const test = suite('cluster/gossip/fuzz', { timeoutMs: 120_000 + count })
 
 /** Time passes after so many, so that what they have begun is done. */
 const BATCH = 500

@@ -16,7 +16,7 @@ import { World } from '../sim/world.ts'
 import { certificateOf, Mouth, recordOf, revocationOf, rewritten, secretOf } from './forge.ts'
 import { type Captured, STRANGER, Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/hellos', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/hellos')
 
 /** Of one who was let in once and tries what else a hello may bring. */
 interface Hello {

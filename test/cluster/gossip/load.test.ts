@@ -9,7 +9,7 @@ import { simSuite } from '../sim/suite.ts'
 import { World } from '../sim/world.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/load', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/load')
 
 /** Counts what one of its functions is asked. */
 function counted(name: 'agree' | 'verify'): { readonly suite: Suite; readonly asked: unknown[][] } {

@@ -16,7 +16,7 @@ import { takenOver } from './floods.ts'
 import { recordOf, revocationOf, START_S, secretOf, signerOf } from './forge.ts'
 import { STRANGER, Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/members', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/members')
 
 // A revoked node.
 

@@ -13,7 +13,7 @@ import { Bench } from './bench.ts'
 import { revocationOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/news', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/news')
 
 const NODES = 60
 

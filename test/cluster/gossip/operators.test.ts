@@ -22,7 +22,7 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/operators', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/operators')
 
 const other = secretOf('another operator')
 const nextRoot = secretOf('next root')

@@ -23,7 +23,7 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/papers', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/papers')
 
 const OTHER = secretOf('other')
 

@@ -8,7 +8,7 @@ import type { Member } from '../../../agent/src/cluster/gossip/state/member-tabl
 import { suite } from '../../harness.ts'
 import { Bench } from './bench.ts'
 
-const test = suite('cluster/gossip/probes', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/probes')
 
 class ProberBench extends Bench {
   readonly prober: Prober

@@ -23,7 +23,7 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/receipts', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/receipts')
 
 interface Late {
   readonly papers: readonly [Statement, Statement, CertificateStatement]

@@ -7,7 +7,7 @@ import { suite } from '../../harness.ts'
 import { certificateOf, recordOf, rewritten, secretOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/records', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/records')
 
 /** Node id, boot and incarnation of a byte each, status, protocol, salt, gossip key. */
 const ADDRESSES_AT = 32 + 1 + 1 + 1 + 2 + 16 + 32

@@ -26,7 +26,7 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/seeds', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/seeds')
 
 const throwaway = secretOf('throw-away')
 

@@ -8,7 +8,7 @@ import type { SimNode } from '../sim/node.ts'
 import { World } from '../sim/world.ts'
 import { type Captured, Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/strangers', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/strangers')
 
 const dice = new Dice(5)
 const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => dice.below(256))

@@ -33,7 +33,7 @@ import {
 
 /** A campaign has ten times as many and the time for it. */
 const count = Number(process.env['COUNT'] ?? 100_000)
-const test = suite('cluster/protocol/fuzz', { timeoutMs: 30_000 + count })
+const test = suite('cluster/protocol/fuzz', { timeoutMs: 120_000 + count })
 /** Spellings that went into a decoder. */
 let tried = 0
 

@@ -4,7 +4,7 @@
 // each.
 import assert from 'node:assert/strict'
 import { runSeeds } from '../../allcores.ts'
-import { suite } from '../../harness.ts'
+import { isCampaign, suite } from '../../harness.ts'
 import { seed as SEED } from '../../seed.ts'
 import { tellTried } from '../../tried.ts'
 import { HOUR_TICKS, planOf } from './nemesis.ts'
@@ -13,7 +13,7 @@ import { PLANTED } from './planted.ts'
 import { runSeed, type SimBrief } from './run.ts'
 import { World } from './world.ts'
 
-const COUNT = Number(process.env['COUNT'] ?? 64)
+const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 64 : 16))
 const TICKS = Number(process.env['TICKS'] ?? 2000)
 
 const RUN = new URL('run.ts', import.meta.url)

@@ -14,7 +14,7 @@ import { Links, type Reach } from '../../../agent/src/engine/run/targets/connect
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { suite } from '../../harness.ts'
 
-const test = suite('engine/connection/host-lock', { timeoutMs: 30_000 })
+const test = suite('engine/connection/host-lock')
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-lease-'))
 const transports: Transport[] = []

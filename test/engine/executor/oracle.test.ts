@@ -10,7 +10,7 @@ import { suite } from '../../harness.ts'
 import { allCases, type Case, needsRoot, ours } from '../playbook/oracle/compare.ts'
 import { checkoutExecutor } from './program.ts'
 
-const test = suite('engine/executor/oracle', { timeoutMs: 120_000 })
+const test = suite('engine/executor/oracle')
 
 const EVERY = process.env['COUNT'] === 'all' ? 1 : 32
 

@@ -12,7 +12,7 @@ import { suite } from '../../harness.ts'
 import { startSshd, type TestSshd } from '../host/sshd.ts'
 import { checkoutExecutor } from './program.ts'
 
-const test = suite('engine/executor/walk', { timeoutMs: 60_000 })
+const test = suite('engine/executor/walk')
 
 interface Trial {
   readonly tasks: readonly unknown[]

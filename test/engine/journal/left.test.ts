@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { suite } from '../../harness.ts'
 import { call, killAt, LAUNCHER, lines, placesOf, RUN, start } from './run.ts'
 
-const test = suite('engine/journal/left', { timeoutMs: 60_000 })
+const test = suite('engine/journal/left')
 
 const place = placesOf(test)
 

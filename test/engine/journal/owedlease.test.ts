@@ -17,7 +17,7 @@ import { Secrets } from '../../../agent/src/engine/vault/redaction.ts'
 import { suite } from '../../harness.ts'
 import { lines, type Place, placesOf } from './run.ts'
 
-const test = suite('engine/journal/owedlease', { timeoutMs: 60_000 })
+const test = suite('engine/journal/owedlease')
 
 const place = placesOf(test)
 

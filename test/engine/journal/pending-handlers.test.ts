@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { suite } from '../../harness.ts'
 import { call, lines, placesOf, RUN } from './run.ts'
 
-const test = suite('engine/journal/pending-handlers', { timeoutMs: 60_000 })
+const test = suite('engine/journal/pending-handlers')
 
 const place = placesOf(test)
 

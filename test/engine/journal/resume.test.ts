@@ -9,7 +9,7 @@ import { processStamp } from '../../../agent/src/shared/sys/process.ts'
 import { suite } from '../../harness.ts'
 import { call, journalText, killAt, lines, placesOf, RUN, start } from './run.ts'
 
-const test = suite('engine/journal/resume', { timeoutMs: 60_000 })
+const test = suite('engine/journal/resume')
 
 const place = placesOf(test)
 

@@ -10,7 +10,7 @@ import { suite } from '../../harness.ts'
 import { allCases, type Case, reportOf } from './oracle/compare.ts'
 import { emptyTally, judge, shares, type Tally } from './oracle/fidelity.ts'
 
-const test = suite('engine/playbook/fidelity', { timeoutMs: 60_000 })
+const test = suite('engine/playbook/fidelity')
 
 const EVERY = process.env['COUNT'] === 'all' ? 1 : 4
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { suite } from '../../harness.ts'
 import { runLocal } from './local.ts'
 
-const test = suite('engine/playbook/lookups', { timeoutMs: 30_000 })
+const test = suite('engine/playbook/lookups')
 
 const CASES = JSON.parse(
   readFileSync(join(import.meta.dirname, 'lookups.json'), 'utf8'),

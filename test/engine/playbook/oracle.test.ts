@@ -20,7 +20,7 @@ import {
 } from './oracle/compare.ts'
 import { divergences } from './oracle/divergences.ts'
 
-const test = suite('engine/playbook/oracle', { timeoutMs: 60_000 })
+const test = suite('engine/playbook/oracle')
 
 const answers = keptAnswers()
 let differing = 0

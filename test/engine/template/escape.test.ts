@@ -8,7 +8,7 @@ import { fromPlain } from '../../../agent/src/shared/value/plain-json.ts'
 import { type Dict, Undefined } from '../../../agent/src/shared/value/value.ts'
 import { suite } from '../../harness.ts'
 
-const test = suite('engine/template/escape', { timeoutMs: 120_000 })
+const test = suite('engine/template/escape')
 
 const vars = fromPlain({ dct: { a: 1 }, list: [1, 2] }) as Dict
 const context = {

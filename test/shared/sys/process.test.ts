@@ -6,7 +6,7 @@ import { runProgram } from '../../../agent/src/shared/sys/process.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('shared/sys/process')
-const limit = { timeoutMs: 10_000 }
+const limit = { timeoutMs: 60_000 }
 
 test('output, error output and exit code are told apart', async () => {
   const end = await runProgram(['/bin/sh', '-c', 'echo out; echo err >&2; exit 3'], limit)

@@ -11,7 +11,7 @@ import { Bench } from '../bench.ts'
 import { certificateOf, receiptOf } from '../forge.ts'
 import { Stage } from '../stage.ts'
 
-const test = suite('cluster/gossip/join/beacons', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/join/beacons')
 
 const MINUTE_MS = 60_000
 

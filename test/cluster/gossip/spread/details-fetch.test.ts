@@ -9,7 +9,7 @@ import { suite } from '../../../harness.ts'
 import { simSuite } from '../../sim/suite.ts'
 import { Bench } from '../bench.ts'
 
-const test = suite('cluster/gossip/spread/details-fetch', { timeoutMs: 60_000 })
+const test = suite('cluster/gossip/spread/details-fetch')
 
 const SIZE = 16_384
 const digestOf = (bytes: Uint8Array): string =>
