@@ -20,6 +20,8 @@ const LAB_LIMIT_SECONDS = 900
 /** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
 const WAITING_LABS = ['coordinators', 'elections', 'gate', 'growth', 'membership', 'tunnels']
 const root = resolve(import.meta.dirname, '..')
+/** Halves the start time of a test file and of each program that it runs from source. */
+const COMPILE_CACHE = join(root, '.cache/compile')
 
 interface Outcome {
   file: string
@@ -60,7 +62,7 @@ async function main(): Promise<number> {
   const skipped = outcomes.flatMap((outcome) => outcome.skipped)
   for (const text of skipped) console.log(`not run: ${text}`)
   const deferred = outcomes.reduce((sum, outcome) => sum + outcome.deferred, 0)
-  if (deferred > 0) console.log(`${deferred} tests are left to make campaign`)
+  if (deferred > 0) console.log(`${deferred} tests are left to make campaign SUITE=faults`)
   if (passed + failed === 0) {
     console.log(`no test was executed in ${given.join(' ')}`)
     failed = 1
@@ -183,7 +185,7 @@ function runProcess(
   // A group of its own, so that what a test started ends with it.
   const child = spawn(process.execPath, [file], {
     cwd: root,
-    env: { ...process.env, FORCE_COLOR: '0', ...env },
+    env: { ...process.env, FORCE_COLOR: '0', NODE_COMPILE_CACHE: COMPILE_CACHE, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   })

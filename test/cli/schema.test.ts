@@ -13,7 +13,13 @@ import { callCli } from './call.ts'
 
 const test = suite('cli/schema')
 
-const ajv = new Ajv2020({ allowUnionTypes: true, strict: false })
+// Inlining and optimising the large schemas would take most of this file's time.
+const ajv = new Ajv2020({
+  allowUnionTypes: true,
+  strict: false,
+  inlineRefs: false,
+  code: { optimize: false },
+})
 const validators = {
   playbook: ajv.compile(schemaOf('playbook')),
   tasks: ajv.compile(schemaOf('tasks')),

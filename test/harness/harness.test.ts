@@ -15,7 +15,7 @@ interface Ended {
 
 function runPlanted(...args: string[]): Ended {
   const paths = args.map((arg) => (arg.startsWith('-') ? arg : arg.replace(/^@/, FIXTURES)))
-  const { HARNESS_REPORT: _report, HARNESS_NAME: _name, ...env } = process.env
+  const { HARNESS_REPORT: _report, HARNESS_NAME: _name, CAMPAIGN: _campaign, ...env } = process.env
   const ended = spawnSync(process.execPath, ['test/run.ts', ...paths], {
     cwd: root,
     encoding: 'utf8',
@@ -81,6 +81,20 @@ test('a name that no test has is red', () => {
   const { code, output } = runPlanted('--name', 'no such test', '@passes.test.ts')
   assert.equal(code, 1)
   assert.match(output, /no test was executed/)
+})
+
+test('campaign-only tests are counted, and run only in a campaign', () => {
+  const { code, output, last } = runPlanted('@campaign.test.ts')
+  assert.equal(code, 0, output)
+  assert.match(output, /^2 tests are left to make campaign/m)
+  assert.equal(last, '1 passed, 0 failed')
+  const campaign = spawnSync(process.execPath, ['test/lab/campaign.ts'], {
+    cwd: root,
+    encoding: 'utf8',
+    env: { ...process.env, SUITE: 'faults', NAME: '', FILE: `${FIXTURES}campaign.test.ts` },
+  })
+  assert.equal(campaign.status, 0, campaign.stderr)
+  assert.match(campaign.stdout, /\n3 passed, 0 failed\n$/)
 })
 
 test('a path that is not there is red', () => {

@@ -15,6 +15,8 @@ import type { WorldOptions } from './world.ts'
 export interface Planted {
   readonly name: string
   readonly found: string
+  /** Takes hundreds of seeds to find, so only `make campaign` looks for it. */
+  readonly isRare?: boolean
   readonly options?: Partial<WorldOptions>
   /** Puts the bug in; the answer takes it out. */
   readonly plant?: () => () => void
@@ -76,6 +78,7 @@ export const PLANTED: readonly Planted[] = [
   {
     name: 'a voter forgets which next set it has agreed to',
     found: 'successions',
+    isRare: true,
     plant: () => replaceGetter(Ledger.prototype, 'successor', () => undefined),
   },
   {

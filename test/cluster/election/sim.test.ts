@@ -55,8 +55,9 @@ test('two runs of a seed are the same to the last message', () => {
 /** The rarest needs an agreement that is forgotten between two sets of voters. */
 const SEEDS_MOST = 1000
 
-for (const { name, found, options, plant } of PLANTED) {
-  test(`the simulator finds a bug: ${name}`, () => {
+for (const { name, found, options, plant, isRare } of PLANTED) {
+  const register = isRare ? test.campaign : test
+  register(`the simulator finds a bug: ${name}`, () => {
     const undo = plant?.()
     try {
       for (let at = 0; at < SEEDS_MOST; at++) {

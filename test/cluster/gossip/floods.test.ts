@@ -199,26 +199,29 @@ test('one seed certifies as many nodes as a cluster has at most, and others stil
   assert.equal(book.add(honest).kind, 'new')
 })
 
-test('of a hundred thousand identities that come by one seed of two joins two have rights', () => {
-  const stage = new Stage()
-  const book = bookOf(stage)
-  const { id: self, machine } = stage.node(3)
-  const stick = delegationOf(stage.world, { name: 'stick', mostJoins: 2 })
-  for (const statement of [certificateOf(stage.world, self), stick]) book.add(statement)
-  const ids = Array.from({ length: 100_000 }, (_, index) => identity(stage, index).id)
-  for (const [index, id] of ids.entries()) {
-    const certificate = certificateOf(stage.world, id, stick)
-    book.add(certificate, true)
-    if (!book.judge(id, START_S)) continue
-    book.add(receiptOf(stage.world, machine.seed, certificate, START_S + index))
-  }
-  assert.deepEqual(
-    ids.filter((id) => book.standing(id) === 'admitted'),
-    ids.slice(0, 2),
-  )
-  // A certificate and a receipt each, and the cluster's own papers.
-  assert.ok([...book.statements()].length < 2 * CERTIFICATES_OF_DELEGATION_MOST + 10)
-})
+test.campaign(
+  'of a hundred thousand identities that come by one seed of two joins two have rights',
+  () => {
+    const stage = new Stage()
+    const book = bookOf(stage)
+    const { id: self, machine } = stage.node(3)
+    const stick = delegationOf(stage.world, { name: 'stick', mostJoins: 2 })
+    for (const statement of [certificateOf(stage.world, self), stick]) book.add(statement)
+    const ids = Array.from({ length: 100_000 }, (_, index) => identity(stage, index).id)
+    for (const [index, id] of ids.entries()) {
+      const certificate = certificateOf(stage.world, id, stick)
+      book.add(certificate, true)
+      if (!book.judge(id, START_S)) continue
+      book.add(receiptOf(stage.world, machine.seed, certificate, START_S + index))
+    }
+    assert.deepEqual(
+      ids.filter((id) => book.standing(id) === 'admitted'),
+      ids.slice(0, 2),
+    )
+    // A certificate and a receipt each, and the cluster's own papers.
+    assert.ok([...book.statements()].length < 2 * CERTIFICATES_OF_DELEGATION_MOST + 10)
+  },
+)
 
 test('a seed that certifies as many nodes as it can keeps no member out, and nobody who comes', () => {
   const stage = new Stage()

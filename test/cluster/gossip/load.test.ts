@@ -130,7 +130,7 @@ for (const [room, timesMs, apartMs, withinMs] of [
   })
 }
 
-test('many that come at once are signed for twice each, and hardly more', () => {
+test.campaign('many that come at once are signed for twice each, and hardly more', () => {
   const nodes = 80
   const world = new World({ seed: 3, nodes })
   for (const [index, node] of world.nodes.entries()) world.at(index * 100, () => world.start(node))

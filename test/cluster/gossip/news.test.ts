@@ -156,18 +156,25 @@ test('in a storm who makes a thing tells it, and nobody else', () => {
   assert.equal(bench.timesTold(2), 3)
 })
 
-test('who starts late is told of all in half a second, and asks for it by few datagrams', () => {
-  for (const { datagrams } of allLate()) assert.ok(datagrams < NODES / 2, `${datagrams} datagrams`)
-})
+test.campaign(
+  'who starts late is told of all in half a second, and asks for it by few datagrams',
+  () => {
+    for (const { datagrams } of allLate())
+      assert.ok(datagrams < NODES / 2, `${datagrams} datagrams`)
+  },
+)
 
-test('who starts late is told of all once, by one member, in whatever order it comes', () => {
-  for (const { receipts } of allLate()) {
-    const [first = 0, ...others] = receipts
-    // Two of each member, and the others tell on those of the new one.
-    assert.ok(first < 2.5 * NODES, `${first} receipts told by the first`)
-    assert.ok(Math.max(...others) < NODES / 3, `${Math.max(...others)} told by another`)
-  }
-})
+test.campaign(
+  'who starts late is told of all once, by one member, in whatever order it comes',
+  () => {
+    for (const { receipts } of allLate()) {
+      const [first = 0, ...others] = receipts
+      // Two of each member, and the others tell on those of the new one.
+      assert.ok(first < 2.5 * NODES, `${first} receipts told by the first`)
+      assert.ok(Math.max(...others) < NODES / 3, `${Math.max(...others)} told by another`)
+    }
+  },
+)
 
 test('who starts late tells nobody what it has been told of all that were there', () => {
   for (const { records } of allLate()) assert.ok(records < NODES / 2, `${records} records told`)
@@ -188,7 +195,7 @@ test('while news are on their way nobody compares views that differ by them', ()
   assert.equal(comparisons(world), before)
 })
 
-test('what a storm did not bring is mostly asked for a second after it', () => {
+test.campaign('what a storm did not bring is mostly asked for a second after it', () => {
   const knowing = [1, 2, 3, 4, 5, 6, 7, 8].filter((seed) => {
     const world = new World({ seed, nodes: NODES })
     for (const node of world.nodes) world.start(node)

@@ -1,18 +1,18 @@
 // Goal: what check mode says of the oracle's playbooks is what the run does that follows. Method:
 // each is predicted, with and without --run-probes, and then run; verdicts are compared task by
 // task. What a command would have answered is unknown, and what follows from it is counted apart.
-// COUNT=all takes every playbook, as `make campaign` does; else one in four.
+// COUNT=all takes every playbook, `make campaign` one in four, `make test` one in sixteen.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { suite } from '../../harness.ts'
+import { isCampaign, suite } from '../../harness.ts'
 import { allCases, type Case, reportOf } from './oracle/compare.ts'
 import { emptyTally, judge, shares, type Tally } from './oracle/fidelity.ts'
 
 const test = suite('engine/playbook/fidelity')
 
-const EVERY = process.env['COUNT'] === 'all' ? 1 : 4
+const EVERY = process.env['COUNT'] === 'all' ? 1 : isCampaign ? 4 : 16
 
 /** Ways of calling that are predictions themselves, or run nothing. */
 const NO_RUN = /^(--check|-C|--syntax-check|--list-.*)$/
@@ -56,14 +56,14 @@ function told(tally: Tally): string {
   return `${verdicts} verdicts, ${tally.known} known (${all}), ${others} without commands`
 }
 
-test('what is unknown follows from a command, but for few', () => {
+test.campaign('what is unknown follows from a command, but for few', () => {
   process.stdout.write(`check mode: ${told(plain)}; with --run-probes: ${told(probed)}\n`)
   const { verdicts, knownWithoutCommands } = shares(plain)
   assert.ok(verdicts > 500, told(plain))
   assert.ok(knownWithoutCommands >= 0.95, told(plain))
 })
 
-test('with --run-probes at least 95 % of all verdicts are known', () => {
+test.campaign('with --run-probes at least 95 % of all verdicts are known', () => {
   assert.ok(shares(probed).known >= 0.95, told(probed))
 })
 

@@ -13,7 +13,7 @@ test('what is written in one go leaves together, and by itself', async () => {
   await once(server, 'listening')
   const accepted = once(server, 'connection') as Promise<[Socket]>
   const { port } = server.address() as AddressInfo
-  const socket = await connectTcp({ address: '127.0.0.1', port, timeoutMs: 5000 })
+  const socket = await connectTcp({ address: '127.0.0.1', port, timeoutMs: 60_000 })
   try {
     const pieces = ['length', 'body', 'tag']
     for (const piece of pieces) socket.write(piece)

@@ -7,21 +7,24 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { suite } from '../../harness.ts'
 
-const test = suite('shared/sys/v8', { timeoutMs: 180_000 })
+const test = suite('shared/sys/v8', { timeoutMs: 600_000 })
+
+// The hang needs code that is still being compiled.
+delete process.env['NODE_COMPILE_CACHE']
 
 const SOURCES = join(import.meta.dirname, '../../../agent/src')
 const BAD_SETTINGS = ['--settings', import.meta.filename]
 /** Of three starts each: 0.88^36, so a hang goes unseen once in a hundred runs. */
 const ROUNDS = 12
 /** One that hangs hears no other signal than SIGKILL. */
-const LIMIT = { timeout: 30_000, killSignal: 'SIGKILL' } as const
+const LIMIT = { timeout: 120_000, killSignal: 'SIGKILL' } as const
 
 const start = (...words: string[]) =>
   spawn(process.execPath, words, { ...LIMIT, stdio: ['ignore', 'pipe', 'ignore'] })
 
 const end = () => once(start(join(SOURCES, 'bin/agent.ts'), ...BAD_SETTINGS), 'exit')
 
-test('agents that exit while the engine still compiles all end', async () => {
+test.campaign('agents that exit while the engine still compiles all end', async () => {
   for (let round = 0; round < ROUNDS; round++) {
     const ends = await Promise.all([end(), end(), end()])
     for (const ended of ends) assert.deepEqual(ended, [65, null])

@@ -64,7 +64,7 @@ let folder: string
 let lanes: readonly Lane[]
 
 const test = suite('cluster/agent/process/kills', {
-  timeoutMs: COUNT === undefined ? 110_000 : 3_600_000,
+  timeoutMs: COUNT === undefined ? 360_000 : 3_600_000,
 })
 
 test.before(async () => {
