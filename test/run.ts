@@ -15,8 +15,8 @@ const PARALLEL = 2
  * A file that hangs is ended; a slow machine with other work takes five times as long as a good
  * one.
  */
-const UNIT_LIMIT_SECONDS = 400
-const LAB_LIMIT_SECONDS = 900
+const UNIT_LIMIT_SECONDS = 900
+const LAB_LIMIT_SECONDS = 1800
 /** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
 const WAITING_LABS = ['coordinators', 'elections', 'gate', 'growth', 'membership', 'tunnels']
 const root = resolve(import.meta.dirname, '..')

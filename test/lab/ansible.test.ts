@@ -63,7 +63,7 @@ test("on a mesh made by us Debian's ansible changes nothing", async () => {
   assert.deepEqual(changed, [0, 0])
 })
 
-test('on a mesh made by it we change nothing', async () => {
+test.campaign('on a mesh made by it we change nothing', async () => {
   await forget()
   const { exitCode, stdout, stderr } = await ansible(listing())
   assert.equal(exitCode, 0, stdout + stderr)

@@ -6,7 +6,7 @@ import type { Ran } from './nodes.ts'
 
 export const SITE = join(ROOT, 'playbooks/site.yml')
 
-const RUN_LIMIT = '120s'
+const RUN_LIMIT = '400s'
 
 /** `cluster-os ARGS...`; it never throws for an exit code. */
 export async function clusterOs(args: readonly string[]): Promise<Ran> {

@@ -200,13 +200,18 @@ test('sshd with room for one session serves a login user and who it becomes', as
 
 test('an sshd that drops connections at its door is asked again', async () => {
   await sshdWith(node(1), 'MaxStartups 1:100:1')
-  const names = ['a', 'b', 'c', 'd', 'e']
+  // Holds sshd's only slot until sshd has dropped a connection.
+  const log = 'journalctl -f -n all -o cat -u ssh 2>/dev/null 3>&-'
+  const hold = `exec 3<>/dev/tcp/127.0.0.1/22; read -r <&3; touch /run/held
+    grep -q "drop connection" < <(exec ${log})`
+  const holder = node(1).sh(`bash -c '${hold}'`)
+  await untilTrue(node(1), 'test -e /run/held')
   const tried = await tryOut(lab.lab, {
-    hosts: Object.fromEntries(names.map((name) => [name, at(1)])),
+    hosts: { a: at(1) },
     plays: [{ tasks: [{ name: 'ping', ping: null }] }],
   })
   assert.equal(tried.exitCode, 0, tried.stdout)
-  assert.equal(tried.rows.length, names.length)
+  assert.equal((await holder).exitCode, 0)
 })
 
 async function sshdWith(target: TestNode, line: string): Promise<void> {

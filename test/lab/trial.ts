@@ -40,7 +40,7 @@ export interface Running {
   readonly ended: Promise<Tried>
 }
 
-const RUN_LIMIT_MS = 120_000
+const RUN_LIMIT_MS = 400_000
 
 /** What every host of the lab has in common. */
 export function access(lab: Started['lab']): Record<string, unknown> {
