@@ -24,7 +24,7 @@ export interface Suite {
    * A long test that runs only in `make campaign`, in order with the other tests of its file. The
    * tests after it must pass both with and without it.
    */
-  campaign(name: string, body: Body, options?: SuiteOptions): void
+  campaign: (name: string, body: Body, options?: SuiteOptions) => void
   /** A test that this machine cannot run, with the reason; it is counted as not run. */
   skip(name: string, reason: string): void
   before: ((hook: Body) => void) & { each(hook: Body): void }
