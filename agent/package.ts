@@ -82,6 +82,7 @@ for (const name of PROGRAMS) put(join(ROOT, 'dist', name), `${LIB}/${name}`, 0o6
 put(join(ROOT, 'dist', DIGEST), `${LIB}/${DIGEST}`, 0o644)
 put(join(PARTS, 'relay'), `${LIB}/relay`, 0o755)
 put(join(PARTS, 'watch'), `${LIB}/watch`, 0o755)
+put(join(PARTS, 'leader'), `${LIB}/leader`, 0o755)
 put(join(PARTS, 'resident'), `${LIB}/resident`, 0o755)
 put(join(PARTS, 'launcher'), 'usr/bin/cluster-os', 0o755)
 put(join(PARTS, 'gate'), `${LIB}/gate`, 0o755)

@@ -73,13 +73,14 @@ export class Operator {
   readonly #home: string
   readonly #password: string
 
-  constructor(lab: Lab, name = 'operator') {
+  /** `services`: what a new cluster has on, as `cluster init --services` takes it. */
+  constructor(lab: Lab, name = 'operator', services = 'none') {
     this.#home = join(lab.folder, name)
     this.#password = join(this.#home, 'password')
     if (existsSync(this.#password)) return
     mkdirSync(this.#home, { recursive: true, mode: 0o700 })
     writeFileSync(this.#password, `${randomBytes(16).toString('hex')}\n`, { mode: 0o600 })
-    this.#call(['cluster', 'init', '--name', 'lab'])
+    this.#call(['cluster', 'init', '--name', 'lab', '--services', services])
   }
 
   /** The text of a new seed. */
@@ -103,6 +104,11 @@ export class Operator {
     this.#call(['bundle', 'build', folder, '--force', '-o', file], [])
     this.#call(['bundle', 'sign', file])
     return { file, digest: createHash('sha256').update(readFileSync(file)).digest('hex') }
+  }
+
+  /** The content of a file, sealed for the configuration. */
+  seal(file: string): string {
+    return this.#call(['config', 'seal', file], []).trim()
   }
 
   /** Signs a desired state that takes the place of this version; what a member applies. */

@@ -22,16 +22,17 @@ export interface Container {
   /** Equals the node's when it was made from the very same description. */
   readonly digest: string
   readonly isRunning: boolean
+  readonly image: string
 }
 
 /** Every container of this checkout, of all runs. */
 export async function listContainers(): Promise<Container[]> {
-  const format = `{{.Names}}\t{{.Label "${LABEL_RUN}"}}\t{{.Label "${LABEL_OPTIONS}"}}\t{{.State}}`
+  const format = `{{.Names}}\t{{.Label "${LABEL_RUN}"}}\t{{.Label "${LABEL_OPTIONS}"}}\t{{.State}}\t{{.Image}}`
   const filter = `label=${LABEL_PROJECT}=${PROJECT}`
   const listed = await $`docker ps -a --no-trunc --filter ${filter} --format ${format}`
   return linesOf(listed.stdout).map((line) => {
-    const [name = '', run = '', digest = '', state = ''] = line.split('\t')
-    return { name, run, digest, isRunning: state === 'running' }
+    const [name = '', run = '', digest = '', state = '', image = ''] = line.split('\t')
+    return { name, run, digest, isRunning: state === 'running', image }
   })
 }
 

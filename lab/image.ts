@@ -16,7 +16,20 @@ interface Base {
   readonly distribution: Distribution
   readonly suite: string
   readonly components: string
+  /** Beside PACKAGES. */
+  readonly packages?: readonly string[]
 }
+
+/** What tasks/slurm installs: with it in the image, a node needs no archive. */
+const SERVICE_PACKAGES = [
+  'chrony',
+  'munge',
+  'slurmctld',
+  'slurmd',
+  'slurm-client',
+  'openmpi-bin',
+  'python3-mpi4py',
+]
 
 /** The values of LAB_BASE. */
 const BASES: Readonly<Record<string, Base>> = {
@@ -24,6 +37,12 @@ const BASES: Readonly<Record<string, Base>> = {
     distribution: 'debian',
     suite: 'trixie',
     components: 'main',
+  },
+  'debian13-services': {
+    distribution: 'debian',
+    suite: 'trixie',
+    components: 'main',
+    packages: SERVICE_PACKAGES,
   },
   debian12: {
     distribution: 'debian',
@@ -38,6 +57,8 @@ const BASES: Readonly<Record<string, Base>> = {
 }
 
 export const DEFAULT_BASE = 'debian13'
+/** The default base with the packages of the built-in services. */
+export const SERVICES_BASE = 'debian13-services'
 
 const ANSWER_LIMIT_SECONDS = 10
 
@@ -67,6 +88,10 @@ const CUSTOMIZE = [
   'chroot "$1" systemctl enable ssh.service lab-devices.service',
   'chroot "$1" systemctl disable ssh.socket',
   'chroot "$1" systemctl mask sshd-keygen.service apt-daily.timer apt-daily-upgrade.timer',
+  // The roles start these once they have configured them. By default chrony would ask a public
+  // pool.
+  'for unit in chrony munge slurmctld slurmd; do chroot "$1" systemctl -q disable $unit 2>&- || :; done',
+  'rm -f "$1"/etc/munge/munge.key',
   'rm -f "$1"/etc/ssh/ssh_host_* "$1"/etc/hostname "$1"/etc/resolv.conf',
   ': > "$1"/etc/machine-id',
   'chmod 0440 "$1"/etc/sudoers.d/ops',
@@ -142,7 +167,7 @@ function mmdebstrapArguments(base: Base, keyring: string): string[] {
     '--variant=apt',
     `--components=${base.components}`,
     `--keyring=${keyring}`,
-    `--include=${PACKAGES.join(',')}`,
+    `--include=${[...PACKAGES, ...(base.packages ?? [])].join(',')}`,
     '--aptopt=Acquire::Languages "none"',
     ...UNREAD.map((option) => `--dpkgopt=${option}`),
     `--customize-hook=sync-in ${ROOTFS} /`,

@@ -2,6 +2,8 @@
 LAB_BASE ?= debian13
 # Who runs the playbook: `agent` is a node, on the members it knows; `hand` the engine from here.
 BY ?= agent
+# The built-in services that are on: all, none, or a list such as users,slurm.
+SERVICES ?= all
 
 LAB := node_modules/.bin/node lab/lab.ts
 # NODE=2 on the command line chooses a node; the Makefile's own NODE is the runtime.
@@ -9,10 +11,10 @@ LAB_NODE := $(if $(filter command line environment,$(origin NODE)),$(NODE))
 
 .PHONY: up down shell logs
 
-# up: start the lab and run playbooks/site.yml on it; NODES=as many as there are or 3, LAB_BASE=debian13, BY=hand
+# up: start a lab cluster and run its selftest; NODES=as many as there are or 3, SERVICES=none, LAB_BASE=debian13, BY=hand
 up: setup
 	$(if $(filter command line,$(origin NODE)),$(error NODE chooses one node of those that run; how many there are: make up NODES=$(NODE)))
-	@$(LAB) up "$(NODES)" $(LAB_BASE) $(BY)
+	@$(LAB) up "$(NODES)" $(LAB_BASE) $(BY) $(SERVICES)
 
 # down: remove the lab's nodes
 down: setup

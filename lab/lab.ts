@@ -2,7 +2,8 @@
 // `make shell`, `make logs`) and, by the same node description, for tests. It is not part of the
 // product: nothing in agent/ knows of it.
 //
-//   node lab/lab.ts up [NODES] [BASE] [BY] | down | shell [NODE] | logs [NODE]
+//   node lab/lab.ts up [NODES] [BASE] [BY] [SERVICES] | down | shell [NODE] | logs [NODE]
+
 import { spawnSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { ProcessOutput } from 'zx/core'
@@ -12,25 +13,26 @@ import { daemonAnswers } from './daemon.ts'
 import { DEFAULT_BASE } from './image.ts'
 import { removeNetwork } from './network.ts'
 import { say } from './say.ts'
+import { servicesOf } from './services.ts'
 import { makeLab, RUN_UP } from './site.ts'
 import { up } from './up.ts'
 
 const LOG_LINES = 100
 
 async function main(args: readonly string[]): Promise<number> {
-  const [verb, first, second, by = 'agent'] = args
+  const [verb, first, second, by = 'agent', services = 'all'] = args
   if (verb === 'up') {
     if (by !== 'hand' && by !== 'agent') {
       throw new ClusterError('USAGE', `BY=${by} is not known`, { hint: 'BY=agent or BY=hand' })
     }
     const count = first === undefined || first === '' ? undefined : Number(first)
-    return up(count, second ?? DEFAULT_BASE, by)
+    return up(count, second ?? DEFAULT_BASE, by, servicesOf(by === 'hand' ? 'none' : services))
   }
   if (verb === 'down') return down()
   if (verb === 'shell') return shell(first ?? '1')
   if (verb === 'logs') return logs(first)
   throw new ClusterError('USAGE', `the lab knows no verb ${verb ?? '(none)'}`, {
-    hint: 'up [NODES] [BASE] [BY], down, shell [NODE], logs [NODE]',
+    hint: 'up [NODES] [BASE] [BY] [SERVICES], down, shell [NODE], logs [NODE]',
   })
 }
 

@@ -1,5 +1,6 @@
 // `make up`: brings the lab to N nodes and runs the main job on them. Every step looks first, so a
 // second run changes nothing, and a larger or smaller N grows or shrinks what is there.
+
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { ClusterError } from '../agent/src/shared/errors.ts'
@@ -23,13 +24,14 @@ import {
   startNew,
 } from './containers.ts'
 import { ensureDaemon } from './daemon.ts'
-import { ensureImage } from './image.ts'
+import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from './image.ts'
 import { writeInventory } from './inventory.ts'
 import { ensureClientKey, hasIdentity, removeIdentity, writeKnownHosts } from './keys.ts'
 import { ensureNetwork } from './network.ts'
 import { describeNode, type NodeDescription, optionsDigest } from './node.ts'
 import { awaitPings, pingAll } from './pings.ts'
 import { say } from './say.ts'
+import { configureServices, runSelftest } from './services.ts'
 import { type Lab, makeLab, ROOT, RUN_UP } from './site.ts'
 
 export type By = 'agent' | 'hand'
@@ -45,7 +47,12 @@ const MESHED_WITHIN_MS = 180_000
  * `wished`: how many nodes, as many as there are where nobody says. `by`: who runs the playbook,
  * `agent` (a node, on the members it knows) or `hand` (from here).
  */
-export async function up(wished: number | undefined, base: string, by: By): Promise<number> {
+export async function up(
+  wished: number | undefined,
+  base: string,
+  by: By,
+  services: readonly string[],
+): Promise<number> {
   const isCount = Number.isInteger(wished) && Number(wished) >= 1 && Number(wished) <= MOST_NODES
   if (wished !== undefined && !isCount) {
     throw new ClusterError('LAB', `NODES is a number from 1 to ${MOST_NODES}`, {
@@ -55,7 +62,11 @@ export async function up(wished: number | undefined, base: string, by: By): Prom
   const lab = makeLab(RUN_UP)
   await ensureDaemon()
   const count = wished ?? ((await present()).length || FIRST_NODES)
-  const image = await ensureImage(base)
+  // Nodes keep their image: on the plain one the roles install their packages themselves.
+  const [first] = await present()
+  const hasPackages =
+    first === undefined ? services.length > 0 : first.image.includes(SERVICES_BASE)
+  const image = await ensureImage(base === DEFAULT_BASE && hasPackages ? SERVICES_BASE : base)
   await ensureClientKey(lab)
   const network = await ensureNetwork(lab)
   const nodes = Array.from({ length: count }, (_, position) =>
@@ -65,8 +76,8 @@ export async function up(wished: number | undefined, base: string, by: By): Prom
   writeKnownHosts(lab, nodes)
   writeInventory(lab, nodes)
   say(`${count} nodes run, the inventory is ${join('.cache/lab', 'inventory.yml')}`)
-  const code = by === 'agent' ? await runByAgent(lab, nodes) : runSite(lab)
-  if (code !== 0) return code
+  const code = by === 'agent' ? await runByAgent(lab, nodes, services) : runSite(lab)
+  if (code !== 0 || services.length > 0) return code
   const { lines, isComplete } = await pingAll(nodes)
   console.log(`\n${lines.join('\n')}`)
   return isComplete ? 0 : 1
@@ -108,12 +119,16 @@ function isSame(lab: Lab, node: NodeDescription, container: Container): boolean 
 }
 
 /**
- * Every node gets the package and a seed, and makes its tunnels itself; one of them runs the
- * playbook on the members, which finds nothing to change in the mesh.
+ * Every node gets the package and a seed, and makes its tunnels itself. One of them runs the
+ * selftest; without services it runs the playbook on the members, which finds nothing to change.
  */
-async function runByAgent(lab: Lab, nodes: readonly NodeDescription[]): Promise<number> {
+async function runByAgent(
+  lab: Lab,
+  nodes: readonly NodeDescription[],
+  services: readonly string[],
+): Promise<number> {
   const deb = await ensurePackage()
-  const operator = new Operator(lab)
+  const operator = new Operator(lab, 'operator', services.join() || 'none')
   const lacking = await nodesWithout(deb, nodes)
   if (lacking.length > 0) {
     say(`installing the agent on ${lacking.map(({ name }) => name).join(', ')}`)
@@ -129,6 +144,8 @@ async function runByAgent(lab: Lab, nodes: readonly NodeDescription[]): Promise<
   const [first] = nodes
   if (first === undefined) return 0
   const password = await operator.moveTo(first.container)
+  await configureServices(first, services, password)
+  if (services.length > 0) return runSelftest(first, services, nodes.length)
   const playbook = '/usr/share/cluster-os/playbooks/site.yml'
   const command = ['cluster-os', 'run', '-i', 'cluster', '--operator', ...password, playbook]
   console.log(`\n${first.name}# ${command.join(' ')}`)

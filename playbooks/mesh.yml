@@ -8,5 +8,15 @@
     - ../tasks/wireguard/vars.yml
   tasks:
     - import_tasks: ../tasks/wireguard/main.yml
+
+    # First in the file, so that a node's own name is its mesh address too and not 127.0.1.1.
+    - name: Resolve the names of nodes and services
+      blockinfile:
+        path: /etc/hosts
+        marker: '# {mark} cluster-os'
+        block: "{{ cluster_os_hosts | default([]) | join('\n') }}"
+        insertbefore: BOF
+        unsafe_writes: true
+      when: cluster_os_hosts is defined or '# BEGIN cluster-os' in lookup('file', '/etc/hosts', errors='ignore') | string
   handlers:
     - import_tasks: ../tasks/wireguard/handlers.yml

@@ -8,6 +8,8 @@
 #   cos0_ipv6       the host's IPv6 address in the overlay (default: derived from the same)
 #   cluster_os_peers, cluster_os_node   of `-i cluster`: all members as their records tell them
 #   cluster_os_wireguard_key   of the same: the public half of the key that the host has to have
+#   cluster_os_service_addresses   of the same: by member, the addresses of the roles that it leads
+mesh_services: "{{ cluster_os_service_addresses | default({}) }}"
 mesh_folder: /etc/cluster-os/wireguard
 mesh_ready_key: /run/cluster-os/wireguard.key
 mesh_cluster: "{{ cluster_id | default('cluster-os') }}"

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { Operator } from '../../lab/agents.ts'
 import { ROOT } from '../../lab/site.ts'
 import { DEADLINE_MS, put, until } from './agents.ts'
-import type { Started, TestNode } from './nodes.ts'
+import type { Ran, Started, TestNode } from './nodes.ts'
 
 export class Desired {
   readonly operator: Operator
@@ -40,8 +40,13 @@ export class Desired {
   }
 
   async apply(text: string, by: TestNode): Promise<void> {
-    await put(by, this.operator.config(text, this.#version), '/root/desired.yml')
-    await by.read('cluster-os config apply /root/desired.yml')
-    this.#version += 1
+    const { exitCode, stderr } = await this.applyWith(text, by, '')
+    if (exitCode !== 0) throw new Error(`config apply ended ${exitCode}: ${stderr}`)
+  }
+
+  /** With flags for `config apply`; gives how it ended. */
+  async applyWith(text: string, by: TestNode, flags: string): Promise<Ran> {
+    await put(by, this.operator.config(text, this.#version++), '/root/desired.yml')
+    return by.sh(`cluster-os config apply /root/desired.yml ${flags}`)
   }
 }

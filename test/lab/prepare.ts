@@ -2,8 +2,8 @@
 // not both try to.
 import { ensurePackage } from '../../lab/agents.ts'
 import { ensureDaemon } from '../../lab/daemon.ts'
-import { DEFAULT_BASE, ensureImage } from '../../lab/image.ts'
+import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from '../../lab/image.ts'
 
 await ensureDaemon()
-await ensureImage(DEFAULT_BASE)
+await Promise.all([DEFAULT_BASE, SERVICES_BASE].map(ensureImage))
 await ensurePackage()

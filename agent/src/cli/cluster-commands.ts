@@ -9,6 +9,7 @@ import { OPTIONS, type Option } from './common/options.ts'
 import type { BundleFlags } from './config/bundle.ts'
 import type { ConfigFlags } from './config/config-apply.ts'
 import type { PauseFlags } from './config/pause.ts'
+import type { UserFlags } from './config/user.ts'
 import type { RunsFlags } from './history/runs.ts'
 import type { AgentFlags } from './node/agent.ts'
 import type { DoctorFlags } from './node/doctor.ts'
@@ -20,6 +21,7 @@ import type { OperatorFlags } from './operator/operator.ts'
 import type { RevokeFlags } from './operator/revoke.ts'
 import type { SeedFlags } from './operator/seed.ts'
 import type { VotersFlags } from './operator/voters.ts'
+import type { SelftestFlags } from './selftest/check.ts'
 
 type Values = Record<string, unknown>
 type Action = (words: readonly string[], flags: Values) => number | Promise<number>
@@ -39,6 +41,8 @@ const load = {
   bundle: () => import('./config/bundle.ts'),
   config: () => import('./config/config.ts'),
   pause: () => import('./config/pause.ts'),
+  user: () => import('./config/user.ts'),
+  selftest: () => import('./selftest/selftest.ts'),
   revoke: () => import('./operator/revoke.ts'),
   roles: () => import('./node/roles.ts'),
   voters: () => import('./operator/voters.ts'),
@@ -64,10 +68,10 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
       (await load.members())[name](flagsOf<MembersFlags & Flags>(values), context)
   add('status', 'This node and its cluster in short', OPTIONS.status, ask('statusCommand'))
   add('members', 'Who is in the cluster', OPTIONS.members, ask('membersCommand'))
-  add('member [node]', 'All about a member', OPTIONS.status, async (words, values) =>
+  add('member [node]', 'All about a member', OPTIONS.member, async (words, values) =>
     (await load.members()).memberCommand(words[0], flagsOf<MembersFlags & Flags>(values), context),
   )
-  add('events', 'What happens to members, as it happens', OPTIONS.status, ask('eventsCommand'))
+  add('events', 'What happens to members, as it happens', OPTIONS.member, ask('eventsCommand'))
   add(
     'statement [action] [...files]',
     'Hand the cluster what an operator has signed: add FILE',
@@ -90,6 +94,20 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
     (await load.doctor()).doctorCommand(flagsOf<DoctorFlags & Flags>(values), context),
   )
   add('leave', 'Say good-bye to the cluster and end the agent', OPTIONS.leave, ask('leaveCommand'))
+  add(
+    'selftest',
+    'Check the cluster, and run test jobs on it',
+    OPTIONS.selftest,
+    async (_words, values) =>
+      (await load.selftest()).selftestCommand(flagsOf<SelftestFlags & Flags>(values), context),
+  )
+  add(
+    'user [action] [name]',
+    'Accounts on every node: add, remove, list',
+    OPTIONS.user,
+    async (words, values) =>
+      (await load.user()).userCommand(words, flagsOf<UserFlags>(values), context),
+  )
   addElectionRows(add, flagsOf, context)
   addRoundRows(add, flagsOf, context)
   addPauseRows(add, flagsOf, context)
@@ -97,13 +115,13 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
 
 /** Who coordinates and who votes. */
 function addElectionRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
-  add('roles', 'Who coordinates what, since when and why', OPTIONS.status, async (_words, values) =>
+  add('roles', 'Who coordinates what, since when and why', OPTIONS.member, async (_words, values) =>
     (await load.roles()).rolesCommand(flagsOf<RolesFlags & Flags>(values), context),
   )
   add(
     'role [...words]',
     'Hand a role to another node: NAME move NODE',
-    OPTIONS.leave,
+    OPTIONS.role,
     async (words, values) =>
       (await load.roles()).roleCommand(words, flagsOf<RolesFlags & Flags>(values), context),
   )
@@ -196,7 +214,7 @@ export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandCont
   )
   add(
     'config [action] [which]',
-    'What the cluster is to be: apply, show, history, diff',
+    'What the cluster is to be: apply, show, history, diff, seal',
     OPTIONS.config,
     async (words, values) =>
       (await load.config()).configCommand(

@@ -1,7 +1,10 @@
 // The flags of commands: groups that several have in common, and which command takes which. Not
 // here: their values (engine/api/run-flags.ts), and Ansible's other spellings (ansible-flags.ts).
 
-export type Option = readonly [flags: string, description: string]
+import { CLUSTER_OPTIONS, SOCKET, WHOSE } from './cluster-options.ts'
+import { type Option, saying } from './option.ts'
+
+export { type Option, saying }
 
 /** What vault can be asked to do. */
 export const VAULT_ACTIONS = [
@@ -16,24 +19,14 @@ export const VAULT_ACTIONS = [
 
 /** What those commands can be asked to do. */
 export const CLUSTER_ACTIONS = ['init', 'rotate-root'] as const
-export const CONFIG_ACTIONS = ['apply', 'show', 'history', 'diff'] as const
+export const CONFIG_ACTIONS = ['apply', 'show', 'history', 'diff', 'seal'] as const
+export const USER_ACTIONS = ['add', 'remove', 'list'] as const
 export const OPERATOR_ACTIONS = ['add', 'list', 'revoke'] as const
 export const BUNDLE_ACTIONS = ['build', 'sign', 'push', 'list'] as const
 export const SEED_ACTIONS = ['create', 'list', 'revoke'] as const
 
 /** What schema can be asked for. */
 export const SCHEMAS = ['playbook', 'tasks'] as const
-
-/** The options with other words for those whose long flag has some. */
-export function saying(
-  options: readonly Option[],
-  words: Readonly<Record<string, string>>,
-): Option[] {
-  return options.map(([flags, about]) => {
-    const long = /--[a-z][a-z0-9-]*/.exec(flags)?.[0] ?? ''
-    return [flags, words[long] ?? about]
-  })
-}
 
 export const INVENTORY: readonly Option[] = [
   ['-i, --inventory <source>', 'inventory file, folder, script or host list; may be repeated'],
@@ -143,12 +136,6 @@ export const OWING: readonly Option[] = [
   ['--no-pending-handlers', 'forget the handlers that the last run has left'],
 ]
 
-/** Whose key it is that signs. */
-const WHOSE: readonly Option[] = [
-  ['--cluster <name>', 'the cluster, where ~/.cluster-os has several'],
-  ['--password-file <file>', 'file with the password of the key, instead of asking for it'],
-]
-
 const BY_GATE: readonly Option[] = [
   ['--operator', 'with -i cluster: log in by the operator key in ~/.cluster-os'],
   ...saying(WHOSE, {
@@ -184,122 +171,9 @@ const PREDICTING: readonly Option[] = [
   ['--probe <task>', 'also run the command of the task of this name; may be repeated'],
 ]
 
-/** What a command needs that signs with the keys of an operator. */
-const SIGNING: readonly Option[] = [...WHOSE, ['--force', 'put new files where some are already']]
-
-const ROOT_KEY: readonly Option[] = [
-  ['--root-key <file>', 'file of the root key, where it is not in ~/.cluster-os/NAME'],
-  ['--new-password-file <file>', 'file with the password of the key that is made'],
-]
-
-const EXPIRES: Option = ['--expires <time>', 'good for so long: 90s, 15m, 12h, 7d, 52w']
-
-const IDENTITY: readonly Option[] = [
-  ['--identity <folder>', "folder of this machine's identity (that of its agent)"],
-]
-
-const TAKING: Option = ['--take-admitted', 'revoke: the machines that it let in are taken out too']
-
-/** Commands of operators. */
-const OPERATING = {
-  cluster: [
-    ...SIGNING,
-    ['--name <name>', 'init: the name of the cluster (cluster)'],
-    ['--here', 'init: make this machine the first member; needs --root-key'],
-    ['--ipv4 <network>', 'init: the network of the overlay, 10.A.0.0/16'],
-    ...saying([EXPIRES], { '--expires': 'init: the operator key is good for so long (365d)' }),
-    ...saying(ROOT_KEY, {
-      '--root-key': 'init: write the root key there; rotate-root: it is there now',
-      '--new-password-file': 'rotate-root: file with the password of the new key',
-    }),
-    ['--new-root-key <file>', 'rotate-root: write the new root key there'],
-    ...IDENTITY,
-  ],
-  operator: [
-    ...SIGNING,
-    ...ROOT_KEY,
-    ...saying([EXPIRES], { '--expires': 'add: the key is good for so long (365d)' }),
-    ['-o, --out <folder>', 'add: write the folder of the new operator there'],
-    TAKING,
-  ],
-  seed: [
-    ...SIGNING,
-    ['-o, --out <file>', 'create: write the seed there'],
-    ...saying([EXPIRES], { '--expires': 'create: it lets machines in for so long (7d)' }),
-    ['--most-joins <count>', 'create: so many machines (256); 0 for no bound'],
-    ['--most-coordinators <count>', 'create: so many of them may coordinate (0: no bound)'],
-    ['--no-coordinate', 'create: none of its machines may coordinate'],
-    ['--roles <roles>', 'create: its machines may have these roles only, a,b'],
-    ['--expect <count>', 'create: how many members the cluster is to have'],
-    ['--hint <address>', 'create: where a member is found, ADDRESS:PORT; may be repeated'],
-    ['--wifi-ssid <name>', 'create: the wireless network that machines join'],
-    ['--wifi-password-file <file>', 'create: file with the password of that network'],
-    TAKING,
-  ],
-  bundle: [
-    ...SIGNING,
-    ['-o, --output <file>', 'build: write the bundle there (NAME-VERSION.bundle)'],
-    ['--settings <file>', 'push, list: instead of /etc/cluster-os/agent.yml'],
-    ['--json', 'list: for programs'],
-  ],
-  id: [...IDENTITY, ['--settings <file>', 'instead of /etc/cluster-os/agent.yml']],
-} as const satisfies Record<string, readonly Option[]>
-
 /** What each command takes; those that are not here take nothing. */
-const SOCKET: Option = ['--socket <file>', "the agent's control socket"]
-const JSON_FLAG: Option = ['--json', 'for programs']
-const PRESSING: Option = ['--pressing', 'also machines that rest after failures']
-const FOLLOWING = [
-  ['-f, --follow', 'go on as it happens, with the next ones too'],
-  JSON_FLAG,
-  SOCKET,
-] as const
-
 export const OPTIONS = {
-  agent: [['--settings <file>', 'instead of /etc/cluster-os/agent.yml']],
-  status: [JSON_FLAG, SOCKET],
-  members: [JSON_FLAG, ['--watch', 'again whenever it changes'], SOCKET],
-  revoke: [
-    ...SIGNING,
-    ['--explain', 'sign nothing, and ask all members what they still have of it'],
-    SOCKET,
-  ],
-  leave: [SOCKET],
-  voters: [
-    ...SIGNING,
-    ['--to <node>', 'reset: this node votes from now on; may be repeated'],
-    JSON_FLAG,
-    SOCKET,
-  ],
-  act: [
-    ['--play <number>', 'of its playbook, from 0'],
-    ['--basis <digest>', 'what the coordinator goes by'],
-    ['--here', 'by this machine itself, all plays'],
-    PRESSING,
-    ['-C, --check', 'look only, and change nothing'],
-    SOCKET,
-  ],
-  coordinate: [
-    ['-C, --check', 'have members look only, and tell'],
-    PRESSING,
-    ['--prepared', 'wait until this node is elected'],
-    SOCKET,
-  ],
-  runs: FOLLOWING,
-  logs: FOLLOWING,
-  config: [
-    ...SIGNING,
-    ['--replaces <version>', 'apply: the version in force, where no agent tells it'],
-    ['--json', 'show, history: for programs'],
-    SOCKET,
-  ],
-  pause: [['--for <time>', 'so long: 90s, 15m, 12h, 7d, 52w'], ...SIGNING.slice(0, 2), SOCKET],
-  unpause: [...SIGNING.slice(0, 2), SOCKET],
-  statement: [SOCKET],
-  metrics: [SOCKET],
-  reload: [SOCKET],
-  doctor: [JSON_FLAG, ['--settings <file>', 'instead of /etc/cluster-os/agent.yml'], SOCKET],
-  ...OPERATING,
+  ...CLUSTER_OPTIONS,
   run: [
     ...REACHING,
     ...TRYING,

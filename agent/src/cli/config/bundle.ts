@@ -71,7 +71,8 @@ function build(folder: string, flags: BundleFlags, context: CommandContext): num
       hint: 'give yours another name, in its role.yml',
     })
   }
-  const findings = lintRole(folder, role.playbook)
+  const playbooks = [role.playbook, role.service?.remove].filter((path) => path !== undefined)
+  const findings = lintRole(folder, ...playbooks)
   for (const finding of findings) context.writeError(findingText(finding, context))
   if (findings.length > 0) {
     throw new ClusterError(

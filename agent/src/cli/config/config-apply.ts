@@ -2,9 +2,10 @@
 // the agent of this machine, which tells all members. Where no agent is the signed document becomes
 // a file, which is applied on a member without any key. Not here: what it may say
 // (cluster/config/document.ts).
+
 import { NOT_KEPT, UNKNOWN_OPERATOR } from '../../cluster/agent/control/add-statement.ts'
 import { giveBlob } from '../../cluster/blobs/small-blobs.ts'
-import { type AskFlags, askIfThere, askOnce } from '../../cluster/client/control-client.ts'
+import { askIfThere, askOnce } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
@@ -21,9 +22,10 @@ import { formatDiff } from '../../engine/output/text.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
+import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
 import { refuseLosses } from './config-check.ts'
 
-export interface ConfigFlags extends OperatingFlags, AskFlags {
+export interface ConfigFlags extends OperatingFlags, WaitFlags {
   readonly json?: boolean
   readonly replaces?: string
 }
@@ -40,16 +42,36 @@ export async function applyConfig(
   }
   const { signed, document } = readSigned(readText(file), file)
   parseDesired(document, file)
+  waitLimitMs(flags)
   const view = await askIfThere<ConfigView>({ ask: 'config' }, flags, context)
   if (view === undefined) {
+    if (flags.wait === true) {
+      throw new ClusterError('USAGE', '--wait needs an agent on this machine', {
+        hint: 'sign here without --wait, and apply the signed file on a member with it',
+      })
+    }
     if (signed === undefined) return writeSigned(document, flags, context)
     throw new ClusterError('AGENT', `${file} is signed, and no agent here takes it`, {
       hint: 'copy it to a member and run there: cluster-os config apply FILE',
     })
   }
   await refuseLosses(document, view, flags, context)
-  await applyDocument({ signed, document, name: file }, view, flags, context)
-  return 0
+  return applyDocument({ signed, document, name: file }, view, flags, context)
+}
+
+/**
+ * The configuration for a command that changes one thing in it; refused while a newer is on its
+ * way.
+ */
+export async function activeConfig(
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<ConfigView> {
+  const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
+  if (view.signed === undefined || view.signed === view.version) return view
+  throw new ClusterError('DESIRED', `version ${view.signed} is not in force here yet`, {
+    hint: 'try again in a moment; what keeps it is told by: cluster-os status',
+  })
 }
 
 export interface NewDocument {
@@ -60,22 +82,26 @@ export interface NewDocument {
   readonly signed?: ConfigStatement | undefined
 }
 
-/** Signs it where nobody has, and hands it to the agent here. */
+/** Signs it where nobody has, and hands it to the agent here. Returns the exit code. */
 export async function applyDocument(
   { document, name, signed }: NewDocument,
   view: ConfigView,
   flags: ConfigFlags,
   context: CommandContext,
-): Promise<void> {
+): Promise<number> {
   const inForce = view.documents.at(-1)
+  const finish = async (version: number): Promise<number> =>
+    flags.wait === true ? awaitConverged(flags, context, version) : 0
   // One that counts no more is signed again as it is.
   if (inForce?.text === document && view.signed === view.version) {
-    return context.write(`this is in force already, as version ${inForce.version}\n`)
+    context.write(`this is in force already, as version ${inForce.version}\n`)
+    return finish(inForce.version)
   }
   context.write(differenceTo(inForce, document, name, context))
   const config = signed ?? (await sign(document, versionAfter(view), flags, context))
   await handIn(config, document, view, flags, context)
   context.write(`version ${config.body.version} is on its way to all members\n`)
+  return finish(config.body.version)
 }
 
 /**

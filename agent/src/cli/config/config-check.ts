@@ -27,6 +27,7 @@ export async function refuseLosses(
 ): Promise<void> {
   const roles = [...parseDesired(document, 'the document').roles.values()]
   for (const role of roles) refuseLowerFloor(role, view)
+  refuseUserChanges(document, view)
   const before = runBy(view)
   const isNew = ({ bundle, isOff }: DesiredRole): boolean =>
     bundle !== undefined && !isOff && !before.includes(bundle)
@@ -47,6 +48,18 @@ export async function refuseLosses(
     }
   } finally {
     peers.close()
+  }
+}
+
+/** Files belong to a uid, so a user keeps it. */
+function refuseUserChanges(document: string, { documents }: ConfigView): void {
+  const before = parseDesired(documents.at(-1)?.text ?? '', 'the active configuration').users ?? []
+  for (const { name, uid } of parseDesired(document, 'the document').users ?? []) {
+    const kept = before.find((user) => user.name === name)?.uid ?? uid
+    if (kept === uid) continue
+    throw new ClusterError('DESIRED', `the user ${name} has the uid ${kept}, not ${uid}`, {
+      hint: `write "uid: ${kept}": the user's files belong to it`,
+    })
   }
 }
 

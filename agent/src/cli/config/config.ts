@@ -14,10 +14,13 @@ import { actionOf, refuseStray } from '../common/operator-keys.ts'
 import { CONFIG_ACTIONS } from '../common/options.ts'
 import { table } from '../common/table.ts'
 import { applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
+import { sealCommand } from './seal.ts'
 
 /** Flags that mean something to some actions only. */
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
-  cluster: ['apply'],
+  cluster: ['apply', 'seal'],
+  wait: ['apply'],
+  timeout: ['apply'],
   passwordFile: ['apply'],
   force: ['apply'],
   replaces: ['apply'],
@@ -34,6 +37,7 @@ export async function configCommand(
   const act = actionOf('config', action, CONFIG_ACTIONS)
   refuseStray(`config ${act}`, OWN_FLAGS, flags)
   if (act === 'apply') return applyConfig(which, flags, context)
+  if (act === 'seal') return sealCommand(which, flags, context)
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   if (view.warning !== undefined) context.writeError(`warning: ${view.warning}\n`)
   if (act === 'history') history(view, flags, context)

@@ -2,15 +2,13 @@
 // desired state, so an operator signs it, and whichever node coordinates keeps to it. Not here:
 // what is changed in the document (cluster/config/pause.ts).
 
-import { askOnce } from '../../cluster/client/control-client.ts'
-import type { ConfigView } from '../../cluster/config/active-config.ts'
-import { parseDesired } from '../../cluster/config/document.ts'
+import { parseDesired, withServices } from '../../cluster/config/document.ts'
 import { withPause } from '../../cluster/config/pause.ts'
 import { parseDuration, utcText } from '../../cluster/identity/dates.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { nowS } from '../common/operator-keys.ts'
-import { applyDocument, type ConfigFlags } from './config-apply.ts'
+import { activeConfig, applyDocument, type ConfigFlags } from './config-apply.ts'
 
 export interface PauseFlags extends ConfigFlags {
   readonly for?: string
@@ -56,14 +54,11 @@ async function change(
   flags: ConfigFlags,
   context: CommandContext,
 ): Promise<void> {
-  const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
-  if (view.signed !== undefined && view.signed !== view.version) {
-    throw new ClusterError('DESIRED', `version ${view.signed} is not in force here yet`, {
-      hint: 'try again in a moment; what keeps it is told by: cluster-os status',
-    })
-  }
+  const view = await activeConfig(flags, context)
   const text = view.documents.at(-1)?.text ?? ''
-  const said = parseDesired(text, 'the desired state').roles.get(role)
+  const said = withServices(parseDesired(text, 'the desired state'), view.services ?? []).roles.get(
+    role,
+  )
   if (said === undefined) {
     throw new ClusterError('USAGE', `the desired state has no role ${role}`, {
       hint: 'see: cluster-os config show',

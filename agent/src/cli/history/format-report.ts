@@ -35,6 +35,12 @@ export function sumOf({ run, lines, isSigned }: Told) {
     ...new Set(lines.flatMap((line) => (line.kind === 'event' && isOne(line) ? [line.host] : []))),
   ]
   const end = lines.find((line) => line.kind === 'end')
+  const last = (host: string) =>
+    lines.findLast((line) => line.kind === 'event' && line.host === host)
+  const unfinished = hostsOf(({ event }) => event === 'started' || event === 'working').filter(
+    (host) => !isEnding(last(host)),
+  )
+  const ended = unfinished.length > 0 ? `ended, unfinished on ${unfinished.join(', ')}` : 'ended'
   return {
     run,
     role: begin?.role ?? '-',
@@ -43,8 +49,12 @@ export function sumOf({ run, lines, isSigned }: Told) {
     changed: lines.filter(isDone).length,
     failed: hostsOf(isFailure),
     missed: hostsOf(({ event }) => event === 'lost'),
-    state: end === undefined ? OPEN : isSigned ? 'ended' : 'ended, NOT SIGNED',
+    state: end === undefined ? OPEN : isSigned ? ended : `${ended}, NOT SIGNED`,
   }
+}
+
+function isEnding(line: ReportLine | undefined): boolean {
+  return line?.kind === 'event' && (line.event === 'settled' || line.event === 'lost')
 }
 
 function isDone(line: ReportLine): boolean {
@@ -102,6 +112,8 @@ export function tellEvent(event: ReportEvent): string {
     }
     case 'again':
       return event.command ? `may have run before: ${event.task}` : `looks again: ${event.task}`
+    case 'started':
+      return 'started'
     case 'owed':
       return `handlers were left: ${event.handlers.join(', ')}`
     case 'lost':

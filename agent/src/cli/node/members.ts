@@ -1,8 +1,9 @@
 // status, members, member, events, leave: what the agent of this machine knows of its cluster.
 // Names and texts of other nodes are escaped before they are shown. Not here: the asking.
+
 import type { Status, TimedEvent } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, ask, askOnce } from '../../cluster/client/control-client.ts'
-import type { MemberView } from '../../cluster/node/member-view.ts'
+import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
 import { nameOf, type RoleView } from '../../cluster/node/role-view.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
@@ -10,18 +11,23 @@ import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { fileKind } from '../../shared/sys/files.ts'
 import { table } from '../common/table.ts'
+import { drainHere } from './drain.ts'
+import { awaitConverged, serviceRows, type WaitFlags, waitLimitMs } from './services.ts'
 
-export interface MembersFlags extends AskFlags {
+export interface MembersFlags extends WaitFlags {
+  readonly drain?: boolean
   readonly json?: boolean
   readonly watch?: boolean
 }
 
 export async function statusCommand(flags: MembersFlags, context: CommandContext): Promise<number> {
+  waitLimitMs(flags)
+  const code = flags.wait === true ? await awaitConverged(flags, context) : 0
   const told = await askOnce<Status>({ ask: 'status' }, flags, context)
   const status = { ...told, warnings: [...told.warnings, ...rootKeyWarnings(told)] }
   if (flags.json === true) {
     context.write(json(status))
-    return 0
+    return code
   }
   const counts = Object.entries(status.members).map(([state, count]) => `${count} ${state}`)
   const rows = [
@@ -32,11 +38,12 @@ export async function statusCommand(flags: MembersFlags, context: CommandContext
     ['view', status.view],
     ['addresses', status.addresses.join(' ')],
     ...status.roles.map((role) => ['role', inShort(role)]),
+    ...(status.services ?? []).flatMap(serviceRows),
     ['since', new Date(status.sinceMs).toISOString()],
     ...status.warnings.map((warning) => ['warning', warning]),
   ]
   context.write(`${table(rows)}\n`)
-  return 0
+  return code
 }
 
 /** `mesh: node2, term 3`. */
@@ -97,6 +104,10 @@ export async function memberNamed(
   const members = await askMembers(flags, context)
   // Names such as db1 are digits of an id too.
   const called = members.filter(({ hostname }) => hostname === name)
+  // A node name is unique; but where a mistake is final, one that is a shared hostname is refused.
+  const named = members.filter((member) => member.name === name)
+  if (named[0] !== undefined && (called.length === 0 || (leastDigits === 1 && isPresent(named[0]))))
+    return named[0]
   const all = called.length > 0 ? called : members.filter(beginsWith(name, leastDigits))
   const present = leastDigits > 1 ? [] : all.filter(isPresent)
   const found = present.length > 0 ? present : all
@@ -126,6 +137,7 @@ export async function eventsCommand(flags: MembersFlags, context: CommandContext
 }
 
 export async function leaveCommand(flags: MembersFlags, context: CommandContext): Promise<number> {
+  if (flags.drain === true) await drainHere(flags, context)
   await askOnce({ ask: 'leave' }, flags, context)
   context.write('left the cluster until it is started again: systemctl start cluster-os\n')
   return 0
@@ -143,10 +155,6 @@ function idsOf(members: readonly MemberView[]): string {
   return members.map(({ id, state }) => `${shortened(id)} (${state})`).join(', ')
 }
 
-function isPresent({ state }: MemberView): boolean {
-  return state === 'alive' || state === 'suspect'
-}
-
 function shortened(id: string): string {
   return id.slice(0, 20)
 }
@@ -158,7 +166,7 @@ function beginsWith(name: string, leastDigits: number): (member: MemberView) => 
 
 function memberRows(members: readonly MemberView[]): string[][] {
   const rows = members.map((member) => [
-    `${member.hostname || '-'}${member.isSelf ? ' *' : ''}`,
+    `${member.name ?? (member.hostname || '-')}${member.isSelf ? ' *' : ''}`,
     shortened(member.id),
     member.state,
     member.addresses[0] ?? '-',
@@ -176,7 +184,11 @@ function detailRows(member: MemberView): string[][] {
   const labels = Object.entries(details?.labels ?? {}).map(([name, value]) => `${name}=${value}`)
   return [
     ['node', member.id],
-    ['name', member.hostname || '-'],
+    ['name', member.name ?? (member.hostname || '-')],
+    ...((member.name ?? member.hostname) === member.hostname
+      ? []
+      : [['hostname', member.hostname]]),
+    ...((member.groups?.length ?? 0) === 0 ? [] : [['groups', member.groups?.join(', ') ?? '']]),
     ['state', member.state],
     ['status', member.health.join(', ') || 'healthy'],
     ['start', `${member.boot}.${member.incarnation}`],

@@ -1,5 +1,6 @@
 // cluster-os cluster: makes a cluster, which is a root key and what follows from it, and gives it
 // another root key. Not here: bringing machines into it (seed.ts).
+
 import { join } from 'node:path'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { sealKey } from '../../cluster/identity/encrypted-key.ts'
@@ -22,6 +23,7 @@ import { publicKeyOf, SEED_BYTES } from '../../cluster/identity/keys.ts'
 import { parsePrefix, prefixOf, prefixText } from '../../cluster/identity/mesh-prefix.ts'
 import { readSettings } from '../../cluster/node/settings.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
+import { SERVICES } from '../../cluster/services/builtin-roles.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -46,6 +48,7 @@ export interface ClusterFlags extends OperatingFlags {
   readonly here?: boolean
   readonly name?: string
   readonly ipv4?: string
+  readonly services?: string
   readonly identity?: string
   readonly newRootKey?: string
 }
@@ -54,6 +57,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   here: ['init'],
   name: ['init'],
   ipv4: ['init'],
+  services: ['init'],
   expires: ['init'],
   identity: ['init', 'rotate-root'],
   cluster: ['rotate-root'],
@@ -112,6 +116,17 @@ function wishesOf(flags: ClusterFlags, context: CommandContext): Wishes {
   return { name, folder, rootFile, ipv4, lastsS, store }
 }
 
+/** `all`, `none`, or names with commas. */
+function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
+  if (text === 'all' || text === 'none') return text === 'all' ? SERVICES : []
+  const names = text.split(',')
+  const unknown = names.find((name) => !SERVICES.includes(name))
+  if (unknown === undefined) return SERVICES.filter((name) => names.includes(name))
+  throw new ClusterError('USAGE', `there is no service ${JSON.stringify(unknown)}`, {
+    hint: `--services takes all, none, or some of ${SERVICES.join(',')}`,
+  })
+}
+
 function freshStore(folder: string): Store {
   const store = new Store(folder)
   if (store.membership() !== undefined) {
@@ -125,6 +140,7 @@ function freshStore(folder: string): Store {
 
 async function init(flags: ClusterFlags, context: CommandContext): Promise<void> {
   const { name, folder, rootFile, ipv4, lastsS, store } = wishesOf(flags, context)
+  const services = servicesOf(flags)
   const password = await newPasswordOf(
     `keys of ${name}`,
     flags.passwordFile,
@@ -151,6 +167,7 @@ async function init(flags: ClusterFlags, context: CommandContext): Promise<void>
     ipv4: ipv4 ?? prefixOf(clusterId),
     operator,
     rotations: [],
+    services,
   }
   folder.moveAway(now)
   putRootKey(rootFile, sealKey('root', root, password), context)
@@ -200,7 +217,7 @@ function joinHere(
 const HERE_S = 365 * 86_400
 
 function toldOf(
-  { name, clusterId, ipv4, operator }: Cluster,
+  { name, clusterId, ipv4, operator, services = [] }: Cluster,
   folder: OperatorFolder,
   rootFile: string,
   nodeId: string | undefined,
@@ -211,6 +228,7 @@ function toldOf(
     `overlay: ${prefixText(ipv4)}`,
     `operator key: ${folder.operatorKeyFile}, good until ${utcText(operator.body.notAfter)}`,
     `root key: ${rootFile}`,
+    `services: ${services.join(', ') || 'none'}`,
     'Keep a copy of the root key where no machine of the cluster is: without it no other',
     'operator can be made, and none be taken back.',
   ]

@@ -36,6 +36,7 @@ import { Driver } from './gossip-driver.ts'
 import { makeGossip, placesOf } from './gossip-setup.ts'
 import { LinkWatch } from './interface-watch.ts'
 import { Reconciling } from './reconciler-setup.ts'
+import type { Services } from './services-setup.ts'
 
 /** In this order, and back to `reconfigure` after a reload. */
 export type Stage = 'init' | 'join' | 'converge' | 'serve' | 'reconfigure' | 'left'
@@ -146,7 +147,7 @@ class Agent implements ControlPort {
       desired: this.#desired,
       gate: this.#gate,
       elections: () => this.#elections,
-      members: () => this.overview.members(),
+      publish: (published) => this.#publish(this.#vitals.publish(published)),
       canElect: () => this.overview.roles().areEnough,
       log: port.log,
     })
@@ -166,6 +167,7 @@ class Agent implements ControlPort {
       elections: () => this.#elections?.core,
       desired: this.#desired,
       bundles: this.#reconciling.bundles,
+      services: this.#reconciling.services,
     })
     const { gate: folder } = settings
     answerTraces(this.#gate.calls, { clock: this.#clock, folder, overview: this.overview })
@@ -246,7 +248,15 @@ class Agent implements ControlPort {
   }
 
   move(role: string, to: string): string | undefined {
-    return this.#elections?.move(role, to)
+    return this.#elections && this.services.move(role, to, this.#elections)
+  }
+
+  get services(): Services {
+    return this.#reconciling.services
+  }
+
+  #publish(details: Uint8Array): void {
+    this.#driver?.input({ kind: 'publish', particulars: this.#gossip.particulars, details })
   }
 
   /** Roles, labels, interfaces and advertised addresses; the others at the next start. */
@@ -258,6 +268,7 @@ class Agent implements ControlPort {
     const details = this.#vitals.relabel(labels)
     const particulars = { ...this.#gossip.particulars, roles: [...roles].toSorted() }
     this.#driver?.input({ kind: 'publish', particulars, details })
+    this.#reconciling.membersChanged()
     this.#enter('reconfigure')
     this.#clock.after(CONVERGED_MS, () => {
       if (this.#stage === 'reconfigure') this.#stage = 'join'
@@ -268,6 +279,7 @@ class Agent implements ControlPort {
   }
 
   async leave(): Promise<void> {
+    await this.services.close()
     await this.#elections?.leave()
     this.#elections?.close()
     this.#driver?.input({ kind: 'leave' })
@@ -305,7 +317,7 @@ class Agent implements ControlPort {
       folder: this.#settings.state,
       clusterId: this.#membership.clusterId,
       log: (line) => this.#port.log(line),
-      event: (event) => this.#reconciling.coordinating.event(event),
+      event: (event) => this.#reconciling.event(event),
       tell: (input) => void this.#driver?.input(input),
       beat: () => {
         this.#driver?.input({ kind: 'beat' })
@@ -376,8 +388,10 @@ class Agent implements ControlPort {
     if (this.#isClosing) return
     this.#isClosing = true
     this.#links.close()
+    // A leader needs its lease until its service has stopped.
+    const stopping = this.#reconciling.close()
+    if (stopping !== undefined) await stopping
     this.#elections?.close()
-    this.#reconciling.close()
     this.#memory.write()
     this.#driver?.close()
     await Promise.all([

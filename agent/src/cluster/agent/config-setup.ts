@@ -9,7 +9,7 @@ import type { Blobs } from '../blobs/store.ts'
 import { fetchBlob } from '../blobs/transfer.ts'
 import { isSignedFor } from '../bundles/bundle.ts'
 import { RoleBundles, type RoleBundlesPort } from '../bundles/installed.ts'
-import { DesiredState, NOTHING_IN_FORCE } from '../config/active-config.ts'
+import { DesiredState } from '../config/active-config.ts'
 import type { Peers } from '../gate/client.ts'
 import { isOperator } from '../gate/operator-auth.ts'
 import type { Gossip } from '../gossip/core.ts'
@@ -56,6 +56,7 @@ export function makeDesired(
     folder: settings.state,
     gate: { self: gossip.record.body.nodeId, folder: settings.gate },
     cluster: nodeIdOf(network.clusterId),
+    services: network.services ?? [],
     log,
     signed: () => book.orders.config,
     other: () => book.orders.other,
@@ -76,7 +77,7 @@ export function makeRoleBundles(
     ...port,
     clock: systemClock,
     folder: join(settings.state, 'roles'),
-    desired: () => (desired.current ?? NOTHING_IN_FORCE).desired,
+    desired: () => desired.effective.desired,
     isSigned: (bundle) =>
       isSignedFor(bundle, network.clusterId, (key, dateS) => isOperator(key, book, dateS)),
     fetchFrom: (from, digest) => papers.fetchFrom(from, digest, BUNDLE_MOST_BYTES),

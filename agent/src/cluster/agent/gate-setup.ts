@@ -1,6 +1,7 @@
 // The gate as part of the agent: where its files lie, which interface the overlay is, and systemd,
 // which runs its sshd (agent/package/cluster-os-gate.service). With it come blobs, and the desired
 // state that is one of them. Not here: what the gate does (gate/).
+
 import { join } from 'node:path'
 import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
@@ -13,11 +14,12 @@ import type { Elections } from '../election/driver/driver.ts'
 import { fenceRules } from '../gate/firewall.ts'
 import { Gate, type SshdService } from '../gate/gate.ts'
 import { type Call, fencedBy, type Judge } from '../gate/handlers.ts'
-import { gateMembers, type OverlayNetwork } from '../gate/members.ts'
+import { gateMembers } from '../gate/members.ts'
 import { isByOperator } from '../gate/operator-auth.ts'
 import { GATE_ACCOUNT } from '../gate/sshd-config.ts'
 import type { Gossip } from '../gossip/core.ts'
 import type { Particulars } from '../gossip/state/types.ts'
+import type { Membership } from '../identity/files/node-store.ts'
 import type { Book } from '../identity/trust/trust-store.ts'
 import { isLinkLocal } from '../node/interfaces.ts'
 import type { AgentSettings } from '../node/settings.ts'
@@ -58,7 +60,7 @@ const UNPROVEN = { refused: 'unproven', message: 'it is not known here that it w
 export interface Network {
   readonly gossip: Gossip
   readonly book: Book
-  readonly network: OverlayNetwork
+  readonly network: Membership
 }
 
 export function makeGate(

@@ -1,18 +1,28 @@
 // From what operators wish to what members do, put together: the desired state, the bundles that it
 // names, and the roles that this node coordinates, each looked at when what it rests on has
 // changed. Not here: what each of them does.
+
 import { join } from 'node:path'
 import type { Clock } from '../../shared/sys/clock.ts'
-import type { ReadyRole, RoleBundles } from '../bundles/installed.ts'
-import { type DesiredState, NOTHING_IN_FORCE } from '../config/active-config.ts'
-import type { DesiredRole } from '../config/document.ts'
+import { type InstalledRole, readBuiltIn } from '../bundles/builtin.ts'
+import type { RoleBundles } from '../bundles/installed.ts'
+import type { DesiredState } from '../config/active-config.ts'
+import { type Desired, type DesiredRole, makeRole } from '../config/document.ts'
+import type { ElectionEvent } from '../election/types.ts'
 import { ipv4Owners } from '../gate/members.ts'
 import type { Book } from '../identity/trust/trust-store.ts'
+import type { Published } from '../node/published.ts'
 import type { Repeating } from '../node/retry-loop.ts'
 import { type AgentSettings, triedFolder } from '../node/settings.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { AdmissionStatement } from '../protocol/statement.ts'
-import { type Able, electedRoles, type RoleWork, roleWorks } from '../reconciler/assignment.ts'
+import {
+  type Able,
+  electedRoles,
+  type RoleWork,
+  removalWork,
+  roleWorks,
+} from '../reconciler/assignment.ts'
 import { answerSecrets, RoleSecrets, revokedName } from '../reconciler/role-secrets.ts'
 import { answerActs, SYSTEMD_UNITS } from '../reconciler/scheduler/apply-handler.ts'
 import { Watches } from '../reconciler/scheduler/drift-watches.ts'
@@ -24,11 +34,21 @@ import { CutOff, cutByUnit } from '../services/mesh/drop-revoked.ts'
 import { HEARD_MS, layKey, makeMesh, meshUnit } from '../services/mesh/mesh.ts'
 import { makeRoleBundles, type Papers } from './config-setup.ts'
 import type { Network } from './gate-setup.ts'
+import { Services } from './services-setup.ts'
 
 /** Whoever says so too often is not heard for a moment. */
 const LATE_AGAIN_MS = 15_000
 
-type Own = 'work' | 'roles' | 'units' | 'self' | 'onUnpaused' | 'looks' | 'secrecy'
+type Own =
+  | 'work'
+  | 'roles'
+  | 'units'
+  | 'self'
+  | 'onUnpaused'
+  | 'looks'
+  | 'secrecy'
+  | 'services'
+  | 'members'
 
 export interface ReconcilingPort extends Omit<CoordinatingPort, Own> {
   readonly clock: Clock
@@ -36,11 +56,13 @@ export interface ReconcilingPort extends Omit<CoordinatingPort, Own> {
   readonly network: Network
   readonly papers: Papers
   readonly desired: DesiredState
+  readonly publish: (published: Published | undefined) => void
 }
 
 export class Reconciling {
   readonly coordinating: Coordinating
   readonly bundles: RoleBundles
+  readonly services: Services
   readonly #desired: DesiredState
   readonly #works: () => readonly RoleWork[]
   readonly #mesh: Repeating
@@ -81,23 +103,16 @@ export class Reconciling {
       isRevoked,
       known,
       run,
+      more: () => this.services.meshInputs(),
     })
-    const ready = (role: DesiredRole): ReadyRole | undefined => this.bundles.ready(role)
+    const builtIn = run === undefined ? undefined : readBuiltIn()
+    const ready = (role: DesiredRole): InstalledRole | undefined =>
+      role.bundle === undefined ? builtIn?.get(role.name) : this.bundles.ready(role)
     const able = (): Able => ({ ready, isMeshed: run !== undefined, nowMs: clock.wall() })
-    this.#works = () => roleWorks(desired.current ?? NOTHING_IN_FORCE, able())
+    this.#works = () => roleWorks(desired.effective, able())
     const secrets = new RoleSecrets(join(settings.state, 'secrets'), () => revokedIn(book))
-    this.coordinating = new Coordinating({
-      ...port,
-      self: gossip.record.body.nodeId,
-      work: this.#works,
-      roles: () => electedRoles((desired.current ?? NOTHING_IN_FORCE).desired, able()),
-      onUnpaused: (role) => {
-        if (role === MESH) this.#mesh.look()
-      },
-      secrecy: (role) => secrets.of(role),
-      units: new SystemdRoles(),
-      looks: SYSTEMD_UNITS,
-    })
+    this.services = this.#makeServices(port, secrets, able)
+    this.coordinating = this.#makeCoordinating(port, secrets, able)
     answerSecrets(port.gate.calls, secrets)
     answerActs(port.gate.calls, {
       ...SYSTEMD_UNITS,
@@ -110,7 +125,54 @@ export class Reconciling {
     this.#clock = clock
   }
 
+  #makeServices(port: ReconcilingPort, secrets: RoleSecrets, able: () => Able): Services {
+    const desired = (): Desired => port.desired.effective.desired
+    return new Services({
+      ...port,
+      secrets,
+      desired,
+      works: this.#works,
+      token: (role) => this.coordinating.token(role),
+      removalOf: (role) => {
+        if (!this.bundles.hasLooked) return null
+        // A built-in role has its files also when the configuration no longer names it.
+        const said = desired().roles.get(role) ?? { ...makeRole(role, {}), isOff: true }
+        return removalWork(said, desired(), able())
+      },
+      onChange: () => {
+        this.coordinating.inputsChanged()
+        this.#mesh.lookIfChanged()
+      },
+    })
+  }
+
+  #makeCoordinating(port: ReconcilingPort, secrets: RoleSecrets, able: () => Able): Coordinating {
+    return new Coordinating({
+      ...port,
+      self: port.network.gossip.record.body.nodeId,
+      members: () => this.services.members(),
+      services: this.services,
+      work: () => this.services.works(),
+      roles: () =>
+        electedRoles(port.desired.effective.desired, able()).map((role) =>
+          this.services.withPreference(role),
+        ),
+      onUnpaused: (role) => {
+        if (role === MESH) this.#mesh.look()
+      },
+      secrecy: (role) => secrets.of(role),
+      units: new SystemdRoles(),
+      looks: SYSTEMD_UNITS,
+    })
+  }
+
+  event(event: ElectionEvent): void {
+    this.services.event(event)
+    this.coordinating.event(event)
+  }
+
   start(): void {
+    this.services.changed()
     this.#cutOff.look()
     this.#after(HEARD_MS, () => this.#mesh.look())
     this.coordinating.start()
@@ -130,12 +192,14 @@ export class Reconciling {
   papersChanged(papers: readonly AdmissionStatement[] = []): void {
     if (papers.some(({ kind }) => kind === 'revocation')) this.#cutOff.look()
     this.#desired.look()
+    this.services.changed()
     this.#mesh.look()
     this.coordinating.membersChanged()
     this.#clearWatches()
   }
 
   #rolesChanged(): void {
+    this.services.changed()
     this.coordinating.desiredChanged()
     this.#clearWatches()
   }
@@ -147,7 +211,8 @@ export class Reconciling {
   /** This one, or something about ourselves. */
   membersChanged(id?: NodeId): void {
     if (id !== undefined) this.#cutOff.look([id])
-    this.#mesh.look()
+    this.services.changed()
+    this.#mesh.lookIfChanged()
     this.coordinating.membersChanged()
   }
 
@@ -173,13 +238,15 @@ export class Reconciling {
     this.#cancels.add(cancel)
   }
 
-  close(): void {
+  /** Resolves once this node's services have stopped; undefined where it runs none. */
+  close(): Promise<void> | undefined {
     this.#isClosed = true
     for (const cancel of this.#cancels) cancel()
     this.#mesh.close()
     this.coordinating.close()
     this.#desired.close()
     this.bundles.close()
+    return this.services.close()
   }
 }
 

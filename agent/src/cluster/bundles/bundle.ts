@@ -1,7 +1,8 @@
-// A bundle: a site's own role as one file, signed by an operator. A line of JSON says what it is and
-// who answers for it, and its files follow (archive.ts). Whoever sends one may send anything, so
-// reading it is total: it is as we would have written it, or BUNDLE. Not here: what becomes of a
+// A bundle: a site's own role as one file, signed by an operator. A line of JSON says what it is
+// and who answers for it, and its files follow (archive.ts). Whoever sends one may send anything,
+// so reading it is total: it is as we would have written it, or BUNDLE. Not here: what becomes of a
 // role that runs.
+
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
@@ -9,6 +10,7 @@ import { entriesBelow, type TreeFile, writeTree } from '../../shared/sys/directo
 import { entryAt } from '../../shared/sys/durable-write.ts'
 import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
 import type { Hand } from '../identity/issue.ts'
+import { filesOfService } from '../services/service-keys.ts'
 import { broken, checkBounds, packFiles, unpackFiles } from './archive.ts'
 import { type Header, headerLine, isHeaderSigned, readHeader, signHeader } from './header.ts'
 import { parseRoleFile, ROLE_FILE, type RoleFile } from './manifest.ts'
@@ -67,16 +69,18 @@ function roleOf(files: readonly TreeFile[], place: string): RoleFile {
     })
   }
   const role = parseRoleFile(Buffer.from(file.content).toString('utf8'), place)
-  const missing = [role.playbook, role.watch].find((path) => path !== undefined && !find(path))
+  const own = role.service === undefined ? [] : filesOfService(role.service)
+  const named = [role.playbook, role.watch, ...own.map(({ path }) => path)]
+  const missing = named.find((path) => path !== undefined && !find(path))
   if (missing !== undefined) {
     throw new ClusterError('BUNDLE', `${place} names ${missing}, which is not there`, {
       hint: 'write it: paths begin at the folder of the role, and the playbook is site.yml unless said',
     })
   }
-  if (role.watch !== undefined && find(role.watch)?.isExecutable === false) {
-    throw new ClusterError('BUNDLE', `${role.watch} cannot be run`, {
-      hint: `chmod +x ${role.watch}`,
-    })
+  const programs = [role.watch, ...own.filter(({ isProgram }) => isProgram).map(({ path }) => path)]
+  const plain = programs.find((path) => find(path)?.isExecutable === false)
+  if (plain !== undefined) {
+    throw new ClusterError('BUNDLE', `${plain} cannot be run`, { hint: `chmod +x ${plain}` })
   }
   return role
 }

@@ -5,7 +5,8 @@ import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { type FieldReader, Fields, type FileKind, plainText } from '../identity/strict-yaml.ts'
 import { isRole } from '../protocol/encoding/text.ts'
-import { isPath } from './archive.ts'
+import type { ServiceSpec } from '../services/service-keys.ts'
+import { path, readService, SERVICE_KEYS, yesOrNo } from './service-fields.ts'
 
 export interface RoleFile {
   readonly name: string
@@ -21,6 +22,8 @@ export interface RoleFile {
   readonly watch: string | undefined
   /** Its machines share one, which the cluster makes. */
   readonly hasSecret: boolean
+  /** Left out where the file has none of its keys. */
+  readonly service?: ServiceSpec
 }
 
 export const ROLE_FILE = 'role.yml'
@@ -31,7 +34,7 @@ const KIND: FileKind = {
   code: 'BUNDLE',
   what: 'role file',
   hint: 'docs/cluster/roles.md says what a role file has',
-  names: ['name', 'version', 'playbook', 'scope', 'stateful', 'watch', 'secret'],
+  names: ['name', 'version', 'playbook', 'scope', 'stateful', 'watch', 'secret', ...SERVICE_KEYS],
 }
 
 /** `file`: what messages call it. BUNDLE with the place of a mistake. */
@@ -40,7 +43,7 @@ export function parseRoleFile(text: string, file: string): RoleFile {
   if (root === undefined) throw new Error('a text has a document')
   const fields = new Fields(root, KIND)
   if (second !== undefined) throw fields.fail('', 'there is a second document', { at: second.at })
-  return {
+  const role: RoleFile = {
     name: fields.get('name', name),
     version: fields.get('version', version),
     playbook: fields.maybe('playbook', path) ?? 'site.yml',
@@ -49,6 +52,12 @@ export function parseRoleFile(text: string, file: string): RoleFile {
     watch: fields.maybe('watch', path),
     hasSecret: fields.maybe('secret', yesOrNo) ?? false,
   }
+  const service = readService(fields, KIND, role.name)
+  if (role.scope === 'node' && service !== undefined) {
+    const shared = service.leader !== undefined || Object.keys(service.secrets).length > 0
+    if (shared) throw fields.fail('scope', 'a role with a leader or secrets needs scope: cluster')
+  }
+  return service === undefined ? role : { ...role, service }
 }
 
 /** It may be of anybody: whatever is wrong with it is the bundle's mistake, and nobody else's. */
@@ -83,21 +92,10 @@ const version: FieldReader<string> = (node, fail) => {
   throw fail('is three numbers with dots', 'write 1.0.0')
 }
 
-const path: FieldReader<string> = (node, fail) => {
-  const text = plainText(node, fail)
-  if (isPath(text)) return text
-  throw fail('is no path of a file in the folder')
-}
-
 const scope: FieldReader<'cluster' | 'node'> = (node, fail) => {
   const text = plainText(node, fail)
   if (text === 'cluster' || text === 'node') return text
   throw fail('is cluster or node')
-}
-
-const yesOrNo: FieldReader<boolean> = (node, fail) => {
-  if (node.kind === 'scalar' && typeof node.value === 'boolean') return node.value
-  throw fail('is true or false')
 }
 
 /** Negative when `a` is older; both are versions. */

@@ -1,12 +1,28 @@
 // The requests of the agent's control socket, shared by its server and its clients.
 
 /** What is asked about one role. */
-export const ROLE_QUESTIONS = ['work', 'turn', 'drifted', 'resume'] as const
+export const ROLE_QUESTIONS = ['work', 'turn', 'drifted', 'resume', 'removal'] as const
 type RoleQuestion = (typeof ROLE_QUESTIONS)[number]
+
+/** How far this node has come with a version of a role. */
+export interface Progress {
+  readonly version: string
+  readonly state: 'applying' | 'ok' | 'failed'
+  readonly message?: string
+  /** The playbook saw this node as the role's leader. */
+  readonly isLeader?: boolean
+}
 
 export type Request =
   | { readonly ask: 'status' | 'members' | 'metrics' | 'events' | 'leave' | 'doctor' | 'reload' }
   | { readonly ask: 'roles' | 'config' }
+  | { readonly ask: 'progress'; readonly role: string; readonly progress: Progress }
+  | {
+      readonly ask: 'targets'
+      readonly role: string
+      readonly version: string
+      readonly nodes: readonly string[]
+    }
   | { readonly ask: RoleQuestion; readonly role: string }
   | { readonly ask: 'move'; readonly role: string; readonly to: string }
   | { readonly ask: 'add'; readonly statements: readonly string[] }

@@ -7,7 +7,7 @@ import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import { utcText } from '../identity/dates.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ConfigStatement } from '../protocol/statement.ts'
-import { type Desired, NOTHING_DESIRED, parseDesired } from './document.ts'
+import { type Desired, NOTHING_DESIRED, parseDesired, withServices } from './document.ts'
 import { type KeptDocument, keepDocuments, keptDocuments } from './history.ts'
 
 export interface InForce {
@@ -20,17 +20,13 @@ export interface InForce {
   readonly desired: Desired
 }
 
-/** While nobody has configured anything. */
-export const NOTHING_IN_FORCE: Pick<InForce, 'version' | 'desired'> = {
-  version: 0,
-  desired: NOTHING_DESIRED,
-}
-
 export interface DesiredPort {
   readonly clock: Clock
   /** Where documents are kept. */
   readonly folder: string
   readonly cluster: string
+  /** The built-in services that are on by default in this cluster. */
+  readonly services?: readonly string[]
   readonly log: (line: string) => void
   readonly gate: ConfigView['gate']
   /** The newest that counts. */
@@ -57,6 +53,8 @@ export interface ConfigView {
   readonly warning: string | undefined
   /** Where documents are handed in: the member, and the folder of its gate. */
   readonly gate: { readonly self: NodeId; readonly folder: string }
+  /** The built-in services that are on by default; left out where there are none. */
+  readonly services?: readonly string[]
   /** The last one is in force. */
   readonly documents: readonly KeptDocument[]
   /** By role, below which version this member activates no bundle, whatever documents say. */
@@ -94,9 +92,15 @@ export class DesiredState {
     if (last !== undefined) this.#current = this.#understood(last)
   }
 
-  /** Undefined while nobody has configured anything: NOTHING_IN_FORCE. */
+  /** Undefined while nobody has configured anything. */
   get current(): InForce | undefined {
     return this.#current
+  }
+
+  /** The active configuration with the cluster's defaults; version 0 before the first. */
+  get effective(): Pick<InForce, 'version' | 'desired'> {
+    const { version = 0, desired = NOTHING_DESIRED } = this.#current ?? {}
+    return { version, desired: withServices(desired, this.#port.services ?? []) }
   }
 
   /** Calls back whenever another document, or the same of another version, is in force. */
@@ -107,13 +111,15 @@ export class DesiredState {
   /** Of a blob: a document that others ask for, or a bundle of a role. */
   isNeeded(digest: string): boolean {
     if (digest === this.#port.signed()?.body.document) return true
-    const { desired } = this.#current ?? NOTHING_IN_FORCE
+    const { desired } = this.effective
     if (digest === this.#current?.digest) return true
     return [...desired.roles.values()].some(({ bundle }) => bundle === digest)
   }
 
   view(): Omit<ConfigView, 'floors'> {
+    const { services = [] } = this.#port
     return {
+      ...(services.length === 0 ? {} : { services }),
       version: this.#current?.version,
       signed: this.#port.signed()?.body.version,
       warning: this.warning,
@@ -135,7 +141,9 @@ export class DesiredState {
     )
   }
 
-  /** Versions are given one after the other, so that only who did not know of ours has one twice. */
+  /**
+   * Versions are given one after the other, so that only who did not know of ours has one twice.
+   */
   #setAside(): string | undefined {
     const other = this.#port.other()?.body
     const isTwice = this.#documents.some(

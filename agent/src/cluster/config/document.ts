@@ -1,14 +1,18 @@
 // The desired state of a cluster: a document of an operator that says which roles there are and
 // with which variables; all of it optional. Its words: docs/cluster/configuration.md. Not here: who
 // signed it and how members get it (active-config.ts), and bundles.
-import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
-import type { MappingEntry, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
+import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { DOCUMENT_MOST_BYTES } from '../protocol/config.ts'
 import { TENURES_MOST } from '../protocol/election.ts'
-import { BUILT_IN } from '../services/builtin-roles.ts'
+import { BUILT_IN, SERVICES } from '../services/builtin-roles.ts'
+import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
+import { type Groups, groupReference, readGroups } from './groups.ts'
+import { bad, entriesOf, matching, namesOf, readKeys } from './readers.ts'
+import { readSealed } from './sealed.ts'
+import { readUsers, type User } from './users.ts'
 
 export interface DesiredRole {
   readonly name: string
@@ -20,6 +24,13 @@ export interface DesiredRole {
   /** Its coordinator rests until then, in milliseconds since 1970. */
   readonly pausedUntilMs: number | undefined
   readonly vars: Readonly<Record<string, unknown>>
+  /** The role runs only on members of this group. */
+  readonly group?: string
+  /** These two override the keys of role.yml. */
+  readonly leaderGroup?: string
+  readonly failoverAfterMs?: number
+  /** Sealed values by name. */
+  readonly secrets?: Readonly<Record<string, string>>
 }
 
 export interface Desired {
@@ -27,6 +38,8 @@ export interface Desired {
   readonly roles: ReadonlyMap<string, DesiredRole>
   /** For the playbook of every role. */
   readonly vars: Readonly<Record<string, unknown>>
+  readonly groups?: Groups
+  readonly users?: readonly User[]
 }
 
 /** One node may coordinate all of them, besides the voters. */
@@ -37,7 +50,7 @@ const builtIn = new Map(BUILT_IN.map(({ name }) => [name, makeRole(name, {})]))
 /** Of a cluster that nobody has configured, and what an empty document says. */
 export const NOTHING_DESIRED: Desired = { roles: builtIn, vars: {} }
 
-function makeRole(name: string, said: Partial<DesiredRole>): DesiredRole {
+export function makeRole(name: string, said: Partial<DesiredRole>): DesiredRole {
   const nothing = { bundle: undefined, floor: undefined, pausedUntilMs: undefined, vars: {} }
   return { name, ...nothing, isOff: false, ...said }
 }
@@ -51,16 +64,31 @@ export function parseDesired(text: string, file: string): Desired {
   }
   const [root, second] = parseYaml(text, file)
   if (second !== undefined) throw bad(second.at, 'desired state is one document')
-  const said = readKeys(root, 'the document', { roles: readRoles, vars: readVars })
-  return {
-    roles: new Map([...builtIn, ...(said.roles ?? [])]),
-    vars: said.vars ?? {},
-  }
+  const definitions = entriesOf(root, 'the document').find(({ key }) => key.text === 'groups')
+  const groups = definitions === undefined ? {} : readGroups(definitions.value, 'groups')
+  const said = readKeys(root, 'the document', {
+    roles: (node) => readRoles(node, groups),
+    vars: readVars,
+    groups: () => groups,
+    users: readUsers,
+  })
+  return { ...said, roles: new Map([...builtIn, ...(said.roles ?? [])]), vars: said.vars ?? {} }
 }
 
-function readRoles(node: YamlNode): [string, DesiredRole][] {
+/**
+ * Adds the services that the cluster was created with. They are on unless the document names them,
+ * as far as its own roles leave room.
+ */
+export function withServices(desired: Desired, services: readonly string[]): Desired {
+  const room = ROLES_MOST - [...desired.roles.values()].filter(({ isOff }) => !isOff).length
+  const added = services.filter((name) => SERVICES.includes(name) && !desired.roles.has(name))
+  const roles = added.slice(0, room).map((name) => [name, makeRole(name, {})] as const)
+  return roles.length === 0 ? desired : { ...desired, roles: new Map([...desired.roles, ...roles]) }
+}
+
+function readRoles(node: YamlNode, groups: Groups): [string, DesiredRole][] {
   const entries = entriesOf(node, 'roles')
-  const roles = entries.map(({ key, value }) => readRole(key, value))
+  const roles = entries.map(({ key, value }) => readRole(key, value, groups))
   const said = new Map(roles.map((role) => [role.name, role]))
   let count = [...builtIn.keys()].filter((name) => !said.has(name)).length
   for (const [at, { isOff }] of roles.entries()) {
@@ -72,7 +100,7 @@ function readRoles(node: YamlNode): [string, DesiredRole][] {
   return [...said]
 }
 
-function readRole(key: ScalarNode, node: YamlNode): DesiredRole {
+function readRole(key: ScalarNode, node: YamlNode, groups: Groups): DesiredRole {
   const name = key.text
   if (!/^[a-z][a-z0-9-]{0,31}$/.test(name)) {
     const hint = 'lowercase letters, digits and dashes, at most 32'
@@ -84,19 +112,41 @@ function readRole(key: ScalarNode, node: YamlNode): DesiredRole {
     state: matching(/^(?:on|off)$/, 'on or off'),
     paused: readTime,
     vars: readVars,
+    group: groupReference(groups),
+    leader_group: groupReference(groups),
+    failover_after: readFailover,
+    secrets: namesOf(
+      matching(SECRET_NAME, 'lowercase letters, digits and underscores'),
+      readSealed,
+    ),
   })
-  const { state, paused: pausedUntilMs, ...rest } = said
-  const isBuiltIn = builtIn.has(name)
+  const { state, paused: pausedUntilMs, leader_group, failover_after, ...rest } = said
+  const isBuiltIn = builtIn.has(name) || (SERVICES.includes(name) && said.bundle === undefined)
   if (isBuiltIn !== (said.bundle === undefined)) {
     if (isBuiltIn) throw bad(key.at, `${name} is built in and takes no bundle`)
-    const close = nearest(name, builtIn.keys())
+    const close = nearest(name, [...builtIn.keys(), ...SERVICES])
     const hint = close === undefined ? 'cluster-os bundle makes one' : `did you mean ${close}?`
     throw bad(key.at, `${name} is not built in and needs a bundle`, hint)
   }
   if (isBuiltIn && said.floor !== undefined) {
     throw bad(key.at, `${name} is built in and has no floor: its version is that of the package`)
   }
-  return makeRole(name, { ...rest, pausedUntilMs, isOff: state === 'off' })
+  if (builtIn.has(name) && said.group !== undefined) {
+    throw bad(key.at, `${name} runs on all members and takes no group`)
+  }
+  return makeRole(name, {
+    ...rest,
+    ...(leader_group === undefined ? {} : { leaderGroup: leader_group }),
+    ...(failover_after === undefined ? {} : { failoverAfterMs: failover_after }),
+    pausedUntilMs,
+    isOff: state === 'off',
+  })
+}
+
+function readFailover(node: YamlNode, name: string): number {
+  const ms = node.kind === 'scalar' ? failoverAfterMs(node.text) : undefined
+  if (ms !== undefined) return ms
+  throw bad(node.at, `${name} is ${FAILOVER_AFTER}`)
 }
 
 /** In one spelling, to the second. */
@@ -105,14 +155,6 @@ function readTime(node: YamlNode, name: string): number {
   const ms = isTime ? Date.parse(node.text) : Number.NaN
   if (!Number.isNaN(ms)) return ms
   throw bad(node.at, `${name} is a time in UTC such as 2026-12-18T20:00:00Z`)
-}
-
-/** By its text: `1.10` and sixty-four digits would be numbers, and `off` a boolean. */
-function matching(pattern: RegExp, shape: string): (node: YamlNode, name: string) => string {
-  return (node, name) => {
-    if (node.kind === 'scalar' && pattern.test(node.text)) return node.text
-    throw bad(node.at, `${name} is ${shape}`)
-  }
 }
 
 /** Texts may hold templates: an operator is an author, and their playbook renders them. */
@@ -147,38 +189,4 @@ function readPlain(node: YamlNode): Plain {
   const isPlain = value === null || typeof value === 'boolean' || typeof value === 'string'
   if (isPlain || (typeof value === 'number' && Number.isFinite(value))) return value
   throw bad(node.at, `${node.text} is a value that JSON does not have`, 'quote it')
-}
-
-type Readers = Readonly<Record<string, (node: YamlNode, name: string) => unknown>>
-type Said<R extends Readers> = { readonly [K in keyof R]?: ReturnType<R[K]> }
-
-function readKeys<R extends Readers>(
-  node: YamlNode | undefined,
-  what: string,
-  readers: R,
-): Said<R> {
-  const said = entriesOf(node, what).map(({ key, value }): [string, unknown] => {
-    const read = Object.hasOwn(readers, key.text) ? readers[key.text] : undefined
-    if (read !== undefined) return [key.text, read(value, key.text)]
-    const names = Object.keys(readers)
-    const close = nearest(key.text, names)
-    const hint = close === undefined ? `it has ${names.join(', ')}` : `did you mean ${close}?`
-    throw bad(key.at, `${what} cannot have "${key.text}"`, hint)
-  })
-  return Object.fromEntries(said) as Said<R>
-}
-
-/** Nothing has no entries. */
-function entriesOf(node: YamlNode | undefined, what: string): readonly MappingEntry[] {
-  if (node === undefined || (node.kind === 'scalar' && node.value === null)) return []
-  if (node.kind === 'mapping') return node.entries
-  throw bad(node.at, `${what} has names with values`)
-}
-
-function bad(
-  where: Position,
-  message: string,
-  hint = 'see docs/cluster/configuration.md',
-): ClusterError {
-  return new ClusterError('DESIRED', message, { where, hint })
 }

@@ -103,6 +103,16 @@ export class Campaign {
     this.#lookAsVoter()
   }
 
+  /**
+   * This node holds the role no more. If it was only late with a renewal, the voters still reserve
+   * the role for it, so it stands again at once and the role stays where it is.
+   */
+  ended(wasLate: boolean): void {
+    const { agenda, moment } = this.#runtime
+    if (wasLate) agenda.set(this.#standing, moment.nowMs, () => this.standVacant())
+    this.look()
+  }
+
   /** Has the role nobody, and whose turn is it? */
   #lookAsVoter(): void {
     const { agenda, moment, self, dice } = this.#runtime

@@ -7,6 +7,11 @@
  */
 export const LEASE_MS = 3000
 /**
+ * While members answer slowly, a voter reserves the role for its holder up to so many times longer.
+ * That is always safe, as the holder's own HOLD_MS stays the same.
+ */
+export const LEASE_SLOWNESS_MOST = 4
+/**
  * So long the holder believes its lease, from when it asked. With clocks whose rates differ by a
  * tenth each way, 2,400 / 0.9 is still less than 3,000 / 1.1.
  */

@@ -80,7 +80,7 @@ export class Election {
       publish: (mandate) => this.#publish(mandate),
       ended: (role, reason, wasActing) => {
         if (wasActing) runtime.emit({ kind: 'event', event: { kind: 'ended', role, reason } })
-        this.#campaigns.get(role)?.look()
+        this.#campaigns.get(role)?.ended(wasActing && reason === 'lost')
       },
     })
     this.#handover = new Handover(runtime, {
@@ -227,6 +227,7 @@ export class Election {
 
   #setRoles(roles: readonly Role[]): void {
     this.#roles = new Map([VOTERS_ROLE, ...roles].map((role) => [role.name, role]))
+    this.#runtime.peers.setRoles(roles)
     for (const [name, campaign] of this.#campaigns) {
       if (this.#roles.has(name)) continue
       campaign.stop()

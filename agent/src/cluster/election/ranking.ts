@@ -4,7 +4,7 @@
 import type { Suite } from '../protocol/crypto/suite.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { UPTIME_STEPS_MS } from './config.ts'
-import type { Peer } from './types.ts'
+import type { Peer, Role } from './types.ts'
 
 /** Sixteen roles of a thousand members. */
 const HASHES_MOST = 16_384
@@ -13,6 +13,7 @@ export class Peers {
   readonly #suite: Suite
   #peers: ReadonlyMap<NodeId, Peer> = new Map()
   readonly #hashes = new Map<string, string>()
+  #preferred: ReadonlyMap<string, readonly NodeId[]> = new Map()
   #leaving: NodeId | undefined
 
   constructor(suite: Suite) {
@@ -21,6 +22,10 @@ export class Peers {
 
   set(peers: readonly Peer[]): void {
     this.#peers = new Map(peers.map((peer) => [peer.id, peer]))
+  }
+
+  setRoles(roles: readonly Role[]): void {
+    this.#preferred = new Map(roles.map(({ name, preferred = [] }) => [name, preferred]))
   }
 
   /** This node is to leave: it stands for nothing any more. */
@@ -48,14 +53,17 @@ export class Peers {
   }
 
   /**
-   * By rank: who is well, carries the role, has been here longer, and has the lower hash of role
+   * The preferred members first. Then by rank:
+   * who is well, carries the role, has been here longer, and has the lower hash of role
    * and id, so that roles spread over nodes and no id wins them all.
    */
   candidates(role: string, nowMs: number): NodeId[] {
     const ranked = [...this.#peers.values()]
       .filter(({ id }) => this.isFit(id))
       .map((peer) => ({ id: peer.id, rank: this.#rank(peer, role, nowMs) }))
-    return ranked.toSorted((a, b) => compare(a.rank, b.rank)).map(({ id }) => id)
+    const preferred = (this.#preferred.get(role) ?? []).filter((id) => this.isFit(id))
+    const others = ranked.toSorted((a, b) => compare(a.rank, b.rank)).map(({ id }) => id)
+    return [...new Set([...preferred, ...others])]
   }
 
   /** Whether a node is the better one by more than the hash. */

@@ -106,7 +106,7 @@ export class Handover {
     for (const role of this.#port.tenures.roles()) {
       const [best] = peers.candidates(role, moment.nowMs)
       const isWell = best !== undefined && peers.get(best)?.isHealthy === true
-      if (isWell) this.move(role, best)
+      if (isWell && this.#port.role(role)?.preferred === undefined) this.move(role, best)
     }
   }
 

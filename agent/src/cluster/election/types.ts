@@ -31,6 +31,11 @@ export interface Role {
   readonly isStateful: boolean
   /** This node can do it; else it votes for others and does not stand. */
   readonly isReady: boolean
+  /**
+   * Of a role with a leader: the members that stand first, in this order. Such a role is not handed
+   * over for ill health, which a busy compute node often reports.
+   */
+  readonly preferred?: readonly NodeId[]
 }
 
 export type Input =

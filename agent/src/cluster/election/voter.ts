@@ -6,6 +6,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { voteBytes } from '../protocol/mandate.ts'
 import {
   LEASE_MS,
+  LEASE_SLOWNESS_MOST,
   LOSER_RESTS_MS,
   SUCCESSOR_MS,
   TAKE_MS,
@@ -136,7 +137,8 @@ export class Voter {
    * until it does.
    */
   renew(from: NodeId, message: Pick<RenewMessage, 'tenures' | 'set' | 'version'>): Tenure[] {
-    const untilMs = this.#runtime.moment.nowMs + LEASE_MS
+    const { nowMs, slowness } = this.#runtime.moment
+    const untilMs = nowMs + LEASE_MS * Math.min(slowness, LEASE_SLOWNESS_MOST)
     const isBehind = this.#electorate.isBehind(message)
     const refused: Tenure[] = []
     for (const { role, term } of message.tenures) {

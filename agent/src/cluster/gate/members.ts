@@ -56,7 +56,7 @@ export function isOlder(one: NodeId, other: NodeId, book: Book): boolean {
 }
 
 /** Seconds since 1970; who was not is the newest. */
-function acceptedAt(id: NodeId, book: Book): number {
+export function acceptedAt(id: NodeId, book: Book): number {
   const dates = book
     .statementsOf(id)
     .flatMap((statement) => (statement.kind === 'receipt' ? statement.body.date : []))

@@ -317,6 +317,11 @@ export class Gossip {
     return this.#blobs.of(member)
   }
 
+  /** The same, or the details before while the new ones are on their way. */
+  latestDetailsOf(member: Member): Uint8Array | undefined {
+    return this.#blobs.latestOf(member)
+  }
+
   /** As it was last reported. */
   stateOf(member: Member): MemberState {
     return this.#reports.stateOf(member)

@@ -1,8 +1,10 @@
 // What a node tells about its machine: details that change with its hardware and labels, and health
 // in a few bits, judged with a margin so that a value at its mark does not make news each time. Not
 // here: measuring (shared/sys/machine.ts).
+
 import { DETAILS_MOST_BYTES, type Health } from '../protocol/record.ts'
 import { ENTRIES_MOST } from './parse-details.ts'
+import type { Published } from './published.ts'
 
 export interface Measured {
   readonly loadPerCore: number
@@ -49,6 +51,7 @@ export interface Machine {
   readonly disks: readonly { readonly name: string; readonly bytes: number }[]
   readonly speeds: Readonly<Record<string, number>>
   readonly labels: Readonly<Record<string, string>>
+  readonly cluster?: Published | undefined
 }
 
 /**
@@ -61,7 +64,12 @@ export function detailsOf(machine: Machine): Buffer {
   for (; bytes.length > DETAILS_MOST_BYTES && most > 0; bytes = spelled(machine, most)) {
     most = Math.floor(most / 2)
   }
-  return bytes
+  if (bytes.length <= DETAILS_MOST_BYTES || machine.cluster === undefined) return bytes
+  // The largest labels leave no room for the messages and target lists of many roles.
+  const terse = JSON.stringify(machine.cluster, (key, value: unknown) =>
+    key === 'message' || key === 'targets' ? undefined : value,
+  )
+  return spelled({ ...machine, cluster: JSON.parse(terse) as Published }, 0)
 }
 
 function spelled(machine: Machine, most: number): Buffer {
@@ -74,6 +82,7 @@ function spelled(machine: Machine, most: number): Buffer {
       disks: disks.slice(0, most),
       network: sorted(Object.fromEntries(Object.entries(speeds).slice(0, most))),
       labels: sorted(labels),
+      cluster: machine.cluster,
     }),
   )
 }

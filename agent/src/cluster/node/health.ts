@@ -2,6 +2,7 @@
 // is in step are asked of systemd, now and then as that costs processes; where there is no
 // systemd they count as good. Hardware is looked at as often: links come up and drivers load after
 // the agent has started. Not here: what the measures mean (details.ts).
+
 import type { Clock } from '../../shared/sys/clock.ts'
 import { fileStamp } from '../../shared/sys/files.ts'
 import {
@@ -22,6 +23,7 @@ import type { Health } from '../protocol/record.ts'
 import { Steady } from './debounce.ts'
 import { detailsOf, healthOf, type Machine } from './details.ts'
 import { isOurs } from './interfaces.ts'
+import type { Published } from './published.ts'
 
 /** The first time too: a machine that has just been switched on is to find its peace. */
 const LOOK_EVERY_MS = 60_000
@@ -38,6 +40,8 @@ export class Vitals {
   readonly #hardware: (gpuMemory: ReadonlyMap<string, number>) => Hardware
   #labels: Readonly<Record<string, string>>
   #details: Uint8Array
+  #found: Hardware | undefined
+  #published: Published | undefined
   /** As of the last look: counting them reads a file of each. */
   #cores = 1
   readonly #health = new Steady<Health>(STEADY)
@@ -65,10 +69,17 @@ export class Vitals {
     return this.#details
   }
 
-  #look(): Uint8Array {
-    const hardware = this.#hardware(this.#gpuMemory ?? new Map())
+  /** The details with what this node now publishes about its roles. */
+  publish(published: Published | undefined): Uint8Array {
+    this.#published = published
+    this.#details = this.#look(this.#found)
+    return this.#details
+  }
+
+  #look(hardware = this.#hardware(this.#gpuMemory ?? new Map())): Uint8Array {
+    this.#found = hardware
     this.#cores = Math.max(hardware.processor.cores, 1)
-    return detailsOf({ ...hardware, labels: this.#labels })
+    return detailsOf({ ...hardware, labels: this.#labels, cluster: this.#published })
   }
 
   /** `isTilted`: this process stood still a moment ago. */

@@ -19,6 +19,9 @@ interface LiveMember {
   readonly id: string
   readonly state: string
   readonly hostname: string
+  readonly name?: string
+  readonly groups?: readonly string[]
+  readonly serviceAddresses?: readonly string[]
   readonly addresses: readonly string[]
   readonly roles: readonly string[]
   readonly wireguardKey?: string
@@ -33,8 +36,10 @@ interface LiveMember {
 }
 
 /** What the cluster runs, whether a member names it in its settings or not. */
-interface LiveRole {
-  readonly role: string
+interface LiveRoles {
+  readonly roles?: readonly { readonly role: string }[]
+  /** Groups of the configuration and of services; they may be empty. */
+  readonly groups?: readonly string[]
 }
 
 /** Elected like a role, and nothing that machines are there for. */
@@ -47,15 +52,15 @@ const THIS_NODE = 'this_node'
 /** Groups that are there in every cluster. */
 const CAPABILITIES = ['gpu']
 /** The machine that runs the playbook, by any of its names. */
-const LOCAL = /^(?:localhost|ip6-localhost|ip6-loopback)[0-9]?(?:\.|$)/
+export const LOCAL = /^(?:localhost|ip6-localhost|ip6-loopback)[0-9]?(?:\.|$)/
 const LABEL = /^[a-z][a-z0-9_]{0,62}$/
 const LABEL_VALUE = /^[A-Za-z0-9_.-]{1,63}$/
 
 export async function readLive(draft: Draft, socket = AGENT_SOCKET): Promise<void> {
   const at: Position = { file: socket, line: 1, column: 1 }
   const members = await askAgent<LiveMember>(socket, 'members')
-  const [view] = await askAgent<{ readonly roles?: readonly LiveRole[] }>(socket, 'roles')
-  for (const name of CAPABILITIES) draft.addGroup(name)
+  const [view] = await askAgent<LiveRoles>(socket, 'roles')
+  for (const name of [...CAPABILITIES, ...(view?.groups ?? [])]) draft.addGroup(name)
   for (const { role } of view?.roles ?? []) if (role !== VOTERS) draft.addGroup(groupName(role))
   for (const { roles } of members) for (const role of roles) draft.addGroup(groupName(role))
   const present = members.filter(({ state }) => PRESENT.includes(state))
@@ -65,11 +70,17 @@ export async function readLive(draft: Draft, socket = AGENT_SOCKET): Promise<voi
   const isReserved = (name: string): boolean => LOCAL.test(name) || draft.hasGroup(name)
   const names = namesOf(present, members, isReserved)
   const peers = fromPlain(peersOf(members))
+  const led = new Map(
+    members.flatMap(({ id, serviceAddresses: own }) =>
+      own ? [[id, fromPlain(own)] as const] : [],
+    ),
+  )
   draft.addGroup(THIS_NODE)
   for (const member of present) {
     const name = names.get(member) ?? member.id
     addMember(draft, member, name, at)
     draft.setHostVar(name, 'cluster_os_peers', peers, at)
+    if (led.size > 0) draft.setHostVar(name, 'cluster_os_service_addresses', led, at)
   }
 }
 
@@ -108,6 +119,8 @@ function addMember(draft: Draft, member: LiveMember, name: string, at: Position)
   if (member.overlayIpv6 !== undefined) set('cos0_ipv6', member.overlayIpv6)
   const [, , c = 0, d = 0] = ipv4Of(member).split('.').map(Number)
   if (c + d > 0) set('cos0_host', 256 * c + d)
+  if (c + d > 0) set('cluster_os_ipv4', ipv4Of(member))
+  for (const group of member.groups ?? []) draft.addHost(name, group, undefined, at)
   if (member.isSelf === true) draft.addHost(name, THIS_NODE, undefined, at)
   for (const role of member.roles) draft.addHost(name, groupName(role), undefined, at)
   if (Array.isArray(member.details?.gpus) && member.details.gpus.length > 0) {
@@ -136,8 +149,8 @@ function peersOf(members: readonly LiveMember[]): unknown[] {
 }
 
 /**
- * Its address in the cluster's own network, or none. By any other, a gateway's for instance, a member
- * would have all others send it what is for that machine.
+ * Its address in the cluster's own network, or none. By any other, a gateway's for instance, a
+ * member would have all others send it what is for that machine.
  */
 function ipv4Of({ overlayNetwork = '', overlayIpv4 = '' }: LiveMember): string {
   const ipv4 = parsePrefix(overlayNetwork)
@@ -155,10 +168,11 @@ function namesOf(
   isReserved: (name: string) => boolean,
 ): ReadonlyMap<LiveMember, string> {
   const claims = new Map<string, number>()
-  for (const { hostname } of present) claims.set(hostname, (claims.get(hostname) ?? 0) + 1)
+  for (const { hostname, name = hostname } of present) claims.set(name, (claims.get(name) ?? 0) + 1)
   const pieces = new Set(members.map(({ id }) => pieceOf(id)))
   const chosen = present.map((member): readonly [LiveMember, string] => {
-    const { hostname, id } = member
+    const { id } = member
+    const hostname = member.name ?? member.hostname
     const end = hostname.slice(hostname.lastIndexOf('-') + 1)
     const isGenerated = pieces.has(end) && hostname !== end
     const isGood = isHostname(hostname) && hostname === hostname.toLowerCase()
@@ -184,7 +198,7 @@ function pieceOf(id: string): string {
   return bareOf(id).slice(0, 12)
 }
 
-function labelGroup(label: string, value: string): string {
+export function labelGroup(label: string, value: string): string {
   return groupName(`label_${label}_${value}`)
 }
 
@@ -212,6 +226,6 @@ function labelsOf(labels: unknown): [string, string][] {
 }
 
 /** Names of groups are words: `slurm-worker` is the group `slurm_worker`. */
-function groupName(text: string): string {
+export function groupName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9_]/g, '_')
 }

@@ -19,6 +19,12 @@ export interface MemberView {
   readonly isSelf: boolean
   readonly state: MemberState
   readonly hostname: string
+  /** Unique in the cluster: the hostname, with a suffix where an older member has the same. */
+  readonly name?: string
+  /** The groups of the configuration that it is in, and `ROLE_leader` for each role it leads. */
+  readonly groups?: readonly string[]
+  /** The addresses of the roles that it leads. */
+  readonly serviceAddresses?: readonly string[]
   readonly addresses: readonly string[]
   /** Of the other machine, while two use its identity. */
   readonly twinAddresses?: readonly string[]
@@ -61,7 +67,7 @@ function memberView(
     ([name]) => health?.[name as keyof typeof HEALTH_WORDS] === true,
   )
   const twins = twinAddresses(member)
-  const details = readDetails(gossip.detailsOf(member))
+  const details = readDetails(gossip.latestDetailsOf(member))
   const { overlayIpv4 = '' } = body
   return {
     id: member.id,
@@ -101,6 +107,10 @@ export function memberViews(gossip: Gossip, book: Book, network: OverlayNetwork)
     .map((member) => memberView(member, gossip, book, network, owners))
     .toSorted((a, b) => compare(a.hostname, b.hostname) || compare(a.id, b.id))
 }
+
+/** Alive or suspect: it can be worked on. */
+export const isPresent = ({ state }: Pick<MemberView, 'state'>): boolean =>
+  state === 'alive' || state === 'suspect'
 
 /** How many are in each state. */
 export function memberCounts(gossip: Gossip): Readonly<Record<string, number>> {

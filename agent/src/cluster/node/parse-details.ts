@@ -1,6 +1,7 @@
 // Details as another node has told them: bytes of its own making, of which only what has the shape
 // is taken, so that nobody who shows or writes them on meets anything else. Not here: making one's
 // own (details.ts).
+import type { Choices, LeaderClaim, Published, RoleReport, Targets } from './published.ts'
 
 export interface Details {
   readonly cpu?: { readonly model?: string; readonly cores?: number }
@@ -9,6 +10,7 @@ export interface Details {
   readonly disks?: readonly { readonly name?: string; readonly bytes?: number }[]
   readonly network?: Readonly<Record<string, number>>
   readonly labels?: Readonly<Record<string, string>>
+  readonly cluster?: Published
 }
 
 /** Characters of a name or a text, and entries of a list: more than any machine has. */
@@ -67,6 +69,54 @@ function namesOf<T>(take: Take<T>): Take<Readonly<Record<string, T>>> {
   }
 }
 
+const flag: Take<boolean> = (value) => (typeof value === 'boolean' ? value : undefined)
+
+function oneOf<T extends string>(...words: T[]): Take<T> {
+  return (value) => words.find((word) => word === value)
+}
+
+/** Nothing, unless these fields are all there. */
+function having<T extends object>(names: (keyof T)[], take: Take<T>): Take<T> {
+  return (value) => {
+    const taken = take(value)
+    return taken !== undefined && names.every((name) => name in taken) ? taken : undefined
+  }
+}
+
+const ROLE_REPORT = fields<RoleReport>({
+  version: text,
+  state: oneOf('waiting', 'applying', 'ok', 'failed', 'removing'),
+  isReady: flag,
+  isOverdue: flag,
+  message: text,
+  hasState: flag,
+  lead: having(
+    ['term', 'phase', 'failoverAfterMs'],
+    fields<LeaderClaim>({
+      term: number,
+      phase: oneOf('starting', 'running', 'stopping', 'released'),
+      failoverAfterMs: number,
+      isReady: flag,
+      copies: number,
+      message: text,
+    }),
+  ),
+  targets: having(
+    ['version', 'isInside', 'nodes'],
+    fields<Targets>({ version: text, isInside: flag, nodes: listOf(text) }),
+  ),
+})
+
+const PUBLISHED = fields<Published>({
+  name: text,
+  sinceS: number,
+  roles: namesOf(ROLE_REPORT),
+  choices: having(
+    ['term', 'sequence', 'groups'],
+    fields<Choices>({ term: number, sequence: number, groups: namesOf(listOf(text)) }),
+  ),
+})
+
 const DETAILS = fields<Details>({
   cpu: fields<NonNullable<Details['cpu']>>({ model: text, cores: number }),
   memory: fields<NonNullable<Details['memory']>>({ bytes: number }),
@@ -76,6 +126,7 @@ const DETAILS = fields<Details>({
   disks: listOf(fields<{ name?: string; bytes?: number }>({ name: text, bytes: number })),
   network: namesOf(number),
   labels: namesOf(text),
+  cluster: PUBLISHED,
 })
 
 function isObject(value: unknown): value is Raw {

@@ -43,6 +43,7 @@ export class Repeating {
   #done: string | undefined
   /** What the last run was about, where it failed. */
   #failed: string | undefined
+  #seen: string | undefined
 
   constructor(port: RepeatingPort) {
     this.#port = port
@@ -68,6 +69,14 @@ export class Repeating {
     else if (clock.now() - this.#sinceMs > TOGETHER_MOST * togetherMs) return
     this.#failed = undefined
     this.#in(togetherMs)
+  }
+
+  /** The same, but news that change nothing for it do not put off a run that is due. */
+  lookIfChanged(): void {
+    const what = this.#port.wanted()
+    const isSame = what === this.#seen && this.#cancel !== undefined
+    this.#seen = what
+    if (!isSame) this.look()
   }
 
   /** It is not as it was left, though nothing else has changed. */

@@ -36,6 +36,8 @@ export interface RolesView {
   readonly version: number
   /** False: nobody can be elected. */
   readonly areEnough: boolean
+  /** Groups of the configuration and of services; left out where there are none. */
+  readonly groups?: readonly string[]
 }
 
 /** `pauseOf`: until when a role is paused, in milliseconds since 1970. */

@@ -1,12 +1,14 @@
 // What a role's coordinator and its members are to do, as this node's agent tells its own programs:
 // each takes it from its own verified view. Not here: who decides it (desired state, elections),
 // and doing it (cluster/reconciler/coordinator/round.ts, cluster/reconciler/member/apply.ts).
+
 import { join } from 'node:path'
-import type { ReadyRole } from '../bundles/installed.ts'
+import type { InstalledRole } from '../bundles/builtin.ts'
 import type { Desired, DesiredRole } from '../config/document.ts'
 import type { Role } from '../election/types.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { BUILT_IN, MESH, SHARED_FOLDER } from '../services/builtin-roles.ts'
+import type { ServiceSpec } from '../services/service-keys.ts'
 import type { Secrecy } from './role-secrets.ts'
 
 /** By what a coordinator acts at members' gates; see cluster/gate/handlers.ts. */
@@ -34,6 +36,24 @@ export interface Work {
   readonly pausedUntilMs?: number
   /** Of a role whose machines share a secret. */
   readonly secrecy?: Secrecy
+  /** The keys of role.yml for a service, with the configuration's overrides and absolute paths. */
+  readonly service?: ServiceSpec
+  /** It runs only on members of this group. */
+  readonly group?: string
+  /** Digest of its files and its configuration: what a node reports to have reached. */
+  readonly version?: string
+  /** Variables that are data, never templates. Coordinator and member must agree on them. */
+  readonly data?: Readonly<Record<string, unknown>>
+  /** The same from this node's own view, with its secrets. */
+  readonly localData?: Readonly<Record<string, unknown>>
+  /** Texts of both that no output may show. */
+  readonly hidden?: readonly string[]
+  /** What is revoked now: a named secret that was made before is replaced. */
+  readonly without?: string
+  /** Its playbook has succeeded on this node. */
+  readonly isHere?: boolean
+  /** Why this node does not apply it yet. */
+  readonly waiting?: string
   /** Only where this node coordinates the role, as what follows. */
   readonly token?: TokenView
   /** Something has changed since the round under way began: the next one is to begin soon. */
@@ -50,8 +70,8 @@ export type RoleWork = Omit<Work, OfCoordinator | 'secrecy'> & {
 }
 
 export interface Able {
-  /** Undefined until its bundle is here and good. */
-  readonly ready: (role: DesiredRole) => ReadyRole | undefined
+  /** Undefined until its bundle is here and good, or where the package lacks the service. */
+  readonly ready: (role: DesiredRole) => InstalledRole | undefined
   /** This machine is to have tunnels at all. */
   readonly isMeshed: boolean
   /** Milliseconds since 1970. */
@@ -72,7 +92,9 @@ export function roleWorks(
   })
 }
 
-/** Each that is switched on, also while its bundle is on the way: that is no other coordinator's. */
+/**
+ * Each that is switched on, also while its bundle is on the way: that is no other coordinator's.
+ */
 export function electedRoles({ roles }: Desired, able: Able): readonly Role[] {
   return [...roles.values()].flatMap((said) => {
     if (said.isOff) return []
@@ -82,18 +104,48 @@ export function electedRoles({ roles }: Desired, able: Able): readonly Role[] {
   })
 }
 
-type Files = Pick<RoleWork, 'playbook' | 'bundle' | 'watch' | 'scope' | 'isStateful' | 'hasSecret'>
+/** The removal playbook of a role that is switched off, where it has one. */
+export function removalWork(said: DesiredRole, desired: Desired, able: Able): RoleWork | undefined {
+  const { watch: _, hasSecret: _secret, service, ...files } = filesOf(said, able) ?? {}
+  if (service?.remove === undefined) return undefined
+  const vars = { ...desired.vars, ...said.vars }
+  const own = { playbook: service.remove, scope: 'node', isStateful: false } as const
+  return { ...files, ...own, role: said.name, config: 0, vars }
+}
+
+type Files = Pick<
+  RoleWork,
+  'playbook' | 'bundle' | 'watch' | 'scope' | 'isStateful' | 'hasSecret' | 'service' | 'group'
+>
+
+function serviceOf(spec: ServiceSpec, folder: string, said: DesiredRole): ServiceSpec {
+  const resolved = <T extends object>(of: T, ...keys: (keyof T)[]): T => {
+    const paths = keys.filter((key) => key in of).map((key) => [key, join(folder, String(of[key]))])
+    return { ...of, ...Object.fromEntries(paths) }
+  }
+  const service = resolved(spec, 'ready', 'drain', 'remove')
+  if (spec.leader === undefined) return service
+  const { leaderGroup: group, failoverAfterMs = spec.leader.failoverAfterMs } = said
+  const own = { failoverAfterMs, ...(group === undefined ? {} : { group }) }
+  return { ...service, leader: { ...resolved(spec.leader, 'ready'), ...own } }
+}
 
 function filesOf(said: DesiredRole, { ready, isMeshed }: Able): Files | undefined {
-  const { name, bundle } = said
-  if (bundle !== undefined) {
-    const found = ready(said)
-    if (found === undefined) return undefined
+  const { name, bundle, group } = said
+  const found = bundle === undefined && !isMeshed ? undefined : ready(said)
+  if (found !== undefined) {
     const { folder, role } = found
-    const { scope, isStateful } = role
-    const watch = role.watch === undefined ? {} : { watch: join(folder, role.watch) }
-    const secret = role.hasSecret ? ({ hasSecret: true } as const) : {}
-    return { playbook: join(folder, role.playbook), bundle, scope, isStateful, ...watch, ...secret }
+    const { scope, service } = role
+    return {
+      playbook: join(folder, role.playbook),
+      ...(bundle === undefined ? {} : { bundle }),
+      scope,
+      isStateful: role.isStateful || service?.leader !== undefined,
+      ...(role.watch === undefined ? {} : { watch: join(folder, role.watch) }),
+      ...(role.hasSecret ? { hasSecret: true } : {}),
+      ...(service === undefined ? {} : { service: serviceOf(service, folder, said) }),
+      ...(group === undefined ? {} : { group }),
+    }
   }
   const row = BUILT_IN.find((each) => each.name === name)
   if (row === undefined || (name === MESH && !isMeshed)) return undefined

@@ -12,6 +12,12 @@ import type { Value } from '../../shared/value/value.ts'
 const THIS_NODE = 'this_node'
 
 /**
+ * Left out of every digest. Members need not agree on the service addresses, and without both a
+ * member of the first release comes to the same digest during an upgrade.
+ */
+const UNCOMPARED = ['cluster_os_ipv4', 'cluster_os_service_addresses']
+
+/**
  * The cluster as it is from everywhere: `this_node` is each of its members, as a role's play that
  * names it runs on each.
  */
@@ -40,12 +46,12 @@ export interface Basis {
 /** A digest in hexadecimal digits. */
 export function basisOf(basis: Basis): string {
   // Each agent begins with itself.
-  return digestWith(basis, [...basis.inventory.hosts.keys()].toSorted(), [])
+  return digestWith(basis, [...basis.inventory.hosts.keys()].toSorted(), UNCOMPARED)
 }
 
 /** What of it is about one host and no other: who comes and goes does not change it. */
 export function ownBasisOf(basis: Basis, host: string): string {
-  return digestWith(basis, [host], ['cluster_os_peers'])
+  return digestWith(basis, [host], ['cluster_os_peers', ...UNCOMPARED])
 }
 
 function digestWith(
@@ -65,6 +71,12 @@ function textOf({ name, vars }: VarLayer, without: readonly string[]): string {
   const told = [...vars].filter(([key]) => !without.includes(key))
   const values = new Map<Value, Value>(told.map(([key, { value }]) => [key, value]))
   return `${name} ${JSON.stringify(toExact(values))}`
+}
+
+/** The variables as one more word for a digest; none where there are none. */
+export function dataWords(data: Readonly<Record<string, unknown>> = {}): string[] {
+  if (Object.keys(data).length === 0) return []
+  return [JSON.stringify({ cluster_os_inputs: digestOf(JSON.stringify(data)) })]
 }
 
 /** Of all files below a folder, by name and content. */

@@ -2,17 +2,21 @@
 // coordinator tells it to each with what it has it do, and asks them for it in its next round.
 // Nobody else is told. Not here: which one counts
 // (cluster/reconciler/coordinator/shared-secret.ts).
+
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
 import type { Calls } from '../gate/handlers.ts'
 import { GateRefusal } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { SECRET_NAME } from '../services/service-keys.ts'
 
 export interface RoleSecret {
   /** 64 hexadecimal digits. */
   readonly value: string
-  /** Names what was revoked when it was made: where that is something else there is to be another. */
+  /**
+   * Names what was revoked when it was made: where that is something else there is to be another.
+   */
   readonly without: string
 }
 
@@ -41,6 +45,22 @@ interface Kept {
 
 const DIGEST = /^[0-9a-f]{64}$/
 const EARLIER_MOST = 1000
+
+/** In place of what was revoked, for a named secret with `rotate: never`. */
+export const NEVER_ROTATED = '0'.repeat(64)
+
+/** Where a role's named secret is kept; role names have no dot. */
+export const secretKey = (role: string, name: string): string => `${role}.${name}`
+
+/** Undefined unless all of it is names with secrets. */
+export function readNamedSecrets(said: unknown = {}): [string, RoleSecret][] | undefined {
+  if (typeof said !== 'object' || said === null) return undefined
+  const entries = Object.entries(said).map(
+    ([name, value]) => [name, readRoleSecret(value)] as const,
+  )
+  const isGood = entries.every(([name, secret]) => SECRET_NAME.test(name) && secret !== undefined)
+  return isGood && entries.length <= 16 ? (entries as [string, RoleSecret][]) : undefined
+}
 
 /** Undefined for anything else: it comes from other nodes, and from disks. */
 export function readRoleSecret(said: unknown): RoleSecret | undefined {
@@ -74,11 +94,15 @@ export class RoleSecrets {
   }
 
   /**
-   * Of the role's coordinator. GateRefusal for one that was made while others were revoked, as who is
-   * by now may know it; and for all that is brought `by` one who was.
+   * Of the role's coordinator. GateRefusal for one that was made while others were revoked, as who
+   * is by now may know it; and for all that is brought `by` one who was.
    */
   take(role: string, secret: RoleSecret, { by, isLent }: Bringing): void {
-    if (secret.without !== this.#without || this.#revoked().includes(revokedName('node', by))) {
+    const isLasting = secret.without === NEVER_ROTATED && role.includes('.')
+    if (
+      (secret.without !== this.#without && !isLasting) ||
+      this.#revoked().includes(revokedName('node', by))
+    ) {
       const message = 'the secret it brings is from when others were revoked than are here'
       throw new GateRefusal({ refused: 'differs', message })
     }
@@ -88,7 +112,7 @@ export class RoleSecrets {
 
   /** What was lent is not used any more. */
   giveBack(role: string): void {
-    this.#lent.delete(role)
+    for (const key of this.#lent.keys()) if (key.split('.')[0] === role) this.#lent.delete(key)
   }
 
   get #without(): string {
@@ -124,8 +148,9 @@ function followed({ secret: before, earlier }: Kept, secret: RoleSecret): Kept {
 export function answerSecrets(calls: Calls, secrets: RoleSecrets): void {
   calls.add('secret', {
     for: 'elected',
-    answer: async ({ lane, token }) => {
-      lane.begin({ secret: secrets.held(token.role) })
+    answer: async ({ ask: { name }, lane, token: { role } }) => {
+      const isNamed = typeof name === 'string' && SECRET_NAME.test(name)
+      lane.begin({ secret: secrets.held(isNamed ? secretKey(role, name) : role) })
     },
   })
 }

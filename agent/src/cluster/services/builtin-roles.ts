@@ -29,3 +29,9 @@ export const BUILT_IN: readonly RoleRow[] = [
 
 /** Where the package has its playbooks, and their tasks beside them. */
 export const SHARED_FOLDER = '/usr/share/cluster-os'
+
+/**
+ * Built-in roles that a cluster may switch on. Each is described by tasks/NAME/role.yml, as a
+ * site's own role is. A site role with a bundle may have one of these names, and then replaces it.
+ */
+export const SERVICES: readonly string[] = ['users', 'slurm']

@@ -23,5 +23,6 @@ export function leaseOf(
     who: `${userName()}@${hostName()}`.replaceAll(/[^\w.@-]/g, '_'),
     since: new Date(systemClock.wall()).toISOString(),
     waitSeconds: wholeNumber('--wait-lease', flags.waitLease) ?? 0,
+    ...(flags.leaseFolder === undefined ? {} : { folder: flags.leaseFolder }),
   }
 }

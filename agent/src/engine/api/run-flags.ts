@@ -50,6 +50,8 @@ export interface Flags {
   readonly retryFiles?: boolean
   readonly retryFolder?: string
   readonly waitLease?: string
+  /** Of a caller with a host lock of its own: where root keeps it. */
+  readonly leaseFolder?: string
   /** False with --no-lease. */
   readonly lease?: boolean
   /** From settings alone. */

@@ -1,6 +1,6 @@
 // Whether the folder of a role may become a bundle: what a run would refuse, and what no member can
-// do. Each walks the play by itself, and has nothing but the bundle, signed records and the cluster's
-// configuration. Not here: rules for tasks (bundle-rules.ts), and for templates
+// do. Each walks the play by itself, and has nothing but the bundle, signed records and the
+// cluster's configuration. Not here: rules for tasks (bundle-rules.ts), and for templates
 // (bundle-expressions.ts).
 import { join, relative, resolve } from 'node:path'
 import { ClusterError, formatWhere, type Position } from '../../shared/errors.ts'
@@ -15,8 +15,8 @@ import { compareFindings, type Finding } from './finding.ts'
 import { lint } from './lint.ts'
 import { MISTAKE } from './rules.ts'
 
-/** `playbook`: its path below the folder. None of what it finds can be passed over. */
-export function lintRole(folder: string, playbook: string): Finding[] {
+/** `playbooks`: their paths below the folder. None of what it finds can be passed over. */
+export function lintRole(folder: string, ...playbooks: readonly string[]): Finding[] {
   const home = resolve(folder)
   const sources = { extraVars: new Map(), rolesPath: [], onRead: refuseOutside(home) }
   const files = filesBelow(home).map((file) => ({ file, text: readFile(file) }))
@@ -43,7 +43,7 @@ export function lintRole(folder: string, playbook: string): Finding[] {
   const mistakes = findings.filter(({ rule, at }) => rule === MISTAKE && !places.has(placeOf(at)))
   const all = [...own, ...mistakes].toSorted(compareFindings)
   // What is no playbook to lint still has to be one.
-  if (all.length === 0) loadPlaybook(join(home, playbook), sources)
+  if (all.length === 0) for (const path of playbooks) loadPlaybook(join(home, path), sources)
   return all
 }
 

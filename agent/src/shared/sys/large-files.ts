@@ -1,6 +1,6 @@
 // Large files, in pieces, while other things go on. Not here: small ones, read and written whole
 // (files.ts, durable-write.ts).
-import { readdirSync, rmSync, statfsSync, statSync, utimesSync } from 'node:fs'
+import { readdirSync, renameSync, rmSync, statfsSync, statSync, utimesSync } from 'node:fs'
 import { type FileHandle, open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { disk } from './durable-write.ts'
@@ -45,6 +45,10 @@ export async function settle(file: FileHandle, from: string, to: string): Promis
   await file.sync()
   await rename(from, to)
   disk.syncFolder(dirname(to))
+}
+
+export function renameFile(from: string, to: string): void {
+  renameSync(from, to)
 }
 
 export function removeFile(path: string): void {

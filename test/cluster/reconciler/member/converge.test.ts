@@ -103,7 +103,7 @@ const didOf = ([end]: readonly ActEvent[]): string => (end?.event === 'settled' 
 test('what differs is changed and told, and then it is looked at only', async () => {
   const [end, ...tasks] = await settle(0)
   assert.deepEqual(end, { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 1 })
-  assert.equal(tasks.length, 1)
+  assert.deepEqual(tasks.map(({ event }) => event).toSorted(), ['started', 'task'])
   assert.equal(read('file'), 'one')
   assert.deepEqual([didOf(await settle(0)), (await settle(0)).length], ['looked', 1])
   writeFileSync(join(folder, 'file'), 'moved')

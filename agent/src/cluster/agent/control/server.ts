@@ -3,13 +3,14 @@
 
 import { ClusterError, formatWhere } from '../../../shared/errors.ts'
 import type { Answer } from '../../../shared/net/unix.ts'
-import { type Request, ROLE_QUESTIONS } from '../../client/requests.ts'
+import { type Progress, type Request, ROLE_QUESTIONS } from '../../client/requests.ts'
 import type { ConfigView } from '../../config/active-config.ts'
 import type { GossipEvent } from '../../gossip/state/types.ts'
 import type { MemberView } from '../../node/member-view.ts'
 import type { RolesView, RoleView } from '../../node/role-view.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { Work } from '../../reconciler/assignment.ts'
+import type { ServiceStatus } from '../../rollout/summary.ts'
 import type { Diagnosis } from './doctor.ts'
 
 export interface Status {
@@ -22,6 +23,10 @@ export interface Status {
   readonly port: number
   readonly addresses: readonly string[]
   readonly roles: readonly RoleView[]
+  /** How far each role has come on all members; an agent of the first release has none. */
+  readonly services?: readonly ServiceStatus[]
+  /** The active version of the configuration; 0 before the first. */
+  readonly config?: number
   /** Where root keys of the cluster were written here; none must stay on a member. */
   readonly rootKeyPlaces: readonly string[]
   readonly warnings: readonly string[]
@@ -46,6 +51,12 @@ export interface ControlPort {
     turn(role: string): Promise<boolean>
     /** Has a role's coordinator make a round now; says why not. */
     tell(kind: 'resume', role: string): Promise<string | undefined>
+  }
+  readonly services: {
+    readonly progress: { take(role: string, progress: Progress): void }
+    setTargets(role: string, version: string, nodes: readonly string[]): void
+    /** The removal playbook of a role that is switched off. */
+    removal(role: string): Work | undefined
   }
   /** This machine is not as a role has left it; false where nobody could be told. */
   drifted(role: string): Promise<boolean>
@@ -116,28 +127,15 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
       answer.write(port.overview.roles())
       break
     case 'work':
-      answer.write(
-        port.coordinating.work(request.role) ?? { error: `there is no role ${request.role}` },
-      )
-      break
+    case 'removal':
     case 'turn':
-      answer.write({ isOurs: await port.coordinating.turn(request.role) })
+    case 'resume':
+    case 'drifted':
+    case 'move':
+    case 'progress':
+    case 'targets':
+      answer.write(await answerRole(request, port))
       break
-    case 'resume': {
-      const error = await port.coordinating.tell('resume', request.role)
-      answer.write(error === undefined ? { resumed: true } : { error })
-      break
-    }
-    case 'drifted': {
-      const isTold = await port.drifted(request.role)
-      answer.write(isTold ? { told: true } : { error: 'it has no coordinator that answers' })
-      break
-    }
-    case 'move': {
-      const error = port.move(request.role, request.to)
-      answer.write(error === undefined ? { moved: true } : { error })
-      break
-    }
     case 'config':
       answer.write(port.overview.config())
       break
@@ -155,6 +153,38 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
       break
   }
   return answer.end()
+}
+
+const unless = (error: string | undefined, done: object): object =>
+  error === undefined ? done : { error }
+
+async function answerRole(
+  request: Extract<Request, { role: string }>,
+  port: ControlPort,
+): Promise<unknown> {
+  const { role } = request
+  switch (request.ask) {
+    case 'work':
+      return port.coordinating.work(role) ?? { error: `there is no role ${role}` }
+    case 'removal':
+      return port.services.removal(role) ?? { error: `${role} has nothing to remove` }
+    case 'turn':
+      return { isOurs: await port.coordinating.turn(role) }
+    case 'resume':
+      return unless(await port.coordinating.tell('resume', role), { resumed: true })
+    case 'drifted':
+      return (await port.drifted(role))
+        ? { told: true }
+        : { error: 'it has no coordinator that answers' }
+    case 'move':
+      return unless(port.move(role, request.to), { moved: true })
+    case 'progress':
+      port.services.progress.take(role, request.progress)
+      return { taken: true }
+    case 'targets':
+      port.services.setTargets(role, request.version, request.nodes)
+      return { taken: true }
+  }
 }
 
 function reloaded(port: ControlPort): unknown {
@@ -180,6 +210,8 @@ const WORDS = [
   'config',
   ...ROLE_QUESTIONS,
   'move',
+  'progress',
+  'targets',
   'add',
 ]
 
@@ -194,6 +226,18 @@ function parse(line: string): Request | undefined {
     }
     if (ask === 'move') {
       return typeof role === 'string' && typeof to === 'string' ? { ask, role, to } : undefined
+    }
+    if (ask === 'progress' || ask === 'targets') {
+      const { progress, version, nodes } = value as {
+        progress?: Progress
+        version?: unknown
+        nodes?: unknown
+      }
+      const isWhole =
+        ask === 'targets'
+          ? typeof version === 'string' && Array.isArray(nodes)
+          : typeof progress?.version === 'string'
+      return typeof role === 'string' && isWhole ? (value as Request) : undefined
     }
     if (ask !== 'add') return { ask } as Request
     const isGood = Array.isArray(statements) && statements.every((one) => typeof one === 'string')

@@ -12,23 +12,19 @@ import type { Gossip } from '../../gossip/core.ts'
 import type { Membership, Store } from '../../identity/files/node-store.ts'
 import type { Book } from '../../identity/trust/trust-store.ts'
 import { seedFailure } from '../../node/join.ts'
-import {
-  heardMembers,
-  isCutOff,
-  type MemberView,
-  memberCounts,
-  memberViews,
-} from '../../node/member-view.ts'
+import { heardMembers, isCutOff, type MemberView, memberCounts } from '../../node/member-view.ts'
 import type { Memory } from '../../node/peer-cache.ts'
 import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
 import { type AgentSettings, triedFolder } from '../../node/settings.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
+import type { ServiceStatus } from '../../rollout/summary.ts'
 import { type Diagnosis, diagnose, paperSymptoms } from './doctor.ts'
 import { metricsText } from './metrics.ts'
 import { datesElsewhere } from './peer-clocks.ts'
 import { Recent } from './recent-counts.ts'
 import type { Status } from './server.ts'
+import { serviceDiagnoses } from './service-diagnoses.ts'
 import { failuresOf, versionWarnings, warningsOf } from './warnings.ts'
 
 export interface Parts {
@@ -53,6 +49,11 @@ export interface Parts {
   readonly figuresFailure: () => string | undefined
   readonly desired: DesiredState
   readonly bundles: Pick<RoleBundles, 'floors' | 'warnings'>
+  readonly services: {
+    readonly placement: { readonly groups: readonly string[] }
+    members(): MemberView[]
+    summaries(): ServiceStatus[]
+  }
 }
 
 export class Overview {
@@ -88,24 +89,27 @@ export class Overview {
       port: settings().port,
       addresses: addresses.map(addressKey),
       roles: this.roles().roles,
+      services: this.#parts.services.summaries(),
+      config: this.#parts.desired.current?.version ?? 0,
       rootKeyPlaces: store.rootKeyPlaces(),
       warnings: this.#warnings(),
     }
   }
 
   members(): MemberView[] {
-    const { gossip, book, membership } = this.#parts
-    return memberViews(gossip, book, membership)
+    return this.#parts.services.members()
   }
 
   roles(): RolesView {
     const { clock, desired, gossip } = this.#parts
     const core = this.#parts.elections()
     if (core === undefined) return { roles: [], voters: [], version: 0, areEnough: false }
-    return rolesView(core, gossip, (role) => {
+    const view = rolesView(core, gossip, (role) => {
       const { pausedUntilMs = 0 } = desired.current?.desired.roles.get(role) ?? {}
       return pausedUntilMs > clock.wall() ? pausedUntilMs : undefined
     })
+    const { groups } = this.#parts.services.placement
+    return groups.length === 0 ? view : { ...view, groups }
   }
 
   config(): ConfigView {
@@ -136,7 +140,7 @@ export class Overview {
     const { nodeId, addresses, status, roles, hostname } = gossip.record.body
     const run = this.roles().roles.flatMap(({ role }) => (role === VOTERS ? [] : [role]))
     const members = this.members()
-    return diagnose({
+    const found = diagnose({
       settings: settings(),
       addresses: addresses.map(addressKey),
       interfaces: interfaceNames(),
@@ -155,6 +159,7 @@ export class Overview {
       seedFailure: seedFailure(store, settings().seed),
       uptimeMs: this.#uptimeMs(),
     })
+    return [...found, ...serviceDiagnoses(this.#parts.services.summaries())]
   }
 
   /** Not by the date, which a machine without a clock of its own sets after its start. */

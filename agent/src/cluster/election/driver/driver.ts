@@ -118,8 +118,12 @@ export class Elections {
     return found.map(([id]) => id)
   }
 
-  /** Hands a role over; says why that cannot be. */
-  move(role: string, to: NodeId): string | undefined {
+  /** Hands a role over, or calls `handOver` to do so; says why that cannot be. */
+  move(
+    role: string,
+    to: NodeId,
+    handOver = (): void => this.input({ kind: 'move', role, to }),
+  ): string | undefined {
     const { gossip, book } = this.#port
     const member = gossip.roster.get(to)
     if (member === undefined || !isHere(member)) {
@@ -136,7 +140,7 @@ export class Elections {
     if (!isOurs) {
       return `${role} is handed over on the node that coordinates it: ${this.#nameOf(coordinator)}`
     }
-    this.input({ kind: 'move', role, to })
+    handOver()
     return undefined
   }
 

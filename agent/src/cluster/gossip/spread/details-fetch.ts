@@ -61,6 +61,11 @@ export class Blobs {
     return held?.digest === member.record.body.details?.digest ? held?.bytes : undefined
   }
 
+  /** The same, or the one before while the new one is on its way. */
+  latestOf(member: Member): Uint8Array | undefined {
+    return member.record.body.details === undefined ? undefined : this.#held.get(member.id)?.bytes
+  }
+
   /** A record may name a blob that is not here. */
   noticed(member: Member): void {
     const { details } = member.record.body

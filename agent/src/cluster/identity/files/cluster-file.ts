@@ -9,6 +9,7 @@ import {
   base64Text,
   bytesOf,
   type FieldReader,
+  type Fields,
   type FileKind,
   fieldsOf,
   keyText,
@@ -24,13 +25,17 @@ export interface Cluster extends Papers {
   readonly discoverySecret: Uint8Array
   /** The A of the overlay's 10.A.0.0/16. */
   readonly ipv4: number
+  /** The built-in services that are on by default; left out where there are none. */
+  readonly services?: readonly string[]
 }
+
+const SERVICES_MOST = 16
 
 const KIND: FileKind = {
   code: 'ADMISSION',
   what: 'cluster file',
   hint: 'restore the file from a copy of the folder',
-  names: ['name', 'cluster', 'discovery', 'ipv4', 'operator', 'rotations'],
+  names: ['name', 'cluster', 'discovery', 'ipv4', 'operator', 'rotations', 'services'],
 }
 
 /** Names of clusters, seeds and operators: they become names of files. */
@@ -52,6 +57,7 @@ export function readCluster(file: string): Cluster {
     ipv4: fields.get('ipv4', prefix),
     operator: fields.get('operator', statementOf('operator')),
     rotations: fields.maybe('rotations', listOf(ROTATIONS_MOST, statementOf('rotation'))) ?? [],
+    ...servicesIn(fields),
   }
   checkLeading(fields, cluster)
   return cluster
@@ -61,6 +67,16 @@ const name: FieldReader<string> = (node, fail) => {
   const text = plainText(node, fail)
   if (isName(text)) return text
   throw fail('is lowercase letters, digits and dashes, at most 32')
+}
+
+export function servicesIn(fields: Fields): Pick<Cluster, 'services'> {
+  const services = fields.maybe('services', listOf(SERVICES_MOST, name))
+  return services === undefined ? {} : { services }
+}
+
+/** Left out where there are none, so that the file stays readable by earlier releases. */
+export function servicesEntry({ services = [] }: Pick<Cluster, 'services'>): [string, Value][] {
+  return services.length === 0 ? [] : [['services', [...services]]]
 }
 
 export const prefix: FieldReader<number> = (node, fail) => {
@@ -78,6 +94,7 @@ export function clusterText(cluster: Cluster): string {
     ['ipv4', prefixText(cluster.ipv4)],
     ['operator', base64Text(cluster.operator.bytes)],
     ['rotations', cluster.rotations.map(({ bytes }) => base64Text(bytes))],
+    ...servicesEntry(cluster),
   ]
   const yaml = dumpYaml(new Map(entries), { sortKeys: false, width: 2000 })
   return `# The cluster ${cluster.name}, for its operator alone.\n${yaml}`

@@ -40,6 +40,8 @@ export interface Membership {
   readonly discoverySecret: Uint8Array
   /** The A of the overlay's 10.A.0.0/16. */
   readonly ipv4: number
+  /** The built-in services that are on by default; left out where there are none. */
+  readonly services?: readonly string[]
 }
 
 const FOLDER_MODE = 0o700
@@ -138,7 +140,9 @@ export class Store {
     const held = this.#read('cluster')
     if (held === undefined) return undefined
     const bytes = this.#sized('cluster', held, 2 * KEY_BYTES + 1)
+    const services = this.#read('services')
     return {
+      ...(services === undefined ? {} : { services: Buffer.from(services).toString().split(',') }),
       clusterId: bytes.slice(0, KEY_BYTES),
       discoverySecret: bytes.slice(KEY_BYTES, 2 * KEY_BYTES),
       ipv4: bytes[2 * KEY_BYTES] ?? 0,
@@ -148,7 +152,8 @@ export class Store {
   /** The papers are there before the cluster is named: a start between the two begins anew. */
   keepMembership(membership: Membership, statements: Iterable<AdmissionStatement>): void {
     this.keepStatements(statements)
-    const { clusterId, discoverySecret, ipv4 } = membership
+    const { clusterId, discoverySecret, ipv4, services = [] } = membership
+    if (services.length > 0) this.#write('services', Buffer.from(services.join()))
     this.#write('cluster', Buffer.concat([clusterId, discoverySecret, Buffer.from([ipv4])]))
   }
 

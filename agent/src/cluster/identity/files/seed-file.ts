@@ -27,7 +27,7 @@ import {
 } from '../strict-yaml.ts'
 import { ROTATIONS_MOST } from '../trust/chains.ts'
 import { checkLeading, type Papers } from '../trust/verify-chain.ts'
-import { prefix } from './cluster-file.ts'
+import { prefix, servicesEntry, servicesIn } from './cluster-file.ts'
 import { type Store, toLeaveForGood } from './node-store.ts'
 
 export interface Wifi {
@@ -45,6 +45,8 @@ export interface Seed extends Papers {
   /** The A of the overlay's 10.A.0.0/16. */
   readonly ipv4: number
   readonly wifi: Wifi | undefined
+  /** The built-in services that are on by default; left out where there are none. */
+  readonly services?: readonly string[]
 }
 
 export const HINTS_MOST = 16
@@ -66,6 +68,7 @@ const KIND: FileKind = {
     'expect',
     'ipv4',
     'wifi',
+    'services',
   ],
 }
 
@@ -89,6 +92,7 @@ function seedOf(fields: Fields): Seed {
     hints: fields.maybe('hints', listOf(HINTS_MOST, address)) ?? [],
     ipv4: fields.get('ipv4', prefix),
     wifi: fields.maybe('wifi', wifi),
+    ...servicesIn(fields),
   }
   checkLeading(fields, seed, { delegation: seed.delegation })
   const { admissionKey, expectedMembers } = seed.delegation.body
@@ -148,6 +152,7 @@ export function seedText(seed: Seed): string {
     ['hints', seed.hints.map(addressKey)],
     ['expect', expectedMembers],
     ['ipv4', prefixText(seed.ipv4)],
+    ...servicesEntry(seed),
   ]
   if (wifi !== undefined) entries.push(['wifi', new Map(Object.entries(wifi))])
   const yaml = dumpYaml(new Map(entries), { sortKeys: false, width: 2000 })
@@ -166,11 +171,11 @@ export function joinBy(store: Store, seed: Seed): NodeId {
     return nodeIdOf(publicKeyOf(store.seed()))
   }
   const nodeId = nodeIdOf(publicKeyOf(store.seed()))
-  const { clusterId, discoverySecret, admissionSecret, ipv4 } = seed
+  const { clusterId, discoverySecret, admissionSecret, ipv4, services = [] } = seed
   const { operator, delegation, rotations } = seed
   const certificate = makeCertificate({ clusterId, secret: admissionSecret }, delegation, nodeId)
   const papers = [...rotations, operator, delegation, certificate]
-  store.keepMembership({ clusterId, discoverySecret, ipv4 }, papers)
+  store.keepMembership({ clusterId, discoverySecret, ipv4, services }, papers)
   return nodeId
 }
 

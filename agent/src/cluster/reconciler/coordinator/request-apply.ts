@@ -16,13 +16,15 @@ import type { RoleSecret } from '../role-secrets.ts'
 export type Settled = Extract<ActEvent, { event: 'settled' }>
 
 /**
- * How a visit ended; `lost` says why there was none, or none that came to its end: `isCut` where the
- * member may be in the midst of it. One that is at work for longer is left so, once: `isNew`.
+ * How a visit ended; `lost` says why there was none, or none that came to its end: `isCut` where
+ * the member may be in the midst of it. One that is at work for longer is left so, once: `isNew`.
  */
 export type VisitEnd =
   | { readonly settled: Settled }
   | { readonly lost: string; readonly isCut: boolean }
   | { readonly isWorking: true; readonly isNew: boolean }
+  /** The member applies another role first, and publishes when it has. */
+  | { readonly waiting: string }
 
 export interface RoundView {
   readonly token: TokenView
@@ -42,6 +44,10 @@ export interface Visit {
   readonly peers: Peers
   readonly node: NodeId
   readonly play: number
+  /** A later play is for this member too. */
+  readonly hasMore?: boolean
+  /** The named secrets that are for this member. */
+  readonly secrets?: Readonly<Record<string, RoleSecret>> | undefined
   readonly isCheck: boolean
   /** Also where it has failed a moment ago. */
   readonly isPressing: boolean
@@ -61,7 +67,9 @@ const PASSING = ['differs', 'busy', 'fenced', 'unproven', 'starting', 'paused']
 /** Differences are the longest; see cluster/reconciler/reports/member-report.ts. */
 export const LINE_MOST = 256 * 1024
 
-/** Throws what `view` does, as this node may have the role no more: one member's word ends nothing. */
+/**
+ * Throws what `view` does, as this node may have the role no more: one member's word ends nothing.
+ */
 export async function visit(options: Visit): Promise<VisitEnd> {
   const { clock, isCheck } = options
   const untilMs = clock.now() + AGREE_LIMIT_MS
@@ -69,6 +77,7 @@ export async function visit(options: Visit): Promise<VisitEnd> {
     const end = await once(options)
     const isPassing = 'refused' in end && PASSING.includes(end.refused)
     if (!('refused' in end)) return end
+    if (end.refused === 'waiting') return { waiting: end.message }
     const isNew = end.refused === LATER.refused
     if ((isNew || end.refused === 'working') && !isCheck) return { isWorking: true, isNew }
     const isOver = clock.now() > untilMs && end.isJoining !== true
@@ -102,7 +111,11 @@ async function once(options: Visit): Promise<VisitEnd | Refused> {
     },
   })
   try {
-    const shared = secret === undefined ? {} : { secret }
+    const shared = {
+      ...(secret === undefined ? {} : { secret }),
+      ...(options.secrets === undefined ? {} : { secrets: options.secrets }),
+      ...(options.hasMore === true ? { more: true } : {}),
+    }
     const question = { kind: 'act', token, basis, play, check, pressing, ...shared }
     lane = (await peers.ask(node, question)).lane
     for await (const line of linesOf(lane, LINE_MOST)) {

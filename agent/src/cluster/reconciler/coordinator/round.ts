@@ -6,18 +6,19 @@
 
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { keyringOf, runOptions, sourceOptionsOf } from '../../../engine/api/run-flags.ts'
+import { hostsOf } from '../../../engine/inventory/inventory.ts'
 import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import { type Stage, stagesOf } from '../../../engine/run/play-hosts.ts'
-import { ClusterError, formatWhere } from '../../../shared/errors.ts'
+import { ClusterError, ERROR_CODES, formatWhere } from '../../../shared/errors.ts'
 import { systemClock } from '../../../shared/sys/clock.ts'
 import { hostName } from '../../../shared/sys/env.ts'
 import { withEach } from '../../../shared/sys/semaphore.ts'
 import { askOnce } from '../../client/control-client.ts'
 import { nodeIn } from '../../client/gate-client.ts'
-import type { Peers } from '../../gate/client.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { fromEverywhere } from '../input-digest.ts'
 import { type RoleFlags, refusePaused, type View, viewOf, waysTo } from '../member/apply.ts'
+import { publishTargets } from '../member/progress.ts'
 import type { ActEvent } from '../reports/member-report.ts'
 import {
   openReport,
@@ -27,7 +28,7 @@ import {
 } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
 import { type RoundView, type Visit, type VisitEnd, visit } from './request-apply.ts'
-import { agreedSecret } from './shared-secret.ts'
+import { type NamedSecrets, roundSecrets } from './round-secrets.ts'
 
 export interface CoordinateFlags extends RoleFlags {
   /** Its lines go to standard output, and nobody keeps them. */
@@ -90,11 +91,14 @@ export async function coordinateCommand(
     peers.close()
     return EXIT_CODES.failed
   }
-  secret = await secretFor(first, machinesOf(stages).map(nodeOf), peers, context.signal)
+  const machines = machinesOf(stages)
+  if (!isCheck) await publishTargets(first.work, machines.map(nodeOf), flags, context)
+  const { shared, namedFor } = await roundSecrets(first, machines, peers, context.signal)
+  secret = shared
   hasBegun = true
-  const clock = systemClock
   const round = new Round({
-    clock,
+    clock: systemClock,
+    namedFor,
     peers,
     nodeOf,
     report,
@@ -105,7 +109,7 @@ export async function coordinateCommand(
   try {
     return await round.go(stages, context.signal)
   } finally {
-    await report.end(round.exitCode)
+    await report.end(round.exitCode || (round.isFinished ? 0 : ERROR_CODES.FENCED))
     peers.close()
   }
 }
@@ -155,35 +159,18 @@ async function stagesFor(
   const playbook = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, keyring))
   const everywhere = { ...fromEverywhere(inventory), onMissing }
   const options = await runOptions({ verbosity: 0 }, context, everywhere, keyring)
-  return stagesOf(playbook, { ...options, report: () => undefined })
+  const stages = stagesOf(playbook, { ...options, report: () => undefined })
+  if (work.group === undefined) return stages
+  const inside = new Set(inventory.groups.has(work.group) ? hostsOf(inventory, work.group) : [])
+  return stages.map((stage) => ({
+    ...stage,
+    batches: stage.batches.map((batch) => batch.filter((host) => inside.has(host))),
+  }))
 }
 
 const machinesOf = (stages: readonly Stage[]): string[] => [
   ...new Set(stages.flatMap(({ batches }) => batches.flat())),
 ]
-
-/** Of a role whose machines share one. */
-async function secretFor(
-  { work, token }: Seen,
-  machines: readonly NodeId[],
-  peers: Peers,
-  signal: AbortSignal,
-): Promise<RoleSecret | undefined> {
-  if (work.secrecy === undefined) return undefined
-  const ask = async (node: NodeId): Promise<unknown> => {
-    const { head, lane } = await peers.ask(node, { kind: 'secret', token })
-    lane.destroy()
-    return head['secret']
-  }
-  const { role, secrecy } = work
-  const { without } = secrecy
-  try {
-    return await agreedSecret({ clock: systemClock, role, machines, without, ask, signal })
-  } catch (error) {
-    peers.close()
-    throw error
-  }
-}
 
 /** One answer for all members that are visited at about the same time. */
 function viewBy(look: () => Promise<Seen>, first: Seen): () => Promise<RoundView> {
@@ -206,16 +193,18 @@ function roundView({ token, basis, work, inventory }: Seen): RoundView {
 interface RoundOptions extends Omit<Visit, 'node' | 'play' | 'onEvent'> {
   readonly nodeOf: (host: string) => NodeId
   readonly report: Report
+  readonly namedFor?: (host: string) => NamedSecrets | undefined
 }
 
 /** What became of a host that takes no further part; `cut`: it may be in the midst of it. */
-const EXIT_CODES = { failed: 2, quarantined: 2, lost: 4, cut: 4, working: 0 } as const
+const EXIT_CODES = { failed: 2, quarantined: 2, lost: 4, cut: 4, working: 0, waiting: 0 } as const
 type Fate = keyof typeof EXIT_CODES
 
 export class Round {
   readonly #options: RoundOptions
   /** Hosts that take no further part. */
   readonly #lost = new Map<string, Fate>()
+  #isAborted = false
 
   constructor(options: RoundOptions) {
     this.#options = options
@@ -227,16 +216,28 @@ export class Round {
     return code
   }
 
+  /** False where it was stopped, or did not wait for a member that is still at work. */
+  get isFinished(): boolean {
+    return !this.#isAborted && ![...this.#lost.values()].includes('working')
+  }
+
   async go(stages: readonly Stage[], signal: AbortSignal): Promise<number> {
-    for (const { play, batches } of stages) {
+    this.#isAborted = true
+    await this.#goThrough(stages, signal)
+    this.#isAborted = signal.aborted
+    return this.exitCode
+  }
+
+  async #goThrough(stages: readonly Stage[], signal: AbortSignal): Promise<void> {
+    for (const [at, { play, batches }] of stages.entries()) {
+      const later = new Set(machinesOf(stages.slice(at + 1)))
       for (const batch of batches) {
         const hosts = batch.filter((host) => !this.#lost.has(host))
-        await this.#visitAll(hosts, play.index, signal)
-        if (signal.aborted) return this.exitCode
-        if (this.#hasBroken(hosts)) return this.exitCode
+        const visitOne = (host: string) => this.#visit(host, play.index, later.has(host))
+        await withEach(hosts, FORKS, visitOne, () => signal.aborted)
+        if (signal.aborted || this.#hasBroken(hosts)) return
       }
     }
-    return this.exitCode
   }
 
   /**
@@ -247,29 +248,25 @@ export class Round {
    */
   #hasBroken(batch: readonly string[]): boolean {
     const fates = batch.map((host) => this.#lost.get(host))
-    const telling = fates.filter((fate) => fate !== 'quarantined' && fate !== 'lost')
+    const telling = fates.filter(
+      (fate) => fate !== 'quarantined' && fate !== 'lost' && fate !== 'waiting',
+    )
     return telling.length > 0 && !telling.includes(undefined)
   }
 
-  #visitAll(hosts: readonly string[], play: number, signal: AbortSignal): Promise<void> {
-    return withEach(
-      hosts,
-      FORKS,
-      (host) => this.#visit(host, play),
-      () => signal.aborted,
-    )
-  }
-
-  async #visit(host: string, play: number): Promise<void> {
-    const { nodeOf, report, isCheck } = this.#options
+  async #visit(host: string, play: number, hasMore: boolean): Promise<void> {
+    const { nodeOf, report, isCheck, namedFor } = this.#options
     const onEvent = (event: ActEvent): void => report.note(host, event)
-    const end = await visit({ ...this.#options, node: nodeOf(host), play, onEvent })
+    const own = { node: nodeOf(host), play, hasMore, secrets: namedFor?.(host), onEvent }
+    const end = await visit({ ...this.#options, ...own })
     const fate = fateOf(end)
     if (fate !== undefined) this.#lost.set(host, fate)
     if ('lost' in end) report.note(host, { event: 'lost', message: end.lost })
     else if ('settled' in end) {
       const isNews = isCheck || fate !== undefined || end.settled.did === 'ran'
       if (isNews) report.note(host, end.settled)
+    } else if ('waiting' in end) {
+      if (isCheck) report.note(host, { event: 'refused', reason: 'waiting', message: end.waiting })
     } else if (end.isNew) report.note(host, { event: 'working' })
   }
 }
@@ -277,6 +274,7 @@ export class Round {
 function fateOf(end: VisitEnd): Fate | undefined {
   if ('lost' in end) return end.isCut ? 'cut' : 'lost'
   if ('isWorking' in end) return 'working'
+  if ('waiting' in end) return 'waiting'
   const { failure, isQuarantined = false } = end.settled
   if (failure === undefined) return undefined
   return isQuarantined ? 'quarantined' : 'failed'

@@ -3,6 +3,7 @@
 // cannot be known beforehand. Each line that it writes is an event for the coordinator. Not here:
 // who may ask for it (cluster/gate/handlers.ts), and the coordinator's side
 // (cluster/reconciler/coordinator/round.ts).
+
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { sourceOptionsOf } from '../../../engine/api/run-flags.ts'
@@ -10,17 +11,19 @@ import { type Inventory, LIVE, loadInventory } from '../../../engine/inventory/i
 import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import { Keyring } from '../../../engine/vault/keyring.ts'
 import { ClusterError } from '../../../shared/errors.ts'
+import { removeFolder } from '../../../shared/sys/files.ts'
 import { askOnce, membersReader } from '../../client/control-client.ts'
 import { nodeIn, peersOf } from '../../client/gate-client.ts'
 import { utcText } from '../../identity/dates.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH, SHARED_FOLDER } from '../../services/builtin-roles.ts'
 import type { Work } from '../assignment.ts'
-import { basisOf, folderDigest, ownBasisOf } from '../input-digest.ts'
+import { basisOf, dataWords, folderDigest, ownBasisOf } from '../input-digest.ts'
 import type { ActEvent } from '../reports/member-report.ts'
 import { openReport } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
 import { Settling, wordsOf } from './converge.ts'
+import { publishProgress } from './progress.ts'
 
 export interface ActFlags {
   readonly play?: string
@@ -31,6 +34,10 @@ export interface ActFlags {
   readonly pressing?: boolean
   /** By this machine itself, for a role that needs nobody else; told in a report of its own. */
   readonly here?: boolean
+  /** A later play of this round is for this machine too. */
+  readonly more?: boolean
+  /** With `here`: the removal playbook of a role that is switched off. */
+  readonly remove?: boolean
   readonly socket?: string
 }
 
@@ -58,6 +65,10 @@ export async function actCommand(
     say({ event: 'refused', reason: 'paused', message: `${role} is paused here` })
     return 0
   }
+  if (view.work.waiting !== undefined) {
+    say({ event: 'refused', reason: 'waiting', message: view.work.waiting })
+    return 0
+  }
   if (view.basis !== flags.basis) {
     const [here, there] = [view.basis, flags.basis ?? ''].map((digest) => digest.slice(0, 12))
     const message = `another view of the cluster: ${here} here, ${there} at the coordinator`
@@ -65,9 +76,42 @@ export async function actCommand(
     return 0
   }
   const folder = join(context.stateFolder, 'roles', role)
-  const settling = new Settling({ ...view, folder, play: Number(flags.play), say, context })
-  await settling.settle({ isCheck, isPressing: flags.pressing === true })
+  const settle = (heard: typeof say): Promise<void> =>
+    new Settling({ ...view, folder, play: Number(flags.play), say: heard, context }).settle({
+      isCheck,
+      isPressing: flags.pressing === true,
+    })
+  await (isCheck ? settle(say) : withProgress(view, flags, context, say, settle))
   return 0
+}
+
+/** Runs one play, and reports to the agent that it has begun and how it has ended. */
+async function withProgress(
+  { work, host }: View,
+  flags: ActFlags,
+  context: CommandContext,
+  say: (event: ActEvent) => void,
+  settle: (say: (event: ActEvent) => void) => Promise<void>,
+): Promise<void> {
+  const report = (progress: Parameters<typeof publishProgress>[1]): Promise<void> =>
+    publishProgress(work, progress, flags, context)
+  let end: { readonly failure?: string } | undefined
+  await report({ state: 'applying' })
+  try {
+    await settle((event) => {
+      if (event.event === 'settled') end = event
+      say(event)
+    })
+  } catch (error) {
+    if (error instanceof ClusterError && !context.signal.aborted) {
+      await report({ state: 'failed', message: context.secrets.hide(error.message) })
+    }
+    throw error
+  }
+  if (end?.failure !== undefined) await report({ state: 'failed', message: end.failure })
+  else if (end !== undefined && flags.more !== true) {
+    await report({ state: 'ok', isLeader: work.data?.['cluster_os_leader'] === host })
+  }
 }
 
 /** Answers 2 where it failed. */
@@ -76,6 +120,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   const { work, inventory, host } = view
   // Of a mesh that is paused its agent has taken out who was revoked.
   if (role !== MESH) refusePaused(work)
+  if (work.waiting !== undefined) return 0
   if (work.secrecy !== undefined && work.secrecy.secret === undefined) {
     throw new ClusterError('FENCED', `${role} has no secret yet: its first coordinator makes it`, {
       hint: 'who votes, and why nobody is elected: cluster-os voters',
@@ -85,7 +130,8 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   const coordinator = nodeOf(host)
   const begin = { role, term: 0, coordinator, hostname: host, config: work.config }
   const report = openReport(begin, peers, [...inventory.hosts.keys()].map(nodeOf))
-  const folder = join(context.stateFolder ?? '', 'roles', role)
+  const home = join(context.stateFolder ?? '', 'roles', role)
+  const folder = flags.remove === true ? join(home, 'removal') : home
   let exitCode = 0
   const say = (event: ActEvent): void => {
     const isNews = event.event !== 'settled' || event.did === 'ran'
@@ -94,11 +140,16 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   }
   const { plays } = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring()))
   for (const { index: play } of plays) {
-    await new Settling({ ...view, folder, play, say, context }).settle({
-      isPressing: true,
-      isHere: true,
-    })
+    const more = play < plays.length - 1 || exitCode !== 0
+    await withProgress(view, { ...flags, more }, context, say, (heard) =>
+      new Settling({ ...view, folder, play, say: heard, context }).settle({
+        isPressing: true,
+        isHere: true,
+      }),
+    )
   }
+  // If the role is switched on again, it begins as on a new machine.
+  if (flags.remove === true && exitCode === 0 && !context.signal.aborted) removeFolder(home)
   await report.end(exitCode)
   peers.close()
   return exitCode
@@ -119,6 +170,7 @@ export function waysTo(inventory: Inventory, self: string) {
 }
 
 export interface RoleFlags {
+  readonly remove?: boolean
   readonly socket?: string
 }
 
@@ -141,18 +193,30 @@ export async function viewOf(
   context: CommandContext,
   secret?: RoleSecret,
 ): Promise<View> {
-  const said = await askOnce<Work>({ ask: 'work', role }, flags, context)
+  const said = await askOnce<Work>(
+    { ask: flags.remove === true ? 'removal' : 'work', role },
+    flags,
+    context,
+  )
   const { secrecy } = said
   const work =
     secrecy === undefined || secret === undefined
       ? said
       : { ...said, secrecy: { ...secrecy, secret } }
-  for (const value of [work.secrecy?.secret?.value ?? '', ...(secrecy?.earlier ?? [])]) {
+  for (const value of [
+    work.secrecy?.secret?.value ?? '',
+    ...(secrecy?.earlier ?? []),
+    ...(work.hidden ?? []),
+  ]) {
     context.secrets.add(value)
   }
   const inventory = await loadInventory([LIVE], undefined, membersReader(flags, context))
   const bundle = work.bundle ?? folderDigest(SHARED_FOLDER)
-  const basis = { bundle, vars: wordsOf(work), inventory }
+  const inputs = { bundle, vars: [...wordsOf(work), ...dataWords(work.data)], inventory }
+  const basis = basisOf(inputs)
   const host = inventory.groups.get('this_node')?.hosts[0] ?? ''
-  return { work, inventory, host, basis: basisOf(basis), ownBasis: ownBasisOf(basis, host) }
+  const own = [...inputs.vars, ...dataWords(work.localData)]
+  // A service's commands often go over the members, so they run again when those change.
+  if (work.service?.leader !== undefined) own.push(basis)
+  return { work, inventory, host, basis, ownBasis: ownBasisOf({ ...inputs, vars: own }, host) }
 }

@@ -1,9 +1,11 @@
 // One play of a role brought about on this machine: it is looked at first, and run only where
 // something would change, was left in between, or cannot be known beforehand. What came of it is
 // remembered here, for whoever asks next. Not here: who asks (apply.ts).
+
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { type RunFlags, runCommand } from '../../../engine/api/run.ts'
+import type { Draft } from '../../../engine/inventory/builder.ts'
 import { LIVE } from '../../../engine/inventory/inventory.ts'
 import { digestOf, type Journal } from '../../../engine/journal/journal.ts'
 import { Owed } from '../../../engine/journal/pending-handlers.ts'
@@ -18,15 +20,20 @@ import {
   writeAtomic,
 } from '../../../shared/sys/files.ts'
 import { runProgram } from '../../../shared/sys/process.ts'
+import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { membersReader } from '../../client/control-client.ts'
+import { MESH } from '../../services/builtin-roles.ts'
 import type { Work } from '../assignment.ts'
 import { afterRun, isQuarantined, keepTried, readTried, restingBy, untoldFile } from '../backoff.ts'
+import { dataWords } from '../input-digest.ts'
 import { type ActEvent, ActReport, type Tally, type Things } from '../reports/member-report.ts'
 import type { View } from './apply.ts'
 import { Untold } from './unreported-changes.ts'
 
-/** Another run, such as the mesh's own, may hold the machine. */
-const LEASE_WAIT_S = '120'
+/** Roles queue for the machine: another role's long task is no failure of this one. */
+const LEASE_WAIT_S = '86400'
+/** The mesh has a host lock of its own, so that no other role delays its repair. */
+const MESH_LEASE_FOLDER = '/run/cluster-os-mesh'
 const WATCH = '/usr/lib/cluster-os/watch'
 const WATCH_LIMIT_MS = 30_000
 
@@ -37,6 +44,22 @@ export function wordsOf({ vars, secrecy }: Work): string[] {
   return [vars, secret].flatMap((said = {}) =>
     Object.keys(said).length === 0 ? [] : [JSON.stringify(said)],
   )
+}
+
+/** With the digest of the data, so that a stopped run is resumed only with the same data. */
+const runWords = (work: Work): string[] => [
+  ...wordsOf(work),
+  ...dataWords({ ...work.data, ...work.localData }),
+]
+
+/** The members, with the role's data as variables of all. */
+function readerOf({ data, localData }: Work, context: CommandContext) {
+  return async (draft: Draft): Promise<void> => {
+    await membersReader({}, context)(draft)
+    for (const [name, value] of Object.entries({ ...data, ...localData })) {
+      draft.setGroupVar('all', name, fromPlain(value), { file: LIVE, line: 1, column: 1 })
+    }
+  }
 }
 
 export interface SettlingOptions extends Pick<View, 'work' | 'host' | 'basis' | 'ownBasis'> {
@@ -98,6 +121,7 @@ export class Settling {
       if (isCheck || isSettled) return say({ event: 'settled', did: 'looked', ...tally })
       this.#untold.foresee(found)
     }
+    say({ event: 'started' })
     const { tally, things, isThrough } = await this.#finish(left)
     if (!isThrough) return
     this.#forget(unfinished.filter((journal) => journal !== left))
@@ -146,14 +170,16 @@ export class Settling {
   /** Whether a run that was stopped in between was this play, by the same variables. */
   #isSame(): (journal: Journal) => boolean {
     const { work, play } = this.#options
-    const words = wordsOf(work).map(digestOf)
+    const words = runWords(work).map(digestOf)
     return ({ begin }) =>
       begin.playbooks[0] === work.playbook &&
       begin.flags['play'] === play &&
       begin.extraVars.map(({ digest }) => digest).join() === words.join()
   }
 
-  /** What was left of this play, or of another version of the role, is nothing to go on with now. */
+  /**
+   * What was left of this play, or of another version of the role, is nothing to go on with now.
+   */
   #forget(others: readonly Journal[]): void {
     const { work, play } = this.#options
     for (const { run, begin } of others) {
@@ -191,11 +217,12 @@ export class Settling {
       inventory: [LIVE],
       limit: host,
       connection: 'local',
-      extraVars: wordsOf(work),
+      extraVars: runWords(work),
       output: 'jsonl',
       diff: true,
       verbosity: 0,
       waitLease: LEASE_WAIT_S,
+      ...(work.role === MESH ? { leaseFolder: MESH_LEASE_FOLDER } : {}),
       play,
       ...wishes,
     }
@@ -204,7 +231,7 @@ export class Settling {
       report.take(context.secrets.hide(text))
       if (report.isThrough && wishes.check !== true) this.#remember(report.tally)
     }
-    const readMembers = membersReader({}, context)
+    const readMembers = readerOf(work, context)
     const own = { ...context, stateFolder: folder, executor: undefined, write, readMembers }
     const resumed = left && { journal: left, isForced: false, isLive: true }
     await runCommand([work.playbook], flags, own, resumed)

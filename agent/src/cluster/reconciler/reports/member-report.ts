@@ -38,6 +38,8 @@ export type ActEvent =
       readonly id?: string
       readonly command: boolean
     }
+  /** The play has something to do on this machine, and begins. */
+  | { readonly event: 'started' }
   | { readonly event: 'owed'; readonly handlers: readonly string[] }
 
 export interface Tally {
@@ -60,6 +62,7 @@ export const FORESEEN = 'would change'
 const TOLD = ['changed', 'failed', 'unreachable', 'unknown']
 /** Of what a task said; all of it stands in the journal of the member. */
 const MESSAGE_MOST = 2000
+const TAIL_LINES = 10
 const DIFF_MOST = 20_000
 
 /** A line of a run, as engine/output/json.ts writes it. */
@@ -85,6 +88,8 @@ interface Result {
   /** Why a look cannot know what would happen. */
   readonly unknown?: unknown
   readonly msg?: unknown
+  readonly rc?: unknown
+  readonly failed?: unknown
   readonly stdout?: unknown
   readonly stderr?: unknown
   readonly path?: unknown
@@ -172,11 +177,36 @@ export class ActReport {
 
 /** Of a change without a difference what its command has said; of what is unknown, why. */
 function messageOf(result: Result, isLost: boolean): string | undefined {
-  const { msg, stdout, stderr, diff, unknown } = result
-  const said = isLost ? (msg ?? stderr) : (unknown ?? (diff === undefined ? stdout : undefined))
+  const { stdout, diff, unknown } = result
+  const said = isLost ? failureOf(result) : (unknown ?? (diff === undefined ? stdout : undefined))
   if (said === undefined || said === '') return undefined
   const text = typeof said === 'string' ? said : JSON.stringify(said)
   return withoutPrivate(text.slice(0, MESSAGE_MOST))
+}
+
+/**
+ * The message, the exit code, and the last lines of stderr and stdout; of a loop, its first
+ * failure.
+ */
+function failureOf(result: Result): unknown {
+  const item = result.results?.find(({ failed }) => failed === true)
+  const { msg, rc, stdout, stderr } = item ?? result
+  const message = typeof msg === 'string' ? withoutPrivate(msg).slice(0, MESSAGE_MOST / 4) : ''
+  const outputs = Object.entries({ stderr, stdout }).flatMap(([name, output]) => {
+    const text = typeof output === 'string' ? withoutPrivate(output).trim() : ''
+    if (text === '' || message.includes(text)) return []
+    return [
+      `${name}: ${text
+        .split('\n')
+        .slice(-TAIL_LINES)
+        .join('\n')
+        .slice(-MESSAGE_MOST / 3)}`,
+    ]
+  })
+  const code = typeof rc === 'number' && rc !== 0 ? `exit code ${rc}` : ''
+  if (outputs.length === 0 && code === '') return msg ?? stderr
+  const head = [message === 'non-zero return code' && code !== '' ? '' : message, code]
+  return [head.filter(Boolean).join(', '), ...outputs].filter(Boolean).join('\n')
 }
 
 /** All members may read reports; the author of a task may have forgotten no_log. */

@@ -1,6 +1,6 @@
 // What members say of a coordinator's round, line by line: of whatever they send only that is taken
-// which a line can be, so that nobody's words end the program that reads them. Not here: making them
-// (member-report.ts, round-report.ts) and who has signed them (handlers.ts).
+// which a line can be, so that nobody's words end the program that reads them. Not here: making
+// them (member-report.ts, round-report.ts) and who has signed them (handlers.ts).
 import * as z from 'zod'
 import type { ActEvent } from './member-report.ts'
 import type { ReportBegin, ReportEvent } from './round-report.ts'
@@ -47,6 +47,7 @@ const ACT_EVENTS = [
     message: z.string().optional(),
   }),
   z.object({ event: z.literal('again'), task: z.string(), command: z.boolean() }),
+  z.object({ event: z.literal('started') }),
   z.object({ event: z.literal('owed'), handlers: z.array(z.string()) }),
 ] as const
 

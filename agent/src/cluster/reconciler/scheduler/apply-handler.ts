@@ -10,7 +10,7 @@ import type { Calls, CoordinatorCall } from '../../gate/handlers.ts'
 import { GateRefusal, isLeft, type Lane } from '../../gate/stream.ts'
 import { asUnit, QUIET, stopUnit } from '../../node/transient-unit.ts'
 import { untoldFile } from '../backoff.ts'
-import { type RoleSecrets, readRoleSecret } from '../role-secrets.ts'
+import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
 import type { Settled } from './in-sync.ts'
 
 /** What a task is doing is ended first; see shared/sys/pipe.ts for programs. */
@@ -79,19 +79,28 @@ async function act(call: CoordinatorCall, port: ActingPort): Promise<void> {
   const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < PLAY_MOST
   const secret = readRoleSecret(ask['secret'])
   const isSecret = ask['secret'] === undefined || secret !== undefined
-  if (!isSecret || !isPlay || typeof basis !== 'string' || !BASIS.test(basis)) {
+  const named = readNamedSecrets(ask['secrets'])
+  if (
+    !isSecret ||
+    named === undefined ||
+    !isPlay ||
+    typeof basis !== 'string' ||
+    !BASIS.test(basis)
+  ) {
     throw new GateRefusal({ refused: 'unknown', message: 'that is no play of a role' })
   }
   const unit = `cluster-os-act-${token.role}`
   await port.stop(unit)
   if (lane.destroyed) return
   const isCheck = ask['check'] === true
-  if (secret !== undefined)
-    port.secrets.take(token.role, secret, { by: token.coordinator, isLent: isCheck })
+  const bringing = { by: token.coordinator, isLent: isCheck }
+  if (secret !== undefined) port.secrets.take(token.role, secret, bringing)
+  for (const [name, each] of named) port.secrets.take(secretKey(token.role, name), each, bringing)
   lane.begin({ term: token.term })
   const flags = ['--play', String(play), '--basis', basis]
   if (isCheck) flags.push('--check')
   if (ask['pressing'] === true) flags.push('--pressing')
+  if (ask['more'] === true) flags.push('--more')
   const look = isCheck
     ? undefined
     : port.settled.begin(token.role, Number(play), `${token.term} ${basis}`)

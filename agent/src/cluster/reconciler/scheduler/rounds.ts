@@ -41,12 +41,18 @@ export interface CoordinatingPort {
   readonly canElect: () => boolean
   /** Where members are had to look, for a plan. */
   readonly looks: UnitPort
+  readonly services?: {
+    /** What this node adds to a role's work from its own view. */
+    local(work: RoleWork): Partial<Work>
+    /** What else a round of the role rests on; undefined while none is to begin. */
+    roundInputs(work: RoleWork): unknown
+  }
 }
 
 const TOGETHER_MS = 200
 /**
- * Members make their tunnels by themselves at once, and the mesh's coordinator sees to it after them:
- * when machines come or go the other roles have more need of the processors.
+ * Members make their tunnels by themselves at once, and the mesh's coordinator sees to it after
+ * them: when machines come or go the other roles have more need of the processors.
  */
 const MESH_TOGETHER_MS = 8000
 const HEARD_MS = 10_000
@@ -73,6 +79,7 @@ export class Coordinating {
   readonly #pressing = new Set<string>()
   readonly #planning: Planning
   #audits = 0
+  #roles = ''
   #cancelAudit: () => void = () => undefined
   #paused: readonly string[] = []
   #cancelPause: () => void = () => undefined
@@ -105,9 +112,21 @@ export class Coordinating {
   }
 
   desiredChanged(): void {
-    this.#port.elections()?.input({ kind: 'roles', roles: this.#port.roles() })
+    this.#setRoles(this.#port.roles())
     this.#lookAtPauses()
     this.membersChanged()
+  }
+
+  /** What services add to the roles may have changed. */
+  inputsChanged(): void {
+    const roles = this.#port.roles()
+    if (JSON.stringify(roles) !== this.#roles) this.#setRoles(roles)
+    this.membersChanged()
+  }
+
+  #setRoles(roles: readonly Role[]): void {
+    this.#roles = JSON.stringify(roles)
+    this.#port.elections()?.input({ kind: 'roles', roles })
   }
 
   /** Whoever paused a role may not be there when that ends. */
@@ -128,12 +147,12 @@ export class Coordinating {
   }
 
   membersChanged(): void {
-    for (const round of this.#rounds.values()) round.look()
+    for (const round of this.#rounds.values()) round.lookIfChanged()
     for (const { role, scope } of this.#port.work()) {
       if (scope !== 'node' || role === MESH) continue
       const lonely = this.#lonely.get(role) ?? this.#makeLonely(role)
       this.#lonely.set(role, lonely)
-      lonely.look()
+      lonely.lookIfChanged()
     }
   }
 
@@ -151,8 +170,8 @@ export class Coordinating {
   }
 
   /**
-   * Tells a role's coordinator that this machine is not as the last run has left it, or that a person
-   * wants a round now. Says why not.
+   * Tells a role's coordinator that this machine is not as the last run has left it, or that a
+   * person wants a round now. Says why not.
    */
   async tell(kind: 'drifted' | 'resume', role: string): Promise<string | undefined> {
     const { gate, elections } = this.#port
@@ -212,14 +231,15 @@ export class Coordinating {
     if (found === undefined) return undefined
     const { isStateful: _, hasSecret, ...plain } = found
     const secrecy = hasSecret === true ? { secrecy: this.#port.secrecy(role) } : {}
-    const work = { ...plain, ...secrecy }
-    const token = this.#token(role)
+    const work = { ...plain, ...secrecy, ...this.#port.services?.local(found) }
+    const token = this.token(role)
     if (token === undefined) return work
     const isMoreDue = this.#rounds.get(role)?.isMoreDue === true
     return { ...work, token, isMoreDue, newcomers: this.#port.elections()?.newcomers() ?? [] }
   }
 
-  #token(role: string): TokenView | undefined {
+  /** Undefined unless this node holds the role's lease. */
+  token(role: string): TokenView | undefined {
     const core = this.#port.elections()?.core
     const mandate = core?.mandates.of(role)
     const isOurs = mandate?.body.coordinator === this.#port.self
@@ -289,7 +309,7 @@ export class Coordinating {
 
   /** A name of all that a round rests on. */
   #wanted(role: string): string | undefined {
-    const token = this.#token(role)
+    const token = this.token(role)
     // The role of voters is a matter of the elections alone.
     const basis = this.#basis(role)
     return token === undefined || basis === undefined ? undefined : `${token.term} ${basis}`
@@ -298,18 +318,21 @@ export class Coordinating {
   #basis(role: string): string | undefined {
     const work = this.#port.work().find((each) => each.role === role)
     if (work === undefined || work.pausedUntilMs !== undefined) return undefined
+    const inputs = this.#port.services === undefined ? [] : this.#port.services.roundInputs(work)
+    if (inputs === undefined) return undefined
     const members = this.#port.members().map((member) => {
       const { id, state, hostname, addresses, roles, wireguardKey, overlayIpv4, details } = member
       const { gpus, labels } = details ?? {}
+      const own = [member.name, member.groups, labels]
       const isThere = state === 'alive' || state === 'suspect'
       const hasGpu = (gpus?.length ?? 0) > 0
-      return [id, isThere, hostname, addresses, roles, wireguardKey, overlayIpv4, hasGpu, labels]
+      return [id, isThere, hostname, addresses, roles, wireguardKey, overlayIpv4, hasGpu, own]
     })
     // Another version of the desired state is no reason where it says the same of this role.
     const { config: _, ...wish } = work
     // Who was revoked may be forgotten already, and know it still.
     const without = wish.hasSecret === true ? this.#port.secrecy(role).without : ''
-    const all = [wish, members, without, this.#drifts.get(role) ?? 0, this.#audits]
+    const all = [wish, members, inputs, without, this.#drifts.get(role) ?? 0, this.#audits]
     return createHash('sha256').update(JSON.stringify(all)).digest('hex')
   }
 

@@ -31,6 +31,8 @@ export interface MeshPort {
   readonly known: readonly NodeId[]
   /** Runs the playbook to its end; false when it failed. Undefined where there is no such unit. */
   readonly run: (() => Promise<boolean>) | undefined
+  /** What else the playbook is given: the addresses and names of services. */
+  readonly more?: () => unknown
 }
 
 const TOGETHER_MS = 500
@@ -58,7 +60,7 @@ export function makeMesh(port: MeshPort): Repeating {
     if (now === 'on') peers.clear()
     // Also while it is paused, as a run for who was revoked makes the tunnels of all others.
     for (const { id } of gossip.roster.all()) peers.add(id)
-    if (now === 'on') return tunnelsOf(gossip, owners)
+    if (now === 'on') return `${tunnelsOf(gossip, owners)} ${JSON.stringify(port.more?.())}`
     const revoked = [...peers].filter(isRevoked)
     return revoked.length === 0 ? undefined : `without ${revoked.join(' ')}`
   }

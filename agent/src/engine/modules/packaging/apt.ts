@@ -1,6 +1,7 @@
 // apt: software of Debian and its kin. What a planned package brings is unknown to check mode,
 // which the overlay sees to. Not here: package, which
 // takes the package manager of the host (package.ts).
+
 import * as z from 'zod'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
 import type { Change, Effect } from '../../host/change.ts'
@@ -9,6 +10,7 @@ import { AttributeFailure } from '../common/file-attributes.ts'
 import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
 import { bool, choice, int, path, text, words } from '../common/params.ts'
 import { splitLines } from '../common/split-lines.ts'
+import { uninterrupted } from './apt-run.ts'
 
 export const STATES = [
   'present',
@@ -229,7 +231,7 @@ function installation(
   const extra = params.autoremove ? ' --auto-remove' : ''
   return {
     summary: `install ${names.join(' ')}`,
-    script: `${aptGet(params)}${extra} ${verb} -- ${quoteWords(names)}`,
+    script: uninterrupted(`${aptGet(params)}${extra} ${verb} -- ${quoteWords(names)}`),
     effects: names.map((text): Effect => {
       const { name, version } = splitVersion(text)
       const state = { name: bare(name), version: version ?? versions.get(name) ?? '' }
@@ -243,7 +245,7 @@ function removal(params: Params, names: readonly string[]): Change | undefined {
   const verb = `${params.purge ? '--purge ' : ''}${params.autoremove ? '--auto-remove ' : ''}remove`
   return {
     summary: `remove ${names.join(' ')}`,
-    script: `${aptGet(params)} ${verb} -- ${quoteWords(names)}`,
+    script: uninterrupted(`${aptGet(params)} ${verb} -- ${quoteWords(names)}`),
     effects: names.map((name): Effect => ({ kind: 'package', name: bare(name), state: null })),
   }
 }
@@ -284,7 +286,7 @@ async function planDeb(
   return [
     {
       summary: `install ${file}`,
-      script: `${aptGet(params)} install -- ${quoteWord(file)}`,
+      script: uninterrupted(`${aptGet(params)} install -- ${quoteWord(file)}`),
       effects,
     },
   ]
@@ -304,7 +306,11 @@ async function planUpkeep(params: Params, host: Host): Promise<Change[]> {
         state: action === 'Inst' ? { name, version: '' } : null,
       }),
     )
-    changes.push({ summary: `apt-get ${verb}`, script: `${aptGet(params)} ${verb}`, effects })
+    changes.push({
+      summary: `apt-get ${verb}`,
+      script: uninterrupted(`${aptGet(params)} ${verb}`),
+      effects,
+    })
   }
   const verbs = {
     yes: 'upgrade',

@@ -1,0 +1,110 @@
+// How far the cluster has come with its roles: the rows of `status`, and waiting until all are
+// ready.
+import type { Status } from '../../cluster/agent/control/server.ts'
+import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
+import { parseDuration } from '../../cluster/identity/dates.ts'
+import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { pause, systemClock } from '../../shared/sys/clock.ts'
+
+export interface WaitFlags extends AskFlags {
+  readonly wait?: boolean
+  readonly timeout?: string
+}
+
+/** As for a run: 2 where a node has failed, 4 where the time is up. */
+const EXIT_CODES = { failed: 2, late: 4 }
+const POLL_MS = 500
+/** A first failure is retried after 10 s, so it is final only when it has lasted longer. */
+const FAILED_FOR_MS = 20_000
+const NODES_SHOWN = 5
+
+/** `3/3 up to date, 2/3 ready, leader node2`. */
+export function serviceLine(service: ServiceStatus): string {
+  const { nodes, upToDate, ready, leader, copies, isOff } = service
+  if (isOff === true) return `off, still on ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`
+  return [
+    `${upToDate}/${nodes} up to date`,
+    `${ready}/${nodes} ready`,
+    ...(leader === undefined ? [] : [leader === null ? 'no leader' : `leader ${leader}`]),
+    ...(copies === undefined ? [] : [`state on ${copies} ${copies === 1 ? 'node' : 'nodes'}`]),
+  ].join(', ')
+}
+
+/** One line for each reason, with the nodes that have it. */
+export function reasonLines(reasons: readonly NodeReason[]): string[] {
+  return [...Map.groupBy(reasons, ({ reason }) => reason)].map(([reason, own]) => {
+    const names = own.slice(0, NODES_SHOWN).map(({ node }) => node)
+    const more = own.length > NODES_SHOWN ? ` and ${own.length - NODES_SHOWN} more` : ''
+    return `${names.join(', ')}${more}: ${reason}`
+  })
+}
+
+export function serviceRows(service: ServiceStatus): string[][] {
+  const { role, health, failed, pending } = service
+  return [
+    ['service', `${role}: ${health}, ${serviceLine(service)}`],
+    ...reasonLines(failed).map((line) => ['', `  failed on ${line}`]),
+    ...reasonLines(pending).map((line) => ['', `  ${line}`]),
+  ]
+}
+
+/** Checked before anything is changed. */
+export function waitLimitMs({ wait, timeout }: WaitFlags): number {
+  if (timeout === undefined) return Number.POSITIVE_INFINITY
+  const seconds = /^\d+$/.test(timeout) ? Number(timeout) : parseDuration(timeout)
+  if (wait === true && seconds !== undefined) return 1000 * seconds
+  const message = wait === true ? `--timeout ${timeout} is no time` : '--timeout needs --wait'
+  throw new ClusterError('USAGE', message, { hint: 'for instance: --wait --timeout 10m' })
+}
+
+/**
+ * Prints progress to standard error until every role is ready on every member that is up, and
+ * returns the exit code. `version`: of the configuration that has to be active first.
+ */
+export async function awaitConverged(
+  flags: WaitFlags,
+  context: CommandContext,
+  version = 0,
+): Promise<number> {
+  const startMs = systemClock.now()
+  const limitMs = waitLimitMs(flags)
+  const say = (line: string): void => {
+    const seconds = String(Math.round((systemClock.now() - startMs) / 1000)).padStart(4)
+    context.writeError(`${seconds} s  ${escapeLine(line)}\n`)
+  }
+  const shown = new Map<string, string>()
+  let failedSinceMs: number | undefined
+  for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
+    const { services = [], config = version } = await askOnce<Status>(
+      { ask: 'status' },
+      flags,
+      context,
+    )
+    const isActive = config >= version
+    for (const service of isActive ? services : []) {
+      const [why] = reasonLines([...service.failed, ...service.pending])
+      const line = `${service.role}: ${serviceLine(service)}${why === undefined ? '' : ` (${why})`}`
+      if (shown.get(service.role) !== line)
+        say(service.health === 'paused' ? `${line}, paused` : line)
+      shown.set(service.role, line)
+    }
+    const open = services.filter(({ health }) => health === 'converging' || health === 'failed')
+    if (isActive && open.length === 0) return 0
+    const failed = isActive ? open.filter(({ health }) => health === 'failed') : []
+    const nowMs = systemClock.now()
+    failedSinceMs = failed.length === 0 ? undefined : (failedSinceMs ?? nowMs)
+    const hasFailed = nowMs - (failedSinceMs ?? nowMs) >= FAILED_FOR_MS
+    if (!hasFailed && nowMs - startMs < limitMs) continue
+    for (const { role, failed: reasons } of failed) {
+      for (const line of reasonLines(reasons)) say(`${role} has failed on ${line}`)
+      say(`details: cluster-os logs ${role}`)
+    }
+    if (failed.length === 0)
+      say('the cluster has not converged yet, and goes on; see: cluster-os status')
+    return failed.length > 0 ? EXIT_CODES.failed : EXIT_CODES.late
+  }
+  return Number(context.signal.reason) || 130
+}

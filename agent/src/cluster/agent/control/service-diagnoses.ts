@@ -1,0 +1,20 @@
+// What `doctor` says about roles: a fault for each failure that `status` shows, and a note for a
+// role that is still converging.
+import { CLUSTER, type ServiceStatus } from '../../rollout/summary.ts'
+import type { Diagnosis } from './doctor.ts'
+
+export function serviceDiagnoses(services: readonly ServiceStatus[]): Diagnosis[] {
+  return services.flatMap(({ role, health, failed, pending }): Diagnosis[] => {
+    if (health === 'converging') {
+      const what = `the role ${role} is converging: ${pending.map(({ node }) => node).join(', ')}`
+      return [{ what, mend: `follow it with: cluster-os logs -f ${role}`, isNote: true }]
+    }
+    return (health === 'failed' ? failed : []).map(({ node, reason }) => ({
+      what: `the role ${role} ${node === CLUSTER ? 'has' : `has failed on ${node}:`} ${reason}`,
+      mend:
+        node === CLUSTER
+          ? 'check that a majority of the voters is up, and that a node may lead: cluster-os roles'
+          : `read cluster-os logs ${role}, fix the cause, and retry: cluster-os resume ${role}`,
+    }))
+  })
+}

@@ -1,0 +1,346 @@
+// Puts together what roles need to carry services: placement, leaders, this node's progress and
+// removals. It publishes this node's part, and gives the reconciler each role's inputs.
+import { dirname, join } from 'node:path'
+import type { Clock } from '../../shared/sys/clock.ts'
+import { fileStamp } from '../../shared/sys/files.ts'
+import type { Desired } from '../config/document.ts'
+import { openValue } from '../config/sealed.ts'
+import type { Elections } from '../election/driver/driver.ts'
+import { VOTERS } from '../election/reconfiguration.ts'
+import type { ElectionEvent, Role } from '../election/types.ts'
+import type { Gate } from '../gate/gate.ts'
+import { acceptedAt } from '../gate/members.ts'
+import { Leaders } from '../leader/leaders.ts'
+import { isPresent, type MemberView, memberViews } from '../node/member-view.ts'
+import { briefOf, type Published, type RoleReport, type Targets } from '../node/published.ts'
+import type { AgentSettings } from '../node/settings.ts'
+import { Directory } from '../placement/directory.ts'
+import { type Placement, place, reportOf } from '../placement/placement.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import type { RoleWork, TokenView, Work } from '../reconciler/assignment.ts'
+import { folderDigest } from '../reconciler/input-digest.ts'
+import type { RoleSecrets } from '../reconciler/role-secrets.ts'
+import * as inputs from '../rollout/inputs.ts'
+import { NodeProgress } from '../rollout/progress.ts'
+import { probeByUnit } from '../rollout/readiness.ts'
+import { Removals, removeByUnit } from '../rollout/removal.ts'
+import * as summary from '../rollout/summary.ts'
+import { SHARED_FOLDER } from '../services/builtin-roles.ts'
+import type { Network } from './gate-setup.ts'
+
+export interface ServicesPort {
+  readonly clock: Clock
+  readonly settings: Pick<AgentSettings, 'state' | 'socket' | 'identity'>
+  readonly network: Network
+  readonly gate: Pick<Gate, 'calls' | 'peers'>
+  readonly secrets: RoleSecrets
+  readonly log: (line: string) => void
+  readonly elections: () => Pick<Elections, 'core' | 'input'> | undefined
+  readonly token: (role: string) => TokenView | undefined
+  readonly desired: () => Desired
+  /** The roles that are on and that this node can run. */
+  readonly works: () => readonly RoleWork[]
+  /** Null while it is not known yet whether the role has a removal playbook. */
+  readonly removalOf: (role: string) => RoleWork | undefined | null
+  readonly publish: (published: Published | undefined) => void
+  /** Something that rounds, elections or the mesh rest on may have changed. */
+  readonly onChange: () => void
+}
+
+const TOGETHER_MS = 50
+/** While a node that was chosen by count is down. */
+const CHOICES_AGAIN_MS = 2000
+
+export class Services {
+  readonly progress: NodeProgress
+  readonly #port: ServicesPort
+  readonly #self: NodeId
+  readonly #directory: Directory
+  readonly #leaders: Leaders
+  readonly #removals: Removals
+  readonly #targets = new Map<string, Targets>()
+  readonly #versions = new Map<string, string>()
+  #program: string | undefined
+  #placement: Placement | undefined
+  #published = ''
+  #cancel: (() => void) | undefined
+  #cancelChoices: () => void = () => undefined
+  #isClosed = false
+
+  constructor(port: ServicesPort) {
+    const { clock, settings, network, log } = port
+    this.#port = port
+    this.#self = network.gossip.record.body.nodeId
+    const isRevoked = (id: NodeId): boolean => network.book.standing(id) === 'revoked'
+    const onChange = (): void => this.changed()
+    const sinceS = Math.floor(
+      (fileStamp(join(settings.identity, 'cluster'))?.modifiedMs ?? 0) / 1000,
+    )
+    this.#directory = new Directory({ clock, folder: settings.state, sinceS, isRevoked })
+    const file = join(settings.state, 'progress.json')
+    this.progress = new NodeProgress({ clock, file, probe: probeByUnit, onChange })
+    this.#leaders = new Leaders({
+      ...port,
+      self: this.#self,
+      folders: {
+        state: join(settings.state, 'services'),
+        run: join(dirname(settings.socket), 'leaders'),
+      },
+      placement: () => this.placement,
+      isOn: (role) => this.#isOn(role),
+      isApplied: ({ role, version, pausedUntilMs }) => {
+        const entry = this.progress.of(role)
+        // A paused role has no rounds, and fails over with what the node has.
+        if (pausedUntilMs !== undefined) return entry?.hasSucceeded === true
+        return entry?.state === 'ok' && entry.version === version && entry.isLeader === true
+      },
+      isRevoked,
+      onChange,
+    })
+    const due = (role: string): string | undefined => {
+      const isDue = this.progress.of(role) !== undefined && this.#leaders.of(role) === undefined
+      return isDue ? this.removal(role)?.playbook : undefined
+    }
+    this.#removals = new Removals({ clock, log, due, run: removeByUnit })
+  }
+
+  /** Members, roles or elections may have changed. */
+  changed(): void {
+    this.#placement = undefined
+    if (this.#isClosed) return
+    this.#cancel ??= this.#port.clock.after(TOGETHER_MS, () => this.#look())
+  }
+
+  event(event: ElectionEvent): void {
+    if (event.kind === 'ended') this.#leaders.of(event.role)?.leaseEnded()
+    if (event.kind !== 'expected') this.changed()
+  }
+
+  get placement(): Placement {
+    this.#placement ??= this.#place()
+    return this.#placement
+  }
+
+  /** As they are at this moment; not every change of a record is an event. */
+  members(): MemberView[] {
+    this.#placement = undefined
+    return [...this.placement.members]
+  }
+
+  #place(): Placement {
+    const {
+      network: { gossip, book, network },
+      desired,
+      elections,
+    } = this.#port
+    return place({
+      members: memberViews(gossip, book, network),
+      works: this.#port.works(),
+      groups: desired().groups ?? {},
+      choices: this.#directory.choices,
+      acceptedAt: (id) => acceptedAt(id, book),
+      mandateOf: (role) => elections()?.core.mandates.of(role)?.body,
+    })
+  }
+
+  /** The roles that this node can run, each with its version and its shared data. */
+  works(): RoleWork[] {
+    return this.#port.works().map((work) => {
+      const key = `${work.role} ${work.config} ${work.bundle}`
+      this.#program ??= folderDigest(SHARED_FOLDER)
+      const version =
+        this.#versions.get(key) ?? inputs.versionOf(work, this.#port.desired(), this.#program)
+      this.#versions.set(key, version)
+      const data = work.service?.leader && inputs.sharedData(work, this.placement)
+      return { ...work, version, ...(data === undefined ? {} : { data }) }
+    })
+  }
+
+  /** A role with a leader goes to the nodes that may lead it, and first to the one that does. */
+  withPreference(role: Role): Role {
+    const work = this.works().find((each) => each.role === role.name)
+    return work?.service?.leader ? { ...role, preferred: this.#leaders.candidates(work) } : role
+  }
+
+  local(work: RoleWork): Partial<Work> {
+    const waiting = this.#obstacle(work)?.message
+    return {
+      ...inputs.localData(work, this.#view()),
+      isHere: this.progress.of(work.role)?.hasSucceeded === true,
+      ...(waiting === undefined ? {} : { waiting }),
+    }
+  }
+
+  roundInputs(work: RoleWork): unknown {
+    const { role, service } = work
+    if (service === undefined && this.#port.desired().groups === undefined) return []
+    const { members, leaders } = this.placement
+    // A coordinator that is about to hand the role back to its leader begins no round.
+    const leader = leaders.get(role)?.member.id ?? this.#self
+    if (leader !== this.#self) return undefined
+    const waiting = members.filter((each) => {
+      const { state, version } = reportOf(each, role) ?? {}
+      return (
+        isPresent(each) && (state === 'waiting' || (state === 'failed' && version === work.version))
+      )
+    })
+    const ids = (service?.after.length ?? 0) > 0 ? waiting.map(({ id }) => id) : []
+    return [inputs.nodeData(work, this.#view()), this.#port.secrets.of(role).without, ids]
+  }
+
+  /** What the mesh takes from services: where their addresses are, and the names. */
+  meshInputs(): unknown {
+    const led = this.placement.members.flatMap(({ id, serviceAddresses: own }) =>
+      own ? [[id, own]] : [],
+    )
+    return [led, inputs.hostEntries(this.#view())]
+  }
+
+  removal(role: string): RoleWork | undefined {
+    const work = this.#isOn(role) ? undefined : this.#port.removalOf(role)
+    return work ? { ...work, version: summary.REMOVAL } : undefined
+  }
+
+  /** From a round: the members that the role's playbook is for. */
+  setTargets(role: string, version: string, nodes: readonly string[]): void {
+    const present = this.placement.members.filter(isPresent).map(({ id }) => id)
+    const outside = present.filter((id) => !nodes.includes(id))
+    const isInside = nodes.length < outside.length
+    if (outside.length === 0) this.#targets.delete(role)
+    else
+      this.#targets.set(role, {
+        version,
+        isInside,
+        nodes: (isInside ? nodes : outside).map(briefOf),
+      })
+    this.changed()
+  }
+
+  /** Hands a role over; a leader stops its service first. Says why that cannot be. */
+  move(role: string, to: NodeId, elections: Pick<Elections, 'move'>): string | undefined {
+    const leadership = this.#leaders.of(role)
+    const work = this.works().find((each) => each.role === role)
+    if (leadership === undefined || work === undefined) return elections.move(role, to)
+    const isEligible = this.#leaders.candidates(work).includes(to)
+    const refusal = elections.move(role, to, () => isEligible && void leadership.stepDown(to))
+    if (refusal !== undefined || isEligible) return refusal
+    return `that node cannot lead ${role}: it is outside the role's groups, or the role has failed there`
+  }
+
+  summaries(): summary.ServiceStatus[] {
+    const { members } = (this.#placement = this.#place())
+    const works = this.works()
+    const reported = members.flatMap(({ details }) => Object.keys(details?.cluster?.roles ?? {}))
+    return [...new Set([...this.#port.desired().roles.keys(), ...reported])].flatMap((role) => {
+      const work = works.find((each) => each.role === role)
+      if (work !== undefined) return summary.summarize(work, this.placement)
+      if (!this.#isOn(role)) return summary.summarizeRemoval(role, members) ?? []
+      const isBundled = this.#port.desired().roles.get(role)?.bundle !== undefined
+      const { name = '' } = members.find(({ isSelf }) => isSelf) ?? {}
+      return isBundled
+        ? summary.summarizeMissing(role, name, 'its bundle is not usable here yet')
+        : []
+    })
+  }
+
+  /** Resolves once this node runs no service as a leader; undefined where it runs none. */
+  close(): Promise<void> | undefined {
+    const { isLeading } = this.#leaders
+    const stopped = this.#leaders
+      .close()
+      .then(() => (isLeading ? this.#publish(this.works()) : undefined))
+    this.#isClosed = true
+    this.#cancel?.()
+    this.#cancelChoices()
+    this.#removals.close()
+    this.progress.close()
+    return isLeading ? stopped : undefined
+  }
+
+  #isOn(role: string): boolean {
+    return this.#port.desired().roles.get(role)?.isOff === false
+  }
+
+  #view(): inputs.LocalView {
+    const { placement } = this
+    const { members } = placement
+    const desired = this.#port.desired()
+    const self = members.find(({ isSelf }) => isSelf)
+    if (self === undefined) throw new Error('a node is among its own members')
+    return {
+      self,
+      placement,
+      desired,
+      nodes: this.#directory.nodes(members),
+      groups: this.#directory.groups(members, desired.groups ?? {}),
+      hasServices: this.#port.works().some(({ service }) => service !== undefined),
+      secrets: this.#port.secrets,
+      open: (sealed) => openValue(sealed, this.#port.network.network.discoverySecret),
+    }
+  }
+
+  /** Why this node does not apply a role yet. */
+  #obstacle(work: RoleWork): Required<Pick<RoleReport, 'state' | 'message'>> | undefined {
+    const { self, desired, open, placement } = this.#view()
+    const [sealed] = inputs.unopened(work, desired, open)
+    if (sealed !== undefined) {
+      return { state: 'failed', message: `${sealed} was not sealed for this cluster` }
+    }
+    for (const name of (work.service?.after ?? []).filter((each) => this.#isOn(each))) {
+      const before = this.works().find(({ role }) => role === name)
+      const isFor = before === undefined || summary.isTarget(self, before, placement.members)
+      if (!isFor || (before !== undefined && this.progress.allowsNext(before))) continue
+      const hasFailed = this.progress.of(name)?.state === 'failed'
+      if (hasFailed)
+        return { state: 'failed', message: `needs the role ${name}, which has failed here` }
+      return { state: 'waiting', message: `waiting for the role ${name}` }
+    }
+    return undefined
+  }
+
+  #look(): void {
+    this.#cancel = undefined
+    const { clock, desired, elections, token, removalOf, onChange } = this.#port
+    const { groups } = desired()
+    const mandate = elections()?.core.mandates.of(VOTERS)?.body
+    const chooser = mandate && { ...mandate, hasLease: token(VOTERS) !== undefined }
+    this.#cancelChoices()
+    if (groups && this.#directory.updateChoices(this.placement.members, groups, chooser)) {
+      this.#cancelChoices = clock.after(CHOICES_AGAIN_MS, () => this.changed())
+    }
+    this.#placement = undefined
+    const works = this.works()
+    const isUsed = groups !== undefined || works.some(({ service }) => service !== undefined)
+    if (isUsed) this.#directory.remember(this.placement.members)
+    for (const role of this.progress.roles()) {
+      if (!this.#isOn(role) && removalOf(role) === undefined) this.progress.forget(role)
+    }
+    this.progress.watch(works)
+    this.#leaders.look(works)
+    this.#removals.look(this.progress.roles())
+    this.#publish(works)
+    onChange()
+  }
+
+  #publish(works: readonly RoleWork[]): void {
+    const names = new Set([...works.map(({ role }) => role), ...this.progress.roles()])
+    const roles = [...names].toSorted().map((role): [string, RoleReport] => {
+      const work = works.find((each) => each.role === role)
+      const targets = this.#port.token(role) && this.#targets.get(role)
+      const obstacle = work && this.#obstacle(work)
+      const own = obstacle
+        ? { version: work.version ?? '', ...obstacle }
+        : this.progress.report(role, work)
+      return [role, { ...own, ...this.#leaders.report(role), ...(targets ? { targets } : {}) }]
+    })
+    const all = {
+      ...this.#directory.published(this.placement.members),
+      ...(roles.length === 0 ? {} : { roles: Object.fromEntries(roles) }),
+    }
+    const text = JSON.stringify(all)
+    if (text === (this.#published || '{}')) return
+    this.#published = text
+    this.#port.publish(Object.keys(all).length === 0 ? undefined : all)
+    this.changed()
+  }
+}

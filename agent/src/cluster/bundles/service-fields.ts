@@ -1,0 +1,143 @@
+// Reads the keys of role.yml that describe a service (cluster/services/service-keys.ts).
+import {
+  type FieldReader,
+  Fields,
+  type FileKind,
+  listOf,
+  plainText,
+} from '../identity/strict-yaml.ts'
+import {
+  DEFAULT_FAILOVER_MS,
+  FAILOVER_AFTER,
+  failoverAfterMs,
+  GROUP_NAME,
+  type LeaderSpec,
+  SECRET_NAME,
+  type SecretSpec,
+  type ServiceSpec,
+} from '../services/service-keys.ts'
+import { isPath } from './archive.ts'
+
+const LEADER_KEYS = [
+  'leader_group',
+  'leader_ready',
+  'leader_role',
+  'failover_after',
+  'address',
+  'state',
+]
+
+export const SERVICE_KEYS = [
+  'after',
+  'leader_units',
+  ...LEADER_KEYS,
+  'secrets',
+  'ready',
+  'drain',
+  'remove',
+  'node_role',
+  'users',
+]
+
+const ITEMS_MOST = 16
+
+export const path: FieldReader<string> = (node, fail) => {
+  const text = plainText(node, fail)
+  if (isPath(text)) return text
+  throw fail('is no path of a file in the folder')
+}
+
+export const yesOrNo: FieldReader<boolean> = (node, fail) => {
+  if (node.kind === 'scalar' && typeof node.value === 'boolean') return node.value
+  throw fail('is true or false')
+}
+
+function matching<T extends string = string>(pattern: RegExp, shape: string): FieldReader<T> {
+  return (node, fail) => {
+    const text = plainText(node, fail)
+    if (pattern.test(text)) return text as T
+    throw fail(`takes ${shape}`)
+  }
+}
+
+const role = matching(/^[a-z][a-z0-9-]{0,31}$/, 'the name of a role')
+const group = matching(GROUP_NAME, 'the name of a group')
+const unit = matching(/^\w[\w:.@-]{0,200}$/, 'names of systemd units')
+/** A restore empties the folder, so it must not be a top-level one such as /etc. */
+const folder = matching(
+  /^(?!\/(?:var|usr)\/[\w.-]+$)(?:\/\w[\w.-]*){2,}$/,
+  'absolute paths of folders that belong to the service alone, such as /var/lib/NAME',
+)
+
+const failover: FieldReader<number> = (node, fail) => {
+  const ms = failoverAfterMs(plainText(node, fail))
+  if (ms !== undefined) return ms
+  throw fail(`is ${FAILOVER_AFTER}`)
+}
+
+/** `{ [key]: value }`, or nothing for undefined. */
+function some<K extends string, T>(key: K, value: T | undefined): { [P in K]?: T } {
+  return value === undefined ? {} : ({ [key]: value } as { [P in K]: T })
+}
+
+/** Undefined where the file has none of SERVICE_KEYS. */
+export function readService(fields: Fields, kind: FileKind, name: string): ServiceSpec | undefined {
+  if (!SERVICE_KEYS.some((key) => fields.maybe(key, () => true))) return undefined
+  const after = fields.maybe('after', listOf(ITEMS_MOST, role)) ?? []
+  if (after.includes(name)) throw fields.fail('after', `${name} cannot come after itself`)
+  return {
+    after,
+    secrets: fields.maybe('secrets', secretsOf(kind)) ?? {},
+    hasUsers: fields.maybe('users', yesOrNo) ?? false,
+    ...some('leader', readLeader(fields)),
+    ...some('ready', fields.maybe('ready', path)),
+    ...some('drain', fields.maybe('drain', path)),
+    ...some('remove', fields.maybe('remove', path)),
+    ...some('nodeRole', fields.maybe('node_role', role)),
+  }
+}
+
+function readLeader(fields: Fields): LeaderSpec | undefined {
+  const units = fields.maybe('leader_units', listOf(ITEMS_MOST, unit)) ?? []
+  if (units.length === 0) {
+    const stray = LEADER_KEYS.find((key) => fields.maybe(key, () => true))
+    if (stray === undefined) return undefined
+    throw fields.fail(stray, `${stray} needs leader_units`, {
+      hint: 'name the systemd units that run on the leader: leader_units: [NAME.service]',
+    })
+  }
+  return {
+    units,
+    failoverAfterMs: fields.maybe('failover_after', failover) ?? DEFAULT_FAILOVER_MS,
+    hasAddress: fields.maybe('address', yesOrNo) ?? false,
+    state: fields.maybe('state', listOf(ITEMS_MOST, folder)) ?? [],
+    ...some('group', fields.maybe('leader_group', group)),
+    ...some('ready', fields.maybe('leader_ready', path)),
+    ...some('nodeRole', fields.maybe('leader_role', role)),
+  }
+}
+
+function secretsOf(kind: FileKind): FieldReader<Record<string, SecretSpec>> {
+  const own = { ...kind, what: 'secret', names: ['for', 'kind', 'rotate'] }
+  const kinds = matching<SecretSpec['kind']>(/^(?:hex|base64)$/, 'hex or base64')
+  const rotations = matching<SecretSpec['rotate']>(/^(?:on-revoke|never)$/, 'on-revoke or never')
+  return (node, fail) => {
+    if (node.kind !== 'mapping' || node.entries.length > ITEMS_MOST) {
+      throw fail(`is a mapping of at most ${ITEMS_MOST} names`, 'write secrets: {key: {}}')
+    }
+    const entries = node.entries.map(({ key, value }): [string, SecretSpec] => {
+      if (!SECRET_NAME.test(key.text)) {
+        throw fail('takes names of lowercase letters, digits and underscores', undefined, key.at)
+      }
+      const fields =
+        value.kind === 'scalar' && value.value === null ? undefined : new Fields(value, own)
+      const spec = {
+        kind: fields?.maybe('kind', kinds) ?? 'hex',
+        rotate: fields?.maybe('rotate', rotations) ?? 'on-revoke',
+        ...some('group', fields?.maybe('for', group)),
+      }
+      return [key.text, spec]
+    })
+    return Object.fromEntries(entries)
+  }
+}

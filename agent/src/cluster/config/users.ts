@@ -1,0 +1,81 @@
+// `users:` of the configuration: the accounts that every node has, with the same ids.
+import { createHash } from 'node:crypto'
+import type { MappingEntry } from '../../shared/yaml/node.ts'
+import { bad, between, entriesOf, listOf, matching, type Reader, readKeys } from './readers.ts'
+import { readSealed } from './sealed.ts'
+
+export interface User {
+  readonly name: string
+  /** Also the id of the user's own group. */
+  readonly uid: number
+  readonly comment: string
+  readonly shell: string
+  readonly groups: readonly string[]
+  /** Lines of authorized_keys. */
+  readonly keys: readonly string[]
+  /** The sealed hash. */
+  readonly password?: string
+}
+
+/**
+ * An id that the document does not give follows from the name. So it needs no record, and a new
+ * user does not inherit the files of a removed one. Both ranges are below Debian's 60000.
+ */
+const UIDS = { first: 20_000, count: 40_000 }
+const GIDS = { first: 10_000, count: 10_000 }
+
+const hashOf = (name: string): number => createHash('sha256').update(name).digest().readUInt32BE()
+
+/** The uid for a name: the first from its hash on that is not taken. */
+export function uidFor(name: string, taken: readonly number[] = []): number {
+  for (let step = hashOf(name); ; step++) {
+    const uid = UIDS.first + (step % UIDS.count)
+    if (!taken.includes(uid)) return uid
+  }
+}
+
+/** Of a shared group that a node does not have yet. */
+export const gidFor = (name: string): number => GIDS.first + (hashOf(name) % GIDS.count)
+
+const readName = matching(
+  /^[a-z][a-z0-9_-]{0,31}$/,
+  'a letter, then lowercase letters, digits, dashes and underscores, at most 32',
+)
+
+const KEY = /^(?:sk-)?(?:ssh|ecdsa)-[a-z0-9@.-]+ [A-Za-z0-9+/]+=*(?: \P{Cc}*)?$/u
+
+function readUser({ key, value }: MappingEntry): User {
+  const name = readName(key, 'the name of a user')
+  const said = readKeys(value, name, {
+    uid: between(1000, 2 ** 31 - 1),
+    comment: matching(/^[^:\p{Cc}]{0,200}$/u, 'one line without a colon'),
+    shell: matching(/^\/[\w./-]{1,100}$/, 'a path such as /bin/bash'),
+    groups: listOf(readName),
+    keys: listOf(matching(KEY, 'one public SSH key, as in id_ed25519.pub')),
+    password: readSealed,
+  })
+  return { name, uid: uidFor(name), comment: '', shell: '/bin/bash', groups: [], keys: [], ...said }
+}
+
+export const readUsers: Reader<User[]> = (node, what) => {
+  const uids = new Map<number, string>()
+  const gids = new Map<number, string>()
+  return entriesOf(node, what).map((entry) => {
+    const user = readUser(entry)
+    const { name, uid } = user
+    const other = uids.get(uid)
+    if (other !== undefined) {
+      const hint = `give the new one another: uid: ${uidFor(name, [...uids.keys()])}`
+      throw bad(entry.key.at, `${name} and ${other} have the same uid, ${uid}`, hint)
+    }
+    uids.set(uid, name)
+    for (const group of user.groups) {
+      const rival = gids.get(gidFor(group)) ?? group
+      if (rival !== group) {
+        throw bad(entry.key.at, `the groups ${group} and ${rival} get the same gid`, 'rename one')
+      }
+      gids.set(gidFor(group), group)
+    }
+    return user
+  })
+}

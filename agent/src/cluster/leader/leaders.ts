@@ -1,0 +1,202 @@
+// All roles with a leader, as this node takes part in them: one Leadership and one Standby for
+// each.
+import { join } from 'node:path'
+import { type Clock, sinceBoot } from '../../shared/sys/clock.ts'
+import type { Elections } from '../election/driver/driver.ts'
+import type { Gate } from '../gate/gate.ts'
+import { isPresent } from '../node/member-view.ts'
+import type { RoleReport } from '../node/published.ts'
+import { isInGroup } from '../placement/groups.ts'
+import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import type { RoleWork, TokenView } from '../reconciler/assignment.ts'
+import { isTarget } from '../rollout/summary.ts'
+import { systemdGuard } from './guard.ts'
+import { Leadership, type LeaderView, type Lease } from './leadership.ts'
+import { Replication } from './replication.ts'
+import { answerState, Standby } from './standby.ts'
+
+export interface LeadersPort {
+  readonly clock: Clock
+  readonly self: NodeId
+  readonly gate: Pick<Gate, 'calls' | 'peers'>
+  /** Each role gets a folder in both: for its snapshots, and for its guard's files. */
+  readonly folders: { readonly state: string; readonly run: string }
+  readonly log: (line: string) => void
+  readonly elections: () => Pick<Elections, 'core' | 'input'> | undefined
+  readonly token: (role: string) => TokenView | undefined
+  readonly placement: () => Placement
+  readonly isOn: (role: string) => boolean
+  readonly isApplied: (work: RoleWork) => boolean
+  readonly isRevoked: (id: NodeId) => boolean
+  readonly onChange: () => void
+}
+
+interface Entry {
+  readonly leadership: Leadership
+  readonly standby: Standby
+  /** The last that was known: a service keeps running while its next bundle is on the way. */
+  work: RoleWork | undefined
+}
+
+export class Leaders {
+  readonly #port: LeadersPort
+  readonly #entries = new Map<string, Entry>()
+
+  constructor(port: LeadersPort) {
+    this.#port = port
+    const standbyOf = (role: string): Standby | undefined => {
+      const { work, standby } = this.#entries.get(role) ?? {}
+      return work === undefined ? undefined : standby
+    }
+    const held = new Set<Standby>()
+    answerState(port.gate.calls, standbyOf, () => {
+      const before = held.size
+      for (const { standby } of this.#entries.values())
+        if (standby.snapshots.newest) held.add(standby)
+      if (held.size > before) port.onChange()
+    })
+  }
+
+  /** Call it whenever the roles, the members or this node's progress have changed. */
+  look(works: readonly RoleWork[]): void {
+    for (const { role, service } of works) {
+      if (service?.leader !== undefined && !this.#entries.has(role))
+        this.#entries.set(role, this.#make(role))
+    }
+    for (const [role, entry] of this.#entries) {
+      const work =
+        works.find((each) => each.role === role) ?? (this.#port.isOn(role) ? entry.work : undefined)
+      entry.work = work?.service?.leader === undefined ? undefined : work
+      entry.leadership.look()
+    }
+  }
+
+  /** Undefined for a role without a leader. */
+  of(role: string): Leadership | undefined {
+    const entry = this.#entries.get(role)
+    return entry?.work === undefined && entry?.leadership.isRunning !== true
+      ? undefined
+      : entry?.leadership
+  }
+
+  report(role: string): Pick<RoleReport, 'lead' | 'hasState'> {
+    const entry = this.#entries.get(role)
+    if (entry?.work === undefined) return {}
+    const lead = entry.leadership.claim
+    const hasState = entry.standby.snapshots.newest !== undefined
+    return { ...(lead === undefined ? {} : { lead }), ...(hasState ? { hasState } : {}) }
+  }
+
+  /** The members that may lead: the one that does, then those with the state, then the others. */
+  candidates(work: RoleWork): NodeId[] {
+    const { members } = this.#port.placement()
+    const { role, version, service } = work
+    const eligible = members
+      .filter((each) => isPresent(each) && each.mayCoordinate)
+      .filter((each) => isInGroup(each, service?.leader?.group) && isTarget(each, work, members))
+    const isRunning = (member: PlacedMember): boolean =>
+      reportOf(member, role)?.lead?.phase === 'running'
+    const hasFailed = (member: PlacedMember): boolean => {
+      const report = reportOf(member, role)
+      return report?.state === 'failed' && report.version === version && !isRunning(member)
+    }
+    const rank = (member: PlacedMember): number =>
+      isRunning(member) ? 0 : reportOf(member, role)?.hasState === true ? 1 : 2
+    const working = eligible.filter((each) => !hasFailed(each))
+    return (working.length > 0 ? working : eligible)
+      .toSorted((a, b) => rank(a) - rank(b) || (a.id < b.id ? -1 : 1))
+      .map(({ id }) => id)
+  }
+
+  get isLeading(): boolean {
+    return [...this.#entries.values()].some(({ leadership }) => leadership.isRunning)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#entries.values()].map(({ leadership }) => leadership.close()))
+  }
+
+  #make(role: string): Entry {
+    const { clock, self, gate, folders, elections, placement, isRevoked, onChange } = this.#port
+    const log = (line: string): void => this.#port.log(`${role}: ${line}`)
+    const standby = new Standby(join(folders.state, role))
+    const workOf = (): RoleWork | undefined => this.#entries.get(role)?.work
+    const replication = new Replication({
+      clock,
+      self,
+      standby,
+      log,
+      isRevoked,
+      peers: gate.peers,
+      token: () => this.#port.token(role),
+      present: () =>
+        placement()
+          .members.filter(isPresent)
+          .map(({ id }) => id),
+      candidates: () => this.#viewOf(workOf())?.candidates ?? [],
+      voters: () => elections()?.core.electorate.current?.voters ?? [],
+      nameOf: (id) => placement().members.find((each) => each.id === id)?.name ?? id.slice(0, 20),
+    })
+    const hasState = (): boolean => (workOf()?.service?.leader?.state.length ?? 0) > 0
+    const leadership = new Leadership({
+      clock,
+      self,
+      log,
+      onChange,
+      now: sinceBoot,
+      lease: () => this.#leaseOf(role),
+      view: () => this.#viewOf(workOf()),
+      move: (to) => {
+        // A leader does not wait for the round under way.
+        elections()?.input({ kind: 'busy', role, isBusy: false })
+        elections()?.input({ kind: 'move', role, to })
+      },
+      guard: systemdGuard(
+        role,
+        { run: join(folders.run, role), spool: standby.snapshots.folder },
+        () => workOf()?.service?.leader?.ready,
+      ),
+      state: {
+        prepare: async () => (hasState() ? replication.prepare() : undefined),
+        replicate: async () => (hasState() ? replication.replicate() : undefined),
+        get copies() {
+          return replication.copies
+        },
+      },
+    })
+    return { leadership, standby, work: undefined }
+  }
+
+  #leaseOf(role: string): Lease | undefined {
+    const core = this.#port.elections()?.core
+    const [untilMs, mandate] = [core?.leaseUntilMs(role), core?.mandates.of(role)?.body]
+    if (
+      untilMs === undefined ||
+      untilMs <= sinceBoot() ||
+      mandate?.coordinator !== this.#port.self
+    ) {
+      return undefined
+    }
+    return { term: mandate.term, untilMs, wasMoved: mandate.reason === 'moved' }
+  }
+
+  #viewOf(work: RoleWork | undefined): LeaderView | undefined {
+    const leader = work?.service?.leader
+    if (work === undefined || leader === undefined) return undefined
+    const { members, addresses } = this.#port.placement()
+    const { units, state, failoverAfterMs } = leader
+    const claims = members.flatMap((member) => {
+      const claim =
+        member.isSelf || !member.mayCoordinate ? undefined : reportOf(member, work.role)?.lead
+      return claim === undefined ? [] : [{ ...claim, id: member.id, isPresent: isPresent(member) }]
+    })
+    return {
+      spec: { units, state, address: addresses.get(work.role) },
+      failoverAfterMs,
+      candidates: this.candidates(work),
+      claims,
+      isApplied: this.#port.isApplied(work),
+    }
+  }
+}

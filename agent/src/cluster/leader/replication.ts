@@ -1,0 +1,249 @@
+// The leader's side of a service's state: it finds the newest snapshot before the service starts,
+// and copies each new one to two standbys.
+import { join } from 'node:path'
+import { type Clock, withLimit } from '../../shared/sys/clock.ts'
+import { makePrivateFolder } from '../../shared/sys/durable-write.ts'
+import { removeFile } from '../../shared/sys/files.ts'
+import { hasMajority } from '../election/quorum.ts'
+import type { Peers } from '../gate/client.ts'
+import type { Head } from '../gate/stream.ts'
+import { briefOf } from '../node/published.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import type { ServiceState } from './leadership.ts'
+import { compare, nameOf, type Snapshot, snapshotNamed } from './snapshots.ts'
+import { type Holders, readHolders, type Standby, send } from './standby.ts'
+
+export interface ReplicationPort {
+  readonly clock: Clock
+  readonly self: NodeId
+  readonly peers: Pick<Peers, 'ask'>
+  readonly standby: Standby
+  readonly log: (line: string) => void
+  /** Undefined while this node does not hold the role's lease. */
+  readonly token: () => { readonly term: number } | undefined
+  /** Members that are up. */
+  readonly present: () => readonly NodeId[]
+  /** Those that may lead, the best first. */
+  readonly candidates: () => readonly NodeId[]
+  readonly voters: () => readonly NodeId[]
+  readonly isRevoked: (id: NodeId) => boolean
+  readonly nameOf: (id: NodeId) => string
+}
+
+interface Answer {
+  readonly id: NodeId
+  readonly snapshot: Snapshot | undefined
+  readonly holders: Holders | undefined
+}
+
+const STANDBYS = 2
+const ANSWER_MS = 5000
+const TRANSFER_MS = 120_000
+/** A standby that has failed is not tried again for this long. */
+const REST_MS = 5000
+const isSlow = (): Error => new Error('no answer')
+
+export class Replication implements ServiceState {
+  readonly #port: ReplicationPort
+  /** By standby, the name of the last snapshot that it has stored. */
+  readonly #stored = new Map<NodeId, string>()
+  readonly #restUntilMs = new Map<NodeId, number>()
+  /** By voter, the holders that it has recorded. */
+  readonly #recorded = new Map<NodeId, string>()
+  #holders: Holders | undefined
+  #running: Promise<void> | undefined
+  #next: Promise<void> | undefined
+  #failure = ''
+  #awaitedSinceMs: number | undefined
+
+  constructor(port: ReplicationPort) {
+    this.#port = port
+  }
+
+  get copies(): number | undefined {
+    return this.#holders?.nodes.length
+  }
+
+  async prepare(): Promise<string | undefined> {
+    const { self, standby } = this.#port
+    const { snapshots } = standby
+    await this.#running
+    makePrivateFolder(snapshots.folder)
+    // One from an earlier leadership of this node; a newer state may exist by now.
+    removeFile(join(snapshots.folder, 'taken'))
+    this.#stored.clear()
+    this.#holders = undefined
+    const answers = await this.#askAround()
+    const [newest] = answers
+      .flatMap(({ snapshot }) => snapshot ?? [])
+      .toSorted((a, b) => compare(b, a))
+    if (newest === undefined) return undefined
+    // This node was the last leader, so its folders are newer than any snapshot.
+    if (newest.maker === briefOf(self)) return undefined
+    const sources = answers.filter(
+      ({ snapshot }) => snapshot && nameOf(snapshot) === nameOf(newest),
+    )
+    const isHere = sources.some(({ id }) => id === self) && (await snapshots.isIntact(newest))
+    if (!isHere)
+      await this.#fetch(
+        newest,
+        sources.map(({ id }) => id).filter((id) => id !== self),
+      )
+    return snapshots.pathOf(newest)
+  }
+
+  /** Throws unless the newest state is sure to be among the answers. */
+  async #askAround(): Promise<Answer[]> {
+    const { self, standby, voters, present, isRevoked, nameOf: named } = this.#port
+    const answers: Answer[] = [
+      { id: self, snapshot: standby.snapshots.newest, holders: standby.holders },
+    ]
+    const asked = new Set([self])
+    const askAll = async (ids: readonly NodeId[]): Promise<void> => {
+      const open = ids.filter((id) => !asked.has(id) && present().includes(id))
+      for (const id of open) asked.add(id)
+      await Promise.all(
+        open.map(async (id) => {
+          const head = await this.#ask(id, {}).catch(() => undefined)
+          if (head === undefined) return
+          answers.push({
+            id,
+            snapshot: snapshotNamed(head['snapshot']),
+            holders: readHolders(head['holders']),
+          })
+        }),
+      )
+    }
+    await askAll([...voters(), ...this.#port.candidates().slice(0, 2 * STANDBYS)])
+    if (!hasMajority(voters(), new Set(answers.map(({ id }) => id)))) {
+      throw new Error('waiting for a majority of the voters to say where the state is')
+    }
+    const [holders] = answers
+      .flatMap((each) => each.holders ?? [])
+      .toSorted((a, b) => compare(b, a))
+    if (holders === undefined) return answers
+    await askAll(holders.nodes)
+    const isFound = answers.some(({ snapshot }) => snapshot && compare(snapshot, holders) >= 0)
+    const missing = holders.nodes.filter(
+      (id) => !isRevoked(id) && !answers.some((each) => each.id === id),
+    )
+    // One that is up may have a newer snapshot than those that have answered.
+    const isAwaited = missing.some((id) => present().includes(id)) && !this.#isOverdue()
+    if (missing.length === 0 || (isFound && !isAwaited)) return answers
+    const names = missing.map(named).join(', ')
+    throw new Error(`waiting for the state on ${names}: start one of them, or revoke all of them`)
+  }
+
+  /** A holder that is up and does not answer is waited for only so long. */
+  #isOverdue(): boolean {
+    const nowMs = this.#port.clock.now()
+    this.#awaitedSinceMs ??= nowMs
+    const isOverdue = nowMs - this.#awaitedSinceMs > 3 * ANSWER_MS
+    if (isOverdue) this.#awaitedSinceMs = undefined
+    return isOverdue
+  }
+
+  async #ask(id: NodeId, more: Head): Promise<Head> {
+    const { peers, token, clock } = this.#port
+    const asking = peers.ask(id, { kind: 'state', token: token(), ...more })
+    const answer = asking.then(({ head, lane }) => {
+      lane.destroy()
+      return head
+    })
+    return withLimit(clock, answer, ANSWER_MS, isSlow)
+  }
+
+  async #fetch(snapshot: Snapshot, sources: readonly NodeId[]): Promise<void> {
+    const { peers, token, standby, clock } = this.#port
+    let failure = 'the copy on this node is damaged'
+    for (const id of sources) {
+      try {
+        const question = { kind: 'state-get', token: token(), snapshot: nameOf(snapshot) }
+        const { lane } = await peers.ask(id, question)
+        const receiving = standby.snapshots.receive(snapshot, lane.end())
+        return await withLimit(clock, receiving, TRANSFER_MS, isSlow).finally(() => lane.destroy())
+      } catch (error) {
+        failure = `${this.#port.nameOf(id)}: ${String(error)}`
+      }
+    }
+    throw new Error(`cannot fetch the state: ${failure}`)
+  }
+
+  /** Calls that arrive during a pass share the next one. */
+  replicate(): Promise<void> {
+    if (this.#running === undefined) {
+      this.#running = this.#pass()
+        .then(() => '', String)
+        .then((failure) => {
+          this.#running = undefined
+          if (failure !== '' && failure !== this.#failure)
+            this.#port.log(`cannot save the state error=${failure}`)
+          this.#failure = failure
+        })
+      return this.#running
+    }
+    this.#next ??= this.#running.then(() => {
+      this.#next = undefined
+      return this.replicate()
+    })
+    return this.#next
+  }
+
+  async #pass(): Promise<void> {
+    const { self, standby, token, clock, present } = this.#port
+    const term = token()?.term
+    if (term === undefined) return
+    await standby.snapshots.adopt(term, briefOf(self))
+    const { newest } = standby.snapshots
+    if (newest === undefined) return
+    const isUsable = (id: NodeId): boolean =>
+      id !== self && (this.#restUntilMs.get(id) ?? 0) <= clock.now()
+    const candidates = this.#port.candidates()
+    const kept = [...this.#stored.keys()].filter(
+      (id) => candidates.includes(id) && present().includes(id),
+    )
+    const standbys = [...new Set([...kept, ...candidates])].filter(isUsable).slice(0, STANDBYS)
+    for (const id of this.#stored.keys()) if (!standbys.includes(id)) this.#stored.delete(id)
+    const behind = standbys.filter((id) => this.#stored.get(id) !== nameOf(newest))
+    await Promise.all(behind.map((id) => this.#push(id, newest)))
+    await this.#record(newest, [self, ...this.#stored.keys()].toSorted())
+  }
+
+  async #push(id: NodeId, snapshot: Snapshot): Promise<void> {
+    const { peers, token, standby, clock, log, nameOf: named } = this.#port
+    const transfer = async (): Promise<void> => {
+      const question = { kind: 'state-put', token: token(), snapshot: nameOf(snapshot) }
+      const { lane } = await peers.ask(id, question)
+      await send(await standby.snapshots.read(snapshot), lane)
+      const answer = Buffer.concat(await lane.end().toArray()).toString()
+      if (answer !== 'stored') throw new Error('it was not stored')
+    }
+    try {
+      await withLimit(clock, transfer(), TRANSFER_MS, isSlow)
+      this.#stored.set(id, nameOf(snapshot))
+    } catch (error) {
+      if (this.#stored.delete(id))
+        log(`cannot copy the state to ${named(id)} error=${String(error)}`)
+      this.#restUntilMs.set(id, clock.now() + REST_MS)
+    }
+  }
+
+  /** The voters learn who holds the state whenever that changes, not at each snapshot. */
+  async #record({ term, sequence }: Snapshot, nodes: readonly NodeId[]): Promise<void> {
+    const { self, standby, voters, present, clock } = this.#port
+    if (this.#holders?.nodes.join() !== nodes.join()) this.#holders = { term, sequence, nodes }
+    const holders = this.#holders
+    const text = JSON.stringify(holders)
+    standby.record(holders)
+    const due = [...new Set([...voters(), ...nodes])].filter((id) => {
+      const isResting = (this.#restUntilMs.get(id) ?? 0) > clock.now()
+      return id !== self && !isResting && this.#recorded.get(id) !== text && present().includes(id)
+    })
+    const tell = (id: NodeId): Promise<unknown> =>
+      this.#ask(id, { holders }).then(
+        () => this.#recorded.set(id, text),
+        () => this.#restUntilMs.set(id, clock.now() + REST_MS),
+      )
+    await Promise.all(due.map(tell))
+  }
+}

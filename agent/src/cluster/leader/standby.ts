@@ -1,0 +1,93 @@
+// A node's part in keeping a service's state for others: it stores the leader's snapshots, records
+// who holds them, and answers the next leader. Every request carries the role's election token, so
+// a deposed leader can write nothing once its successor has asked.
+import { join } from 'node:path'
+import type { Calls, ElectedCall } from '../gate/handlers.ts'
+import { GateRefusal, type Lane } from '../gate/stream.ts'
+import { Stored } from '../placement/stored.ts'
+import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
+import { compare, nameOf, type Position, Snapshots, snapshotNamed } from './snapshots.ts'
+
+/** From this position on, these nodes hold the state. The voters keep it. */
+export interface Holders extends Position {
+  readonly nodes: readonly NodeId[]
+}
+
+/** Undefined for anything else: it comes from other nodes. */
+export function readHolders(said: unknown): Holders | undefined {
+  const { term, sequence, nodes } = (said ?? {}) as Record<string, unknown>
+  if (!Number.isSafeInteger(term) || !Number.isSafeInteger(sequence)) return undefined
+  if (!Array.isArray(nodes) || nodes.length > 8) return undefined
+  const ids = nodes.flatMap((node) => (typeof node === 'string' && parseNodeId(node)) || [])
+  return { term: term as number, sequence: sequence as number, nodes: ids }
+}
+
+export class Standby {
+  readonly snapshots: Snapshots
+  readonly #holders: Stored<Holders | undefined>
+
+  constructor(folder: string) {
+    this.snapshots = new Snapshots(folder)
+    this.#holders = new Stored(join(folder, 'holders.json'), undefined)
+  }
+
+  get holders(): Holders | undefined {
+    return this.#holders.value
+  }
+
+  record(holders: Holders): void {
+    const isOlder = this.holders !== undefined && compare(holders, this.holders) < 0
+    if (!isOlder && !this.#holders.set(holders)) throw new Error('cannot record the holders')
+  }
+}
+
+/** Writes a file's content to a stream, at the pace of its reader. */
+export async function send(content: AsyncIterable<Buffer>, lane: Lane): Promise<void> {
+  for await (const piece of content) {
+    if (lane.destroyed) throw new GateRefusal({ refused: 'gone' })
+    if (!lane.write(piece)) await lane.drained()
+  }
+}
+
+const malformed = (): Error => new GateRefusal({ refused: 'unknown', message: 'malformed request' })
+
+/** `standbyOf`: undefined for a role that has no state here. `onStored`: a snapshot has arrived. */
+export function answerState(
+  calls: Calls,
+  standbyOf: (role: string) => Standby | undefined,
+  onStored: () => void,
+): void {
+  const add = (
+    kind: string,
+    answer: (call: ElectedCall, standby: Standby) => Promise<void>,
+  ): void =>
+    calls.add(kind, {
+      for: 'elected',
+      answer: async (call) => {
+        const standby = standbyOf(call.token.role)
+        if (standby === undefined) throw new GateRefusal({ refused: 'starting' })
+        await answer(call, standby)
+      },
+    })
+  add('state', async ({ ask, lane }, standby) => {
+    const holders = readHolders(ask['holders'])
+    if (holders !== undefined) standby.record(holders)
+    const { newest } = standby.snapshots
+    lane.begin({ snapshot: newest && nameOf(newest), holders: standby.holders })
+  })
+  add('state-put', async ({ ask, lane }, { snapshots }) => {
+    const snapshot = snapshotNamed(ask['snapshot'])
+    if (snapshot === undefined) throw malformed()
+    lane.begin({})
+    await snapshots.receive(snapshot, lane.iterator({ destroyOnReturn: false }))
+    lane.write('stored')
+    onStored()
+  })
+  add('state-get', async ({ ask, lane }, { snapshots }) => {
+    const snapshot = snapshotNamed(ask['snapshot'])
+    if (snapshot === undefined) throw malformed()
+    if (!(await snapshots.isIntact(snapshot))) throw new GateRefusal({ refused: 'damaged' })
+    lane.begin({})
+    await send(await snapshots.read(snapshot), lane)
+  })
+}

@@ -1,0 +1,61 @@
+// What a node publishes about its roles. It travels in the node's details, so it is signed and
+// every member can show it. Earlier releases neither send nor read it.
+
+/** The node that leads a role's service, or is about to. */
+export interface LeaderClaim {
+  readonly term: number
+  /** `released`: it has stopped the service in this term, so the next leader need not wait. */
+  readonly phase: 'starting' | 'running' | 'stopping' | 'released'
+  readonly failoverAfterMs: number
+  readonly isReady?: boolean
+  /** Nodes that hold the state, this one included. */
+  readonly copies?: number
+  /** Why it cannot start, or is not ready. */
+  readonly message?: string
+}
+
+/** Which members a role's playbook is for. Left out where it is for all. */
+export interface Targets {
+  readonly version: string
+  /** The shorter list is sent: those inside, or those outside. */
+  readonly isInside: boolean
+  readonly nodes: readonly string[]
+}
+
+export interface RoleReport {
+  /** Digest of the role's files and configuration that `state` is about. */
+  readonly version?: string
+  readonly state?: 'waiting' | 'applying' | 'ok' | 'failed' | 'removing'
+  readonly isReady?: boolean
+  /** It has not been ready for so long that this is a fault. */
+  readonly isOverdue?: boolean
+  readonly message?: string
+  /** It holds a snapshot of the service's state. */
+  readonly hasState?: boolean
+  readonly lead?: LeaderClaim
+  /** From the role's coordinator. */
+  readonly targets?: Targets
+}
+
+/** The members of groups that are chosen by count. */
+export interface Choices {
+  /** Term of the voters' coordinator that made the choice. */
+  readonly term: number
+  readonly sequence: number
+  readonly groups: Readonly<Record<string, readonly string[]>>
+}
+
+export interface Published {
+  /** The node's name, where that is not its hostname. */
+  readonly name?: string
+  /** When it joined, in seconds since 1970. Sent only while another node has the same name. */
+  readonly sinceS?: number
+  readonly roles?: Readonly<Record<string, RoleReport>>
+  readonly choices?: Choices
+}
+
+/** A node id as published lists have it. */
+export const briefOf = (id: string): string => id.slice('ed25519:'.length).slice(0, 12)
+
+/** Texts are cut to what other nodes accept. */
+export const brief = (text: string): string => text.replaceAll(/\s+/g, ' ').trim().slice(0, 240)

@@ -1,0 +1,146 @@
+// What this node remembers about members: its own name, the nodes that are down or gone, and the
+// recorded choice of the groups by count.
+import { join } from 'node:path'
+import type { Clock } from '../../shared/sys/clock.ts'
+import type { Groups } from '../config/groups.ts'
+import { isPresent } from '../node/member-view.ts'
+import { briefOf, type Choices, type Published } from '../node/published.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { choose, groupsOf, type Selectable } from './groups.ts'
+import { claimOf } from './names.ts'
+import { type PlacedMember, selectable } from './placement.ts'
+import { Stored } from './stored.ts'
+
+export interface KnownNode extends Selectable {
+  readonly id: NodeId
+  readonly ipv4?: string | undefined
+  readonly state: 'up' | 'down' | 'left' | 'revoked'
+}
+
+export interface DirectoryPort {
+  readonly clock: Clock
+  readonly folder: string
+  /** When this node joined, in seconds since 1970. */
+  readonly sinceS: number
+  readonly isRevoked: (id: NodeId) => boolean
+}
+
+/** The coordinator of the voters makes the choices. */
+export interface Chooser {
+  readonly term: number
+  readonly coordinator: NodeId
+  readonly hasLease: boolean
+}
+
+/** Nodes that are gone; the oldest are forgotten first. */
+const GONE_MOST = 1000
+
+const choicesOf = ({ details }: PlacedMember): Choices | undefined => details?.cluster?.choices
+
+export class Directory {
+  readonly #port: DirectoryPort
+  readonly #name: Stored<{ readonly hostname: string; readonly name: string } | undefined>
+  readonly #known: Stored<readonly KnownNode[]>
+  readonly #choices: Stored<Choices | undefined>
+  readonly #downSinceMs = new Map<string, number>()
+
+  constructor(port: DirectoryPort) {
+    this.#port = port
+    this.#name = new Stored(join(port.folder, 'name.json'), undefined)
+    this.#known = new Stored(join(port.folder, 'nodes.json'), [])
+    this.#choices = new Stored(join(port.folder, 'groups.json'), undefined)
+  }
+
+  get choices(): Choices | undefined {
+    return this.#choices.value
+  }
+
+  /** Every node that this one has known, by name. */
+  nodes(members: readonly PlacedMember[]): KnownNode[] {
+    const before = new Map(this.#known.value.map((node) => [node.id, node]))
+    const current = members.map((member): KnownNode => {
+      const last = before.get(member.id)
+      before.delete(member.id)
+      const isUnread = member.details === undefined && last !== undefined
+      const state = isPresent(member) ? 'up' : member.state === 'left' ? 'left' : 'down'
+      const own = isUnread ? last : selectable(member)
+      return { ...own, id: member.id, ipv4: member.overlayIpv4 ?? last?.ipv4, state }
+    })
+    const names = new Set(current.map(({ name }) => name))
+    const gone = [...before.values()]
+      .filter(({ name }) => !names.has(name))
+      .map((node): KnownNode => ({ ...node, state: node.state === 'up' ? 'down' : node.state }))
+    return [...current, ...gone.slice(0, GONE_MOST)].map((node) =>
+      this.#port.isRevoked(node.id) ? { ...node, state: 'revoked' } : node,
+    )
+  }
+
+  /** For `all` and each group of the configuration: its members that are up or down. */
+  groups(members: readonly PlacedMember[], groups: Groups): Record<string, KnownNode[]> {
+    const nodes = this.nodes(members).filter(({ state }) => state === 'up' || state === 'down')
+    const inside = (name: string): KnownNode[] =>
+      nodes.filter((node) => groupsOf(node, groups, this.choices).includes(name))
+    return {
+      all: nodes,
+      ...Object.fromEntries(Object.keys(groups).map((name) => [name, inside(name)])),
+    }
+  }
+
+  remember(members: readonly PlacedMember[]): void {
+    this.#known.set(this.nodes(members))
+  }
+
+  /** This node's part of what it publishes. A suffix is kept until the hostname is changed. */
+  published(members: readonly PlacedMember[]): Published {
+    const self = members.find(({ isSelf }) => isSelf)
+    if (self === undefined) return {}
+    const { hostname, name } = self
+    const rivals = members.filter((each) => claimOf(each) === claimOf(self))
+    const isSettled = rivals.every(({ details }) => details?.cluster?.sinceS !== undefined)
+    if (this.#name.value?.hostname !== hostname) this.#name.set(undefined)
+    if (rivals.length > 1 && isSettled && name !== claimOf(self)) this.#name.set({ hostname, name })
+    const kept = this.#name.value?.name
+    return {
+      ...(kept === undefined ? {} : { name: kept }),
+      ...(rivals.length > 1 ? { sinceS: this.#port.sinceS } : {}),
+      ...(this.choices === undefined ? {} : { choices: this.choices }),
+    }
+  }
+
+  /** Follows the chooser, or chooses. True while a chosen node is down: call it again later. */
+  updateChoices(members: readonly PlacedMember[], groups: Groups, chooser?: Chooser): boolean {
+    if (chooser === undefined) return false
+    const present = members.filter(isPresent)
+    if (!chooser.hasLease) {
+      const theirs = present.filter(({ id }) => id === chooser.coordinator).map(choicesOf)[0]
+      if (theirs?.term === chooser.term || this.choices === undefined) this.#adopt(theirs)
+      return false
+    }
+    // A member whose details are still on their way may know a newer choice.
+    if (present.some(({ details }) => details === undefined)) return true
+    const [newest] = [this.choices, ...present.map(choicesOf)]
+      .filter((each): each is Choices => each !== undefined && each.term <= chooser.term)
+      .toSorted((a, b) => b.term - a.term || b.sequence - a.sequence)
+    const next = choose(groups, newest?.groups ?? {}, {
+      present: present.map(selectable).toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+      downMs: (brief) => this.#downMs(brief, members),
+    })
+    const isSame = JSON.stringify(next) === JSON.stringify(newest?.groups ?? {})
+    const sequence = (newest?.sequence ?? 0) + (isSame ? 0 : 1)
+    if (newest !== undefined || !isSame) this.#adopt({ term: chooser.term, sequence, groups: next })
+    for (const { id } of present) this.#downSinceMs.delete(briefOf(id))
+    return Object.values(next).some((chosen) => chosen.some((each) => this.#downSinceMs.has(each)))
+  }
+
+  #adopt(choices: Choices | undefined): void {
+    if (choices !== undefined) this.#choices.set(choices)
+  }
+
+  #downMs(brief: string, members: readonly PlacedMember[]): number {
+    const { state = 'down' } = this.nodes(members).find(({ id }) => briefOf(id) === brief) ?? {}
+    if (state === 'left' || state === 'revoked') return Number.POSITIVE_INFINITY
+    const nowMs = this.#port.clock.now()
+    if (!this.#downSinceMs.has(brief)) this.#downSinceMs.set(brief, nowMs)
+    return nowMs - (this.#downSinceMs.get(brief) ?? nowMs)
+  }
+}

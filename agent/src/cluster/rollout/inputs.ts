@@ -1,0 +1,141 @@
+// The variables that the agent gives a role's playbook: docs/cluster/services.md lists them. All
+// are data, so nothing that a user or another node has written is rendered as a template.
+import { createHash } from 'node:crypto'
+import type { Desired } from '../config/document.ts'
+import { gidFor } from '../config/users.ts'
+import type { KnownNode } from '../placement/directory.ts'
+import { isInGroup } from '../placement/groups.ts'
+import { type PlacedMember, type Placement, serviceName } from '../placement/placement.ts'
+import type { RoleWork, Work } from '../reconciler/assignment.ts'
+import { NEVER_ROTATED, type RoleSecrets, secretKey } from '../reconciler/role-secrets.ts'
+import { MESH } from '../services/builtin-roles.ts'
+
+/** Opens a sealed value; undefined where it was not sealed for this cluster. */
+export type Open = (sealed: string) => string | undefined
+
+/** `program`: digest of the package's playbooks, for a built-in role. */
+export function versionOf(work: RoleWork, desired: Desired, program: string): string {
+  const { role, bundle = program, vars, service } = work
+  const { group, leaderGroup, failoverAfterMs, secrets } = desired.roles.get(role) ?? {}
+  const users = service?.hasUsers === true ? desired.users : undefined
+  const all = [bundle, vars, group, leaderGroup, failoverAfterMs, secrets, desired.groups, users]
+  return createHash('sha256').update(JSON.stringify(all)).digest('hex').slice(0, 16)
+}
+
+/** The sealed values of a role that this cluster cannot open, in words. */
+export function unopened(work: RoleWork, desired: Desired, open: Open): string[] {
+  const secrets = Object.entries(desired.roles.get(work.role)?.secrets ?? {})
+  const users = work.service?.hasUsers === true ? (desired.users ?? []) : []
+  const sealed = [
+    ...secrets.map(([name, value]) => [`the secret ${name}`, value] as const),
+    ...users.map(({ name, password }) => [`the password of ${name}`, password] as const),
+  ]
+  return sealed.flatMap(([what, value]) => (value && open(value) === undefined ? [what] : []))
+}
+
+/** What coordinator and member must agree on. */
+export function sharedData(
+  { role, service }: RoleWork,
+  placement: Placement,
+): Record<string, unknown> {
+  if (service?.leader === undefined) return {}
+  const leader = placement.leaders.get(role)
+  const address = placement.addresses.get(role)
+  return {
+    cluster_os_leader: leader?.member.name ?? '',
+    cluster_os_leader_ready: leader?.claim.phase === 'running' && leader.claim.isReady === true,
+    ...(address === undefined ? {} : { cluster_os_address: address }),
+  }
+}
+
+export interface LocalView {
+  readonly self: PlacedMember
+  readonly placement: Placement
+  readonly desired: Desired
+  readonly nodes: readonly KnownNode[]
+  readonly groups: Readonly<Record<string, readonly KnownNode[]>>
+  /** Some role is a service, so names are to resolve. */
+  readonly hasServices: boolean
+  readonly secrets: Pick<RoleSecrets, 'of'>
+  readonly open: Open
+}
+
+const entryOf = ({ id, name, ipv4 = '', state }: KnownNode) => ({ name, node: id, ipv4, state })
+const byName = (a: { name: string }, b: { name: string }): number => (a.name < b.name ? -1 : 1)
+
+/** The lines of /etc/hosts: every member that has not departed, and every role's address. */
+export function hostEntries({ nodes, placement, hasServices }: LocalView): string[] {
+  if (!hasServices) return []
+  const members = nodes.filter(({ ipv4, state }) => ipv4 && (state === 'up' || state === 'down'))
+  return [
+    ...members.toSorted(byName).map(({ ipv4, name }) => `${ipv4} ${name}`),
+    ...[...placement.addresses].map(([role, address]) => `${address} ${serviceName(role)}`),
+  ]
+}
+
+/** What a role knows of nodes that are not up. */
+export function nodeData({ service }: RoleWork, view: LocalView): Record<string, unknown> {
+  const departed = view.nodes.filter(({ state }) => state === 'left' || state === 'revoked')
+  const groups = Object.entries(view.groups).map(([name, nodes]) => [
+    name,
+    nodes.map(entryOf).toSorted(byName),
+  ])
+  if (service === undefined && view.desired.groups === undefined) return {}
+  return {
+    cluster_os_departed: departed.map(entryOf).toSorted(byName),
+    cluster_os_groups: Object.fromEntries(groups),
+  }
+}
+
+/** What this node adds from its own view. */
+export function localData(
+  work: RoleWork,
+  view: LocalView,
+): Pick<Work, 'localData' | 'hidden' | 'without'> {
+  const hosts = hostEntries(view)
+  if (work.role === MESH)
+    return hosts.length === 0 ? {} : { localData: { cluster_os_hosts: hosts } }
+  const { values, earlier } = secretsOf(work, view)
+  const users = work.service?.hasUsers === true ? usersOf(view) : undefined
+  const data = {
+    ...nodeData(work, view),
+    ...(Object.keys(values).length === 0 ? {} : { cluster_os_secrets: values }),
+    ...(users === undefined ? {} : { cluster_os_users: users }),
+  }
+  if (Object.keys(data).length === 0) return {}
+  const hidden = [
+    ...Object.values(values),
+    ...earlier,
+    ...(users ?? []).map((each) => each.password),
+  ]
+  return { localData: data, hidden, without: view.secrets.of(work.role).without }
+}
+
+function secretsOf({ role, service }: RoleWork, { self, desired, secrets, open }: LocalView) {
+  const values: Record<string, string> = {}
+  const earlier: string[] = []
+  const specs = service?.secrets ?? {}
+  for (const [name, { kind, rotate, group }] of Object.entries(specs)) {
+    const held = secrets.of(secretKey(role, name))
+    const written = (value: string): string => Buffer.from(value, 'hex').toString(kind)
+    const isCurrent = held.secret?.without === (rotate === 'never' ? NEVER_ROTATED : held.without)
+    if (held.secret && isCurrent && isInGroup(self, group))
+      values[name] = written(held.secret.value)
+    earlier.push(...held.earlier.map(written))
+  }
+  // The operator's own value replaces a generated one, and has the same audience.
+  for (const [name, sealed] of Object.entries(desired.roles.get(role)?.secrets ?? {})) {
+    const group = Object.hasOwn(specs, name) ? specs[name]?.group : undefined
+    if (isInGroup(self, group)) values[name] = open(sealed) ?? ''
+  }
+  return { values, earlier }
+}
+
+function usersOf({ desired, open }: LocalView) {
+  return (desired.users ?? []).map(({ password, groups, keys, ...user }) => ({
+    ...user,
+    ssh_keys: keys,
+    groups: groups.map((name) => ({ name, gid: gidFor(name) })),
+    password: (password && open(password)) ?? '',
+  }))
+}

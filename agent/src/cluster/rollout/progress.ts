@@ -1,0 +1,107 @@
+// How far this node has come with each role: the version it has applied, whether it is ready, and
+// which roles still wait for another.
+import type { Clock } from '../../shared/sys/clock.ts'
+import type { Progress } from '../client/requests.ts'
+import { brief, type RoleReport } from '../node/published.ts'
+import { Stored } from '../placement/stored.ts'
+import type { RoleWork } from '../reconciler/assignment.ts'
+import { Probe, type RunProbe } from './readiness.ts'
+import { REMOVAL } from './summary.ts'
+
+interface Entry extends Progress {
+  /** Some version has been applied here. */
+  readonly hasSucceeded: boolean
+}
+
+export interface ProgressPort {
+  readonly clock: Clock
+  readonly file: string
+  readonly probe: RunProbe
+  readonly onChange: () => void
+}
+
+export class NodeProgress {
+  readonly #port: ProgressPort
+  readonly #entries: Stored<readonly (readonly [string, Entry])[]>
+  readonly #probes = new Map<string, { readonly version: string; readonly probe: Probe }>()
+
+  constructor(port: ProgressPort) {
+    this.#port = port
+    this.#entries = new Stored(port.file, [])
+  }
+
+  of(role: string): Entry | undefined {
+    return this.#entries.value.find(([name]) => name === role)?.[1]
+  }
+
+  /** The roles that have run here. */
+  roles(): string[] {
+    return this.#entries.value.map(([name]) => name)
+  }
+
+  /** From a run. A routine check of the same version changes nothing until it has a result. */
+  take(role: string, { message, ...progress }: Progress): void {
+    const before = this.of(role)
+    if (progress.state === 'applying' && before?.version === progress.version) return
+    if (progress.state === 'ok' && progress.version === REMOVAL) return this.forget(role)
+    const hasSucceeded = progress.state === 'ok' || before?.hasSucceeded === true
+    const said = message === undefined ? {} : { message: brief(message) }
+    this.#set(role, { ...progress, ...said, hasSucceeded })
+    if (progress.state === 'ok') this.#probes.get(role)?.probe.start()
+  }
+
+  forget(role: string): void {
+    this.#set(role, undefined)
+  }
+
+  #set(role: string, entry: Entry | undefined): void {
+    const others = this.#entries.value.filter(([name]) => name !== role)
+    const all = entry === undefined ? others : [...others, [role, entry] as const]
+    this.#entries.set(all.toSorted(([a], [b]) => (a < b ? -1 : 1)))
+    this.#port.onChange()
+  }
+
+  /**
+   * Whether a role that comes `after` this one may go ahead. A failure holds it back only on a node
+   * where this one has never worked: one bad entry must not freeze a running service.
+   */
+  allowsNext({ role, version, pausedUntilMs }: RoleWork): boolean {
+    const entry = this.of(role)
+    if (entry?.hasSucceeded !== true) return false
+    return pausedUntilMs !== undefined || (entry.version === version && entry.state !== 'applying')
+  }
+
+  /** Probes the roles that are applied here and have a `ready` program, and no others. */
+  watch(works: readonly RoleWork[]): void {
+    const { clock, probe: run, onChange } = this.#port
+    const applied = works.filter(({ role, version }) => {
+      const entry = this.of(role)
+      return entry?.state === 'ok' && entry.version === version
+    })
+    for (const [role, { version, probe }] of this.#probes) {
+      if (applied.some((work) => work.role === role && work.version === version)) continue
+      probe.stop()
+      this.#probes.delete(role)
+    }
+    for (const { role, version = '', service: { ready } = {} } of applied) {
+      if (ready === undefined || this.#probes.has(role)) continue
+      const probe = new Probe(clock, () => run(role, ready), onChange)
+      this.#probes.set(role, { version, probe })
+      probe.start()
+    }
+  }
+
+  report(role: string, work: RoleWork | undefined): RoleReport {
+    const entry = this.of(role)
+    if (entry === undefined) return {}
+    const { version, state, message } = entry
+    if (state !== 'ok') return { version, state, ...(message === undefined ? {} : { message }) }
+    const isProbed = work?.service?.ready !== undefined
+    const readiness = isProbed ? this.#probes.get(role)?.probe.readiness : { isReady: true }
+    return { version, state, ...readiness }
+  }
+
+  close(): void {
+    this.watch([])
+  }
+}

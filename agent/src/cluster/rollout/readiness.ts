@@ -1,0 +1,85 @@
+// Runs a role's `ready` program on this node: often until it succeeds, then once a minute.
+import type { Clock } from '../../shared/sys/clock.ts'
+import { runProgram } from '../../shared/sys/process.ts'
+import { brief, type RoleReport } from '../node/published.ts'
+import { newUnitName, QUIET } from '../node/transient-unit.ts'
+
+export type Readiness = Pick<RoleReport, 'isReady' | 'isOverdue' | 'message'>
+
+/** Runs the program; resolves to undefined when it succeeds, and else to the reason. */
+export type RunProbe = (role: string, program: string) => Promise<string | undefined>
+
+const FIRST_MS = 1000
+const FAILING_MOST_MS = 10_000
+const READY_MS = 60_000
+/** A service may take this long to start, or to follow a new leader. */
+const OVERDUE_MS = 90_000
+const LIMIT_S = 20
+
+export class Probe {
+  readonly #clock: Clock
+  readonly #run: () => Promise<string | undefined>
+  readonly #onChange: () => void
+  #readiness: Readiness = {}
+  #failingSinceMs: number | undefined
+  #delayMs = FIRST_MS
+  #turn = 0
+  #cancel: () => void = () => undefined
+
+  constructor(clock: Clock, run: () => Promise<string | undefined>, onChange: () => void) {
+    this.#clock = clock
+    this.#run = run
+    this.#onChange = onChange
+  }
+
+  get readiness(): Readiness {
+    return this.#readiness
+  }
+
+  /** Probes now, in place of what was under way or due. */
+  start(): void {
+    this.stop()
+    this.#delayMs = FIRST_MS
+    // A run has just ended, which may have fixed it; one that is overdue stays so until it is
+    // ready.
+    if (this.#readiness.isOverdue !== true) this.#failingSinceMs = undefined
+    void this.#probe(this.#turn)
+  }
+
+  stop(): void {
+    this.#turn++
+    this.#cancel()
+  }
+
+  async #probe(turn: number): Promise<void> {
+    const failure = await this.#run().catch((error: unknown) => String(error))
+    if (turn !== this.#turn) return
+    const nowMs = this.#clock.now()
+    this.#failingSinceMs = failure === undefined ? undefined : (this.#failingSinceMs ?? nowMs)
+    const isOverdue = nowMs - (this.#failingSinceMs ?? nowMs) >= OVERDUE_MS
+    this.#readiness =
+      failure === undefined
+        ? { isReady: true }
+        : { isReady: false, message: brief(failure), ...(isOverdue ? { isOverdue } : {}) }
+    const delayMs = failure === undefined ? READY_MS : this.#delayMs
+    this.#delayMs = failure === undefined ? FIRST_MS : Math.min(1.5 * delayMs, FAILING_MOST_MS)
+    this.#cancel = this.#clock.after(delayMs, () => void this.#probe(turn))
+    this.#onChange()
+  }
+}
+
+/** As a unit of its own, since the agent has no privileges. */
+export const probeByUnit: RunProbe = async (role, program) => {
+  const unit = `--unit=${newUnitName(`cluster-os-ready-${role}`)}`
+  const flags = ['--quiet', '--collect', '--wait', '--pipe', unit, ...QUIET]
+  // A probe that fails is an answer, not a failed unit for the journal.
+  // systemd makes $ of $$.
+  const script = `timeout -k 1 ${LIMIT_S} "$$0" 2>&1; printf '\\n%s' $$?`
+  const argv = ['systemd-run', ...flags, '/bin/sh', '-c', script, program] as const
+  const { stdout, stderr } = await runProgram(argv, { timeoutMs: 3 * LIMIT_S * 1000 })
+  const lines = stdout.split('\n').filter((line) => line.trim() !== '')
+  const code = lines.pop()
+  if (code === '0') return undefined
+  if (code === '124') return `no answer in ${LIMIT_S} s`
+  return lines.at(-1) ?? (code === undefined ? stderr : `exit code ${code}`)
+}

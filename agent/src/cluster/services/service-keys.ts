@@ -1,0 +1,69 @@
+// What a role needs beyond its playbook to carry a service. Built-in roles and a site's own roles
+// state it with the same keys of role.yml: docs/cluster/services.md.
+
+export interface SecretSpec {
+  /** Only members of this group get it. */
+  readonly group?: string
+  /** How its 32 random bytes are written. */
+  readonly kind: 'hex' | 'base64'
+  readonly rotate: 'on-revoke' | 'never'
+}
+
+export interface LeaderSpec {
+  /** systemd units that run on the leader alone. */
+  readonly units: readonly string[]
+  /** Only members of this group may lead. */
+  readonly group?: string
+  readonly failoverAfterMs: number
+  /** The role has a mesh address that follows the leader. */
+  readonly hasAddress: boolean
+  /** Folders that are copied to the standbys. */
+  readonly state: readonly string[]
+  /** A program that succeeds while the leader's service answers. */
+  readonly ready?: string
+  /** Listed among the leader's node roles. */
+  readonly nodeRole?: string
+}
+
+/** Paths of programs are relative in role.yml, and absolute once the agent has resolved them. */
+export interface ServiceSpec {
+  /** Roles that a node applies first. */
+  readonly after: readonly string[]
+  readonly leader?: LeaderSpec
+  readonly secrets: Readonly<Record<string, SecretSpec>>
+  /** A program that succeeds when this node's part works. */
+  readonly ready?: string
+  /** A program that returns when this node has no more work. */
+  readonly drain?: string
+  /** A playbook that runs when the role is switched off. */
+  readonly remove?: string
+  /** Listed among the node roles of each member that runs the role. */
+  readonly nodeRole?: string
+  /** The playbook gets the users of the configuration. */
+  readonly hasUsers: boolean
+}
+
+export const SECRET_NAME = /^[a-z][a-z0-9_]{0,31}$/
+export const GROUP_NAME = /^[a-z][A-Za-z0-9_]{0,132}$/
+
+export const FAILOVER_AFTER = 'a time from 5s to 60m'
+export const DEFAULT_FAILOVER_MS = 30_000
+
+/** Milliseconds of `10s` or `2m`; undefined for anything that is not FAILOVER_AFTER. */
+export function failoverAfterMs(text: string): number | undefined {
+  const ms = durationMs(text) ?? 0
+  return ms >= 5000 && ms <= 3_600_000 ? ms : undefined
+}
+
+/** Milliseconds of `10s`, `2m` or `1h`. */
+export function durationMs(text: string): number | undefined {
+  const [, count, unit = ''] = /^(\d{1,6})([smh])$/.exec(text) ?? []
+  return count === undefined ? undefined : Number(count) * 1000 * 60 ** 'smh'.indexOf(unit)
+}
+
+/** The files of the role that the keys name; `isProgram`: it must be executable. */
+export function filesOfService(spec: ServiceSpec): { path: string; isProgram: boolean }[] {
+  const programs = [spec.ready, spec.drain, spec.leader?.ready].filter((path) => path !== undefined)
+  const playbooks = spec.remove === undefined ? [] : [{ path: spec.remove, isProgram: false }]
+  return [...programs.map((path) => ({ path, isProgram: true })), ...playbooks]
+}

@@ -1,0 +1,70 @@
+// The services of `make up`: which are on, the lab's user, and the selftest that ends it. All of it
+// goes through the commands that an operator uses.
+import { spawnSync } from 'node:child_process'
+import type { Status } from '../agent/src/cluster/agent/control/server.ts'
+import { parseDesired } from '../agent/src/cluster/config/document.ts'
+import { withValue } from '../agent/src/cluster/config/edit.ts'
+import { SERVICES } from '../agent/src/cluster/services/builtin-roles.ts'
+import { ClusterError } from '../agent/src/shared/errors.ts'
+import { $ } from './command.ts'
+import type { NodeDescription } from './node.ts'
+import { say } from './say.ts'
+
+export const LAB_USER = 'demo'
+const CONVERGED_WITHIN = '20m'
+
+/** The value of SERVICES. */
+export function servicesOf(text: string): readonly string[] {
+  if (text === 'all' || text === 'none') return text === 'all' ? SERVICES : []
+  const names = text.split(',')
+  if (names.every((name) => SERVICES.includes(name))) return names
+  throw new ClusterError('USAGE', `SERVICES=${text} is not known`, {
+    hint: `all, none, or some of ${SERVICES.join(',')}`,
+  })
+}
+
+/**
+ * Switches services on or off where the cluster differs, and adds the user. `signing`: its flags.
+ */
+export async function configureServices(
+  { container }: NodeDescription,
+  services: readonly string[],
+  signing: readonly string[],
+): Promise<void> {
+  const call = async (words: readonly string[], input = ''): Promise<string> =>
+    (await $({ input })`docker exec -i ${container} cluster-os ${words}`).stdout
+  const { services: running = [] } = JSON.parse(await call(['status', '--json'])) as Status
+  const before = await call(['config', 'show'])
+  let text = before
+  for (const name of SERVICES) {
+    const isOn = running.some(({ role, isOff }) => role === name && isOff !== true)
+    if (isOn === services.includes(name)) continue
+    say(`switching ${name} ${isOn ? 'off' : 'on'}`)
+    text = withValue(text, ['roles', name, 'state'], isOn ? 'off' : 'on')
+  }
+  const hasUser = parseDesired(text, 'the lab').users?.some(({ name }) => name === LAB_USER)
+  if (services.includes('users') && hasUser !== true) {
+    say(`adding the user ${LAB_USER}`)
+    text = withValue(text, ['users', LAB_USER], '{}')
+  }
+  if (text === before) return
+  await $({ input: text })`docker exec -i ${container} sh -c ${'cat > /root/cluster.yml'}`
+  await call(['config', 'apply', '/root/cluster.yml', ...signing])
+}
+
+/** Returns its exit code. */
+export function runSelftest(
+  node: NodeDescription,
+  services: readonly string[],
+  count: number,
+): number {
+  const command = ['cluster-os', 'selftest', '--wait', '--timeout', CONVERGED_WITHIN]
+  console.log(`\n${node.name}# ${command.join(' ')}`)
+  const { status } = spawnSync('docker', ['exec', node.container, ...command], { stdio: 'inherit' })
+  if (status !== 0) return status ?? 1
+  const user = services.includes('users') ? [`su - ${LAB_USER}`] : []
+  const jobs = services.includes('slurm') ? ['sinfo', `srun -N${count} hostname`] : []
+  const next = ['make shell', 'cluster-os status', ...user, ...jobs]
+  console.log(`\nTry next:\n${next.map((line) => `    ${line}`).join('\n')}`)
+  return 0
+}

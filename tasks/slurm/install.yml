@@ -1,0 +1,104 @@
+- name: Check that the inventory names a controller
+  assert:
+    that: slurm_controller != ''
+    fail_msg: no host is the controller; put one into the group slurm_controller
+    quiet: true
+  when: not slurm_is_cluster
+
+# MPI tells machines apart by hostname, and fresh installations all have the same.
+- name: Take the node's unique name as the hostname
+  shell: | # noqa risky-shell-pipe
+    set -e
+    name={{ inventory_hostname | quote }}
+    case $name in
+      "$(hostname -s | tr '[:upper:]' '[:lower:]')"-??????) hostname "$name"; echo "$name" | tee /etc/hostname ;;
+    esac
+  register: slurm_renamed
+  changed_when: slurm_renamed.stdout != ''
+  when: slurm_is_cluster and inventory_hostname is match('.*-[0-9a-f]{6}$')
+
+- name: Read the hardware
+  shell: |
+    gpus=$(for device in /dev/nvidia[0-9]* $(test ! -e /dev/kfd || echo /dev/dri/renderD*); do
+      test ! -c "$device" || printf '"%s",' "$device"
+    done)
+    container=false cgroups=false
+    if systemd-detect-virt --quiet --container; then container=true
+    elif grep -qsw memory /sys/fs/cgroup/cgroup.controllers; then cgroups=true; fi
+    printf '{"hostname": "%s", "cpus": "%s", "memory_mb": "%s", "gpus": [%s], "container": %s, "cgroups": %s}' \
+      "$(hostname -s | tr -c 'A-Za-z0-9\n-' '?')" "$(nproc --all)" \
+      "$(awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo)" "${gpus%,}" $container $cgroups
+  register: slurm_probe
+  check_mode: false
+  changed_when: false
+
+- name: Check the values that go into the configuration
+  assert:
+    that: item.value | string is match(item.pattern)
+    fail_msg: >-
+      {{ inventory_hostname | to_json }} is left out of SLURM: {{ item.name }} cannot be
+      {{ item.value | string | truncate(80) | to_json }}
+    quiet: true
+  loop: "{{ slurm_checks }}"
+  loop_control:
+    label: "{{ item.name }}"
+
+- name: Find the packages that are missing
+  shell: | # noqa risky-shell-pipe
+    for name in {{ slurm_packages | join(' ') }}; do
+      dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed' || echo "$name"
+    done
+  register: slurm_missing
+  check_mode: false
+  changed_when: false
+
+- name: Fetch the package lists
+  apt: {update_cache: true, lock_timeout: 900}
+  when: slurm_missing.stdout != ''
+
+- name: Find SLURM's version
+  shell: | # noqa risky-shell-pipe
+    dpkg-query -W -f '${Version}' slurmd 2>/dev/null | grep . ||
+      LC_ALL=C apt-cache policy slurmd | sed -n 's/^ *Candidate: //p'
+  register: slurm_available
+  check_mode: false
+  changed_when: false
+
+# A check on a machine without package lists cannot know the version.
+- name: Check SLURM's version
+  assert:
+    that: slurm_version is version(slurm_releases[0].since, '>=')
+    fail_msg: >-
+      this role needs SLURM {{ slurm_releases[0].since }} or later, as in Debian 13 and Ubuntu 24.04;
+      this machine's archive has {{ slurm_version if slurm_version != '0' else 'none' }}
+    quiet: true
+  when: slurm_version != '0' or not ansible_check_mode
+
+- name: Create the folders
+  file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
+  loop:
+    - /etc/slurm
+    - /etc/systemd/system/slurmctld.service.d
+    - /etc/systemd/system/slurmd.service.d
+
+# Before the packages, which would start both daemons without a configuration.
+- name: Configure the controller's unit
+  template:
+    src: slurmctld.service.j2
+    dest: /etc/systemd/system/slurmctld.service.d/cluster-os.conf
+    mode: '0644'
+  notify: Reload systemd
+
+- name: Configure the worker's unit
+  template:
+    src: slurmd.service.j2
+    dest: /etc/systemd/system/slurmd.service.d/cluster-os.conf
+    mode: '0644'
+  notify: [Reload systemd, Restart slurmd]
+
+- name: Install SLURM, munge and Open MPI
+  apt:
+    name: "{{ slurm_packages }}"
+    install_recommends: false
+    lock_timeout: 900
+  when: slurm_missing.stdout != ''

@@ -1,0 +1,36 @@
+- name: Apply the changes to running daemons
+  meta: flush_handlers
+
+- name: Run munge
+  systemd: {name: munge.service, state: started, enabled: true}
+
+- name: Run chrony
+  systemd: {name: chrony.service, state: started, enabled: true}
+  when: "'chrony' in slurm_packages and not slurm_host.container"
+
+- name: Run slurmctld on the controller alone
+  systemd:
+    name: slurmctld.service
+    state: "{{ 'started' if slurm_is_controller else 'stopped' }}"
+    enabled: "{{ slurm_is_controller }}"
+  when: not slurm_is_cluster
+
+# The agent starts it. Not by the systemd module, which would have its starts watched as drift.
+- name: Keep slurmctld from starting at boot
+  file: {path: /etc/systemd/system/multi-user.target.wants/slurmctld.service, state: absent}
+  when: slurm_is_cluster
+
+- name: Drain or remove the nodes that are absent
+  command: /usr/local/sbin/cluster-os-slurm controller-sync
+  register: slurm_synced
+  changed_when: slurm_synced.stdout != ''
+  when: slurm_is_cluster and slurm_is_controller and slurm_is_up
+
+- name: Start slurmd at boot
+  systemd: {name: slurmd.service, enabled: true}
+
+- name: Run slurmd, registered as this node is now
+  command: /usr/local/sbin/cluster-os-slurm node-sync
+  register: slurm_registered
+  changed_when: slurm_registered.stdout != ''
+  when: slurm_is_up

@@ -1,0 +1,80 @@
+# The configuration's vars, or the inventory, may set:
+#
+#   slurm_mpi_network     mesh (default), lan, or a network such as 192.168.1.0/24
+#   slurm_memory_per_cpu  MiB for a job that asks for no memory (default: 512)
+#   slurm_reserved_mb     MiB of each node that jobs do not get (default: 5 %, at least 256)
+#   slurm_max_nodes       the most nodes that can register (default: 1024)
+#   slurm_settings        more lines for slurm.conf, as a mapping; it overrides ours
+#   slurm_chrony          false leaves the clock alone (default: true)
+#
+# By hand also:
+#
+#   slurm_controller_address   where nodes reach the controller (default: its ansible_host)
+#   slurm_partitions           inventory groups that become partitions (default: none)
+#   slurm_munge_key            at least 32 characters (default: the controller's own key)
+slurm_is_cluster: "{{ cluster_os_leader is defined }}"
+slurm_controller: "{{ cluster_os_leader if slurm_is_cluster else groups['slurm_controller'] | default([]) | first | default('') }}"
+slurm_is_controller: "{{ inventory_hostname == slurm_controller }}"
+slurm_is_up: "{{ cluster_os_leader_ready | default(true) }}"
+slurm_address: >-
+  {{ cluster_os_address if slurm_is_cluster else slurm_controller_address
+     | default(hostvars[slurm_controller].ansible_host | default(slurm_controller)) }}
+
+slurm_packages: >-
+  {{ ['munge', 'slurmctld', 'slurmd', 'slurm-client', 'openmpi-bin', 'python3-mpi4py']
+     + (['chrony'] if slurm_chrony | default(true) | bool else []) }}
+
+# What differs between releases. A newer release takes the last row.
+slurm_releases:
+  - {since: '23.11', no_cgroups: autodetect} # Ubuntu 24.04
+  - {since: '24.05', no_cgroups: disabled} # Debian 13 has 24.11
+slurm_version: "{{ slurm_available.stdout | regex_search('[0-9]+[.][0-9]+') | default('0', true) }}"
+slurm_release: "{{ slurm_releases | selectattr('since', 'version', slurm_version, '<=') | list | last | default(slurm_releases[-1]) }}"
+
+# What the host says about itself: tasks/slurm/install.yml checks each value before it is used.
+slurm_host: "{{ slurm_probe.stdout | from_json }}"
+slurm_memory_mb: "{{ slurm_host.memory_mb | int - slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
+slurm_groups: "{{ cluster_os_groups | list | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
+slurm_features: "{{ (group_names | select('in', slurm_groups) | list + group_names | select('match', 'label_') | list) | unique | sort }}"
+slurm_node_conf: >-
+  RealMemory={{ slurm_memory_mb }}{{ ' Gres=gpu:' ~ slurm_host.gpus | length if slurm_host.gpus else ''
+  }}{{ ' Feature=' ~ slurm_features | join(',') if slurm_features else '' }}
+
+# `\Z`, because `$` also matches before a last newline.
+slurm_checks:
+  - {name: the node's name, value: "{{ inventory_hostname }}", pattern: '(?!(all|default)\Z)[A-Za-z0-9][A-Za-z0-9.-]{0,62}\Z'}
+  - {name: the hostname, value: "{{ slurm_host.hostname }}", pattern: '[A-Za-z0-9][A-Za-z0-9-]{0,62}\Z'}
+  - {name: the memory for jobs in MiB, value: "{{ slurm_memory_mb }}", pattern: '[1-9][0-9]{1,7}\Z'}
+  - {name: the number of CPUs, value: "{{ slurm_host.cpus }}", pattern: '[1-9][0-9]{0,3}\Z'}
+  - {name: the GPU devices, value: "{{ slurm_host.gpus | join(' ') }}", pattern: '(/dev/(nvidia|dri/renderD)[0-9]{1,3} ?){0,64}\Z'}
+  - {name: the groups, value: "{{ (slurm_features + slurm_groups) | join(' ') }}", pattern: '[A-Za-z0-9_ ]*\Z'}
+  - {name: the controller's address, value: "{{ slurm_address }}", pattern: '[A-Za-z0-9][A-Za-z0-9.-]{0,252}\Z'}
+  - {name: slurm_mpi_network, value: "{{ slurm_mpi_network | default('mesh') }}", pattern: '(mesh|lan|[0-9.]{7,15}/[0-9]{1,2})\Z'}
+  - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
+
+slurm_conf: "{{ slurm_defaults | combine(slurm_settings | default({})) }}"
+slurm_defaults:
+  ClusterName: cluster
+  SlurmUser: slurm
+  SlurmctldParameters: enable_configless
+  StateSaveLocation: /var/lib/slurm/slurmctld
+  SlurmdSpoolDir: /var/lib/slurm/slurmd
+  SlurmctldPidFile: /run/slurmctld/slurmctld.pid
+  SlurmdPidFile: /run/slurm/slurmd.pid
+  # Each node's copy names the node itself as SlurmctldHost.
+  DebugFlags: NO_CONF_HASH
+  SelectType: select/cons_tres
+  SelectTypeParameters: CR_Core_Memory
+  DefMemPerCPU: "{{ slurm_memory_per_cpu | default(512) }}"
+  MaxNodeCount: "{{ slurm_max_nodes | default(1024) }}"
+  GresTypes: gpu
+  MpiDefault: pmix
+  TaskProlog: /etc/slurm/task-prolog
+  PropagateResourceLimitsExcept: MEMLOCK
+  ReturnToService: 2
+  SlurmdTimeout: 60
+  # Commands wait this long for a controller, which covers a failover.
+  MessageTimeout: 30
+  SchedulerParameters: batch_sched_delay=0,sched_min_interval=20000,bf_interval=5
+  JobCompType: jobcomp/filetxt
+  JobCompLoc: /var/lib/slurm/slurmctld/history

@@ -1,0 +1,122 @@
+// A lab with agents, and what the tests of services ask of it.
+import assert from 'node:assert/strict'
+import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
+import type { ServiceStatus } from '../../agent/src/cluster/rollout/summary.ts'
+import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
+import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
+import { put, until } from './agents.ts'
+import { Desired } from './desired.ts'
+import { type Started, startNodes, type TestNode } from './nodes.ts'
+
+/** Only ends a test that hangs. */
+export const CONVERGED_MS = 300_000
+
+export class Cluster {
+  readonly started: Started
+  readonly desired: Desired
+  /** Those with an agent that are up. */
+  up: TestNode[] = []
+  readonly #deb: string
+  readonly #seed: string
+
+  private constructor(started: Started, services: string, deb: string) {
+    this.started = started
+    this.#seed = new Operator(started.lab, 'operator', services).seed('nodes')
+    this.desired = new Desired(started)
+    this.#deb = deb
+  }
+
+  /** `count` machines, none of which has joined yet. */
+  static async start(count: number, services: string): Promise<Cluster> {
+    const deb = await ensurePackage()
+    const base = services === 'none' ? DEFAULT_BASE : SERVICES_BASE
+    return new Cluster(await startNodes(count, { base }), services, deb)
+  }
+
+  get first(): TestNode {
+    assert.ok(this.up[0])
+    return this.up[0]
+  }
+
+  async join(...nodes: readonly TestNode[]): Promise<void> {
+    await Promise.all(
+      nodes.map((node) => installAgent(node.container, this.#deb, this.#seed, true)),
+    )
+    this.up.push(...nodes)
+  }
+
+  async kill(node: TestNode): Promise<void> {
+    await node.kill()
+    this.lose(node)
+  }
+
+  lose(node: TestNode): void {
+    this.up = this.up.filter((each) => each !== node)
+  }
+
+  async restart(...nodes: readonly TestNode[]): Promise<void> {
+    await Promise.all(nodes.map((node) => node.start()))
+    this.up.push(...nodes)
+  }
+
+  async revoke(id: string): Promise<void> {
+    await put(this.first, this.desired.operator.revoke(['revoke', id]), '/root/revoked')
+    await this.first.read('cluster-os statement add /root/revoked')
+  }
+
+  /** Waits until a role is ready on all nodes that are up, and `also` holds for it. */
+  async ready(
+    role: string,
+    also: (service: ServiceStatus) => boolean = () => true,
+  ): Promise<ServiceStatus> {
+    const isReady = (service: ServiceStatus): boolean =>
+      service.health === 'ok' && service.ready === this.up.length && also(service)
+    return this.untilService(role, isReady)
+  }
+
+  async untilService(
+    role: string,
+    holds: (service: ServiceStatus) => boolean,
+  ): Promise<ServiceStatus> {
+    let service: ServiceStatus | undefined
+    const look = async (): Promise<boolean> => {
+      service = (await statusOn(this.first))?.services?.find((each) => each.role === role)
+      return service !== undefined && holds(service)
+    }
+    await untilSlowly(`the role ${role}`, look, async () => JSON.stringify(service))
+    assert.ok(service)
+    return service
+  }
+
+  async leaderOf(role: string): Promise<TestNode> {
+    const { leader } = await this.ready(role)
+    const found = this.up.find(({ name }) => name === leader)
+    assert.ok(found, `the leader of ${role} is ${leader}`)
+    return found
+  }
+
+  /** The names of the nodes that are up and run a unit. */
+  async running(unit: string, nodes = this.up): Promise<string[]> {
+    const asked = await Promise.all(nodes.map((node) => node.sh(`systemctl -q is-active ${unit}`)))
+    return nodes.filter((_, at) => asked[at]?.exitCode === 0).map(({ name }) => name)
+  }
+}
+
+/** Straight from the socket: the command line takes ten times as long to start. */
+export async function statusOn(node: TestNode): Promise<Status | undefined> {
+  const ask = `socket(S, 1, 1, 0); connect(S, pack "Sa*", 1, "/run/cluster-os/agent.sock") or exit 1;
+    alarm 10; syswrite S, qq({"ask":"status"}\\n); print <S>`
+  const { exitCode, stdout } = await node.sh(`perl -e '${ask}'`)
+  return exitCode === 0 && stdout !== '' ? (JSON.parse(stdout) as Status) : undefined
+}
+
+/** Looks twice a second, which leaves the processors to what is waited for. */
+export function untilSlowly(
+  what: string,
+  condition: () => Promise<boolean>,
+  state?: () => Promise<string>,
+): Promise<number> {
+  const look = async (): Promise<boolean> =>
+    (await condition()) || new Promise((resolve) => setTimeout(() => resolve(false), 400))
+  return until(what, CONVERGED_MS, look, state)
+}

@@ -1,0 +1,86 @@
+// SLURM jobs in a lab, as the user demo.
+import assert from 'node:assert/strict'
+import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
+import { untilThere } from './agents.ts'
+import { type Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import type { TestNode } from './nodes.ts'
+
+export const asDemo = (node: TestNode, script: string): Promise<string> =>
+  node.read(`cd /tmp && runuser -u demo -- sh -c ${quoteWord(script)}`)
+
+/** Each start of the job adds its id to /tmp/starts on its node. Gives the id. */
+export function submit(node: TestNode, script: string, options = ''): Promise<string> {
+  const wrapped = quoteWord(`echo $SLURM_JOB_ID >> /tmp/starts; ${script}`)
+  return asDemo(node, `sbatch --parsable --output /tmp/job-%j.out ${options} --wrap ${wrapped}`)
+}
+
+/** A script that runs until `release` is called with the same name. */
+export const heldBy = (name: string): string => `until test -e /tmp/${name}; do sleep 0.5; done`
+
+export async function release(nodes: readonly TestNode[], name: string): Promise<void> {
+  for (const node of nodes) await node.read(`touch /tmp/${name}`)
+}
+
+export function untilState(node: TestNode, id: string, state: string): Promise<void> {
+  const shown = `squeue --noheader --states all --jobs ${id} --format %T 2>&1`
+  return untilThere(node, CONVERGED_MS, `test "$(${shown})" = ${state}`)
+}
+
+/**
+ * Waits until the other nodes have a snapshot with everything that the controller knows by now.
+ * slurmctld saves within 5 s of a change, so one that is saved later than that has it.
+ */
+export async function untilReplicated(cluster: Cluster, leader: TestNode): Promise<void> {
+  await leader.read('sleep 6')
+  const saved = await leader.read('sha256sum < /var/lib/slurm/slurmctld/job_state')
+  const newest = '"$(ls -t /var/lib/cluster-os/state/services/slurm/*-*.tar.gz | head -n 1)"'
+  const held = (node: TestNode) =>
+    node.sh(`tar -xzOf ${newest} var/lib/slurm/slurmctld/job_state | sha256sum`)
+  await untilSlowly('the standbys have the queue', async () => {
+    const now = await leader.read('sha256sum < /var/lib/slurm/slurmctld/job_state')
+    const sums = await Promise.all(cluster.up.map(async (node) => (await held(node)).stdout.trim()))
+    return (
+      sums.filter((sum) => sum === saved || sum === now).length >= Math.min(3, cluster.up.length)
+    )
+  })
+}
+
+/** Each of the jobs has started exactly once on these nodes. */
+export async function assertStartedOnce(
+  nodes: readonly TestNode[],
+  ids: readonly string[],
+): Promise<void> {
+  const read = await Promise.all(nodes.map((node) => node.sh('cat /tmp/starts')))
+  const starts = read.flatMap(({ stdout }) => stdout.split('\n')).filter((id) => ids.includes(id))
+  assert.deepEqual(starts.toSorted(), ids.toSorted())
+}
+
+/**
+ * One job that runs away from the leader and four that wait for it, all known to the standbys.
+ * `name` releases the first.
+ */
+export async function fillQueue(
+  cluster: Cluster,
+  leader: TestNode,
+  name: string,
+): Promise<[string, ...string[]]> {
+  const worker = cluster.up.find((node) => node !== leader) ?? leader
+  const running = await submit(worker, `${heldBy(name)}; srun true`, `--nodelist ${worker.name}`)
+  const queued = []
+  for (let count = 0; count < 4; count++)
+    queued.push(await submit(worker, 'true', `--dependency afterok:${running}`))
+  await untilState(worker, running, 'RUNNING')
+  await untilReplicated(cluster, leader)
+  return [running, ...queued]
+}
+
+/** Releases the first, and waits until all have completed, each started once. */
+export async function finishQueue(
+  cluster: Cluster,
+  ids: readonly string[],
+  name: string,
+): Promise<void> {
+  await release(cluster.up, name)
+  for (const id of ids) await untilState(cluster.first, id, 'COMPLETED')
+  await assertStartedOnce(cluster.up, ids)
+}
