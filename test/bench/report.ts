@@ -98,19 +98,17 @@ function section(all: readonly Figures[]): string {
   const remarks = ROWS.flatMap(({ id, remark }) =>
     remark !== undefined && measured.has(id) ? [`- Row ${id}: ${remark}.`] : [],
   )
-  const sources = new Map<string, string[]>()
-  for (const { id, date, versions, machine: where } of all) {
-    const source = `${date}, ${where}; ${versions}`
-    sources.set(source, [...(sources.get(source) ?? []), id])
-  }
+  const setups = new Set(all.map(({ machine: where, versions }) => `${where}; ${versions}`))
   return [
     HEADING,
     '',
-    ...[...sources].map(([source, ids]) => `- ${source}: rows ${ids.join(', ')}`),
-    '- Whole processes, in turns on the same hosts; the median of as many runs as the table says.',
-    '- Hosts: debian12 containers with an sshd each; forks 50, host keys checked, root.',
-    '- Equal end state of every host after every run is the gate.',
-    '- CPU: all processes of the controller. Memory: its largest process; Ansible has one a host.',
+    `\`make bench\`, on ${[...setups].join(' and on ')}.`,
+    '',
+    '- The workloads A, B and E are `a.yml`, `b.yml` and `e.yml` in `test/bench`.',
+    '- The tools take turns on the same hosts. Times are medians, for the whole process.',
+    '- Hosts are Debian 12 containers with one sshd each; 50 forks, host keys checked, as root.',
+    '- A run counts only if every host ends in the same state.',
+    '- CPU covers all controller processes. Memory is the largest one; Ansible has one for each host.',
     ...remarks,
     '',
     tell(all).trimEnd(),

@@ -26,8 +26,8 @@ export interface Row {
   readonly goalSeconds?: number
 }
 
-const FAR = 'the round trip, by a relay on the controller that holds back both directions'
-const NO_ROLES = 'pyinfra has no roles of Ansible'
+const FAR = 'a relay on the controller adds the round-trip time'
+const NO_ROLES = 'pyinfra cannot run Ansible roles'
 
 export const ROWS: readonly Row[] = [
   { id: 'a', title: 'A converged, 1 host', playbook: 'a', on: { nodes: 1 }, goal: 3 },
@@ -61,9 +61,8 @@ export const ROWS: readonly Row[] = [
     playbook: 'a',
     on: { farMs: 50 },
     remark:
-      `${FAR}. Ours loses its lead there: a host without an agent is asked one question at a time, ` +
-      'the next task when the one before is answered, 48 round trips or 2.4 s of the 3.4 s; mitogen ' +
-      'waits about as long and adds its own 3 s of work, which distance does not change',
+      `${FAR}. A host without the package needs 48 sequential round trips, 2.4 s of the total. ` +
+      'Mitogen waits about as long, so the ratio shrinks',
     goal: 3,
   },
   {
@@ -134,8 +133,8 @@ export const ROWS: readonly Row[] = [
     maxRounds: 1,
     without: ['ansible, pipelined'],
     remark:
-      '50 sshds on one container, each with a port and a mount namespace of its own; ' +
-      'pipelined Ansible, a minute on 10 hosts, is left out',
+      '50 sshds in one container, each with its own port and mount namespace. ' +
+      'Pipelined Ansible is left out: it takes a minute for 10 hosts',
     goal: 3,
   },
   {
@@ -148,11 +147,9 @@ export const ROWS: readonly Row[] = [
     without: ['ansible, pipelined', 'pyinfra'],
     isBesideLogins: true,
     remark:
-      'as a50, with an executor in each of the 50 namespaces, all on the cores of the ' +
-      "controller. `ssh true` is 50 logins at once by OpenSSH's client that do nothing: we " +
-      'take twice their time, and so meet 3 s only while the machine is fast. The row is of ' +
-      'such an hour; 80 minutes later we took 4.22 s, the logins 2.14 and mitogen 142. ' +
-      'Later that day 3.76 s, the logins 1.60',
+      "as a50, with an executor in each namespace, all on the controller's cores. `ssh true` is " +
+      '50 parallel OpenSSH logins that do nothing, and we take about twice as long. The 3 s goal ' +
+      'is therefore **missed** when the machine is slow (up to 4.22 s)',
     goal: 3,
     goalSeconds: 3,
   },

@@ -165,9 +165,10 @@ const PAGE = join(ROOT, 'docs/development/benchmarks.md')
 const HEADING = '## Campaigns'
 const INTRO = `${HEADING}
 
-Long trials, by \`make campaign\`; a failure is told with the seed that repeats it.
-Members that share one table lack the repair by which the last of many deaths get around. So how
-soon half of a thousand are known to be gone is not measured: three hundred whole ones show it.
+\`make campaign\` runs these long trials; a failure prints the seed that reproduces it.
+
+- Members that share one table have no anti-entropy, so losing half the cluster is measured only with 300
+  full members.
 
 | campaign | tried | failures | seed | date |
 |---|---|---|---|---|

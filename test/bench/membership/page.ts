@@ -47,36 +47,29 @@ export function keep(found: Found): void {
 }
 
 function section(all: readonly Found[]): string {
-  const sources = new Map<string, string[]>()
-  for (const { id, date, versions, machine, rounds } of all) {
-    const times = `${rounds} ${rounds === 1 ? 'trial' : 'trials'}`
-    const source = `${date}, ${machine}; ${versions}; ${times} each`
-    sources.set(source, [...(sources.get(source) ?? []), id])
-  }
+  const setups = new Set(all.map(({ machine, versions }) => `${machine}; ${versions}`))
+  const trials = [...Map.groupBy(all, ({ rounds }) => rounds)].map(
+    ([rounds, rows]) => `${rounds} for ${rows.map(({ id }) => id).join(', ')}`,
+  )
   return [
     HEADING,
     '',
-    ...[...sources].map(([source, ids]) => `- ${source}: ${ids.join(', ')}`),
-    '- Processes with an address each in a network namespace; contenders in turns, the same script.',
-    '- Medians of the trials; all bytes count, headers, beacons and TCP too. Loss is of UDP alone.',
-    '- A change counts from when the first process says so; a crash from the kill.',
-    '- Agents that start together on two cores wait for the processor: until all know all each of ten',
-    '  takes 0.2 s of it, most of that for its own start, and each of a hundred 0.5 s.',
-    '- A hundred agents take half of a core while nothing happens, and wait for the two that there are when',
-    '  something does: news, which are 1,200 datagrams, and answers to probes come later than on machines of',
-    '  their own. Simulated, where nobody waits, 300 members know a change after 0.15 s.',
-    '- Half of a hundred killed is the slowest of 2,500 findings, and varies: 11.3, 18.4, 11.5 and 18.3 s in four',
-    '  runs, each ahead of serf; simulated 8 to 12 s. What holds up the slow ones is not known.',
-    '- Idle bytes of ten are at their goal, on either side of it: 224, 229 and 230.2 in three runs.',
-    '- Of those that start together the slowest trial is told: all are to be in time. They start as the',
-    '  package starts them where an agent has run before: Node has kept what it made of the program, and',
-    '  each has its identity and its papers.',
-    '  They wait for processors alone: on a machine that others use too some trials take a third longer than most.',
-    '- Memory: an empty process of Node has 42 MiB already; serf is written in Go.',
-    '- CPU, idle: 0.28 % is what an agent takes that is alone, for elections and to look at its machine;',
-    '  serf does neither.',
-    '- Strangers: what looks like ours but for its tag, at an agent and an empty handler of Node in turns.',
-    '  What both take of a core varies by a third with the speed of the machine; their ratio hardly does.',
+    `\`make bench SUITE=membership\`, on ${[...setups].join(' and on ')}.`,
+    '',
+    '- Each process has its own address in a network namespace. Both tools run the same script in turn.',
+    `- Figures are medians. Number of trials: ${trials.join('; ')}.`,
+    '- Bytes include headers, beacons and TCP. Loss applies to UDP only.',
+    '- A change is timed from when the first process reports it, and a crash from the kill.',
+    '- All processes share the cores. Joining costs each agent 0.2 s of CPU among 10 and 0.5 s among 100,',
+    '  and 100 idle agents use half a core, so the large rows are slower than separate machines would be.',
+    '- "Half killed" with 100 processes is the slowest of 2,500 detections. It varies from 11 to 18 s',
+    '  (8 to 12 s simulated); the cause of the slow cases is not known.',
+    '- Idle traffic with 10 processes varies around its goal, from 224 to just over 230 bytes a second.',
+    '- "Started together" is the slowest trial, with a warm compile cache and existing identities.',
+    '- An empty Node process uses 42 MiB; serf is written in Go.',
+    '- A lone agent uses 0.28 % of a core for elections and health checks, which serf does not have.',
+    "- Strangers' datagrams are well-formed but have a wrong authentication tag. Their CPU cost varies by",
+    '  a third with the speed of the machine; the ratio to an empty handler hardly does.',
     '',
     tell(all).trimEnd(),
     '',
