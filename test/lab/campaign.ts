@@ -167,8 +167,8 @@ const INTRO = `${HEADING}
 
 \`make campaign\` runs these long trials; a failure prints the seed that reproduces it.
 
-- Members that share one table have no anti-entropy, so losing half the cluster is measured only with 300
-  full members.
+- Members that share one table have no anti-entropy, so losing half the cluster is measured only
+  with 300 full members.
 
 | campaign | tried | failures | seed | date |
 |---|---|---|---|---|
