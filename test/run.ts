@@ -18,7 +18,15 @@ const PARALLEL = 2
 const UNIT_LIMIT_SECONDS = 900
 const LAB_LIMIT_SECONDS = 1800
 /** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
-const WAITING_LABS = ['coordinators', 'elections', 'gate', 'growth', 'membership', 'tunnels']
+const WAITING_LABS = [
+  'coordinators',
+  'elections',
+  'gate',
+  'growth',
+  'membership',
+  'services',
+  'tunnels',
+]
 const root = resolve(import.meta.dirname, '..')
 /** Halves the start time of a test file and of each program that it runs from source. */
 const COMPILE_CACHE = join(root, '.cache/compile')

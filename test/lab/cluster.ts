@@ -6,7 +6,7 @@ import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
 import { put, until } from './agents.ts'
 import { Desired } from './desired.ts'
-import { type Started, startNodes, type TestNode } from './nodes.ts'
+import { type NodesOptions, type Started, startNodes, type TestNode } from './nodes.ts'
 
 /** Only ends a test that hangs. */
 export const CONVERGED_MS = 300_000
@@ -27,10 +27,14 @@ export class Cluster {
   }
 
   /** `count` machines, none of which has joined yet. */
-  static async start(count: number, services: string): Promise<Cluster> {
+  static async start(
+    count: number,
+    services: string,
+    options: NodesOptions = {},
+  ): Promise<Cluster> {
     const deb = await ensurePackage()
     const base = services === 'none' ? DEFAULT_BASE : SERVICES_BASE
-    return new Cluster(await startNodes(count, { base }), services, deb)
+    return new Cluster(await startNodes(count, { base, ...options }), services, deb)
   }
 
   get first(): TestNode {

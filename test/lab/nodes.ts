@@ -41,6 +41,8 @@ export interface TestNode extends NodeDescription {
 
 export interface NodesOptions {
   readonly base?: string
+  /** A folder of this machine that every node has at /mnt/shared. */
+  readonly shared?: string
 }
 
 const living = new Set<readonly TestNode[]>()
@@ -87,7 +89,7 @@ export async function startNodes(count: number, options: NodesOptions = {}): Pro
   const started = await Promise.allSettled(
     descriptions.map(async (description) => {
       await makeIdentity(lab, description.name)
-      const container = await new NodeContainer(lab, description).start()
+      const container = await new NodeContainer(lab, description, options.shared).start()
       containers.push(container)
       await awaitRunning(description.container)
     }),
@@ -110,13 +112,14 @@ class NodeContainer extends GenericContainer {
   readonly #lab: Lab
   readonly #node: NodeDescription
 
-  constructor(lab: Lab, node: NodeDescription) {
+  constructor(lab: Lab, node: NodeDescription, shared?: string) {
     super(node.image)
     this.#lab = lab
     this.#node = node
     const { HostConfig, ...options } = node.options
     this.createOpts = { ...this.createOpts, ...options, name: node.container }
     this.hostConfig = { ...this.hostConfig, ...HostConfig }
+    if (shared !== undefined) this.hostConfig.Binds = [`${shared}:/mnt/shared`]
     this.networkMode = HostConfig?.NetworkMode ?? 'none'
   }
 

@@ -178,9 +178,10 @@ test('a clash with a local account is reported and overwrites nothing; removal k
 })
 
 test('the selftest fails when a service is broken', async () => {
-  await keeper.read('systemctl stop munge')
+  const library = '/usr/lib/python3/dist-packages/mpi4py'
+  await keeper.read(`mv ${library} ${library}.away`)
   const { exitCode, stdout } = await keeper.sh('cluster-os selftest')
-  await keeper.read('systemctl start munge')
+  await keeper.read(`mv ${library}.away ${library}`)
   assert.equal(exitCode, 1)
   assert.match(stdout, /^FAILED +MPI job /m)
 })

@@ -43,6 +43,31 @@ test('a coordinator that is not well hands over as soon as another is, and not b
   assert.ok(world.holds(other, 'mesh'))
 })
 
+test('a coordinator that is only late with a renewal keeps the role', () => {
+  const { world, nodes } = settled(5)
+  const [holder] = nodes
+  for (let stall = 0; stall < 10; stall++) {
+    // Just after a renewal, so that its own 2.4 s are over and the voters' 3 s are not.
+    const before = holder.election?.leaseUntilMs('mesh')
+    while (holder.election?.leaseUntilMs('mesh') === before) world.run(world.nowMs + 10)
+    world.freeze(holder)
+    world.run(world.nowMs + 2600)
+    world.thaw(holder)
+    world.run(world.nowMs + 5000)
+    assert.ok(world.holds(holder, 'mesh'), `after stall ${stall}`)
+  }
+})
+
+test('the preferred member is elected first, whatever its rank', () => {
+  const { world, nodes } = settled(5)
+  const [holder, , preferred] = nodes
+  const roles = ROLES.map((role) => ({ ...role, preferred: [preferred.id] }))
+  for (const node of world.nodes) world.input(node, { kind: 'roles', roles })
+  world.kill(holder)
+  world.run(world.nowMs + 8000)
+  assert.ok(world.holds(preferred, 'mesh'))
+})
+
 test('who is named takes a role at once, also when others vote than before', () => {
   for (const seed of [1, 3, 9]) {
     const world = new ElectionWorld({ seed, nodes: 5, network: QUIET })

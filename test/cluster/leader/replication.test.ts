@@ -1,0 +1,122 @@
+// A service's state reaches two standbys, and the next leader finds the newest or says why it
+// cannot. Real gates with an sshd each, on loopback.
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Replication } from '../../../agent/src/cluster/leader/replication.ts'
+import { answerState, Standby } from '../../../agent/src/cluster/leader/standby.ts'
+import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import { systemClock } from '../../../agent/src/shared/sys/clock.ts'
+import { suite } from '../../harness.ts'
+import { openRoom, type Room } from '../gate/gates.ts'
+
+const test = suite('cluster/leader/replication')
+
+interface Node {
+  readonly id: NodeId
+  readonly folder: string
+  readonly standby: Standby
+  readonly replication: Replication
+}
+
+const PLACES = [11, 12, 13, 14, 15]
+let room: Room
+let top: string
+let nodes: [Node, Node, Node, Node, Node]
+let down: Node[]
+let revoked: Node[]
+let term: number
+
+async function makeNode(place: number): Promise<Node> {
+  const { gate, member } = await room.gate(place, { judge: () => undefined })
+  const folder = join(top, String(place))
+  const standby = new Standby(folder)
+  answerState(
+    gate.calls,
+    () => standby,
+    () => undefined,
+  )
+  const present = (): NodeId[] => nodes.filter((node) => !down.includes(node)).map(({ id }) => id)
+  const replication = new Replication({
+    clock: systemClock,
+    self: member.id,
+    peers: gate.peers,
+    standby,
+    log: () => undefined,
+    token: () => ({ role: 'web', term, coordinator: member.id, certificate: '' }),
+    present,
+    candidates: present,
+    // Not the first two, so that the state and the voters can fail apart.
+    voters: () => nodes.slice(2).map(({ id }) => id),
+    isRevoked: (id) => revoked.some((node) => node.id === id),
+    nameOf: (id) => `node${nodes.findIndex((node) => node.id === id)}`,
+  })
+  return { id: member.id, folder, standby, replication }
+}
+
+/** As the guard does. */
+async function save({ folder, replication }: Node, content: string | Buffer): Promise<void> {
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(join(folder, 'taken'), content)
+  await replication.replicate()
+}
+
+async function takeOver(node: Node): Promise<string | undefined> {
+  term++
+  const file = await node.replication.prepare()
+  return file && readFileSync(file, 'utf8')
+}
+
+test.before.each(async () => {
+  top = mkdtempSync(join(tmpdir(), 'replication-'))
+  ;[down, revoked, term] = [[], [], 0]
+  room = await openRoom(...PLACES)
+  nodes = (await Promise.all(PLACES.map(makeNode))) as typeof nodes
+  assert.equal(await takeOver(nodes[0]), undefined)
+  await save(nodes[0], 'one')
+})
+
+test.after.each(async () => {
+  await room.close()
+  rmSync(top, { recursive: true })
+})
+
+test('a node without a copy fetches the newest, also one of several windows', async () => {
+  const large = 'two'.repeat(400_000)
+  await save(nodes[0], large)
+  assert.deepEqual(
+    nodes.map(({ standby }) => standby.snapshots.newest?.sequence),
+    [2, 2, 2, undefined, undefined],
+  )
+  assert.equal(nodes[0].replication.copies, 3)
+  assert.equal(await takeOver(nodes[0]), undefined)
+  down = [nodes[0]]
+  assert.equal(await takeOver(nodes[4]), large)
+})
+
+test('a damaged copy is passed over', async () => {
+  down = [nodes[0]]
+  const { snapshots } = nodes[1].standby
+  assert.ok(snapshots.newest)
+  writeFileSync(snapshots.pathOf(snapshots.newest), 'damaged')
+  assert.equal(await takeOver(nodes[1]), 'one')
+})
+
+test('a former standby does not start from its old copy while the holders are down', async () => {
+  down = [nodes[1]]
+  await save(nodes[0], 'two')
+  down = [nodes[0], nodes[2], nodes[3]]
+  await assert.rejects(takeOver(nodes[1]), /waiting for a majority of the voters/)
+  down = [nodes[0], nodes[2]]
+  assert.equal(await takeOver(nodes[1]), 'two')
+})
+
+test('with all holders down the leader waits, until they are revoked', async () => {
+  down = nodes.slice(0, 3)
+  await assert.rejects(takeOver(nodes[3]), /waiting for the state on node\d, node\d, node\d/)
+  revoked = down
+  assert.equal(await takeOver(nodes[3]), undefined)
+})
+
+test.run()

@@ -1,0 +1,90 @@
+// The settings of tasks/slurm for the release that no lab runs, and the refusal of values that must
+// not become configuration. The role's own variables and templates, rendered by the engine.
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { runLocal } from '../../engine/playbook/local.ts'
+import { suite } from '../../harness.ts'
+
+const test = suite('cluster/services/slurm')
+
+const read = (name: string): string =>
+  readFileSync(resolve(import.meta.dirname, '../../../tasks/slurm', name), 'utf8')
+
+const HOST = {
+  hostname: 'one',
+  cpus: '8',
+  memory_mb: '16000',
+  gpus: [],
+  container: false,
+  cgroups: true,
+}
+const TEMPLATES = ['slurm.conf.j2', 'node.conf.j2', 'node-cgroup.conf.j2', 'node.env.j2']
+const CHECK = /^- name: Check the values[^]*?\n\n/m.exec(read('install.yml'))?.[0] ?? ''
+
+/** Checks the host's values and renders the templates, as on a host that answered so. */
+async function render(version: string, host: object = {}, vars: object = {}) {
+  const files = {
+    'vars.yml': read('vars.yml'),
+    'check.yml': CHECK,
+    ...Object.fromEntries(TEMPLATES.map((name) => [name, read(name)])),
+  }
+  const own = {
+    cluster_os_leader: 'one',
+    cluster_os_address: '10.7.0.9',
+    cluster_os_groups: { all: [], big: [] },
+    slurm_available: { stdout: version },
+    slurm_probe: { stdout: ` ${JSON.stringify({ ...HOST, ...host })}` },
+    ...vars,
+  }
+  const show = TEMPLATES.map((name) => ({ debug: { msg: `{{ lookup('template', '${name}') }}` } }))
+  const tasks = [{ import_tasks: 'check.yml' }, ...show]
+  const { exitCode, stdout } = await runLocal({
+    files,
+    plays: [{ hosts: 'all', gather_facts: false, vars: own, vars_files: ['vars.yml'], tasks }],
+  })
+  return { exitCode, text: stdout }
+}
+
+test('a machine with cgroups confines its jobs, in every release', async () => {
+  for (const version of ['23.11.4-1.2ubuntu5', '24.11.5-4', '25.11.2-1']) {
+    const { exitCode, text } = await render(version)
+    assert.equal(exitCode, 0, text)
+    for (const line of [
+      'ProctrackType=proctrack/cgroup',
+      'ConstrainRAMSpace=yes',
+      'RealMemory=15200',
+      'PartitionName=big Nodes=set_big',
+    ]) {
+      assert.ok(text.includes(line), `${version}: ${line}`)
+    }
+  }
+})
+
+test('CgroupPlugin=disabled is written only for releases that have it', async () => {
+  assert.match(
+    (await render('23.11.4-1.2ubuntu5', { cgroups: false })).text,
+    /CgroupPlugin=autodetect/,
+  )
+  assert.match((await render('24.11.5-4', { cgroups: false })).text, /CgroupPlugin=disabled/)
+})
+
+for (const [host, vars] of [
+  [{ hostname: 'one\nProlog=/tmp/x' }, {}],
+  [{ hostname: 'one)\nInclude /etc/shadow' }, {}],
+  [{ cpus: '8 Prolog=/tmp/x' }, {}],
+  [{ cpus: '99999' }, {}],
+  [{ memory_mb: '99999999999' }, {}],
+  [{ memory_mb: '0' }, {}],
+  [{ gpus: ['/dev/nvidia0\nInclude /etc/shadow'] }, {}],
+  [{}, { slurm_settings: { MailProg: '/bin/true\nProlog=/tmp/x' } }],
+] as const) {
+  test(`left out, by name: ${JSON.stringify({ ...host, ...vars })}`, async () => {
+    const { exitCode, text } = await render('24.11.5-4', host, vars)
+    assert.equal(exitCode, 2)
+    assert.match(text, /is left out of SLURM/)
+    assert.doesNotMatch(text, /SlurmctldHost/)
+  })
+}
+
+test.run()

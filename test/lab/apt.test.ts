@@ -1,0 +1,69 @@
+// A run that is stopped does not kill apt, and an interrupted dpkg is repaired. A package of the
+// test's own, whose installation waits for a file.
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { ROOT } from '../../lab/site.ts'
+import { labSuite } from '../harness.ts'
+import { DEADLINE_MS, untilThere } from './agents.ts'
+import { clusterOs } from './engine.ts'
+import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+
+const test = labSuite('lab/apt', { costSeconds: 15, timeoutMs: LAB_LIMIT_MS })
+
+let started: Started
+let node: TestNode
+
+const install = (name: string): string[] => [
+  'exec',
+  'all',
+  '-i',
+  started.lab.inventory,
+  '-b',
+  '-m',
+  'apt',
+  '-a',
+  `deb=/srv/${name}.deb`,
+]
+const stateOf = (name: string): string => `dpkg-query -W -f '\${Status}' ${name}`
+
+async function build(name: string): Promise<void> {
+  await node.read(`set -e; cd /srv; mkdir -p ${name}/DEBIAN
+    printf 'Package: ${name}\\nVersion: 1\\nArchitecture: all\\nMaintainer: test\\nDescription: test\\n' > ${name}/DEBIAN/control
+    printf '#!/bin/sh\\necho >> /run/${name}.began\\nuntil test -e /run/${name}.go; do echo waiting; sleep 0.2; done\\n' > ${name}/DEBIAN/postinst
+    chmod 755 ${name}/DEBIAN/postinst; dpkg-deb --build ${name} >/dev/null`)
+}
+
+test.before(async () => {
+  started = await startNodes(1)
+  node = started.nodes[0] as TestNode
+  for (const name of ['slow', 'broken', 'next']) await build(name)
+})
+
+test.after(() => started.remove())
+
+test('apt goes on to its end when the run is stopped', async () => {
+  const run = spawn(process.execPath, [join(ROOT, 'agent/src/bin/cli.ts'), ...install('slow')], {
+    stdio: 'ignore',
+  })
+  await untilThere(node, DEADLINE_MS, 'test -e /run/slow.began')
+  run.kill('SIGTERM')
+  assert.deepEqual(await once(run, 'exit'), [143, null])
+  await node.read('touch /run/slow.go')
+  await untilThere(node, DEADLINE_MS, `${stateOf('slow')} | grep -q 'ok installed'`)
+  assert.equal(await node.read('wc -l < /run/slow.began'), '1')
+})
+
+test('a dpkg that was killed is repaired by the next installation', async () => {
+  await untilThere(node, DEADLINE_MS, '! pgrep -x apt-get')
+  await node.read(`setsid dpkg -i /srv/broken.deb >/dev/null 2>&1 &
+    until test -e /run/broken.began; do sleep 0.1; done; pkill -KILL -s $!; touch /run/broken.go /run/next.go`)
+  assert.match((await node.sh('apt-get install -y /srv/next.deb')).stderr, /dpkg was interrupted/)
+  const { exitCode, stdout } = await clusterOs(install('next'))
+  assert.equal(exitCode, 0, stdout)
+  for (const name of ['broken', 'next'])
+    assert.equal(await node.read(stateOf(name)), 'install ok installed')
+})
+
+test.run()
