@@ -10,6 +10,7 @@
 
 - name: Reconfigure SLURM
   shell: "! systemctl -q is-active slurmctld.service || scontrol reconfigure"
+  when: slurm_is_controller
 
 # Running jobs go on.
 - name: Restart slurmd
