@@ -169,20 +169,22 @@ async function put(container: string, text: string, path: string): Promise<void>
   await $({ input: text })`docker exec -i ${container} sh -c ${command}`
 }
 
-/** Nodes whose program is not that of the package. */
+const SHARED = 'usr/share/cluster-os/'
+
+/** Nodes whose program or playbooks are not those of the package. */
 export async function nodesWithout(
   deb: string,
   nodes: readonly NodeDescription[],
 ): Promise<NodeDescription[]> {
-  const wanted =
+  const program =
     await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ${PROGRAMS.map((name) => `./usr/lib/cluster-os/${name}`)} | sha256sum`
-  const digest = wanted.stdout.split(' ')[0]
+  const playbooks = await $`dpkg-deb --info ${deb} md5sums | grep ${SHARED}`
+  const wanted = `${program.stdout.split(' ')[0]}\n${playbooks.stdout}`
+  const script = `cluster-os version --digest; grep ${SHARED} /var/lib/dpkg/info/cluster-os.md5sums`
   const found = await Promise.all(
     nodes.map(async (node) => {
-      const asked = await $({
-        nothrow: true,
-      })`docker exec ${node.container} cluster-os version --digest`
-      return asked.stdout.trim() === digest ? [] : [node]
+      const asked = await $({ nothrow: true })`docker exec ${node.container} sh -c ${script}`
+      return asked.stdout === wanted ? [] : [node]
     }),
   )
   return found.flat()

@@ -50,6 +50,8 @@ export function isTarget(
 const isReporting = (member: MemberView): boolean =>
   isPresent(member) && (member.details === undefined || member.details.cluster !== undefined)
 
+const OTHER_PACKAGE = 'has another version of Cluster-OS'
+
 type Verdict = readonly [kind: 'ready' | 'pending' | 'failed', reason: string]
 
 /** `hasLeader`: the role has a ready leader, or needs none. Without it no node can be ready. */
@@ -93,9 +95,13 @@ export function summarize(work: RoleWork, placement: Placement): ServiceStatus {
   const leader = placement.leaders.get(role)
   const hasLeader = !isLed || leader?.claim.isReady === true
   const targets = members.filter((each) => isReporting(each) && isTarget(each, work, members))
-  const own = targets.map(
-    (each) => [each.name, verdictOf(reportOf(each, role), version, hasLeader)] as const,
-  )
+  const program = members.find(({ isSelf }) => isSelf)?.agentDigest
+  const own = targets.map((each): [string, Verdict] => {
+    const report = reportOf(each, role)
+    // Its rounds are refused until all nodes have the same package.
+    const isOther = report?.version !== version && ![undefined, each.agentDigest].includes(program)
+    return [each.name, isOther ? ['pending', OTHER_PACKAGE] : verdictOf(report, version, hasLeader)]
+  })
   const upToDate = targets
     .map((each) => reportOf(each, role))
     .filter((report) => report?.version === version && report?.state === 'ok').length
