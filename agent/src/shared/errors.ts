@@ -24,6 +24,8 @@ export type Where = Position | RunPlace
 export const ERROR_CODES = {
   USAGE: 1,
   FILE_UNREADABLE: 1,
+  ENCODING: 65,
+  LIMIT: 65,
   YAML_SYNTAX: 65,
   PLAYBOOK_SHAPE: 65,
   KEYWORD_UNKNOWN: 65,
@@ -110,4 +112,18 @@ export function withWhere(error: unknown, where: Where): unknown {
     where,
     cause: error.cause ?? error,
   })
+}
+
+/** Turns the errors of an exhausted stack or an oversized string into LIMIT; others pass. */
+export function asLimitError(error: unknown): unknown {
+  if (!(error instanceof Error) || error instanceof ClusterError) return error
+  const details = { hint: 'the limits are listed in docs/reference/limits.md', cause: error }
+  if (error.message.startsWith('Maximum call stack')) {
+    return new ClusterError('LIMIT', 'the input is nested too deeply', details)
+  }
+  const isTooLarge =
+    /^Invalid string length|^Cannot create a string longer|^Array buffer allocation failed/.test(
+      error.message,
+    )
+  return isTooLarge ? new ClusterError('LIMIT', 'a value is too large for memory', details) : error
 }
