@@ -1,16 +1,22 @@
 # The answers of ansible-core, which tests compare ours with, asked anew. Included by the Makefile.
-# It needs Debian's ansible; the modules are asked on a fresh node of the lab.
+# Ansible comes from PyPI into a virtual environment; the modules are asked on a fresh lab node.
 .PHONY: oracle oracle-modules
 
+ORACLE := $(CURDIR)/.cache/oracle
+WITH_ORACLE := PATH="$(ORACLE)/bin:$$PATH"
+
+$(ORACLE)/installed: test/oracle-requirements.txt
+	@python3 -m venv $(ORACLE) && $(ORACLE)/bin/pip install --quiet -r $< && touch $@
+
 # oracle: ask ansible-core again for all answers that tests keep; WORDS='a b' only some playbooks
-oracle: setup
-	@cd test/engine/playbook/oracle && python3 generate.py $(WORDS)
-	@$(if $(WORDS),:,/usr/bin/python3 test/engine/template/oracle/generate.py)
-	@$(if $(WORDS),:,/usr/bin/python3 test/engine/inventory/generate.py)
+oracle: setup $(ORACLE)/installed
+	@cd test/engine/playbook/oracle && $(WITH_ORACLE) python3 generate.py $(WORDS)
+	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/template/oracle/generate.py)
+	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/inventory/generate.py)
 	@$(if $(WORDS),:,$(MAKE) --no-print-directory oracle-modules)
 
 # oracle-modules: the answers about modules, on a fresh node
-oracle-modules:
+oracle-modules: $(ORACLE)/installed
 	@$(MAKE) --no-print-directory down up NODES=1
-	@/usr/bin/python3 test/engine/modules/oracle/generate.py .cache/lab/inventory.yml
+	@$(WITH_ORACLE) python3 test/engine/modules/oracle/generate.py .cache/lab/inventory.yml
 	@$(MAKE) --no-print-directory down

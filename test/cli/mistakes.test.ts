@@ -61,7 +61,17 @@ test('there are at least 100 kinds of mistakes', () => {
 for (const [index, entry] of cases.entries()) {
   test(`${entry.name} is told at its place`, async () => {
     const marked = place(entry, index)
-    const words = entry.argv ?? ['run', 'p.yml', '-i', 'h1,', '-c', 'local', '--output', 'json']
+    const words = entry.argv ?? [
+      'run',
+      'p.yml',
+      '-i',
+      'h1,',
+      '-c',
+      'local',
+      '--output',
+      'json',
+      '--strict',
+    ]
     const argv = words.map((word) =>
       Object.hasOwn(entry.files, word) ? join(folder, String(index), word) : word,
     )

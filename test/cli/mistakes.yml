@@ -52,9 +52,9 @@
   code: KEYWORD_UNKNOWN
   hint: "tasks"
 - name: a keyword that is not supported
-  files: { p.yml: "- hosts: all\n  ⟦debugger: always\n" }
+  files: { p.yml: "- hosts: all\n  ⟦vars_prompt: []\n" }
   code: KEYWORD_UNSUPPORTED
-  hint: "-v"
+  hint: "-e"
 - name: a strategy that there is none of
   files: { p.yml: "- hosts: all\n  strategy: ⟦fre\n" }
   code: PLAYBOOK_SHAPE
@@ -586,7 +586,7 @@
   code: TEMPLATE_SYNTAX
   hint: "."
 - name: braces within a condition
-  files: { p.yml: "- hosts: all\n  tasks:\n    - ping:\n      when: a == '⟦{{ b }}'\n" }
+  files: { p.yml: "- hosts: all\n  tasks:\n    - ping:\n      when: a == ⟦{{ b }}\n" }
   code: TEMPLATE_SYNTAX
   hint: "without braces"
 - name: a filter in a template file

@@ -5,7 +5,8 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { SETTINGS, withSettings } from '../../agent/src/cli/common/settings.ts'
+import { withSettings } from '../../agent/src/cli/common/settings.ts'
+import { SETTINGS } from '../../agent/src/cli/common/settings-table.ts'
 import type { CommandContext } from '../../agent/src/engine/api/context.ts'
 import type { Flags } from '../../agent/src/engine/api/run-flags.ts'
 import {

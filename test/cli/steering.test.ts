@@ -135,10 +135,10 @@ for (const [name, text] of Object.entries({
 }
 
 for (const [name, count] of [
-  ['Imported', 7],
-  ['In the role', 6],
-  ['r : In the role', 6],
-  ['Bring', 5],
+  ['Imported', 8],
+  ['In the role', 7],
+  ['r : In the role', 7],
+  ['Bring', 6],
 ] as const) {
   test(`--start-at-task finds ${name}, which is imported or an include`, async () => {
     const words = ['run', AROUND, '-i', 'h1,', '-c', 'local', '--start-at-task', name]

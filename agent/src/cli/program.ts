@@ -1,13 +1,16 @@
 // The command line: which commands there are, and how their words are read. cac parses; values are
 // kept from it as texts, because it makes numbers of what looks like one. Not here: the flags
 // (cli/common/options.ts) and what commands do (commands/).
+
 import { type CAC, cac } from 'cac'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { RunFlags } from '../engine/api/run.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
-import { ClusterError } from '../shared/errors.ts'
+import { escapeLine } from '../engine/output/escape.ts'
+import { asLimitError, ClusterError } from '../shared/errors.ts'
 import { fileKind } from '../shared/sys/files.ts'
 import { nearest } from '../shared/value/did-you-mean.ts'
+import { withWarnings } from '../shared/warnings.ts'
 import { addAgentRows, addOperatorRows } from './cluster-commands.ts'
 import { respelt } from './common/ansible-flags.ts'
 import { withClusterAccess } from './common/cluster-access.ts'
@@ -61,7 +64,7 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
   } catch (error) {
     throw usageError(error)
   }
-  if (chosen !== undefined) return chosen()
+  if (chosen !== undefined) return runChosen(chosen, context)
   if (words.some((word) => ['--help', '-h', '--version'].includes(word))) return 0
   return unknownCommand(words[0], cli)
 }
@@ -192,6 +195,19 @@ function addAuthoring(
 }
 
 /** What was typed, and where nothing was, what the settings say. */
+/** Runs a command with its warnings on standard error. */
+async function runChosen(
+  command: () => number | Promise<number>,
+  context: CommandContext,
+): Promise<number> {
+  try {
+    const report = (line: string): void => context.writeError(`warning: ${escapeLine(line)}\n`)
+    return await withWarnings(report, command)
+  } catch (error) {
+    throw asLimitError(error)
+  }
+}
+
 function settled<T extends Flags>(values: Values, context: CommandContext): T {
   return withSettings(flagsOf<T>(values), context)
 }
@@ -254,6 +270,9 @@ function normalise(argv: readonly string[], cli: CAC): string[] {
       for (const letter of word.slice(1)) words.push(`-${letter}`)
     } else if (word.startsWith('--') && !known.has(word)) {
       throw unknownFlag(word, known)
+    } else if (/^--(?!no-)/.test(word)) {
+      // cac knows a switch by its camel-case name only; `--syntax-check site.yml` would lose the file.
+      words.push(word.replaceAll(/(?<=\w)-(\w)/g, (_, letter: string) => letter.toUpperCase()))
     } else {
       words.push(word.startsWith('-') || words.length === 0 ? word : guard(word))
     }

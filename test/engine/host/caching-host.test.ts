@@ -26,6 +26,7 @@ const shell = {
     questions += 1
     return session.run(script, limitMs)
   },
+  transfer: () => Promise.reject(new Error('no transfer is expected')),
   retire: () => session.retire(),
 }
 const real = new RealHost(shell, 'here')

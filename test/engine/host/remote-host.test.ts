@@ -10,7 +10,11 @@ const test = suite('engine/host/remote-host')
 /** A host whose shell refuses everything with these words. */
 function hostThatSays(words: string): RealHost {
   const answer = { rc: 2, stdout: Buffer.alloc(0), stderr: Buffer.from(words) }
-  const shell = { run: () => Promise.resolve(answer), retire: () => undefined }
+  const shell = {
+    run: () => Promise.resolve(answer),
+    transfer: () => Promise.reject(new Error('no transfer is expected')),
+    retire: () => undefined,
+  }
   return new RealHost(shell, 'here')
 }
 

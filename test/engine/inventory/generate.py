@@ -1,5 +1,4 @@
-#!/usr/bin/python3
-"""Writes test/engine/inventory/data/answers.json: what ansible-core 2.14 makes of the inventories below."""
+"""Writes test/engine/inventory/data/answers.json: what ansible-core makes of the inventories below."""
 import json
 import os
 import shutil
@@ -26,6 +25,7 @@ case('ini flat', {'hosts': 'a\nb ansible_host=10.0.0.1\n\n[web]\nc\na\n[db]\nd\n
 case('ini children', {'hosts': '[a]\nh1\n[b]\nh2\n[c:children]\na\nb\n[d:children]\nc\n[d]\nh3\n[c:vars]\nx=c\ny=1\n[a:vars]\nx=a\n'
                       '[d:vars]\nx=d\nz=d\n[all:vars]\nx=all\nw=all\n'}, patterns=['c', 'd', 'all', 'd:!a', 'c[0]', 'd[-1]', 'c:&d'])
 case('ini children first', {'hosts': '[top:children]\nlow\n[low]\nh1\nh2\n[top]\nh0\n'}, patterns=['top', 'all', 'low:top'])
+case('ini children later', {'hosts': '[top:children]\nfirst\nsecond\n[second]\nb1\n[first]\na1\n'}, patterns=['top', 'all', 'top[0]'])
 case('ini vars first', {'hosts': '[g:vars]\nx=1\n[g]\nh1\n'})
 case('ini ranges', {'hosts': 'web[01:03].x\ndb-[a:c]\n[r]\nn[1:10:3]\n[m]\nr[1:2]c[a:b]\n[z]\nq[08:11]\n'},
      patterns=['web*', 'web[01:03].x', 'r', 'm', 'n*:!n4', 'web01.x', 'z[1:2]'])
@@ -120,9 +120,13 @@ def answer(name, given):
         play = ['--playbook-dir', given['play']] if given['play'] else []
         listed = run('ansible-inventory', *args, *play, '--list', cwd=folder)
         graph = run('ansible-inventory', *args, '--graph', cwd=folder)
+        if listed:
+            listed = json.loads(listed)
+            # It names the JSON dialect of ansible-core, and says nothing about the inventory.
+            listed['_meta'].pop('profile', None)
         manager = InventoryManager(loader=DataLoader(), sources=given['sources'])
         hosts = [[pattern, [str(host) for host in manager.get_hosts(pattern)]] for pattern in given['patterns']]
-        return {'name': name, **given, 'list': listed and json.loads(listed), 'graph': graph, 'patterns': hosts}
+        return {'name': name, **given, 'list': listed, 'graph': graph, 'patterns': hosts}
     finally:
         os.chdir(HERE)
         shutil.rmtree(folder)

@@ -34,7 +34,6 @@ const FILES: [file: string, text: string, place: string, message: string, hint: 
   ['h.yml', 'plugin: constructed\n', '1:1', 'plugins are not supported', 'ansible-inventory'],
   ['h.yml', 'all:\n  vars:\n    on: 1\n', '3:5', 'the variable name "on"', 'quote it'],
   ['h.yml', 'all:\n  hosts:\n    h1: {{ x }}\n', '3:9', 'unquoted template', 'quote it'],
-  ['h.yml', 'all:\n  hosts:\n    h1:\n    h1:\n', '4:5', 'given twice', 'remove one'],
   ['h.yml', 'a:\n  children:\n    b:\n      children:\n        a:\n', '5:9', 'part of itself', ''],
   ['h.yml', 'all:\n  hosts:\n    "a\\nb":\n', '3:5', 'hidden character U+000A', 'letters'],
   ['h.yml', 'all:\n  hosts:\n    "a\\u202eb":\n', '3:5', 'hidden character U+202E', 'letters'],

@@ -111,6 +111,10 @@ export class MemoryHost implements Host {
     return Promise.resolve(file === undefined ? null : contentOf(file))
   }
 
+  async download(path: string, write: (chunk: Buffer) => void): Promise<void> {
+    write((await this.read(path)) ?? Buffer.alloc(0))
+  }
+
   async checksum(path: string, algorithm: Algorithm): Promise<string | null> {
     const content = await this.read(path)
     return content === null ? null : createHash(algorithm).update(content).digest('hex')

@@ -275,7 +275,24 @@ function makeController(source: CaseSource): Controller {
   return {
     findFile: (name) => name.replace(/\/+$/, ''),
     readFile: (path) => Buffer.from(content(path), 'utf8'),
+    readContent: (path) => Buffer.from(content(path), 'utf8'),
     isFolder: (path) => below(path).length > 0,
+    sizeOf: (path) => (files.has(path) ? Buffer.byteLength(content(path)) : undefined),
+    listTree: (path) => {
+      const common = { uid: 0, gid: 0, modifyTime: 1000, target: undefined }
+      const entries = below(path).map((file) => {
+        const sizeBytes = Buffer.byteLength(content(file))
+        return {
+          ...common,
+          name: file.slice(path.length + 1),
+          type: 'file',
+          mode: 0o640,
+          sizeBytes,
+        } as const
+      })
+      return [{ ...common, name: '', type: 'directory', mode: 0o755, sizeBytes: 0 }, ...entries]
+    },
+    streamFile: () => Promise.reject(new Error('the files of golden cases are small')),
     fileMode: () => 0o750,
     listFiles: (path) => below(path).map((name) => name.slice(path.length + 1)),
     outputPath: (folder, name) => `${folder}/${name}`.replaceAll(/\/+/g, '/'),

@@ -1,4 +1,4 @@
-// Goal: a file name that holds words of a host stays below the playbook. Method: words that lead
+// Goal: a value of a host leads a file name nowhere that it must not. Method: words that lead
 // out are carried into every argument that names a file, in every way that words travel.
 import assert from 'node:assert/strict'
 import { symlinkSync } from 'node:fs'
@@ -61,12 +61,23 @@ const FILES = Object.fromEntries(
   ['files', 'templates', 'vars', 'tasks'].map((kind) => [`${kind}/inner.yml`, '[]\n']),
 )
 
-for (const [reader, action] of Object.entries(READERS)) {
-  test(`${reader} reads no file outside the playbook that a host names`, async () => {
-    const tries = Object.entries(LEADS_OUT).flatMap(([kind, words]) =>
+const MODES = Object.entries(READERS).flatMap(([reader, action]) => [
+  {
+    title: `on a member ${reader} reads no file outside the playbook that a host names`,
+    action,
+    isMember: true,
+  },
+  { title: `by hand ${reader} reads no file that a host climbs out to`, action, isMember: false },
+])
+
+for (const { title, action, isMember } of MODES) {
+  test(title, async () => {
+    const kinds = Object.entries(LEADS_OUT).filter(([, words]) => isMember || words.includes('..'))
+    const tries = kinds.flatMap(([kind, words]) =>
       Object.entries(TRAVELS).map(([way, vars]) => ({ name: `${kind} ${way}`, words, vars })),
     )
     const tried = await runLocal({
+      isMember,
       files: FILES,
       prepare,
       plays: [
@@ -129,6 +140,7 @@ test('an author names files anywhere, by loops and set_fact too', async () => {
 
 test('an item of a host is known as one in the included tasks', async () => {
   const tried = await runLocal({
+    isMember: true,
     files: { 'inner.yml': '- name: copy\n  copy: {src: "{{ item }}", dest: "{{ folder }}/out"}\n' },
     plays: [
       {
@@ -156,8 +168,9 @@ test('a template includes no file from outside its folders', async () => {
   }
 })
 
-test('vars_files named by a fact stay below the playbook', async () => {
+test('vars_files named by a fact stay below the playbook on a member', async () => {
   const tried = await runLocal({
+    isMember: true,
     files: FILES,
     plays: [
       {
@@ -169,6 +182,36 @@ test('vars_files named by a fact stay below the playbook', async () => {
   })
   assert.equal(tried.exitCode, 2, tried.stdout + tried.stderr)
   assert.match(tried.stdout, REFUSED)
+})
+
+test('by hand a name with a value of a host may lie anywhere, but only the author climbs', async () => {
+  const above = '{{ folder }}/files/../../../../../../../../etc'
+  const src = '{{ above }}/{{ r.stdout }}'
+  const read = (words: string) => [
+    ...FIRST(words),
+    { name: `copy ${words}`, copy: { src, dest: '{{ folder }}/out' }, ignore_errors: true },
+    {
+      name: `lookup ${words}`,
+      debug: { msg: "{{ lookup('file', '/etc/../etc/' ~ r.stdout) }}" },
+      ignore_errors: true,
+    },
+  ]
+  const tasks = [...read('passwd'), ...read('../etc/passwd')]
+  const tried = await runLocal({ files: FILES, plays: [{ vars: { above }, tasks }] })
+  assert.equal(rowOf(tried, 'h', 'copy passwd').status, 'changed')
+  assert.equal(rowOf(tried, 'h', 'lookup passwd').status, 'ok')
+  assert.match(rowOf(tried, 'h', 'copy ../etc/passwd').msg, REFUSED)
+  assert.match(rowOf(tried, 'h', 'lookup ../etc/passwd').msg, REFUSED)
+})
+
+const run = (task: object) => runLocal({ isMember: true, plays: [{ tasks: [task] }] })
+
+test('a member has no path tests, and refuses a missing module at load', async () => {
+  assert.match(
+    (await run({ debug: { msg: "{{ '/' is exists }}" } })).rows[0]?.msg ?? '',
+    /cannot look/,
+  )
+  assert.equal((await run({ zypper: {}, when: false })).exitCode, 65)
 })
 
 test.run()

@@ -160,7 +160,7 @@ test('what a register says of a connection is never what a template is told of i
         tasks: [
           says('evil', 'ansible_ssh_user'),
           { name: 'told', debug: { msg: '{{ ansible_user }}' }, remote_user: 'ann' },
-          says('/etc/passwd'),
+          says('../../../../../../etc/passwd'),
           {
             name: 'a file by it',
             copy: { src: '{{ ansible_user }}', dest: '{{ folder }}/copy' },

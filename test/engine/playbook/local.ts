@@ -1,9 +1,12 @@
 // A playbook run on this machine, in this process: for what needs the whole engine and no node. Not
 // here: nodes (test/lab).
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { runCli } from '../../../agent/src/cli/program.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { runCommand } from '../../../agent/src/engine/api/run.ts'
 import { makePaint } from '../../../agent/src/engine/output/color.ts'
 import { formatError } from '../../../agent/src/engine/output/error.ts'
 import { Secrets } from '../../../agent/src/engine/vault/redaction.ts'
@@ -19,6 +22,8 @@ export interface LocalTrial {
   /** The text of an ansible.cfg that the run reads. */
   readonly settings?: string
   readonly output?: 'text' | 'json' | 'jsonl' | 'junit'
+  /** Runs the first play as a cluster member does: strict, and confined to the folder. */
+  readonly isMember?: boolean
   /** Called with the folder of the playbook before the run. */
   readonly prepare?: (folder: string) => void
 }
@@ -56,7 +61,11 @@ async function runIn(folder: string, trial: LocalTrial): Promise<LocalTried> {
   const args = (trial.args ?? []).map((word) => word.replace('FOLDER', folder))
   const settings = trial.settings === undefined ? undefined : join(folder, 'ansible.cfg')
   if (settings !== undefined) writeFileSync(settings, trial.settings ?? '')
-  const said = await command([...words, '--output', output, ...args], settings)
+  const flags = { inventory: [join(folder, 'hosts.yml')], output, verbosity: 0, play: 0 }
+  const said =
+    trial.isMember === true
+      ? await inProcess((context) => runCommand([join(folder, 'play.yml')], flags, context))
+      : await command([...words, '--output', output, ...args], settings)
   const isReport = output === 'json' && said.stdout.startsWith('{')
   return { ...said, rows: isReport ? rowsOf(said.stdout, said.stderr) : [] }
 }
@@ -76,11 +85,18 @@ export async function inventory(content: unknown, ...views: string[]): Promise<S
 export type Said = Omit<LocalTried, 'rows'>
 
 /** The command line in this process; an error is told as bin/cli.ts would. */
-export async function command(words: readonly string[], settings?: string): Promise<Said> {
+export function command(words: readonly string[], settings?: string): Promise<Said> {
+  return inProcess((context) => runCli([...words], context), settings)
+}
+
+async function inProcess(
+  start: (context: CommandContext) => Promise<number>,
+  settings?: string,
+): Promise<Said> {
   const said = { stdout: '', stderr: '' }
   const paint = makePaint(false, true, false)
   const secrets = new Secrets()
-  const run = runCli([...words], {
+  const run = start({
     write: (text) => {
       said.stdout += secrets.hide(text)
     },

@@ -1,4 +1,4 @@
-// Goal: lookups that reach outside answer as ansible-core 2.14 does. Method: calls with its answers
+// Goal: lookups that reach outside answer as ansible-core does. Method: calls with its answers
 // lie in lookups.json; a failure there is {"fails": true}.
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'

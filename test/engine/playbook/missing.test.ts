@@ -67,7 +67,7 @@ test('a role that an include brings may have handlers of such a module', async (
   assert.deepEqual(storyOf(told, 'h'), ['bring: ok', 'r : inside: ok'])
 })
 
-for (const name of ['selinuxx', 'ansible.builtin.selinuxx']) {
+for (const name of ['sysctll', 'ansible.builtin.sysctll']) {
   test(`a name such as ${name} is a slip, and refused where its file is read`, async () => {
     const told = await tried([{ name: 'absent', [name]: null, when: false }])
     assert.equal(told.exitCode, 2, told.stdout)

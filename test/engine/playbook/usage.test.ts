@@ -17,14 +17,20 @@ const test = suite('engine/playbook/usage')
 
 /** What ansible-core cannot be asked about, each with its reason. */
 const EXCEPTIONS: ReadonlyMap<string, string> = new Map([
-  ['import_role: public', 'ansible-core 2.14 has it for include_role only'],
   ['module: apt_key', 'the node has no apt-key, as newer systems have not'],
   ['module: hostname', "Docker's names of nodes are not the system's to change"],
   ['module: modprobe', 'nodes of the lab have no modules of their own'],
   ['module: reboot', 'a node that restarts is asked in test/lab/reboot.test.ts'],
-  ['module: deb822_repository', 'ansible-core 2.14 has none'],
+  ['module: deb822_repository', 'its cases are recorded answers'],
   ['module: dnf', 'the lab has no host with RPM'],
   ['module: yum', 'the lab has no host with RPM'],
+  ['module: rpm_key', 'the lab has no host with RPM'],
+  ['module: dpkg_selections', 'it would change the packages of the machine that asks'],
+  [
+    'module: synchronize',
+    'Ansible needs rsync for it; test/engine/modules/common/trees.test.ts has it',
+  ],
+  ['module: ufw', 'it would change the firewall of the machine that asks'],
 ])
 
 const KEYWORDS = allKeywords().flatMap(({ name, levels }) =>

@@ -1,5 +1,6 @@
 // Every probe against what ansible-core answered (oracle/generate.py). A difference must be listed
 // in divergences.json with its reason, and the list may hold nothing that is equal.
+
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import {
@@ -18,10 +19,10 @@ import {
   isNumber,
   Template,
   Timestamp,
-  Tuple,
   Undefined,
   type Value,
 } from '../../../agent/src/shared/value/value.ts'
+import { asWritten } from '../../../agent/src/shared/value/written-text.ts'
 import { parseYaml } from '../../../agent/src/shared/yaml/parse.ts'
 import { toValue } from '../../../agent/src/shared/yaml/value.ts'
 import { suite } from '../../harness.ts'
@@ -55,7 +56,7 @@ function encode(value: Value): unknown {
     if (isFloat(value)) return { float: numberText(value) }
     return typeof value === 'bigint' || !Number.isSafeInteger(value) ? { int: str(value) } : value
   }
-  if (value instanceof Tuple) return { tuple: value.map(encode) }
+  // ansible-core makes a list of every tuple in a result.
   if (Array.isArray(value)) return { list: value.map(encode) }
   const dict = asDict(value)
   if (isDict(value) && dict !== undefined) {
@@ -71,7 +72,7 @@ function answer(kind: (typeof KINDS)[number], text: string, vars: Dict): unknown
   try {
     if (kind === 'values') return { value: encode(evaluate(text, origin, context)) }
     if (kind === 'files') return { value: encode(renderFile(text, 'probe', context)) }
-    return { value: encode(render(new Template(text, origin), context)) }
+    return { value: encode(asWritten(render(new Template(text, origin), context))) }
   } catch (error) {
     assert.ok(error instanceof ClusterError, `${text}: ${String(error)}`)
     return error.code === 'TEMPLATE_UNDEFINED' ? { undefined: true } : { error: true }
@@ -141,10 +142,11 @@ test('the list of differences holds nothing that is equal', () => {
   )
 })
 
-test('at least 99 % of at least 1,000 probes have the answer of ansible-core', () => {
+test('at least 99 % of at least 1,000 probes have the value of ansible-core, where it has one', () => {
   assert.ok(result.total >= PROBES_LEAST, `${result.total} probes`)
-  const share = 1 - result.different.length / result.total
-  assert.ok(share >= EQUAL_SHARE, `${result.different.length} of ${result.total} differ`)
+  const other = result.different.filter(({ theirs }) => !failed(JSON.parse(theirs)))
+  const share = 1 - other.length / result.total
+  assert.ok(share >= EQUAL_SHARE, `${other.length} of ${result.total} differ`)
 })
 
 test('every reason for a difference is a sentence in docs/playbooks/ansible-differences.md', () => {

@@ -80,7 +80,7 @@ test('aliases that multiply without end are refused', () => {
     const aliases = Array.from({ length: 10 }, () => `*a${level - 1}`).join(', ')
     lines.push(`a${level}: &a${level} [${aliases}]`)
   }
-  assert.throws(() => parseYaml(lines.join('\n'), 'f.yml'), /aliases add more than 100000 nodes/)
+  assert.throws(() => parseYaml(lines.join('\n'), 'f.yml'), /aliases add more than 2000000 nodes/)
 })
 
 test.run()

@@ -25,7 +25,7 @@ import { entryAt } from '../../shared/sys/durable-write.ts'
 import { homeFolder } from '../../shared/sys/env.ts'
 import { fileKind, listFolder } from '../../shared/sys/files.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
-import { passwordOf } from './password-prompt.ts'
+import { openWithPassword } from './password-prompt.ts'
 
 export interface OperatingFlags extends Flags, AskFlags {
   readonly cluster?: string
@@ -77,8 +77,10 @@ export async function operatorHand(
 ): Promise<Hand> {
   const file = folder.operatorKeyFile
   const text = readKeyFile(file, 'operator', cluster.operator.body.operatorKey)
-  const password = await passwordOf('operator key', flags.passwordFile, context)
-  return { clusterId: cluster.clusterId, secret: openKey(text, file, 'operator', password) }
+  const secret = await openWithPassword('operator key', flags.passwordFile, context, (password) =>
+    openKey(text, file, 'operator', password),
+  )
+  return { clusterId: cluster.clusterId, secret }
 }
 
 /** The root key as it is now, and its password, opened. */
@@ -93,8 +95,10 @@ export async function rootHand(
       ? folder.rootKeyFile(cluster.rotations.length)
       : resolve(flags.rootKey)
   const text = readKeyFile(file, 'root', rootOf(cluster))
-  const password = await passwordOf('root key', flags.passwordFile, context)
-  return { clusterId: cluster.clusterId, secret: openKey(text, file, 'root', password) }
+  const secret = await openWithPassword('root key', flags.passwordFile, context, (password) =>
+    openKey(text, file, 'root', password),
+  )
+  return { clusterId: cluster.clusterId, secret }
 }
 
 /**

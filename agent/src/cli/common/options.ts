@@ -101,6 +101,11 @@ export const PLAYBOOK: readonly Option[] = [
   ['--skip-tags <tags>', 'no tasks with one of these tags; may be repeated'],
 ]
 
+const STRICT: Option = [
+  '--strict',
+  'refuse unsupported modules, arguments and filters before the run',
+]
+
 const ROLES: readonly Option[] = [
   ['--roles-path <folders>', 'where roles are looked for beside the playbook, with : between'],
 ]
@@ -187,6 +192,7 @@ export const OPTIONS = {
     ...saying(PREDICTING, {
       '--run-probes': 'with --check: run commands that only look, by `changed_when` or program',
     }),
+    STRICT,
     ...LISTING,
     ...STEERING,
   ],
@@ -197,6 +203,7 @@ export const OPTIONS = {
     ['-v, --verbose', 'show what stays as it is too'],
     ...PLAYBOOK,
     ...ROLES,
+    STRICT,
     ...TELLING,
     ...PREDICTING,
     ['-o, --out <file>', 'write the plan there, for apply'],

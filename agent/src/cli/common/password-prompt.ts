@@ -1,22 +1,43 @@
 // Passwords of keys and networks: typed at the terminal without an echo, or the one line of a file.
 // Arguments and the environment can be read by others, so none is taken from there. Not here:
 // passwords of vaults (engine/vault/passwords.ts).
+
 import { resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { fileKind, fileMode, readShortText, readText } from '../../shared/sys/files.ts'
+import { fileKind, fileMode, readFile } from '../../shared/sys/files.ts'
+import { fileBytes } from '../../shared/sys/large-files.ts'
+import { decodeText, hasRawBytes } from '../../shared/text/encoding.ts'
 
 const PASSWORD_LEAST = 8
 const PASSWORD_MOST_BYTES = 1024
 
-/** The password that opens a key: from the file, or asked for. */
-export async function passwordOf(
+/**
+ * Asks for the password of a key, or reads it from the file, and returns what `open` makes of it.
+ * Earlier releases took a file's BOM for part of the password and each invalid byte for U+FFFD, so
+ * that reading is tried second.
+ */
+export async function openWithPassword<T>(
   what: string,
   file: string | undefined,
   context: CommandContext,
-): Promise<string> {
-  if (file !== undefined) return secretLine(file)
-  return ask(`Password of the ${what}: `, what, '--password-file', context)
+  open: (password: string) => T,
+): Promise<T> {
+  if (file === undefined) {
+    return open(await ask(`Password of the ${what}: `, what, '--password-file', context))
+  }
+  const bytes = readSecretFile(resolve(file))
+  const earlier = bytes.toString('utf8').replace(/\r?\n$/, '')
+  try {
+    return open(lineOf(bytes, resolve(file)))
+  } catch (error) {
+    if (!/[\ufeff\ufffd]/.test(earlier)) throw error
+    try {
+      return open(earlier)
+    } catch {
+      throw error
+    }
+  }
 }
 
 /** A new password, typed twice as nobody sees it. */
@@ -58,14 +79,28 @@ async function ask(
 /** The one line of a file that others may not read, or of a pipe, as `<(pass show lab)` gives. */
 export function secretLine(name: string): string {
   const file = resolve(name)
+  return lineOf(readSecretFile(file), file)
+}
+
+/** Empty for a folder and for a file that is too long. */
+function readSecretFile(file: string): Buffer {
   const kind = fileKind(file)
   if (kind === 'file' && ((fileMode(file) ?? 0) & 0o077) !== 0) {
     throw new ClusterError('ADMISSION', `others may read the password file ${file}`, {
       hint: `chmod 600 ${file}`,
     })
   }
-  const text = kind === 'other' ? readText(file) : readShortText(file, PASSWORD_MOST_BYTES)
-  const line = text?.replace(/\r?\n$/, '') ?? ''
+  const isUnfit = kind === 'folder' || (kind === 'file' && fileBytes(file) > PASSWORD_MOST_BYTES)
+  return isUnfit ? Buffer.alloc(0) : readFile(file)
+}
+
+function lineOf(bytes: Buffer, file: string): string {
+  const line = decodeText(bytes, file).replace(/\r?\n$/, '')
+  if (hasRawBytes(line)) {
+    throw new ClusterError('ADMISSION', `the password in ${file} is not valid UTF-8`, {
+      hint: 'save the file in the encoding UTF-8; encode random bytes as base64',
+    })
+  }
   if (line !== '' && !/[\r\n\0]/.test(line)) return line
   throw new ClusterError('ADMISSION', `${file} is not one line with a password`, {
     hint: `a password is one line of at most ${PASSWORD_MOST_BYTES} bytes`,

@@ -1,9 +1,13 @@
 // The files of settings: which of them counts, and their names and values with places. Not here:
 // what a setting means (settings.ts).
+
 import { join, resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { fileKind, fileMode, readText } from '../../shared/sys/files.ts'
+import { parseConfig } from '../../shared/text/config-parser.ts'
+import { warn } from '../../shared/warnings.ts'
+import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 
 export interface Setting {
@@ -64,10 +68,10 @@ function ansiblePath(context: CommandContext, home: string | undefined): string 
 function readOurs(path: string, home: string | undefined): SettingsFile {
   const settings = new Map<string, Setting>()
   const [root] = parseYaml(readText(path), path)
-  if (root === undefined || (root.kind === 'scalar' && root.value === null))
-    return { path, settings }
+  if (root === undefined || isNull(root)) return { path, settings }
   if (root.kind !== 'mapping') throw badShape(root.at)
   for (const { key, value } of root.entries) {
+    const isEmpty = value.kind === 'sequence' ? value.items.length === 0 : isNull(value)
     const items = value.kind === 'sequence' ? value.items : [value]
     const texts = items.map((item) => {
       if (item.kind === 'scalar') return item.text
@@ -75,9 +79,13 @@ function readOurs(path: string, home: string | undefined): SettingsFile {
     })
     // Several places of roles have a colon between, several of anything else a comma.
     const text = texts.join(key.text === 'roles_path' ? ':' : ',')
-    settings.set(key.text, { text, at: key.at, home })
+    settings.set(key.text, { text: isEmpty ? '' : text, at: key.at, home })
   }
   return { path, settings }
+}
+
+function isNull(node: YamlNode): boolean {
+  return node.kind === 'scalar' && node.value === null
 }
 
 function badShape(where: Position): ClusterError {
@@ -89,16 +97,20 @@ function badShape(where: Position): ClusterError {
 
 function readAnsible(path: string, home: string | undefined): SettingsFile {
   const settings = new Map<string, Setting>()
-  let section = 'defaults'
-  for (const [index, line] of readText(path).split(/\r?\n/).entries()) {
-    const [, header] = /^\s*\[([^\]]+)\]/.exec(line) ?? []
-    const [, name, value = ''] = /^([\w.]+)\s*[=:]\s*(.*)$/.exec(line) ?? []
-    if (header !== undefined) section = header.trim()
-    else if (name !== undefined) {
-      const text = value.replace(/\s+;.*$/, '').trim()
-      const at = { file: path, line: index + 1, column: 1 }
-      if (text !== '') settings.set(`${section}.${name}`, { text, at, home })
+  const dialect = { firstSection: 'defaults', hasInlineComments: true }
+  for (const [section, entries] of parseConfig(readText(path), path, dialect)) {
+    for (const [name, { value, at }] of entries) {
+      if (value === null) warn('this line has no "=" and is ignored', at)
+      else if (value !== '') settings.set(`${section}.${name}`, { text: unquote(value), at, home })
+      if (value !== null && /\n\w+\s*=/.test(value)) {
+        warn(`the indented setting below is read as part of the value of ${name}`, at)
+      }
     }
   }
   return { path, settings }
+}
+
+/** Ansible takes one pair of quotes off a value, and off each item of a list. */
+export function unquote(text: string): string {
+  return /^(["'])((?:(?!\1).)*)\1$/s.exec(text)?.[2] ?? text
 }

@@ -1,162 +1,15 @@
 // Settings of a person or a project: cluster-os.yml, ansible.cfg and the ANSIBLE_* variables, put
-// below the flags of the command line. One table says what is read from where. Not here: the files
+// below the flags of the command line. settings-table.ts lists them. Not here: the files
 // themselves (settings-files.ts) and what the values do (engine/api/run-flags.ts).
+
 import { delimiter, dirname, resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Flags } from '../../engine/api/run-flags.ts'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { fileKind } from '../../shared/sys/files.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
-import { findSettings, type Setting, type SettingsFile } from './settings-files.ts'
-
-type Kind = 'text' | 'yes' | 'path' | 'paths' | 'files' | 'ids'
-
-interface Row {
-  /** In cluster-os.yml, and in ansible.cfg unless `cfg` says otherwise. */
-  readonly name: string
-  readonly flag: keyof Flags
-  readonly kind: Kind
-  /** Section of ansible.cfg; `defaults` unless given. */
-  readonly section?: string
-  readonly cfg?: string
-  readonly about: string
-  /** In [ssh_connection] and as ANSIBLE_SSH_NAME too, which go first, as in Ansible. */
-  readonly isOfSsh?: boolean
-  /** Stands beside what the command line says, not behind it. */
-  readonly isAdded?: boolean
-}
-
-const BECOME = { section: 'privilege_escalation' }
-const SSH = { section: 'ssh_connection' }
-
-/** Every setting that is read. The variable is ANSIBLE_NAME. */
-export const SETTINGS: readonly Row[] = [
-  { name: 'inventory', flag: 'inventory', kind: 'files', about: 'inventories, as with -i' },
-  {
-    name: 'forks',
-    flag: 'forks',
-    kind: 'text',
-    about: 'hosts worked on at a time (20; Ansible 5)',
-  },
-  { name: 'remote_user', flag: 'user', kind: 'text', about: 'log in as this user' },
-  { name: 'private_key_file', flag: 'privateKey', kind: 'path', about: 'key to log in with' },
-  { name: 'timeout', flag: 'timeout', kind: 'text', about: 'seconds that connecting may take' },
-  {
-    name: 'task_timeout',
-    flag: 'taskTimeout',
-    kind: 'text',
-    about: 'seconds a task without `timeout:` may take (no limit, as in Ansible)',
-  },
-  { name: 'transport', flag: 'connection', kind: 'text', about: 'ssh or local' },
-  { name: 'ask_pass', flag: 'askPass', kind: 'yes', about: 'ask for the SSH password' },
-  {
-    name: 'host_key_checking',
-    flag: 'hostKeyChecking',
-    kind: 'text',
-    isOfSsh: true,
-    about: 'false takes any key of a host, unless it is revoked; also in [ssh_connection]',
-  },
-  { name: 'roles_path', flag: 'rolesPath', kind: 'paths', about: 'where roles are looked for' },
-  { name: 'gathering', flag: 'gathering', kind: 'text', about: 'implicit, explicit or smart' },
-  {
-    name: 'ansible_managed',
-    flag: 'managed',
-    kind: 'text',
-    about: 'text of {{ ansible_managed }} in templates',
-  },
-  { name: 'become', flag: 'become', kind: 'yes', ...BECOME, about: 'work as another user' },
-  { name: 'become_user', flag: 'becomeUser', kind: 'text', ...BECOME, about: 'the user to become' },
-  { name: 'become_method', flag: 'becomeMethod', kind: 'text', ...BECOME, about: 'sudo, su, doas' },
-  {
-    name: 'become_ask_pass',
-    flag: 'askBecomePass',
-    kind: 'yes',
-    ...BECOME,
-    about: 'ask for the password of sudo',
-  },
-  {
-    name: 'ssh_args',
-    flag: 'sshArgs',
-    kind: 'text',
-    ...SSH,
-    about: 'options in the spelling of ssh; those of kept connections mean nothing here',
-  },
-  {
-    name: 'ssh_common_args',
-    flag: 'sshCommonArgs',
-    kind: 'text',
-    ...SSH,
-    about: 'options in the spelling of ssh',
-  },
-  {
-    name: 'vault_password_file',
-    flag: 'vaultPasswordFile',
-    isAdded: true,
-    kind: 'files',
-    about: 'file or program with the vault password',
-  },
-  {
-    name: 'vault_identity_list',
-    flag: 'vaultId',
-    isAdded: true,
-    kind: 'ids',
-    about: 'LABEL@FILE, with commas between',
-  },
-  {
-    name: 'ask_vault_pass',
-    flag: 'askVaultPass',
-    kind: 'yes',
-    about: 'ask for the vault password',
-  },
-  {
-    name: 'diff_always',
-    flag: 'diff',
-    kind: 'yes',
-    section: 'diff',
-    cfg: 'always',
-    about: 'show what changes in files',
-  },
-  {
-    name: 'retry_files_enabled',
-    flag: 'retryFiles',
-    kind: 'yes',
-    about: 'write NAME.retry with the hosts that failed',
-  },
-  {
-    name: 'retry_files_save_path',
-    flag: 'retryFolder',
-    kind: 'path',
-    about: 'where NAME.retry is written, if not beside the playbook',
-  },
-  { name: 'lint_skip', flag: 'skipRule', kind: 'text', about: 'rules that lint passes over' },
-  { name: 'lint_enable', flag: 'enableRule', kind: 'text', about: 'rules that lint has off' },
-]
-
-/** Settings of ansible.cfg that change what a playbook means and are not read. */
-const NOT_READ: Readonly<Record<string, string>> = {
-  'defaults.error_on_undefined_vars': 'an undefined name is always an error',
-  'defaults.jinja2_native': 'values keep their types always',
-  'defaults.inject_facts_as_vars': 'facts are variables always',
-  'defaults.no_log': 'write no_log on the play',
-  'defaults.any_errors_fatal': 'write any_errors_fatal on the play',
-  'defaults.force_handlers': 'write force_handlers on the play',
-  'defaults.strategy': 'write strategy on the play',
-  'defaults.remote_port': 'write ansible_port in the inventory',
-  'defaults.executable': 'tasks run in /bin/sh',
-  'defaults.module_name': 'give -m',
-  'defaults.private_role_vars': 'variables of roles are seen by the play',
-  'defaults.library': 'modules in Python cannot be loaded',
-  'defaults.filter_plugins': 'plugins in Python cannot be loaded',
-  'defaults.lookup_plugins': 'plugins in Python cannot be loaded',
-  'defaults.test_plugins': 'plugins in Python cannot be loaded',
-  'defaults.action_plugins': 'plugins in Python cannot be loaded',
-  'defaults.vars_plugins': 'plugins in Python cannot be loaded',
-  'defaults.fact_caching': 'facts are gathered anew in each run',
-  'privilege_escalation.become_exe': 'the method is found on the PATH of the host',
-  'privilege_escalation.become_flags': 'sudo is called with -H -S -n',
-  'tags.run': 'give --tags',
-  'tags.skip': 'give --skip-tags',
-}
+import { findSettings, type Setting, type SettingsFile, unquote } from './settings-files.ts'
+import { NOT_READ, type Row, SETTINGS } from './settings-table.ts'
 
 /** The flags with what the settings say where a flag says nothing. */
 export function withSettings<T extends Flags>(flags: T, context: CommandContext): T {
@@ -174,7 +27,7 @@ export function withSettings<T extends Flags>(flags: T, context: CommandContext)
     const given = settled[row.flag]
     if (given !== undefined && row.isAdded !== true) continue
     const found = lookUp(row, context, ours, ansible)
-    const value = found === undefined ? undefined : valueOf(row, found)
+    const value = found === undefined ? undefined : valueOf(row, found, context)
     if (value === undefined) continue
     settled[row.flag] = given === undefined ? value : withAdded(given, value, row, context)
   }
@@ -184,6 +37,7 @@ export function withSettings<T extends Flags>(flags: T, context: CommandContext)
 /** Passwords of the command line come first; a source that is not there is not needed beside them. */
 function withAdded(given: unknown, more: unknown, row: Row, context: CommandContext): string[] {
   const own = (Array.isArray(given) ? given : [given]) as string[]
+  if (row.kind === 'list') return [...own, ...(more as string[])]
   const added = (more as string[]).filter((word) => {
     const source = word.replace(/^[^@]*@/, '')
     if (own.includes(word)) return false
@@ -207,7 +61,7 @@ export function settingOf(
   if (found === undefined) return undefined
   const { file, line, column } = found.setting.at
   const origin = file.startsWith('ANSIBLE_') ? file : `${file}:${line}:${column}`
-  return { name: row.name, value: valueOf(row, found), origin }
+  return { name: row.name, value: valueOf(row, found, context), origin }
 }
 
 interface Found {
@@ -230,22 +84,35 @@ function lookUp(
     }
   }
   const own = ours?.settings.get(row.name)
-  if (ours !== undefined && own !== undefined) return { setting: own, folder: dirname(ours.path) }
+  if (ours !== undefined && own !== undefined && own.text !== '')
+    return { setting: own, folder: dirname(ours.path) }
   const { section = 'defaults', cfg = row.name } = row
   const ofSsh = row.isOfSsh === true ? ansible?.settings.get(`ssh_connection.${cfg}`) : undefined
-  const theirs = ofSsh ?? ansible?.settings.get(`${section}.${cfg}`)
+  const former = row.formerly === undefined ? undefined : ansible?.settings.get(row.formerly)
+  const theirs = ofSsh ?? ansible?.settings.get(`${section}.${cfg}`) ?? former
   if (ansible === undefined || theirs === undefined) return undefined
   return { setting: theirs, folder: dirname(ansible.path) }
 }
 
-function valueOf(row: Row, { setting, folder }: Found): unknown {
+function valueOf(row: Row, { setting, folder }: Found, context: CommandContext): unknown {
   const { text, at } = setting
   const path = (name: string): string => {
-    const bare = name.trim().replace(/^~(?=\/|$)/, setting.home ?? '~')
-    return resolve(folder, bare.replace('{{CWD}}', '.'))
+    const expanded = name.replaceAll(
+      /\$(?:(\w+)|\{(\w+)\})/g,
+      (written, plain?: string, braced?: string) =>
+        context.environment(plain ?? braced ?? '') ?? written,
+    )
+    const bare = expanded.trim().replace(/^~(?=\/|$)/, setting.home ?? '~')
+    return resolve(folder, bare.replace('{{CWD}}', resolve('.')))
   }
-  const list = (separator: string): string[] => text.split(separator).filter((part) => part !== '')
+  const list = (separator: string): string[] =>
+    text
+      .split(separator)
+      .map((part) => unquote(part.trim()))
+      .filter((part) => part !== '')
   switch (row.kind) {
+    case 'list':
+      return list(',')
     case 'yes':
       return yes(row.name, text, at) ? true : undefined
     case 'path':
@@ -254,7 +121,9 @@ function valueOf(row: Row, { setting, folder }: Found): unknown {
       return list(delimiter).map(path).join(delimiter)
     case 'files':
       // Hosts with a comma at the end are no files.
-      return text.endsWith(',') ? [text] : list(',').map(path)
+      return text.endsWith(',') && fileKind(path(list(',')[0] ?? '')) === undefined
+        ? [text]
+        : list(',').map(path)
     case 'ids':
       return list(',').map((id) => {
         const [, label = '', source = ''] = /^\s*([^@]*@)?(.*?)\s*$/s.exec(id) ?? []

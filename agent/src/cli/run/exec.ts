@@ -1,5 +1,6 @@
 // cluster-os exec: one module on hosts, without a playbook. The words of the command line become a
 // play of one task, so that all else is as in a run.
+
 import { resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { leaseOf } from '../../engine/api/host-lock.ts'
@@ -19,6 +20,7 @@ import { parsePlaybook } from '../../engine/playbook/parse.ts'
 import { Sources } from '../../engine/playbook/sources.ts'
 import { runPlaybook } from '../../engine/run/playbook-run.ts'
 import { ClusterError } from '../../shared/errors.ts'
+import { isJson } from '../../shared/value/plain-json.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 
 export interface ExecFlags extends Flags {
@@ -55,8 +57,8 @@ export async function execCommand(
     })
   }
   const options = await runOptions(flags, context, inventory, keyring)
-  const sources = new Sources(sourceOptionsOf(flags, keyring))
-  const module = flags.moduleName ?? 'command'
+  const sources = new Sources(sourceOptionsOf({ ...flags, strict: true }, keyring, true))
+  const module = flags.moduleName ?? flags.defaultModule ?? 'command'
   const play = oneTaskPlay(pattern, module, args, sources)
   const isReading = findModule(module)?.effect === 'reads'
   const lease = isReading || options.isCheck ? undefined : leaseOf(flags, context, undefined)
@@ -81,13 +83,19 @@ function limited(pattern: string, { limit }: ExecFlags, inventory: Inventory): s
   return hosts.filter((host) => chosen.has(host))
 }
 
+/** `-a` takes a JSON object as well as key=value words or a command. */
+function argumentsText(args: ExecArguments): string {
+  const isObject = typeof args === 'string' && /^\s*\{/.test(args) && isJson(args)
+  return isObject ? args.replaceAll(/[\r\n\t]/g, ' ') : JSON.stringify(args)
+}
+
 /** Written out as YAML, so that places of mistakes point into what was typed. */
 function oneTaskPlay(pattern: string, module: string, args: ExecArguments, sources: Sources) {
   const text = [
     `- name: ${JSON.stringify(`${module} on ${pattern}`)}`,
     `  hosts: ${JSON.stringify(pattern)}`,
     '  gather_facts: false',
-    `  tasks: [{ ${JSON.stringify(module)}: ${JSON.stringify(args)} }]`,
+    `  tasks: [{ ${JSON.stringify(module)}: ${argumentsText(args)} }]`,
   ].join('\n')
   const [root] = parseYaml(text, 'command line')
   const [node] = root === undefined ? [] : parsePlaybook(root)

@@ -1,5 +1,6 @@
 // cluster-os plan: a prediction as a file that apply keeps to, and as a tree for people. Not here:
 // what stands in the file (plan/).
+
 import { resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { CHANGES_EXIT_CODE, checkPatterns } from '../../engine/api/run.ts'
@@ -17,6 +18,7 @@ import { secrecyOf } from '../../engine/plan/redact.ts'
 import { holds, planTree } from '../../engine/plan/render.ts'
 import { FORMAT, hiddenIn, type Plan, writePlan } from '../../engine/plan/schema.ts'
 import { loadPlaybook, type Playbook } from '../../engine/playbook/load.ts'
+import { warnOfIncludes } from '../../engine/run/includes/static-includes.ts'
 import type { RunOptions } from '../../engine/run/options.ts'
 import { runPlaybook } from '../../engine/run/playbook-run.ts'
 import type { Keyring } from '../../engine/vault/keyring.ts'
@@ -29,25 +31,36 @@ export interface PlanFlags extends Flags, PlanRolesFlags {
 
 /** What decides a run besides its files; kept in a plan and used again by apply. */
 export const KEPT_FLAGS = [
+  'anyErrorsFatal',
   'become',
+  'becomeExe',
+  'becomeFlags',
   'becomeMethod',
   'becomeUser',
   'cluster',
+  'collectionsPath',
   'connection',
+  'errorOnMissingHandler',
   'forceHandlers',
   'gathering',
   'hostKeyChecking',
   'inventory',
   'limit',
   'managed',
+  'noLog',
   'operator',
   'privateKey',
+  'privateRoleVars',
   'probe',
+  'remotePort',
   'rolesPath',
   'runProbes',
+  'shell',
   'skipTags',
   'sshArgs',
   'sshCommonArgs',
+  'sshExtraArgs',
+  'strategy',
   'tags',
   'user',
 ] as const satisfies readonly (keyof Flags)[]
@@ -166,8 +179,10 @@ function loadAll(
   keyring: Keyring,
   notes: SourceNotes,
 ): Playbook[] {
-  const sourceOptions = { ...sourceOptionsOf(flags, keyring), onRead: notes.onRead }
-  return files.map((file) => loadPlaybook(file, sourceOptions))
+  const sourceOptions = { ...sourceOptionsOf(flags, keyring, true), onRead: notes.onRead }
+  const playbooks = files.map((file) => loadPlaybook(file, sourceOptions))
+  for (const playbook of playbooks) warnOfIncludes(playbook)
+  return playbooks
 }
 
 function inventoryTold(

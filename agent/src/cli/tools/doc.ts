@@ -15,7 +15,7 @@ import {
   keywordRows,
   UNSUPPORTED,
 } from '../../engine/playbook/keywords.ts'
-import { LOOP_CONTROL, NO_LOOP_CONTROL } from '../../engine/playbook/with-loop.ts'
+import { LOOP_CONTROL } from '../../engine/playbook/with-loop.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 
@@ -89,11 +89,7 @@ function keywordPage(keyword: Keyword): string {
 }
 
 function loopControlTable(): string {
-  const refused = Object.entries(NO_LOOP_CONTROL).map(([name, hint]) => [
-    name,
-    `not supported: ${hint}`,
-  ])
-  const rows = [...Object.entries(LOOP_CONTROL), ...refused]
+  const rows = Object.entries(LOOP_CONTROL)
   return `| word | |\n|---|---|\n${rows.map((row) => `| ${row.join(' | ')} |\n`).join('')}`
 }
 

@@ -95,7 +95,7 @@ export async function explainCommand(
   // No host is spoken to.
   const silent = { ...flags, askPass: false, askBecomePass: false }
   const options = await runOptions(silent, context, inventory, keyring)
-  const sourceOptions = sourceOptionsOf(flags, keyring)
+  const sourceOptions = sourceOptionsOf(flags, keyring, true)
   const playbook = file === undefined ? undefined : loadPlaybook(file, sourceOptions)
   const sources = playbook?.sources ?? new Sources(sourceOptions)
   const folder = playbook?.plays[0]?.folder ?? '.'

@@ -10,7 +10,8 @@ import { isMeant, RULES } from '../../engine/lint/rules.ts'
 import type { Colour } from '../../engine/output/color.ts'
 import { escapeJson, escapeText } from '../../engine/output/escape.ts'
 import { ClusterError, formatWhere } from '../../shared/errors.ts'
-import { readText, writeAtomic } from '../../shared/sys/files.ts'
+import { readFile, readText, writeAtomic } from '../../shared/sys/files.ts'
+import { encodeText } from '../../shared/text/encoding.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 
 export interface LintFlags extends Flags {
@@ -96,7 +97,8 @@ function mendAll(findings: readonly Finding[]): number {
     const text = readText(file)
     const { text: better, made } = mend(file, text, edits)
     if (better === text) continue
-    writeAtomic(file, Buffer.from(better, 'utf8'), 0o644)
+    const bom = readFile(file).toString('utf8', 0, 3) === '\ufeff' ? '\ufeff' : ''
+    writeAtomic(file, encodeText(bom + better), 0o644)
     count += findings.filter(({ edit }) => edit !== undefined && made.includes(edit)).length
   }
   return count

@@ -181,6 +181,8 @@ export function statementOf<K extends StatementKind>(
 
 export function listOf<T>(most: number, item: FieldReader<T>): FieldReader<readonly T[]> {
   return (node, fail) => {
+    if (node.kind === 'scalar' && node.value === null)
+      node = { ...node, kind: 'sequence', items: [] }
     if (node.kind !== 'sequence') throw fail('is a list', undefined, node.at)
     if (node.items.length > most) throw fail(`has more than ${most} items`)
     return node.items.map((each) =>

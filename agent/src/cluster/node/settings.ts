@@ -104,6 +104,7 @@ function yesOrNo(node: YamlNode, name: string): boolean {
 
 function listOf<T>(item: Reader<T>): Reader<T[]> {
   return (node, name) => {
+    if (node.kind === 'scalar' && node.value === null) return []
     if (node.kind !== 'sequence') throw bad(node.at, `${name} is a list`)
     return node.items.map((one) => item(one, `an item of ${name}`))
   }
@@ -148,6 +149,7 @@ const LABEL_MOST_CHARACTERS = 256
 const LABELS_MOST_BYTES = 8192
 
 const labels: Reader<Record<string, string>> = (node, name) => {
+  if (node.kind === 'scalar' && node.value === null) return {}
   if (node.kind !== 'mapping') throw bad(node.at, `${name} are names with values`)
   if (node.entries.length > LABELS_MOST) throw bad(node.at, `${name} are at most ${LABELS_MOST}`)
   const entries = node.entries.map(({ key, value }): [string, string] => {

@@ -1,12 +1,16 @@
 // The flags that several commands have in common, read into options. They are spelt as Ansible
 // spells them. Not here: which command takes which (cli/common/options.ts).
+
 import { delimiter, join, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { homeFolder } from '../../shared/sys/env.ts'
 import { readText } from '../../shared/sys/files.ts'
+import type { Value } from '../../shared/value/value.ts'
+import { warn } from '../../shared/warnings.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { type Inventory, loadInventory } from '../inventory/inventory.ts'
 import { parseKeyValues } from '../playbook/key-value-args.ts'
+import { findKeyword } from '../playbook/keywords.ts'
 import type { Placed } from '../playbook/model.ts'
 import { type SourceOptions, variablesOf } from '../playbook/sources.ts'
 import type { RunOptions } from '../run/options.ts'
@@ -59,6 +63,20 @@ export interface Flags {
   readonly hostKeyChecking?: string
   readonly gathering?: string
   readonly managed?: string
+  readonly remotePort?: string
+  readonly anyErrorsFatal?: boolean
+  readonly strategy?: string
+  readonly noLog?: boolean
+  readonly shell?: string
+  readonly privateRoleVars?: boolean
+  readonly errorOnMissingHandler?: string
+  readonly collectionsPath?: string
+  readonly defaultModule?: string
+  readonly becomeExe?: string
+  readonly becomeFlags?: string
+  readonly sshExtraArgs?: string
+  /** Refuse at load what this engine lacks, even where no host would reach it. */
+  readonly strict?: boolean
   /** The file of settings, Ansible's before ours. */
   readonly configFile?: string
   /** Members are reached by their gates, by the key of an operator. */
@@ -131,6 +149,7 @@ export async function runOptions(
     wayTo: flags.operator === true ? await context.operatorLogin?.(flags, inventory) : undefined,
     verbosity: flags.verbosity,
     isForcingHandlers: flags.forceHandlers === true,
+    isMissingHandlerIgnored: isNo(flags.errorOnMissingHandler),
     taskLimitMs: taskLimitOf(flags),
     signal: context.signal,
     ask: context.ask,
@@ -151,8 +170,11 @@ function taskLimitOf({ taskTimeout }: Flags): number | undefined {
   return seconds === undefined ? undefined : seconds * 1000
 }
 
-/** Where authors' files are found and how they are read. */
-export function sourceOptionsOf(flags: Flags, keyring: Keyring): SourceOptions {
+/**
+ * Where authors' files are found and how they are read. Unless a person started the run, loading is
+ * strict and templates are confined to the playbook's folder.
+ */
+export function sourceOptionsOf(flags: Flags, keyring: Keyring, isByHand = false): SourceOptions {
   const gathering = flags.gathering ?? 'implicit'
   if (!['implicit', 'explicit', 'smart'].includes(gathering)) {
     throw new ClusterError('SETTINGS', `gathering cannot be ${JSON.stringify(gathering)}`, {
@@ -163,8 +185,43 @@ export function sourceOptionsOf(flags: Flags, keyring: Keyring): SourceOptions {
     extraVars: extraVarsOf(flags.extraVars ?? [], keyring),
     rolesPath: rolesPathOf(flags),
     isGatheringImplicit: gathering !== 'explicit',
+    isLenient: isByHand && flags.strict !== true,
+    isByHand,
+    playDefaults: playDefaultsOf(flags),
+    collectionsPath: flags.collectionsPath?.split(delimiter) ?? [
+      join(homeFolder(), '.ansible/collections'),
+      '/usr/share/ansible/collections',
+    ],
+    hasPrivateRoleVars: flags.privateRoleVars === true,
     keyring,
   }
+}
+
+/** Settings that are the defaults of play keywords. */
+function playDefaultsOf(flags: Flags): Map<string, Placed> {
+  const at = { file: flags.configFile ?? 'settings', line: 1, column: 1 }
+  const strategy = flags.strategy?.replace(/^(?:ansible\.builtin\.|mitogen_)/, '')
+  const isKnown =
+    strategy === undefined || findKeyword('strategy', 'play')?.choices?.includes(strategy)
+  if (isKnown !== true)
+    warn(`the strategy ${strategy} of the settings is not supported; using linear`)
+  const given: Record<string, Value | undefined> = {
+    any_errors_fatal: flags.anyErrorsFatal,
+    strategy: isKnown === true ? strategy : undefined,
+    no_log: flags.noLog,
+    port: wholeNumber('remote_port', flags.remotePort),
+    become_exe: flags.becomeExe,
+    become_flags: flags.becomeFlags,
+    module_defaults:
+      flags.shell === undefined
+        ? undefined
+        : new Map([['shell', new Map([['executable', flags.shell]])]]),
+  }
+  return new Map(
+    Object.entries(given).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, { value, at }] as const],
+    ),
+  )
 }
 
 function rolesPathOf(flags: Flags): string[] {
@@ -185,14 +242,19 @@ async function connectionOf(flags: Flags, context: CommandContext): Promise<Conn
     privateKey: flags.privateKey,
     sshArgs: flags.sshArgs,
     sshCommonArgs: flags.sshCommonArgs,
+    sshExtraArgs: flags.sshExtraArgs,
     become: flags.become === true,
     becomeUser: flags.becomeUser,
     becomeMethod: flags.becomeMethod,
     becomePassword,
     password,
     connectLimitMs: seconds === undefined ? undefined : seconds * 1000,
-    isHostKeyChecked: !/^(?:false|no|off|0)$/i.test(flags.hostKeyChecking ?? ''),
+    isHostKeyChecked: !isNo(flags.hostKeyChecking),
   }
+}
+
+function isNo(setting: string | undefined): boolean {
+  return /^(?:false|no|off|0|f|n)$/i.test(setting ?? '')
 }
 
 export function wholeNumber(name: string, text: string | undefined): number | undefined {
@@ -233,7 +295,7 @@ function extraVarsIn(text: string, origin: string, keyring: Keyring): ReadonlyMa
 }
 
 function firstNode(text: string, file: string, keyring?: Keyring) {
-  const [node] = parseYaml(text, file, keyring)
+  const [node] = parseYaml(text, file, keyring, 'warn')
   if (node === undefined) throw new Error('parseYaml gives a document for any text')
   return node
 }

@@ -1,9 +1,11 @@
 // The journal of a run from the command line: what it needs to be repeated, and what must not have
 // moved before it goes on. Not here: what is written while it goes (engine/run/batch-tasks.ts).
+
 import { join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { fileKind, fileMark, listFolder, readFile, workFolder } from '../../shared/sys/files.ts'
+import { LargeFile } from '../../shared/sys/large-files.ts'
 import { processStamp } from '../../shared/sys/process.ts'
 import { toExact } from '../../shared/value/lossless-json.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
@@ -132,7 +134,7 @@ function movedSince(journal: Journal, { inventory, playbooks }: Now): string[] {
 }
 
 function contentDigest(path: string): string | undefined {
-  return fileKind(path) === 'file' ? digestOf(readFile(path)) : undefined
+  return fileKind(path) === 'file' ? new LargeFile(path).digest('sha256') : undefined
 }
 
 /** Files that tasks may come to: read or not, by their sizes and times. */

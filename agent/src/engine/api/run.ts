@@ -1,5 +1,6 @@
 // cluster-os run: playbooks over hosts, or only what would be done where (--list-*). Not here: what
 // a journal holds (run-journal.ts) and how a run is shown (reporter.ts).
+
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { str } from '../../shared/value/python.ts'
@@ -14,6 +15,7 @@ import { loadPlaybook, type Playbook } from '../playbook/load.ts'
 import { type Play, taskTitle } from '../playbook/model.ts'
 import { chooseItems, type TagChoice, tasksIn } from '../playbook/tags.ts'
 import { startAt } from '../run/includes/start-at-task.ts'
+import { warnOfIncludes } from '../run/includes/static-includes.ts'
 import type { RunOptions } from '../run/options.ts'
 import { runPlaybook } from '../run/playbook-run.ts'
 import type { CommandContext } from './context.ts'
@@ -72,8 +74,9 @@ export async function runCommand(
     })
   }
   const keyring = await keyringOf(flags, context)
-  const sourceOptions = sourceOptionsOf(flags, keyring)
+  const sourceOptions = sourceOptionsOf(flags, keyring, flags.play === undefined)
   const loaded = files.map((file) => loadPlaybook(file, sourceOptions))
+  for (const playbook of loaded) warnOfIncludes(playbook)
   if (flags.syntaxCheck === true) {
     for (const { file } of loaded) context.write(`playbook: ${file}\n`)
     return 0

@@ -28,12 +28,17 @@ interface Pending {
   readonly mark: string
   /** Starts the clock: what stands behind others in the queue has not begun. */
   readonly begin: () => void
+  /** Restarts it, where only silence counts. */
+  readonly noteProgress: () => void
   readonly resolve: (answer: ShellAnswer) => void
   readonly reject: (error: Error) => void
   rc: number | undefined
   stdout: Buffer | undefined
   stderr: Buffer | undefined
 }
+
+/** Of one command, on each stream; a JavaScript string holds less than twice as much. */
+const OUTPUT_BYTES_MAX = 256 * 2 ** 20
 
 /** A mark and the line it stands on are shorter than this. */
 const MARK_WINDOW_BYTES = 128
@@ -45,6 +50,8 @@ class MarkedStream {
   #tail: Buffer = Buffer.alloc(0)
   /** Whether a mark may have come since the last look; a long output is joined only then. */
   #hasNewMark = false
+  /** Held at the moment. */
+  bytes = 0
 
   constructor(secret: string) {
     this.#secret = secret
@@ -52,6 +59,7 @@ class MarkedStream {
 
   push(chunk: Buffer): void {
     this.#chunks.push(chunk)
+    this.bytes += chunk.length
     const window = Buffer.concat([this.#tail, chunk])
     this.#hasNewMark ||= window.includes(this.#secret)
     this.#tail = window.subarray(Math.max(0, window.length - MARK_WINDOW_BYTES))
@@ -75,6 +83,7 @@ class MarkedStream {
     if (lineEnd < 0) return undefined
     const rest = all.subarray(lineEnd + 1)
     this.#chunks = [rest]
+    this.bytes = rest.length
     this.#hasNewMark = rest.includes(this.#secret)
     const line = all.toString('latin1', end + mark.length + 1, lineEnd)
     return { body: all.subarray(bodyStart, end), line }
@@ -89,6 +98,8 @@ export class Shell {
   readonly #out = new MarkedStream(this.#secret)
   readonly #err = new MarkedStream(this.#secret)
   #questions = 0
+  /** Its output is no longer read: there was too much, or the streams are someone else's. */
+  #isMute = false
   #ended: string | undefined
   /** Session id of the remote shell, by which everything it started can be ended. */
   sessionId: number | undefined
@@ -116,10 +127,11 @@ export class Shell {
 
   /**
    * Runs a script of complete commands, which must not leave the shell. Answers come in the order
-   * of the questions. Rejects with TIMEOUT after `limitMs` (the script may still be running: the
-   * caller ends the session) and with UNREACHABLE when the shell goes away.
+   * of the questions. Rejects with TIMEOUT after `limitMs`, counted from the last output with
+   * `isSilenceLimit`, and with LIMIT for too much output: the script may still be running, and the
+   * caller ends the session. Rejects with UNREACHABLE when the shell goes away.
    */
-  run(script: string, limitMs: number | undefined): Promise<ShellAnswer> {
+  run(script: string, limitMs: number | undefined, isSilenceLimit = false): Promise<ShellAnswer> {
     if (this.#ended !== undefined) return Promise.reject(this.#gone(this.#ended))
     this.#questions += 1
     const mark = `${this.#secret}.${this.#questions}.`
@@ -130,6 +142,11 @@ export class Shell {
         begin: () => {
           if (limitMs === undefined) return
           cancel ??= this.#clock.after(limitMs, () => reject(late(limitMs)))
+        },
+        noteProgress: () => {
+          if (!isSilenceLimit || limitMs === undefined) return
+          cancel?.()
+          cancel = this.#clock.after(limitMs, () => reject(late(limitMs)))
         },
         resolve: (answer) => {
           cancel?.()
@@ -148,6 +165,12 @@ export class Shell {
     })
   }
 
+  /** Hands over the streams of an idle shell. */
+  detach(): ShellStreams {
+    this.#isMute = true
+    return this.#streams
+  }
+
   /** What came on standard error and answered no question: why a shell did not start. */
   lastWords(): string {
     return this.#err.rest().toString('utf8').trim()
@@ -160,7 +183,14 @@ export class Shell {
   }
 
   #receive(stream: MarkedStream, chunk: Buffer): void {
+    if (this.#isMute) return
     stream.push(chunk)
+    this.#queue[0]?.noteProgress()
+    if (stream.bytes > OUTPUT_BYTES_MAX) {
+      this.#isMute = true
+      this.#queue.shift()?.reject(tooMuch())
+      return
+    }
     for (let first = this.#queue[0]; first !== undefined; first = this.#queue[0]) {
       if (first.stdout === undefined) {
         const taken = this.#out.take(first.mark)
@@ -193,6 +223,12 @@ export class Shell {
 function late(limitMs: number): ClusterError {
   return new ClusterError('TIMEOUT', `no answer within ${Math.round(limitMs / 1000)} s`, {
     hint: 'the command was ended; see what keeps the host busy',
+  })
+}
+
+function tooMuch(): ClusterError {
+  return new ClusterError('LIMIT', `the output exceeds ${OUTPUT_BYTES_MAX / 2 ** 20} MiB`, {
+    hint: 'the command was ended; redirect its output to a file, and fetch that',
   })
 }
 

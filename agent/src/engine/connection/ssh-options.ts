@@ -299,10 +299,8 @@ function readConfig(file: string | undefined): string {
 function readConfigText(path: string, depth: number): string {
   const text = readTextIfThere(path)
   if (text === undefined || depth > JUMPS_MAX) return ''
-  return text.replaceAll(/^[ \t]*include[ \t]+(.+)$/gim, (_, names: string) =>
-    names
-      .trim()
-      .split(/\s+/)
+  return text.replaceAll(/^[ \t]*include(?:[ \t]*=|[ \t])(.+)$/gim, (_, names: string) =>
+    (names.replace(/\s#.*/, '').match(/"[^"]*"|\S+/g) ?? [])
       .flatMap((name) => includedFiles(resolve(homeFolder(), '.ssh', expandHome(name))))
       .map((file) => readConfigText(file, depth + 1))
       .join('\n'),

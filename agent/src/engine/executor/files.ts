@@ -56,8 +56,9 @@ function placesOf({ action, args, searchFolders }: Task): string[] {
 function describe(path: string, kind: SentFile['kind'], files: AuthorFiles): SentFile | undefined {
   const nothing = { path, kind, mode: undefined, stamp: undefined, offsetMinutes: undefined }
   if (kind === undefined) return { ...nothing, content: undefined }
-  const content = kind === 'file' ? files.read(path) : undefined
-  if (content === undefined || content.length > FILE_BYTES_MAX || isVault(content)) return undefined
+  const content =
+    kind === 'file' && files.size(path) <= FILE_BYTES_MAX ? files.read(path) : undefined
+  if (content === undefined || isVault(content)) return undefined
   const stamp = files.stamp(path)
   const offsetMinutes = stamp && localZone(stamp.modifiedMs).offsetMinutes
   return { path, kind, mode: files.mode(path), stamp, offsetMinutes, content }
@@ -75,6 +76,7 @@ export function sentFiles(sent: readonly SentFile[], machine: string): AuthorFil
     kind: (path) => need(path).kind,
     mode: (path) => need(path).mode,
     stamp: (path) => need(path).stamp,
+    size: (path) => need(path).content?.length ?? 0,
     read: (path) => {
       const { content } = need(path)
       if (content !== undefined) return content

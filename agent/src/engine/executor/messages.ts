@@ -59,6 +59,7 @@ export type SharedOptions = Pick<
   | 'configFile'
   | 'verbosity'
   | 'isForcingHandlers'
+  | 'isMissingHandlerIgnored'
   | 'taskLimitMs'
 >
 

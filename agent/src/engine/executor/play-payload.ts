@@ -74,6 +74,7 @@ export function sharedPlay(start: BatchStart): SharedPlay {
       configFile: options.configFile,
       verbosity: options.verbosity,
       isForcingHandlers: options.isForcingHandlers,
+      isMissingHandlerIgnored: options.isMissingHandlerIgnored,
       taskLimitMs: options.taskLimitMs,
     },
     hostNames: new Map([...inventory.hosts].map(([name, { groups }]) => [name, groups])),

@@ -1,6 +1,7 @@
 // What two runners tell each other, as JSON: plays, tasks, variables and results, with everything
 // that stands in several places sent once and found to be one thing again. A runner on a host may
 // send data only: no template comes out of what it says. Not here: frames (frames.ts).
+
 import { ClusterError, ERROR_CODES, type ErrorCode, type Where } from '../../shared/errors.ts'
 import {
   Float,
@@ -13,6 +14,7 @@ import {
   Undefined,
   Unknown,
 } from '../../shared/value/value.ts'
+import { withWrittenText, writtenText } from '../../shared/value/written-text.ts'
 import type { Module } from '../modules/common/module.ts'
 import { MODULES } from '../modules/index.ts'
 import { NeedsController } from '../run/remote-runner.ts'
@@ -94,6 +96,11 @@ class Writer {
   #thing(value: object): Thing {
     if (Object.getPrototypeOf(value) === Object.prototype) {
       return isModule(value) ? ['M', value.name] : this.#object(value)
+    }
+    const written = writtenText(value)
+    if (written !== undefined) {
+      const copy = value instanceof Map ? new Map(value) : [...(value as unknown[])]
+      return ['w', this.#slot(copy), this.#slot(written)]
     }
     if (value instanceof Map) return this.#dict(value)
     if (Array.isArray(value)) return this.#list(value instanceof Tuple ? 't' : 'a', value)
@@ -188,6 +195,8 @@ class Reader {
         return this.#list(kind === 't' ? new Tuple() : [], parts, index)
       case 'm':
         return this.#dict(parts, index)
+      case 'w':
+        return withWrittenText(this.#value(parts[0]), String(this.#value(parts[1])))
       case 'o':
         return this.#object(parts, index)
       case 'n':

@@ -54,6 +54,10 @@ export class RememberingHost implements Host {
     })
   }
 
+  download(path: string, write: (chunk: Buffer) => void): Promise<void> {
+    return this.#host.download(path, write)
+  }
+
   list(path: string) {
     return this.#host.list(path)
   }

@@ -1,6 +1,7 @@
 // A change as data: the script that a real machine runs, and the effects that an overlay believes.
 // Modules build changes, mostly with the functions of file-changes.ts; a plan file holds digests of
 // them. Not here: whether a change is needed, which is a module's probe.
+import type { LargeFile } from '../../shared/sys/large-files.ts'
 import type { Unknown } from '../../shared/value/value.ts'
 import type { FileState, GroupState, PackageState, UnitState, UserState } from './host.ts'
 
@@ -11,7 +12,7 @@ export type Effect =
       readonly path: string
       readonly state: FileState
       /** Undefined leaves the content as it is; an Unknown says that it will be another. */
-      readonly content?: Buffer | Unknown | undefined
+      readonly content?: Buffer | LargeFile | Unknown | undefined
     }
   | { readonly kind: 'absent'; readonly path: string }
   | { readonly kind: 'user'; readonly name: string; readonly state: UserState | null }
@@ -30,7 +31,7 @@ export interface Change {
   /** A script for /bin/sh; it exits with 0, or says on standard error what is wrong. */
   readonly script: string
   /** A large content, sent in pieces to the file that the script knows as "$cos_upload". */
-  readonly upload?: Buffer
+  readonly upload?: Buffer | LargeFile
   readonly limitMs?: number
   readonly effects: readonly Effect[]
   /** How check mode looks whether the machine will accept the change; none where it always does. */

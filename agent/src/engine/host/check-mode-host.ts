@@ -1,8 +1,11 @@
 // A predicted machine: questions are answered by what this run has planned so far, and else by the
 // real machine underneath; changes are believed and never made. What cannot be known is Unknown:
 // what an unrun command names, and what a planned package may bring. Not here: real changes.
+
 import { createHash } from 'node:crypto'
 import { dirname, posix } from 'node:path'
+import { readFile } from '../../shared/sys/files.ts'
+import { LargeFile } from '../../shared/sys/large-files.ts'
 import { Unknown } from '../../shared/value/value.ts'
 import { pathWord } from '../connection/quote.ts'
 import type { Change, Effect } from './change.ts'
@@ -23,7 +26,7 @@ import { Taints, wordsOf } from './taint.ts'
 
 interface FileEntry {
   readonly state: FileState | null
-  readonly content: Buffer | Unknown | undefined
+  readonly content: Buffer | LargeFile | Unknown | undefined
   /** Made by this run: nothing of the real machine lies beneath it. */
   readonly isNew: boolean
   readonly order: number
@@ -91,7 +94,12 @@ export class OverlayHost implements Host {
     if (state === null || state instanceof Unknown) return state
     const real = await this.#canonical(state.target ?? path)
     const entry = this.#state.files.get(real)
+    if (entry?.content instanceof LargeFile) return readFile(entry.content.path)
     return entry?.content ?? this.#base.read(real)
+  }
+
+  download(path: string, write: (chunk: Buffer) => void): Promise<void> {
+    return this.#base.download(path, write)
   }
 
   async checksum(path: string, algorithm: Algorithm): Promise<string | null | Unknown> {
@@ -101,6 +109,7 @@ export class OverlayHost implements Host {
     const content = this.#state.files.get(real)?.content
     if (content === undefined) return this.#base.checksum(real, algorithm)
     if (content instanceof Unknown) return content
+    if (content instanceof LargeFile) return content.digest(algorithm)
     return createHash(algorithm).update(content).digest('hex')
   }
 

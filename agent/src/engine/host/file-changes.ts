@@ -1,7 +1,9 @@
 // Changes of files, as scripts and their effects. A file appears whole: its content, owner and mode
 // are set on a sibling under a name of ours, which is then moved over the path. Not here: whether
 // a change is needed (modules/).
+
 import { basename, dirname } from 'node:path'
+import { LargeFile } from '../../shared/sys/large-files.ts'
 import { Unknown } from '../../shared/value/value.ts'
 import { pathWord, quoteWord } from '../connection/quote.ts'
 import { splitWords } from '../connection/shell-split.ts'
@@ -17,6 +19,8 @@ const TEMPORARY_ELSEWHERE =
   'elsewhere=; ( : > "$t" ) 2>/dev/null || ' +
   '{ elsewhere=1; t=$(mktemp "${TMPDIR:-/tmp}/.cluster-os.XXXXXXXX") || exit 1; }'
 
+const FROM_UPLOAD = 'cat < "$cos_upload" > "$t" || exit 1'
+
 export interface Ownership {
   readonly uid: number | Unknown
   readonly gid: number | Unknown
@@ -30,11 +34,15 @@ export interface HostContent {
   readonly sha1: string
   readonly md5: string
   readonly sizeBytes: number
+  /** The file is not the change's own, and stays. */
+  readonly isKept?: boolean
 }
+
+export type Content = Buffer | LargeFile | HostContent | Unknown
 
 export interface FileWish extends Ownership {
   readonly path: string
-  readonly content: Buffer | HostContent | Unknown
+  readonly content: Content
   readonly mode: number
   /** What stands there now. */
   readonly before: FileState | null
@@ -74,12 +82,13 @@ export function writeFile(wish: FileWish): Change {
     )
   } else lines.push(`${rename} || exit 1`)
   lines.push('trap - EXIT')
-  if (isHostContent(content)) lines.push(`rm -f -- ${pathWord(content.path)}`)
+  if (isHostContent(content) && content.isKept !== true)
+    lines.push(`rm -f -- ${pathWord(content.path)}`)
   const state = newState('file', wish, sizeOf(content))
   return {
     summary: `write ${path}`,
     script: lines.join('\n'),
-    ...(content instanceof Buffer && content.length > INLINE_BYTES_MAX ? { upload: content } : {}),
+    ...(isUploaded(content) ? { upload: content } : {}),
     effects: [{ kind: 'file', path, state, content: believed(path, content) }],
     ...(wish.validate === undefined ? {} : { trial: validation(path, content, wish.validate) }),
   }
@@ -99,24 +108,32 @@ function inPlaceLines(wish: FileWish): string[] {
   ]
 }
 
-export function isHostContent(content: Buffer | HostContent | Unknown): content is HostContent {
-  return !(content instanceof Unknown) && !(content instanceof Buffer)
+export function isHostContent(content: Content): content is HostContent {
+  return !(content instanceof Unknown || content instanceof LargeFile || Buffer.isBuffer(content))
 }
 
-function sizeOf(content: Buffer | HostContent | Unknown): number | Unknown {
+function isUploaded(content: Content): content is Buffer | LargeFile {
+  return (
+    content instanceof LargeFile || (Buffer.isBuffer(content) && content.length > INLINE_BYTES_MAX)
+  )
+}
+
+function sizeOf(content: Content): number | Unknown {
   if (content instanceof Unknown) return content
-  return isHostContent(content) ? content.sizeBytes : content.length
+  return Buffer.isBuffer(content) ? content.length : content.sizeBytes
 }
 
-function believed(path: string, content: Buffer | HostContent | Unknown): Buffer | Unknown {
+function believed(path: string, content: Content): Buffer | LargeFile | Unknown {
+  if (content instanceof LargeFile) return content
   return isHostContent(content) ? new Unknown(`${path} was not read`, 'the host') : content
 }
 
-function contentLines(content: Buffer | HostContent | Unknown): string[] {
+function contentLines(content: Content): string[] {
+  if (content instanceof LargeFile) return [FROM_UPLOAD]
   if (isHostContent(content)) return [`cat < ${pathWord(content.path)} > "$t" || exit 1`]
   // A change with an unknown content is only ever given to an overlay.
   if (content instanceof Unknown) return ['exit 1']
-  if (content.length > INLINE_BYTES_MAX) return ['cat < "$cos_upload" > "$t" || exit 1']
+  if (content.length > INLINE_BYTES_MAX) return [FROM_UPLOAD]
   const text = content.toString('utf8')
   const isText = !text.includes('\0') && Buffer.from(text, 'utf8').equals(content)
   if (isText) return [`printf %s ${quoteWord(text)} > "$t" || exit 1`]

@@ -115,6 +115,8 @@ export interface Host {
   stat(path: string, options?: { follow?: boolean }): Promise<FileState | null | Unknown>
   /** The content of a file, or null when nothing is there. */
   read(path: string): Promise<Buffer | null | Unknown>
+  /** Streams the content of a file that is there; it does not see planned changes. */
+  download(path: string, write: (chunk: Buffer) => void): Promise<void>
   /** Hexadecimal digest of a file's content, or null when nothing is there. */
   checksum(path: string, algorithm: Algorithm): Promise<string | null | Unknown>
   /** Names in a folder, sorted. */

@@ -1,11 +1,14 @@
 // A real machine behind a Shell: questions become one line of the preamble's functions, answers
 // are parsed here. Not here: prediction (check-mode-host.ts) and transport
 // (engine/connection/ssh.ts, engine/connection/local.ts).
+
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
+import { fileChunks, LargeFile } from '../../shared/sys/large-files.ts'
 import { LEASE_CLOSED } from '../connection/host-lock.ts'
 import { exportLines, pathWord, quoteWord, quoteWords } from '../connection/quote.ts'
 import type { ShellAnswer } from '../connection/shell.ts'
+import { SILENCE_LIMIT_MS, type Transfer } from '../connection/transfer.ts'
 import type { Change } from './change.ts'
 import type {
   Algorithm,
@@ -31,14 +34,23 @@ import {
 /** A question that does not run a task's own command answers within this, or the host is ill. */
 const QUESTION_LIMIT_MS = 60_000
 
+/** A checksum prints nothing until the whole file has been read. */
+const CHECKSUM_LIMIT_MS = 3_600_000
+
+/** Up to this an upload goes through the shell as base64, which saves opening a channel. */
+const INLINE_UPLOAD_BYTES = 384 * 1024
+
 /** A shell that is ended in between takes the upload with it. */
-const UPLOAD_BEGIN = `cos_upload=$(umask 077; mktemp "\${TMPDIR:-/tmp}/.cluster-os.XXXXXXXX") &&
-trap 'rm -f -- "$cos_upload"' EXIT && trap 'exit 143' HUP TERM`
+const uploadBegin = (folder: string): string =>
+  `cos_upload=$(umask 077; mktemp "\${TMPDIR:-${folder}}/.cluster-os.XXXXXXXX" 2>/dev/null || mktemp /tmp/.cluster-os.XXXXXXXX) &&
+trap 'rm -f -- "$cos_upload"' EXIT && trap 'exit 143' HUP TERM && printf %s "$cos_upload"`
 const UPLOAD_END = 'rm -f -- "$cos_upload"; trap - EXIT HUP TERM'
 
 /** What the host is asked through: one shell, found again when it had to be replaced. */
 export interface ShellSource {
-  run(script: string, limitMs: number | undefined): Promise<ShellAnswer>
+  run(script: string, limitMs: number | undefined, isSilenceLimit?: boolean): Promise<ShellAnswer>
+  /** Streams a file beside the shell, as the same user. */
+  transfer(transfer: Transfer): Promise<void>
   /** The next script gets a fresh shell: the last command may have left a writer behind. */
   retire(): void
 }
@@ -71,14 +83,18 @@ export class RealHost implements Host {
   }
 
   async read(path: string): Promise<Buffer | null> {
-    const answer = await this.ask(`LC_ALL=C cat < ${pathWord(path)}`)
+    const answer = await this.#shell.run(`LC_ALL=C cat < ${pathWord(path)}`, SILENCE_LIMIT_MS, true)
     if (answer.rc === 0) return answer.stdout
     if (isAbsence(answer)) return null
     throw refusal(`cannot read ${path}`, answer)
   }
 
+  download(path: string, write: (chunk: Buffer) => void): Promise<void> {
+    return this.#shell.transfer({ from: path, write })
+  }
+
   async checksum(path: string, algorithm: Algorithm): Promise<string | null> {
-    const answer = await this.ask(`LC_ALL=C ${algorithm}sum < ${pathWord(path)}`)
+    const answer = await this.ask(`LC_ALL=C ${algorithm}sum < ${pathWord(path)}`, CHECKSUM_LIMIT_MS)
     if (answer.rc === 0) return answer.stdout.toString('latin1').split(' ')[0] ?? ''
     if (isAbsence(answer)) return null
     throw refusal(`cannot read ${path}`, answer)
@@ -157,17 +173,23 @@ export class RealHost implements Host {
     return this.#withUpload(change, change.upload, async () => accepted(change, await run()))
   }
 
-  /** Sends a large content in pieces, each with room in a shell's memory, and then acts on it. */
-  async #withUpload<T>(change: Change, content: Buffer, act: () => Promise<T>): Promise<T> {
-    const pieceBytes = 192 * 1024
-    const create = await this.#shell.run(UPLOAD_BEGIN, QUESTION_LIMIT_MS)
+  /** Sends a content to a temporary file of the host, and then acts on it. */
+  async #withUpload<T>(
+    change: Change,
+    content: Buffer | LargeFile,
+    act: () => Promise<T>,
+  ): Promise<T> {
+    // /tmp is often in memory.
+    const folder = content instanceof LargeFile ? '/var/tmp' : '/tmp'
+    const create = await this.#shell.run(uploadBegin(folder), QUESTION_LIMIT_MS)
     if (create.rc !== 0) throw refusal('no room for an upload', create)
     try {
-      for (let start = 0; start < content.length; start += pieceBytes) {
-        const end = Math.min(start + pieceBytes, content.length)
-        const piece = content.toString('base64', start, end)
+      if (content instanceof LargeFile || content.length > INLINE_UPLOAD_BYTES) {
+        const to = create.stdout.toString('utf8')
+        await this.#shell.transfer({ to, chunks: chunksOf(content) })
+      } else {
         const sent = await this.#shell.run(
-          `base64 -d >> "$cos_upload" <<'COS_END'\n${piece}\nCOS_END`,
+          `base64 -d > "$cos_upload" <<'COS_END'\n${content.toString('base64')}\nCOS_END`,
           QUESTION_LIMIT_MS,
         )
         if (sent.rc !== 0) throw refusal(`upload failed: ${change.summary}`, sent)
@@ -176,6 +198,16 @@ export class RealHost implements Host {
     } finally {
       await this.#shell.run(UPLOAD_END, QUESTION_LIMIT_MS).catch(() => undefined)
     }
+  }
+}
+
+/** Small, so that even a slow link shows progress within the limit on silence. */
+const PIECE_BYTES = 128 * 1024
+
+function* chunksOf(content: Buffer | LargeFile): Generator<Buffer> {
+  for (const chunk of content instanceof LargeFile ? fileChunks(content.path) : [content]) {
+    for (let at = 0; at < chunk.length; at += PIECE_BYTES)
+      yield chunk.subarray(at, at + PIECE_BYTES)
   }
 }
 

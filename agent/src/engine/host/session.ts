@@ -1,12 +1,15 @@
 // The shells of one host: one for each user that tasks become, opened when first needed, replaced
 // when a command may have left a writer behind, and ended with everything they started. Not here:
 // how streams come to be (engine/connection/ssh.ts, engine/connection/local.ts).
+
 import { ClusterError } from '../../shared/errors.ts'
+import { systemClock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 import { judgeLease, type LeaseWish, leaseLimitMs, leaseScript } from '../connection/host-lock.ts'
 import { quoteWord } from '../connection/quote.ts'
 import { Shell, type ShellAnswer } from '../connection/shell.ts'
 import { endSession } from '../connection/shell-preamble.ts'
+import { runTransfer, type Transfer } from '../connection/transfer.ts'
 import type { Become, Transport } from '../connection/transport.ts'
 import type { ShellSource } from './remote-host.ts'
 
@@ -33,6 +36,7 @@ export class Session implements ShellSource {
   #opened: Shell | undefined
   #isOver = false
   readonly #retired: Shell[] = []
+  readonly #transfers = new Set<AbortController>()
 
   constructor(transport: Transport, become: Become | undefined, lease?: SessionLease) {
     this.#transport = transport
@@ -40,20 +44,36 @@ export class Session implements ShellSource {
     this.#lease = lease
   }
 
-  async run(script: string, limitMs: number | undefined): Promise<ShellAnswer> {
+  async run(
+    script: string,
+    limitMs: number | undefined,
+    isSilenceLimit = false,
+  ): Promise<ShellAnswer> {
     this.#refuseWhenOver()
     this.#shell ??= this.#openFirst()
     const opening = this.#shell
     try {
       const shell = await opening
       this.#refuseWhenOver()
-      return await shell.run(script, limitMs)
+      return await shell.run(script, limitMs, isSilenceLimit)
     } catch (error) {
       // A shell that failed is not asked again: the next task gets a fresh one, or the same error.
       if (this.#shell === opening) this.#shell = undefined
-      if (error instanceof ClusterError && error.code === 'TIMEOUT') await this.#end()
+      if (error instanceof ClusterError && ['TIMEOUT', 'LIMIT'].includes(error.code))
+        await this.#end()
       else if (this.#shell === undefined) this.#opened = undefined
       throw error
+    }
+  }
+
+  async transfer(transfer: Transfer): Promise<void> {
+    this.#refuseWhenOver()
+    const stop = new AbortController()
+    this.#transfers.add(stop)
+    try {
+      await runTransfer((await this.#open()).detach(), transfer, systemClock, stop.signal)
+    } finally {
+      this.#transfers.delete(stop)
     }
   }
 
@@ -73,6 +93,7 @@ export class Session implements ShellSource {
 
   /** Ends every process that was started here and has not left the session; others may follow. */
   async endRunning(): Promise<void> {
+    for (const transfer of this.#transfers) transfer.abort()
     this.#shell = undefined
     await this.#end()
   }

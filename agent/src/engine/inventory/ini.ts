@@ -1,6 +1,8 @@
 // Reads an inventory in Ansible's INI form. Values are literals of Python where they can be, else
 // texts; a text with `{{` is a template, as it is the author's. Not here: other INI files.
+
 import { ClusterError, type Position } from '../../shared/errors.ts'
+import { refuseRawBytes, textLines } from '../../shared/text/encoding.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { authored, isDict, Tuple, type Value } from '../../shared/value/value.ts'
 import type { Draft } from './builder.ts'
@@ -43,13 +45,12 @@ class IniReader {
   }
 
   read(text: string): void {
-    for (const [index, raw] of text
-      .replace(/^\uFEFF/, '')
-      .split(/\r?\n/)
-      .entries()) {
+    for (const [index, raw] of textLines(text.replace(/^\uFEFF/, '')).entries()) {
       const line = raw.trim()
       if (line === '' || line.startsWith('#') || line.startsWith(';')) continue
       const at = { file: this.#file, line: index + 1, column: raw.search(/\S/) + 1 }
+      const content = raw.replace(/\s#[^"']*$/, '')
+      refuseRawBytes(content, (offset) => ({ ...at, column: offset + 1 }))
       if (line.startsWith('[') && !/^\[[^\]]*:[^\]]*\]\S/.test(line)) this.#header(line, at)
       else if (this.#section.kind === 'vars') this.#variable(line, at)
       else if (this.#section.kind === 'children') this.#child(line, at)
@@ -71,6 +72,11 @@ class IniReader {
     if (kind !== 'vars') this.#made.add(group)
     else if (!this.#draft.hasGroup(group)) this.#pending.push({ group, at })
     this.#draft.addGroup(group)
+    if (kind === 'vars') return
+    // A child that was named before its section joins its parents here, which orders their hosts.
+    for (const { group: name, parent, at: named } of this.#pending) {
+      if (name === group && parent !== undefined) this.#draft.addChild(parent, name, named)
+    }
   }
 
   #host(line: string, at: Position): void {
@@ -115,10 +121,8 @@ class IniReader {
   #child(line: string, at: Position): void {
     const name = (splitWords(line, at)[0]?.text ?? line).trim()
     const parent = this.#section.group
-    if (!this.#draft.hasGroup(name)) {
-      this.#pending.push({ group: name, at, parent })
-    }
-    this.#draft.addChild(parent, name, at)
+    if (this.#draft.hasGroup(name)) this.#draft.addChild(parent, name, at)
+    else this.#pending.push({ group: name, at, parent })
   }
 
   #settle(): void {

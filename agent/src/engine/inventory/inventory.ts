@@ -1,10 +1,13 @@
 // Which hosts there are, in which groups, with which variables: read from YAML, INI, programs,
 // folders and host lists as Ansible reads them, and merged in the order they are given. Not here:
 // variables by precedence (precedence.ts), patterns (pattern.ts), printing (show.ts).
+
 import { dirname, extname, join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind, isExecutable, listFolder, readText } from '../../shared/sys/files.ts'
+import { textLines } from '../../shared/text/encoding.ts'
 import type { Value } from '../../shared/value/value.ts'
+import { warn } from '../../shared/warnings.ts'
 import type { VaultReader } from '../../shared/yaml/parse.ts'
 import { Draft } from './builder.ts'
 import { hostNames } from './host-ranges.ts'
@@ -63,9 +66,8 @@ export interface VarLayer {
   readonly vars: Vars
 }
 
-/** In a folder, `.ini` files are passed over too, as Ansible takes them for settings. */
 const IGNORED_NAMES = /^\.|^(?:host_vars|group_vars|vars_plugins)$/
-const IGNORED_ENDINGS = /(?:\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|ini|cfg|retry)|~)$/
+const IGNORED_ENDINGS = /(?:\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry)|~)$/
 const YAML_ENDINGS = new Set(['.yml', '.yaml', '.json'])
 
 /**
@@ -118,7 +120,8 @@ async function readSource(
   if (kind === 'folder') {
     for (const name of listFolder(source)) {
       if (IGNORED_NAMES.test(name) || IGNORED_ENDINGS.test(name)) continue
-      await readSource(draft, join(source, name), vault)
+      const path = join(source, name)
+      await (name.endsWith('.ini') ? readIfInventory : readSource)(draft, path, vault)
     }
     return
   }
@@ -129,12 +132,27 @@ async function readSource(
   else readIni(draft, text, source)
 }
 
+/** An `.ini` file in a folder may hold the settings of an inventory script instead of hosts. */
+async function readIfInventory(draft: Draft, path: string, vault?: VaultReader): Promise<void> {
+  try {
+    await readSource(new Draft(), path, vault)
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code !== 'INVENTORY') throw error
+    // Groups of earlier files are unknown to the trial above.
+    if (!error.message.endsWith(' and no section')) {
+      warn(`skipped, as it is not an inventory: ${error.message}`, error.where)
+      return
+    }
+  }
+  await readSource(draft, path, vault)
+}
+
 function looksLikeYaml(source: string, text: string): boolean {
   const ending = extname(source)
   if (YAML_ENDINGS.has(ending)) return true
   if (ending !== '') return false
-  const first = text.split('\n').find((line) => !/^\s*(?:[#;].*)?$/.test(line)) ?? ''
-  return /^(?:---|\{|[\w.-]+:\s*$)/.test(first)
+  const first = textLines(text).find((line) => !/^\s*(?:[#;].*)?$/.test(line)) ?? ''
+  return /^(?:---|\{|[\w.-]+:\s*(?:\s#.*)?$)/.test(first)
 }
 
 function readHostList(draft: Draft, source: string): void {

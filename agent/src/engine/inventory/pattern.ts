@@ -1,7 +1,9 @@
 // Chooses hosts by Ansible's patterns: names, globs, `~regex`, `a:b`, `!`, `&`, `web[0:2]`, and
 // `@file` for a list of them. A name that nothing bears is an error. Not here: host ranges.
+
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
+import { textLines } from '../../shared/text/encoding.ts'
 import { globPattern } from '../../shared/value/glob.ts'
 import type { Inventory } from './inventory.ts'
 import { hostsOf, nearestName } from './precedence.ts'
@@ -66,12 +68,10 @@ function splitPattern(pattern: string, at: Position | undefined): Term[] {
 function expandFile(term: Term): Term[] {
   if (!term.text.startsWith('@')) return [term]
   const file = term.text.slice(1)
-  return readText(file)
-    .split('\n')
-    .flatMap((line, index) => {
-      const text = line.replace(/#.*/, '').trim()
-      return text === '' ? [] : [{ text, at: { file, line: index + 1, column: 1 } }]
-    })
+  return textLines(readText(file)).flatMap((line, index) => {
+    const text = line.replace(/#.*/, '').trim()
+    return text === '' ? [] : [{ text, at: { file, line: index + 1, column: 1 } }]
+  })
 }
 
 const SUBSCRIPT = /^([^~].*)\[(?:(-?\d+)|(\d+)[:-](\d*))\]$/

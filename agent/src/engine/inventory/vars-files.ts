@@ -50,7 +50,7 @@ function filesIn(folder: string): string[] {
 /** The variables of one YAML or JSON file, each with its place. */
 function readVarsFile(path: string, vault: VaultReader | undefined): Vars {
   const vars: Vars = new Map()
-  for (const root of parseYaml(readText(path), path, vault)) {
+  for (const root of parseYaml(readText(path), path, vault, 'warn')) {
     if (root.kind === 'scalar' && root.value === null) continue
     if (root.kind !== 'mapping') {
       throw new ClusterError('INVENTORY', `${path} does not hold variables`, {

@@ -18,7 +18,7 @@ export function readYamlInventory(
   file: string,
   vault?: VaultReader,
 ): void {
-  const [root, second] = parseYaml(text, file, vault)
+  const [root, second] = parseYaml(text, file, vault, 'warn')
   if (root === undefined || isNull(root)) return
   if (second !== undefined) {
     throw refuse('an inventory is one document', second.at, 'split the file in two')

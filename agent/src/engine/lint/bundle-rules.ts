@@ -49,6 +49,7 @@ const ACTIONS: Readonly<Record<string, string>> = {
 const FILES: Readonly<Record<string, readonly string[]>> = {
   assemble: ['src'],
   copy: ['src'],
+  synchronize: ['src'],
   template: ['src'],
   unarchive: ['src'],
   uri: ['src'],

@@ -2,9 +2,11 @@
 // do. Each walks the play by itself, and has nothing but the bundle, signed records and the
 // cluster's configuration. Not here: rules for tasks (bundle-rules.ts), and for templates
 // (bundle-expressions.ts).
+
 import { join, relative, resolve } from 'node:path'
 import { ClusterError, formatWhere, type Position } from '../../shared/errors.ts'
 import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
+import { decodeText } from '../../shared/text/encoding.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { loadPlaybook } from '../playbook/load.ts'
@@ -22,13 +24,15 @@ export function lintRole(folder: string, ...playbooks: readonly string[]): Findi
   const files = filesBelow(home).map((file) => ({ file, text: readFile(file) }))
   const sealed = files.filter(({ text }) => isVault(text)).map(({ file }) => sealedFile(file))
   const open = files.filter(({ text }) => !isVault(text))
-  const trees = open.flatMap(({ file, text }) => treeOf(file, text.toString('utf8')))
+  const trees = open.flatMap(({ file, text }) => treeOf(file, text))
   const made = new Set(trees.flatMap(namesMadeIn))
   const code = [
     ...trees.flatMap(codeInTree),
     ...open
       .filter(({ file }) => /\.j2$|\/templates\//.test(file))
-      .flatMap(({ file, text }) => codeInText(text.toString('utf8'), { file, line: 1, column: 1 })),
+      .flatMap(({ file, text }) =>
+        codeInText(decodeText(text, file), { file, line: 1, column: 1 }),
+      ),
   ]
   const problems = [
     ...sealed,
@@ -57,10 +61,10 @@ function filesBelow(folder: string): string[] {
   })
 }
 
-function treeOf(file: string, text: string): YamlNode[] {
+function treeOf(file: string, content: Buffer): YamlNode[] {
   if (!/\.ya?ml$/.test(file)) return []
   try {
-    return parseYaml(text, file)
+    return parseYaml(decodeText(content, file), file)
   } catch (error) {
     // Told with the other mistakes.
     if (error instanceof ClusterError) return []

@@ -5,7 +5,7 @@ import { environment } from '../../shared/sys/env.ts'
 import { fileKind, listFolder } from '../../shared/sys/files.ts'
 import { globPattern } from '../../shared/value/glob.ts'
 import { asDict, str, truth } from '../../shared/value/python.ts'
-import { isDict, type Value } from '../../shared/value/value.ts'
+import { isDict, Undefined, type Value } from '../../shared/value/value.ts'
 import { readLiteral } from '../template/literal.ts'
 import { renderFile } from '../template/template.ts'
 import { templateNames } from '../vars/template-vars.ts'
@@ -27,11 +27,15 @@ function file(call: LookupCall): Value {
 
 /** Options of the lookup that are marks of the template. */
 const MARKS = {
+  block_start_string: 'blockStart',
+  block_end_string: 'blockEnd',
   variable_start_string: 'variableStart',
   variable_end_string: 'variableEnd',
   comment_start_string: 'commentStart',
   comment_end_string: 'commentEnd',
 } as const
+
+export const TEMPLATE_OPTIONS = `${Object.keys(MARKS).join(' ')} template_vars convert_data jinja2_native trim_blocks lstrip_blocks`
 
 function template(call: LookupCall): Value {
   const marks = Object.entries(MARKS).flatMap(([option, mark]) => {
@@ -48,12 +52,11 @@ function template(call: LookupCall): Value {
     call.sources.noteText(source)
     const file = { name, path, dest: '' }
     const names = templateNames(file, call.managed, scope, call.sources.files)
-    const text = renderFile(
-      source,
-      path,
-      scope.with(new Map([...names, ...own])).context,
-      Object.fromEntries(marks),
-    )
+    const text = renderFile(source, path, scope.with(new Map([...names, ...own])).context, {
+      ...Object.fromEntries(marks),
+      trimBlocks: isOn(call, 'trim_blocks', true),
+      lstripBlocks: isOn(call, 'lstrip_blocks', false),
+    })
     const isRead = typeof text === 'string' && isOn(call, 'convert_data', true)
     return isRead ? readLiteral(text) : text
   })
@@ -103,11 +106,28 @@ function firstFound(call: LookupCall): Value {
       }
     } else candidates.push(...namesIn(value, /[,;]/))
   }
-  for (const term of call.terms) take(term)
+  const paths = call.options.get('paths')
+  const isPlain = (term: Value): boolean => paths !== undefined && !isDict(term)
+  for (const term of call.terms.flat()) {
+    take(
+      isPlain(term)
+        ? new Map([
+            ['files', term],
+            ['paths', paths ?? null],
+          ])
+        : term,
+    )
+  }
   if (call.options.has('files')) take(new Map<Value, Value>(call.options))
+  // Ansible looks in the folder that suits the action alone; the others come after it here.
+  const own = /template/.test(call.action)
+    ? 'templates'
+    : /var/.test(call.action)
+      ? 'vars'
+      : 'files'
+  const kinds = [own, 'files', 'templates', 'vars', 'tasks']
   for (const name of candidates) {
-    const found =
-      call.find(name, 'files') ?? call.find(name, 'templates') ?? call.find(name, 'vars')
+    const found = kinds.map((kind) => call.find(name, kind)).find((path) => path !== undefined)
     if (found !== undefined) return [call.guarded(name, found)]
   }
   if (isSkipped) return []
@@ -119,7 +139,15 @@ function firstFound(call: LookupCall): Value {
 
 export const FILE_LOOKUPS = {
   env: ({ terms, options }) =>
-    terms.map((term) => environment(str(term)) ?? options.get('default') ?? ''),
+    terms.map((term) => {
+      const otherwise = options.get('default')
+      const value = environment(str(term)) ?? (otherwise === undefined ? '' : otherwise)
+      if (!(value instanceof Undefined)) return value
+      throw new ClusterError(
+        'TEMPLATE_UNDEFINED',
+        `the environment variable ${str(term)} is not set`,
+      )
+    }),
   file,
   template,
   fileglob,

@@ -1,5 +1,6 @@
 // Lookups that reach outside the templates: a table of names, and what each may use. Pure ones are
 // the template engine's own (template/lookups). Not here: the lookups themselves.
+
 import { join, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { fileKind } from '../../shared/sys/files.ts'
@@ -7,14 +8,15 @@ import { str, UnknownUsed } from '../../shared/value/python.ts'
 import { Template, type Value } from '../../shared/value/value.ts'
 import { type IoLookupName, isIoLookup, unknownLookup } from '../playbook/lookup-names.ts'
 import type { Task } from '../playbook/model.ts'
-import { refuseEscape, type Sources } from '../playbook/sources.ts'
+import { climbsIn, type HostInfluence, type Sources } from '../playbook/sources.ts'
+import { warnOfOthers } from '../template/filters/arguments.ts'
 import type { TemplateContext } from '../template/runtime/context.ts'
 import type { VariableScope } from '../vars/scope.ts'
-import { isMadeByHost } from '../vars/untrusted.ts'
-import { FILE_LOOKUPS } from './files.ts'
+import { hostInfluence } from '../vars/untrusted.ts'
+import { FILE_LOOKUPS, TEMPLATE_OPTIONS } from './files.ts'
 import { password } from './password.ts'
 import { PROGRAM_LOOKUPS } from './programs.ts'
-import { TABLE_LOOKUPS } from './tables.ts'
+import { CSV_OPTIONS, INI_OPTIONS, TABLE_LOOKUPS } from './tables.ts'
 
 /** What of the run a lookup may use. */
 export interface LookupRun {
@@ -29,6 +31,8 @@ export interface LookupRun {
 
 /** One call of a lookup. */
 export interface LookupCall extends LookupRun {
+  /** The action of the task that the call stands in. */
+  readonly action: string
   readonly terms: readonly Value[]
   readonly options: ReadonlyMap<string, Value>
   readonly at: Position
@@ -58,6 +62,23 @@ const LOOKUPS: Readonly<Record<IoLookupName, Lookup>> = {
   ],
 }
 
+/** The keyword arguments that each lookup honours; undefined where it checks them itself. */
+const OPTIONS: Readonly<Record<IoLookupName, string | undefined>> = {
+  env: 'default',
+  file: 'lstrip rstrip',
+  template: TEMPLATE_OPTIONS,
+  fileglob: 'wantlist',
+  first_found: 'files paths skip',
+  unvault: '',
+  csvfile: CSV_OPTIONS.join(' '),
+  ini: INI_OPTIONS.join(' '),
+  pipe: '',
+  lines: '',
+  url: 'validate_certs split_lines username password headers timeout http_agent force force_basic_auth',
+  password: undefined,
+  inventory_hostnames: '',
+}
+
 export function makeLookup(
   task: Task | undefined,
   run: LookupRun,
@@ -70,10 +91,11 @@ export function makeLookup(
     folders(kind)
       .map((folder) => resolve(folder, name))
       .find((path) => fileKind(path) === 'file')
-  const isHostMade = makeGuard(task, scope)
-  return (name, terms, options, at, names = []) => {
+  return (name, terms, options, at, { names, literals } = { names: [], literals: [] }) => {
     const lookup = isIoLookup(name) ? LOOKUPS[name] : undefined
     if (lookup === undefined) throw unknownLookup(name, at)
+    const known = OPTIONS[name as IoLookupName]
+    if (known !== undefined) warnOfOthers(`the lookup ${name}`, options, known)
     const need = (file: string, kind: string): string => {
       const found = find(file, kind)
       const { planned } = run.sources
@@ -87,17 +109,26 @@ export function makeLookup(
       })
     }
     const guarded = (file: string, found: string): string => {
-      if (names.some((used) => isHostMade(used, at))) refuseEscape(file, found, searched, at)
+      const influence = influenceOf(names, { task, scope: scope(), at, literals })
+      run.sources.refuseEscape(file, found, { folders: searched, at, influence })
       return found
     }
-    return lookup({ ...run, terms, options, at, scope, folders, find, need, guarded })
+    const action = task?.action.value ?? ''
+    return lookup({ ...run, action, terms, options, at, scope, folders, find, need, guarded })
   }
 }
 
-/** Whether a name that a call uses may hold a host's words. */
-function makeGuard(task: Task | undefined, scope: () => VariableScope) {
+/** How far the variables that a call uses hold a host's values. */
+function influenceOf(
+  names: readonly string[],
+  call: { task: Task | undefined; scope: VariableScope; at: Position; literals: readonly string[] },
+): HostInfluence | undefined {
+  const { task, scope, at } = call
+  const used = new Template(names.map((name) => `{{ ${name} }}`).join(''), at)
+  const influence = hostInfluence(used, scope, task)
   // What only the template's own statements know may be anything.
-  return (name: string, at: Position): boolean =>
-    scope().find(name) === undefined ||
-    isMadeByHost(new Template(`{{ ${name} }}`, at), scope(), task)
+  if (influence === undefined && names.every((name) => scope.find(name) !== undefined))
+    return undefined
+  const written = call.literals.reduce((sum, literal) => sum + climbsIn(literal), 0)
+  return { authoredClimbs: (influence?.authoredClimbs ?? 0) + written }
 }

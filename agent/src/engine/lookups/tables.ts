@@ -1,7 +1,12 @@
 // Lookups in files that hold many values: csvfile, ini and properties. Not here: finding the file.
+
 import { ClusterError, type Position } from '../../shared/errors.ts'
-import { str, truth, typeError } from '../../shared/value/python.ts'
+import { decodeAs } from '../../shared/text/codecs.ts'
+import { type ConfigSections, parseConfig } from '../../shared/text/config-parser.ts'
+import { refuseRawBytes } from '../../shared/text/encoding.ts'
+import { str, typeError } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'
+import { warn } from '../../shared/warnings.ts'
 import type { Lookup, LookupCall } from './lookup.ts'
 
 /** `key file=a.csv col=2`: words of a term that name an option win over those of the call. */
@@ -20,8 +25,10 @@ function readTerm(term: Value, call: LookupCall, names: readonly string[]) {
   return { key: words.join(' '), options, text }
 }
 
-function read(call: LookupCall, name: string): string {
-  return call.sources.readText(call.guarded(name, call.need(name, 'files')))
+function read(call: LookupCall, name: string, encoding: string): string {
+  const path = call.guarded(name, call.need(name, 'files'))
+  if (/^utf-?8$/i.test(encoding)) return call.sources.readText(path)
+  return decodeAs(call.sources.readBytes(path), encoding)
 }
 
 /** Rows of a CSV text, with quotes that may hold separators and line ends. */
@@ -45,80 +52,67 @@ function readCsv(text: string, separator: string): string[][] {
     else if (mark === separator) {
       row.push(cell)
       cell = ''
-    } else if (mark === '\n') endRow()
-    else if (mark !== '\r' || text[index + 1] !== '\n') cell += mark
+    } else if (mark === '\n' || mark === '\r') endRow()
+    else cell += mark
   }
   endRow()
   return rows
 }
 
-const CSV_OPTIONS = ['file', 'delimiter', 'col', 'default', 'encoding']
+export const CSV_OPTIONS = ['file', 'delimiter', 'col', 'keycol', 'default', 'encoding']
 
 function csvfile(call: LookupCall): Value {
   return call.terms.flatMap((term): Value[] => {
     const { key, text, options } = readTerm(term, call, CSV_OPTIONS)
     if (key === '') throw typeError('csvfile needs the value of the first column')
     const given = text('delimiter', 'TAB')
-    const separator = given === 'TAB' || given === 't' ? '\t' : given
-    const row = readCsv(read(call, text('file', 'ansible.csv')), separator).find(
-      ([first]) => first === key,
-    )
-    const found = row?.[Number(text('col', '1'))]
+    const separator = ['TAB', 't', '\\t'].includes(given) ? '\t' : given
+    const file = text('file', 'ansible.csv')
+    const rows = readCsv(read(call, file, text('encoding', 'utf-8')), separator)
+    if (
+      rows.length > 0 &&
+      rows.every((cells) => cells.length === 1 && /[,;\t]/.test(cells[0] ?? ''))
+    ) {
+      warn(`no line of ${file} has the delimiter ${JSON.stringify(separator)}`, call.at)
+    }
+    const row = rows.find((cells) => cells.at(Number(text('keycol', '0'))) === key)
+    const found = row?.at(Number(text('col', '1')))
+    refuseRawBytes(found ?? '', () => call.at)
     const value = found ?? options.get('default')
     return value === undefined ? [] : [value]
   })
 }
 
-type Sections = Map<string, Map<string, string | null>>
-
-/** As Python's configparser reads: sections, `=` or `:`, comments, values that go on indented. */
-function readIniFile(text: string, isCaseKept: boolean): Sections {
-  const sections: Sections = new Map()
-  let section = new Map<string, string | null>()
-  let last: string | undefined
-  for (const line of text.split(/\r?\n/)) {
-    if (/^\s*(?:[#;].*)?$/.test(line)) continue
-    const [, header] = /^\[(.+)\]/.exec(line) ?? []
-    if (header !== undefined) {
-      section = sections.get(header) ?? new Map<string, string | null>()
-      sections.set(header, section)
-      last = undefined
-    } else if (/^\s/.test(line) && last !== undefined) {
-      section.set(last, `${section.get(last) ?? ''}\n${line.trim()}`)
-    } else {
-      const [, name = '', value] = /^\s*(.*?)\s*(?:[=:]\s*(.*?)\s*)?$/.exec(line) ?? []
-      last = isCaseKept ? name : name.toLowerCase()
-      section.set(last, value ?? null)
-    }
-  }
-  return sections
-}
-
-const INI_OPTIONS = 'type file section re default encoding case_sensitive allow_no_value'.split(' ')
+export const INI_OPTIONS =
+  'type file section re default encoding case_sensitive allow_no_value allow_none'.split(' ')
 
 function ini(call: LookupCall): Value {
   return call.terms.flatMap((term): Value[] => {
     const { key, text, options } = readTerm(term, call, INI_OPTIONS)
-    const isCaseKept = truth(options.get('case_sensitive') ?? false)
+    const isOn = (option: string): boolean => /^(?:true|yes|1|on)$/i.test(text(option, 'false'))
+    const isCaseKept = isOn('case_sensitive')
     const isProperties = text('type', 'ini') === 'properties'
-    const content = read(call, text('file', 'ansible.ini'))
+    const file = text('file', 'ansible.ini')
+    const content = read(call, file, text('encoding', 'utf-8'))
     const name = isProperties ? 'java_properties' : text('section', 'global')
-    const sections = readIniFile(isProperties ? `[${name}]\n${content}` : content, isCaseKept)
-    if (!truth(options.get('allow_no_value') ?? false)) refuseBare(sections, call.at)
+    const sections = parseConfig(content, file, {
+      firstSection: isProperties ? name : '',
+      isCaseKept,
+    })
+    if (!isOn('allow_no_value') && !isOn('allow_none')) refuseBare(sections, call.at)
     const section = sections.get(name)
     const otherwise: Value = options.get('default') ?? ''
-    // Values that stand in DEFAULT are in every section.
-    const all = new Map([...(sections.get('DEFAULT') ?? []), ...(section ?? [])])
-    if (/^(?:true|yes|1|on)$/i.test(text('re', 'false'))) return matching(all, key)
+    const all = new Map([...(section ?? [])].map(([entry, { value }]) => [entry, value]))
+    if (isOn('re')) return matching(all, key)
     if (section === undefined) return [otherwise]
     const found = all.get(isCaseKept ? key : key.toLowerCase())
     return [found === undefined ? otherwise : found]
   })
 }
 
-function refuseBare(sections: Sections, where: Position): void {
+function refuseBare(sections: ConfigSections, where: Position): void {
   for (const section of sections.values()) {
-    for (const [name, value] of section) {
+    for (const [name, { value }] of section) {
       if (value !== null) continue
       throw new ClusterError('TEMPLATE_TYPE', `the line ${JSON.stringify(name)} has no value`, {
         where,

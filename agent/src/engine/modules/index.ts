@@ -19,6 +19,7 @@ import { includeVars, setFact } from './control/set-fact-include-vars.ts'
 import { validateArgumentSpec } from './control/validate-argument-spec.ts'
 import { waitFor } from './control/wait-for.ts'
 import { waitForConnection } from './control/wait-for-connection.ts'
+import { archive } from './files/archive.ts'
 import { assemble } from './files/assemble.ts'
 import { copy } from './files/copy.ts'
 import { fetch } from './files/fetch.ts'
@@ -26,6 +27,7 @@ import { file } from './files/file.ts'
 import { find } from './files/find.ts'
 import { slurp } from './files/slurp.ts'
 import { stat } from './files/stat.ts'
+import { synchronize } from './files/synchronize.ts'
 import { tempfile } from './files/tempfile.ts'
 import { template } from './files/template.ts'
 import { unarchive } from './files/unarchive.ts'
@@ -37,13 +39,17 @@ import { aptKey } from './packaging/apt-key.ts'
 import { aptRepository } from './packaging/apt-repository.ts'
 import { deb822Repository } from './packaging/deb822-repository.ts'
 import { dnf, yum } from './packaging/dnf.ts'
+import { dpkgSelections } from './packaging/dpkg-selections.ts'
 import { packageModule } from './packaging/package.ts'
 import { packageFacts } from './packaging/package-facts.ts'
 import { pip } from './packaging/pip.ts'
+import { rpmKey } from './packaging/rpm-key.ts'
+import { yumRepository } from './packaging/yum-repository.ts'
 import { alternatives } from './system/alternatives.ts'
 import { cron } from './system/cron.ts'
 import { hostname } from './system/hostname.ts'
 import { iptables } from './system/iptables.ts'
+import { kernelBlacklist } from './system/kernel-blacklist.ts'
 import { localeGen } from './system/locale-gen.ts'
 import { modprobe } from './system/modprobe.ts'
 import { mount } from './system/mount.ts'
@@ -53,6 +59,7 @@ import { serviceFacts } from './system/service-facts.ts'
 import { setup } from './system/setup.ts'
 import { sysctl } from './system/sysctl.ts'
 import { timezone } from './system/timezone.ts'
+import { ufw } from './system/ufw.ts'
 import { blockinfile } from './text/blockinfile.ts'
 import { iniFile } from './text/ini-file.ts'
 import { lineinfile } from './text/lineinfile.ts'
@@ -63,6 +70,7 @@ const LIST: readonly Module[] = [
   apt,
   aptKey,
   aptRepository,
+  archive,
   assemble,
   assert,
   asyncStatus,
@@ -74,6 +82,7 @@ const LIST: readonly Module[] = [
   deb822Repository,
   debug,
   dnf,
+  dpkgSelections,
   fail,
   fetch,
   file,
@@ -86,6 +95,7 @@ const LIST: readonly Module[] = [
   includeVars,
   iniFile,
   iptables,
+  kernelBlacklist,
   knownHosts,
   lineinfile,
   localeGen,
@@ -101,6 +111,7 @@ const LIST: readonly Module[] = [
   raw,
   reboot,
   replace,
+  rpmKey,
   script,
   service,
   serviceFacts,
@@ -109,12 +120,14 @@ const LIST: readonly Module[] = [
   shell,
   slurp,
   stat,
+  synchronize,
   sysctl,
   systemd,
   systemdService,
   tempfile,
   template,
   timezone,
+  ufw,
   unarchive,
   uri,
   user,
@@ -122,6 +135,7 @@ const LIST: readonly Module[] = [
   waitFor,
   waitForConnection,
   yum,
+  yumRepository,
 ]
 
 export const MODULES: ReadonlyMap<string, Module> = new Map(
@@ -140,5 +154,6 @@ export const PREFIXES = [
 /** The module of a name, which may be a fully qualified one. */
 export function findModule(name: string): Module | undefined {
   const prefix = PREFIXES.find((start) => name.startsWith(start)) ?? ''
-  return MODULES.get(name.slice(prefix.length))
+  const short = name.slice(prefix.length)
+  return MODULES.get(short === 'gather_facts' ? 'setup' : short)
 }

@@ -1,5 +1,6 @@
 // How an error is shown: what, where with the line and a caret, and what to do. All errors of the
 // command line are worded here. Not here: results of tasks (text.ts).
+
 import {
   ClusterError,
   type ErrorCode,
@@ -8,12 +9,15 @@ import {
   type Position,
 } from '../../shared/errors.ts'
 import { fileKind, readText } from '../../shared/sys/files.ts'
+import { textLines } from '../../shared/text/encoding.ts'
 import { isVault } from '../vault/envelope.ts'
 import type { Paint } from './color.ts'
 import { escapeText } from './escape.ts'
 
 /** Of files that hold secrets: their lines are not shown. */
 const SECRET_FILES: readonly ErrorCode[] = ['SEED', 'ADMISSION']
+
+const SNIPPET_COLUMNS_MAX = 1000
 
 export function formatError(error: unknown, paint: Paint): string {
   if (!(error instanceof ClusterError)) {
@@ -37,8 +41,8 @@ function snippet(at: Position): string[] {
   const text = readText(at.file)
   // The place is in what was opened; the file itself has only the cipher to show.
   if (isVault(text)) return []
-  const line = text.split('\n')[at.line - 1]
-  if (line === undefined) return []
+  const line = textLines(text)[at.line - 1]
+  if (line === undefined || line.length > SNIPPET_COLUMNS_MAX) return []
   const number = String(at.line)
   const before = line.slice(0, at.column - 1).replaceAll(/[^\t]/g, ' ')
   const margin = ' '.repeat(number.length)

@@ -1,6 +1,8 @@
 // Digests of what a plan rests on. What may be secret is stretched first: a short password cannot
 // be found again by trying. Not here: what is digested.
+
 import { createHash, scryptSync } from 'node:crypto'
+import { LargeFile } from '../../shared/sys/large-files.ts'
 import { keyText, type Plain, toPlain } from '../../shared/value/plain-json.ts'
 import { isDict, Template, Unknown, type Value } from '../../shared/value/value.ts'
 
@@ -20,7 +22,8 @@ function sorted(value: unknown): unknown {
   return Object.fromEntries(entries)
 }
 
-export function digest(data: string | Buffer): string {
+export function digest(data: string | Buffer | LargeFile): string {
+  if (data instanceof LargeFile) return data.digest('sha256')
   return createHash('sha256').update(data).digest('hex')
 }
 

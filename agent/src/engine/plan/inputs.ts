@@ -2,6 +2,7 @@
 // variables, the extra variables. Private-looking variables are part of the whole digest only. Not
 // here: what hosts were asked (recording-host.ts).
 
+import type { LargeFile } from '../../shared/sys/large-files.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { groupsOf, hostLayers, type Inventory } from '../inventory/inventory.ts'
 import type { Placed } from '../playbook/model.ts'
@@ -14,7 +15,7 @@ import type { Plan } from './schema.ts'
 export class SourceNotes {
   readonly digests: Record<string, string> = {}
 
-  readonly onRead = (path: string, bytes: Buffer): void => {
+  readonly onRead = (path: string, bytes: Buffer | LargeFile): void => {
     this.digests[path] ??= digest(bytes)
   }
 }

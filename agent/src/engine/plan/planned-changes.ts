@@ -2,6 +2,7 @@
 // that check mode cannot know is left open, and the run may fill it. Not here: who judges
 // (enforce.ts).
 
+import type { LargeFile } from '../../shared/sys/large-files.ts'
 import { type Plain, toPlain } from '../../shared/value/plain-json.ts'
 import { Unknown, type Value } from '../../shared/value/value.ts'
 import type { Change, Effect } from '../host/change.ts'
@@ -102,7 +103,10 @@ function fieldsOf(effect: Effect, cover: Cover): Record<string, Plain | Unknown 
     case 'file': {
       const { path, state, content } = effect
       const { type, mode, owner, group, target } = state
-      const bytes = Buffer.isBuffer(content) ? contentDigest(content, cover) : content
+      const bytes =
+        content === undefined || content instanceof Unknown
+          ? content
+          : contentDigest(content, cover)
       const octal = mode.toString(8).padStart(4, '0')
       return { path, type, mode: octal, owner, group, target, content: bytes }
     }
@@ -135,8 +139,8 @@ function fieldsOf(effect: Effect, cover: Cover): Record<string, Plain | Unknown 
   }
 }
 
-function contentDigest(content: Buffer, cover: Cover): string {
-  return cover.isHidden || cover.isSecret(content.toString('utf8'))
+function contentDigest(content: Buffer | LargeFile, cover: Cover): string {
+  return cover.isHidden || (Buffer.isBuffer(content) && cover.isSecret(content.toString('utf8')))
     ? sealed(digest(content))
     : digest(content)
 }

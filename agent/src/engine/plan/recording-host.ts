@@ -79,6 +79,10 @@ export class AskedHost implements Host {
     return sum
   }
 
+  download(path: string, write: (chunk: Buffer) => void): Promise<void> {
+    return this.#host.download(path, write)
+  }
+
   async list(path: string) {
     const names = await this.#host.list(path)
     this.#noted(`names in ${path}`, names, (all) => listWords(all))

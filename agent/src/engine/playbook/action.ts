@@ -1,18 +1,25 @@
 // A task's action: which module, and its arguments as they were written. Names and values that
 // need no host are checked here. Not here: keywords (parse.ts).
+
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { keyText } from '../../shared/value/plain-json.ts'
 import { authored, isDict, Template, type Value } from '../../shared/value/value.ts'
 import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { toValue } from '../../shared/yaml/value.ts'
-import { checkNames, checkValue, isRawArgument } from '../modules/common/arguments.ts'
+import {
+  type ArgumentMistake,
+  checkNames,
+  checkValue,
+  isRawArgument,
+} from '../modules/common/arguments.ts'
 import type { Module } from '../modules/common/module.ts'
 import { findModule, MODULES } from '../modules/index.ts'
 import { META_WORDS, PLAY_ACTIONS } from './builtin-actions.ts'
 import { parseKeyValues } from './key-value-args.ts'
 import { type Level, namesAt } from './keywords.ts'
 import type { Arguments, Placed, TaskNode } from './model.ts'
+import { type Gap, isLikelyTypo } from './unsupported/gaps.ts'
 
 /** Actions that Ansible has and that are refused by name. */
 const UNSUPPORTED_ACTIONS: ReadonlyMap<string, string> = new Map([
@@ -30,12 +37,7 @@ interface ActionSource {
 }
 
 /** Modules of Ansible's own collection that are not here yet: told apart from a slip. */
-const MISSING_MODULES = new Set(
-  (
-    'debconf dpkg_selections expect gather_facts rpm_key subversion synchronize ' +
-    'sysvinit yum_repository'
-  ).split(' '),
-)
+const MISSING_MODULES = new Set('debconf dnf5 expect mount_facts subversion sysvinit'.split(' '))
 
 /** The short name of an action: fully qualified names of Ansible's own collection are cut. */
 export function actionName(name: string): string {
@@ -43,7 +45,7 @@ export function actionName(name: string): string {
 }
 
 /** A name of a collection that is not Ansible's own: no slip, but perhaps nothing that is here. */
-function isOfCollection(name: string): boolean {
+export function isOfCollection(name: string): boolean {
   return /^[a-z_]\w*(\.[a-z_]\w*){2,}$/.test(name) && name === actionName(name)
 }
 
@@ -52,7 +54,7 @@ export const NO_ACTION = 'this task has no action'
 
 export function parseAction(
   source: ActionSource,
-): Pick<TaskNode, 'action' | 'spelling' | 'args' | 'missing'> {
+): Pick<TaskNode, 'action' | 'spelling' | 'args' | 'gaps'> {
   const [first, second] = source.actions
   if (first === undefined) {
     throw new ClusterError('PLAYBOOK_SHAPE', NO_ACTION, {
@@ -68,15 +70,24 @@ export function parseAction(
   const action = { value: actionName(name), at: key.at }
   const module = findModule(name)
   const isMissing = module === undefined && !PLAY_ACTIONS.has(action.value)
-  const missing = isMissing ? unknownAction(key, name, source.level) : undefined
-  if (missing !== undefined && !isOfCollection(name)) throw missing
-  const args = readArguments(module, action, value)
-  const whole = { ...args, named: withArgs(args.named, source.args) }
-  if (missing !== undefined) return { action, spelling: name, args: whole, missing }
-  if (module !== undefined) checkArguments(module, action, whole)
-  else checkPlayAction(action, whole)
-  const canonical = module === undefined ? action : { ...action, value: module.name }
-  return { action: canonical, spelling: name, args: whole }
+  if (isMissing) {
+    const error = unknownAction(key, name, source.level)
+    const isTypo =
+      isLikelyTypo(name, knownWords(source.level)) || UNSUPPORTED_ACTIONS.has(action.value)
+    const gaps = [{ kind: 'module', name, error, isLikelyTypo: isTypo } as const]
+    return { action, spelling: name, args: { named: new Map(), free: undefined }, gaps }
+  }
+  const args = withArgs(readArguments(module, action, value), source.args)
+  if (module === undefined) {
+    checkPlayAction(action, args)
+    return { action, spelling: name, args, gaps: [] }
+  }
+  const gaps = checkArguments(module, action, args)
+  return { action: { ...action, value: module.name }, spelling: name, args, gaps }
+}
+
+function knownWords(level: Level): string[] {
+  return [...namesAt(level), ...MODULES.keys(), ...PLAY_ACTIONS.keys()]
 }
 
 /** `action: copy src=a dest=b`, or a mapping with the module among its arguments. */
@@ -131,7 +142,7 @@ function unknownAction(key: ScalarNode, name: string, level: Level): ClusterErro
       hint: 'see: cluster-os doc; command and shell may do meanwhile',
     })
   }
-  const close = nearest(name, [...namesAt(level), ...MODULES.keys(), ...PLAY_ACTIONS.keys()])
+  const close = nearest(name, knownWords(level))
   return new ClusterError('MODULE_UNKNOWN', `there is no module or keyword ${name}`, {
     where: key.at,
     hint: close === undefined ? 'see: cluster-os doc' : `did you mean ${close}?`,
@@ -166,8 +177,11 @@ function readArguments(
   const at = node.textAt ?? node.at
   const isFree =
     module === undefined ? FREE_ACTIONS.includes(action.value) : module.freeForm !== undefined
+  if (!isFree && module !== undefined && /^\s*\{\{(?:(?!\}\}).)*\}\}\s*$/s.test(node.text)) {
+    return { named: new Map(), free: undefined, whole: { value: authored(node.text, at), at } }
+  }
   if (!isFree) return { named: parseKeyValues(node.text, at).named, free: undefined }
-  const names = module === undefined ? [] : Object.keys(module.params.shape)
+  const names = module === undefined ? ['file'] : Object.keys(module.params.shape)
   const { named, free } = parseKeyValues(node.text, at, names)
   const value = authored(module === undefined ? free.trim() : free, at)
   return { named, free: free === '' ? undefined : { value, at } }
@@ -196,39 +210,47 @@ function refuseDecimalMode(node: YamlNode): void {
   })
 }
 
-function withArgs(named: ReadonlyMap<string, Placed>, args: Placed | undefined) {
-  if (args === undefined) return named
+function withArgs(own: Arguments, args: Placed | undefined): Arguments {
+  if (args === undefined || args.value === null) return own
+  if (args.value instanceof Template) return { ...own, whole: args }
   if (!isDict(args.value)) {
     throw new ClusterError('PLAYBOOK_SHAPE', 'args is a mapping of arguments', {
       where: args.at,
       hint: 'write them below args, one a line',
     })
   }
-  const all = new Map(named)
+  const all = new Map(own.named)
   for (const [name, value] of args.value) {
     if (!all.has(keyText(name))) all.set(keyText(name), { value, at: args.at })
   }
-  return all
+  return { ...own, named: all }
 }
 
-function checkArguments(module: Module, action: Placed<string>, args: Arguments): void {
+/** Returns the arguments and choices that the module lacks, and throws for other mistakes. */
+function checkArguments(module: Module, action: Placed<string>, args: Arguments): Gap[] {
   const names = [...args.named.keys()]
   if (args.free !== undefined && module.freeForm !== undefined) names.push(module.freeForm)
-  // What is missing may be given by module_defaults (module-defaults.ts).
-  const mistake = checkNames(module, names).find(({ name }) => name !== undefined)
-  if (mistake !== undefined) {
-    const { nameAt, at } = args.named.get(mistake.name ?? '') ?? action
-    throw new ClusterError('MODULE_ARGUMENT', mistake.message, {
-      where: nameAt ?? at,
+  const known = [...Object.keys(module.params.shape), ...Object.keys(module.aliases ?? {})]
+  const gaps: Gap[] = []
+  const note = (mistake: ArgumentMistake, where: Position, isTypo: boolean): void => {
+    const error = new ClusterError('MODULE_ARGUMENT', mistake.message, {
+      where,
       hint: mistake.hint,
     })
+    if (mistake.isGap !== true) throw error
+    gaps.push({ kind: 'argument', name: mistake.name ?? '', error, isLikelyTypo: isTypo })
+  }
+  for (const mistake of checkNames(module, names)) {
+    // What is missing may be given by module_defaults (module-defaults.ts).
+    if (mistake.name === undefined) continue
+    const { nameAt, at } = args.named.get(mistake.name) ?? action
+    note(mistake, nameAt ?? at, isLikelyTypo(mistake.name, known))
   }
   for (const [name, { value, at }] of args.named) {
-    if (hasTemplate(value)) continue
-    const wrong = checkValue(module, name, value)
-    if (wrong === undefined) continue
-    throw new ClusterError('MODULE_ARGUMENT', wrong.message, { where: at, hint: wrong.hint })
+    const wrong = hasTemplate(value) || value === null ? undefined : checkValue(module, name, value)
+    if (wrong !== undefined) note(wrong, at, false)
   }
+  return gaps
 }
 
 /** Whether something in the value is still to be rendered. */

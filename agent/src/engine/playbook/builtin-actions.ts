@@ -12,6 +12,7 @@ export const META_WORDS: Readonly<Record<string, string>> = {
   flush_handlers: 'run the handlers that were notified so far',
   end_play: 'end the play for all hosts',
   end_host: 'end the play for this host',
+  end_role: 'skip the rest of this role for this host',
   end_batch: 'end this batch of serial; the next one follows',
   clear_facts: 'forget the facts of the host',
   clear_host_errors: 'take hosts that failed back into the next play',
@@ -133,6 +134,7 @@ export const OWN_META: readonly string[] = [
   'noop',
   'reset_connection',
   'end_host',
+  'end_role',
   'flush_handlers',
 ]
 

@@ -2,10 +2,13 @@
 // in the order of the play. Reads authors' files and nothing else. Not here: what keywords mean
 // while a play runs (engine/run/task-loop.ts), and includes, which are compiled when a host comes
 // to them.
-import { dirname } from 'node:path'
+
+import { dirname, join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
+import { str } from '../../shared/value/python.ts'
 import { Template } from '../../shared/value/value.ts'
 import { findModule } from '../modules/index.ts'
+import { isOfCollection } from './action.ts'
 import { INCLUDES, ONCE_ACTIONS } from './builtin-actions.ts'
 import { AFTER_TASKS } from './handlers.ts'
 import { argumentsTask, flushTask, gatherTask } from './implicit-tasks.ts'
@@ -28,7 +31,9 @@ import { checkMissing } from './module-defaults.ts'
 import { expandRole, listedRoles } from './role-dependencies.ts'
 import type { RoleParts } from './roles.ts'
 import type { Sources } from './sources.ts'
-import { checkTask } from './syntax-check.ts'
+import { renderStatic } from './static-vars.ts'
+import { templateGaps } from './syntax-check.ts'
+import { admitGap, type Gap } from './unsupported/gaps.ts'
 
 /** Imports within imports are bounded: a file that imports itself would never end. */
 const DEPTH_MAX = 40
@@ -41,24 +46,31 @@ export interface PlayContext {
   readonly imported: Pick<Inherited, 'whens' | 'tags'> & { readonly vars: readonly StaticLayer[] }
 }
 
-export function compilePlay(node: PlayNode, context: PlayContext): Play {
+export function compilePlay(written: PlayNode, context: PlayContext): Play {
   const { sources, folder } = context
-  const playTags = tagsOf(node.keywords)
+  const defaults = sources.options.playDefaults ?? new Map<string, Placed>()
+  const node = { ...written, keywords: new Map([...defaults, ...written.keywords]) }
+  const layers = { vars: playVars(node, context), files: listOf(node.keywords.get('vars_files')) }
+  sources.playLayers.set(context.index, [...staticVarsFiles(layers.files, context), layers.vars])
   const brought: BroughtRole[] = []
-  const base: Inherited = {
+  const untagged: Inherited = {
     brought,
-    keywords: inheritable(new Map(), node.keywords),
+    includeDepth: 0,
+    playIndex: context.index,
+    keywords: inheritable(inheritable(new Map(), defaults), written.keywords),
     whens: context.imported.whens,
-    tags: [...context.imported.tags, ...playTags],
+    tags: context.imported.tags,
     layers: [],
     includeLayers: [],
     role: undefined,
     searchFolders: [folder],
     folder,
   }
+  const playTags = tagsOf(sources.withTags(node.keywords, untagged))
+  const base = { ...untagged, tags: [...untagged.tags, ...playTags] }
   const roles = listedRoles(node, base, sources, folder)
   const sections: Item[][] = [
-    [gatherTask(node, base, sources.options.isGatheringImplicit !== false)],
+    [gatherTask(node, base, sources)],
     compileItems(node.sections.pre_tasks, base, [1], sources, 0),
     [flushTask(node.at, base, [2])],
     [
@@ -79,7 +91,7 @@ export function compilePlay(node: PlayNode, context: PlayContext): Play {
     hosts,
     items: sections.flat(),
     handlers: compileHandlers(node, base, roles, sources),
-    layers: { vars: playVars(node, context), files: varsFilesOf(node, context) },
+    layers,
     roles: [...roles, ...brought].map(({ role }) => role.role),
     folder,
     tags: base.tags,
@@ -87,15 +99,17 @@ export function compilePlay(node: PlayNode, context: PlayContext): Play {
 }
 
 /** Files whose names are written out are read now, so that what is wrong with them is told first. */
-function varsFilesOf(node: PlayNode, { sources, folder }: PlayContext): readonly Placed[] {
-  const files = listOf(node.keywords.get('vars_files'))
-  for (const file of files) {
+function staticVarsFiles(
+  files: readonly Placed[],
+  { sources, folder }: PlayContext,
+): StaticLayer[] {
+  const layers = files.flatMap((file) => {
     const names = listOf(file).map(({ value }) => value)
-    if (names.every((name) => typeof name === 'string')) {
-      sources.readFirstVariables(names, folder, file.at, false)
-    }
-  }
-  return files
+    if (!names.every((name) => typeof name === 'string')) return []
+    const { path, vars } = sources.readFirstVariables(names, folder, file.at, undefined)
+    return [{ name: `vars_files ${path}`, vars }]
+  })
+  return layers.toReversed()
 }
 
 function textOf(hosts: Placed): string {
@@ -125,6 +139,7 @@ export function roleBlock(
     path,
     at: role.at,
     once,
+    isRole: true,
     block: check === undefined ? tasks : [{ ...check, path: [...path, 0] }, ...tasks],
     rescue: [],
     always: [],
@@ -137,7 +152,7 @@ function compileHandlers(
   roles: readonly BroughtRole[],
   sources: Sources,
 ): Task[] {
-  const own = compileItems(node.sections.handlers, base, [], sources, 0)
+  const own = compileItems(node.sections.handlers, { ...base, isHandler: true }, [], sources, 0)
   // The last of a name is the one that is notified: an imported role's before the play's own.
   return [
     ...roles.flatMap((role) => handlersOf(role, sources)),
@@ -148,7 +163,8 @@ function compileHandlers(
 
 export function handlersOf(brought: BroughtRole, sources: Sources): Task[] {
   const { role, inherited, identity } = brought
-  return compileItems(role.handlers, inherited, [], sources, 0)
+  const within = { ...inherited, isHandler: true, folder: join(role.role.folder, 'handlers') }
+  return compileItems(role.handlers, within, [], sources, 0)
     .flatMap(flatten)
     .map((task, index) => ({ ...task, isHandler: true, sameAs: `${identity} ${index}` }))
 }
@@ -166,14 +182,15 @@ export function compileItems(
   sources: Sources,
   depth: number,
 ): Item[] {
-  return nodes.map((node, index) => {
+  return nodes.map((written, index) => {
+    const node = { ...written, keywords: sources.withTags(written.keywords, inherited) }
     const place = [...path, index]
     if (node.kind === 'block') return compileBlock(node, inherited, place, sources, depth)
     if (node.action.value === 'import_tasks') {
       return importTasks(node, inherited, place, sources, depth)
     }
     if (node.action.value === 'import_role') return importRole(node, inherited, place, sources)
-    return compileTask(node, inherited, place)
+    return compileTask(node, inherited, place, sources)
   })
 }
 
@@ -205,7 +222,8 @@ function importTasks(
   depth: number,
 ): Block {
   const named = node.args.named.get('file') ?? node.args.free
-  const file = named === undefined ? '' : sources.staticText(named, 'import_tasks')
+  const layers = () => sources.layersAt(inherited, node.keywords)
+  const file = named === undefined ? '' : sources.staticText(named, 'import_tasks', layers)
   if (depth > DEPTH_MAX) {
     throw new ClusterError('PLAYBOOK_SHAPE', `${file} is imported within itself`, {
       where: node.at,
@@ -218,7 +236,7 @@ function importTasks(
   const inner = inherit(inherited, node.keywords, 'vars of the import')
   const within = { ...inner, folder: dirname(found) }
   const items = compileItems(
-    sources.readTasks(found, false),
+    sources.readTasks(found, inherited.isHandler === true),
     within,
     [...path, 0],
     sources,
@@ -244,20 +262,33 @@ function importRole(
   sources: Sources,
 ): Block {
   refuseLoop(node)
+  const layers = () => sources.layersAt(inherited, node.keywords)
   const text = (name: string): string | undefined => {
     const placed = node.args.named.get(name)
-    return placed === undefined ? undefined : sources.staticText(placed, `import_role: ${name}`)
+    return placed && sources.staticText(placed, `import_role: ${name}`, layers)
   }
   const wish = roleWish(text)
   const placed = node.args.named.get('name') ?? node.args.named.get('role')
   const role = { value: wish.name, at: placed?.at ?? node.at }
+  if ((inherited.role?.parents.length ?? 0) - inherited.includeDepth > DEPTH_MAX) {
+    throw new ClusterError('PLAYBOOK_SHAPE', `the role ${wish.name} is imported within itself`, {
+      where: node.at,
+      hint: 'use include_role with a condition that ends it',
+    })
+  }
+  const flag = (name: string): boolean | undefined => {
+    const value = node.args.named.get(name)?.value
+    if (value === undefined) return undefined
+    return /^(?:true|yes|on|1)$/i.test(str(renderStatic(value, layers(), `import_role: ${name}`)))
+  }
   const keywords = new Map([...node.keywords].filter(([name]) => name !== 'name'))
   const roles = expandRole({ at: node.at, role, keywords, params: new Map() }, inherited, sources, {
-    folder: sources.playFolder,
+    folder: inherited.searchFolders.at(-1) ?? sources.playFolder,
+    isPublic: flag('public'),
     parts: wish.parts,
-    isRepeatable: true,
+    isRepeatable: flag('allow_duplicates') !== false,
     isIncluded: true,
-    isValidated: node.args.named.get('rolespec_validate')?.value !== false,
+    isValidated: flag('rolespec_validate') !== false,
   })
   inherited.brought.push(...roles)
   const block = roles.map((each, index) => roleBlock(each, [...path, index], sources))
@@ -278,8 +309,19 @@ export function roleWish(text: (name: string) => string | undefined): {
   return { name: text('name') ?? text('role') ?? '', parts }
 }
 
-function compileTask(node: TaskNode, inherited: Inherited, path: readonly number[]): Task {
-  if (node.missing !== undefined && inherited.isIncluded !== true) throw node.missing
+function compileTask(
+  node: TaskNode,
+  inherited: Inherited,
+  path: readonly number[],
+  sources: Sources,
+): Task {
+  const admit = (gap: Gap): ClusterError => {
+    // A strict load too accepts the module of a collection in a file that is included.
+    const isDeferred =
+      inherited.isIncluded === true && gap.kind === 'module' && isOfCollection(gap.name)
+    return admitGap(gap, inherited.searchFolders, isDeferred || sources.options.isLenient === true)
+  }
+  const errors = node.gaps.map(admit)
   const own = inherit(inherited, node.keywords, 'vars of the task')
   const keywords = new Map(own.keywords)
   for (const [name, placed] of node.keywords) {
@@ -296,7 +338,7 @@ function compileTask(node: TaskNode, inherited: Inherited, path: readonly number
     action: node.action,
     spelling: node.spelling,
     module: findModule(node.action.value),
-    missing: node.missing,
+    missing: node.gaps[0]?.kind === 'module' ? errors[0] : undefined,
     args: node.args,
     keywords,
     whens: own.whens,
@@ -309,7 +351,7 @@ function compileTask(node: TaskNode, inherited: Inherited, path: readonly number
     searchFolders: [inherited.folder, ...own.searchFolders],
     around: INCLUDES.includes(node.action.value) ? inherited : undefined,
   }
-  checkMissing(task)
-  checkTask(task)
+  checkMissing(task, errors[0])
+  for (const gap of templateGaps(task)) admit(gap)
   return task
 }

@@ -84,15 +84,34 @@ export class Handlers {
     }
   }
 
-  /** The last handler of that name, and all that listen to it, as they are known to the task. */
+  /**
+   * The handler of that name and all that listen to it, as they are known to the task. Of several
+   * with one name, the first in the file that was loaded last counts.
+   */
   #keysFor(name: string, host: string, by: Task): string[] {
     const all = this.#list
       .filter(({ since }) => since === undefined || comparePaths(since, by.path) < 0)
       .map(({ task }) => ({ task, names: this.#namesOf(task, host) }))
-    const named = all.findLast(({ names }) => names.names.includes(name))
+    const counting = (alike: typeof all): typeof all => {
+      const file = alike.at(-1)?.task.at.file
+      const first = alike.find(({ task }) => task.at.file === file)
+      // A role that is mentioned again has the same handler several times.
+      return alike
+        .filter(({ task }) => task.at.line === first?.task.at.line && task.at.file === file)
+        .slice(-1)
+    }
     const listening = all.filter(({ names }) => names.listen.includes(name))
-    const chosen = new Set([...(named === undefined ? [] : [named]), ...listening])
-    return [...chosen].map(({ task }) => handlerKey(task))
+    const chosen = [
+      ...counting(all.filter(({ names }) => names.names.includes(name))),
+      ...listening.filter((each) => {
+        const [own] = each.names.names
+        return (
+          own === undefined ||
+          counting(listening.filter(({ names }) => names.names[0] === own)).includes(each)
+        )
+      }),
+    ]
+    return [...new Set(chosen)].map(({ task }) => handlerKey(task))
   }
 
   /** Handlers by their titles, as an earlier run has named them. */
@@ -119,7 +138,10 @@ export function handlerKey(task: Task): string {
 
 /** A role's handler is known by its name and by `role : name`. */
 export function prefixed(handler: Task, name: string): string[] {
-  return handler.role === undefined ? [name] : [name, `${handler.role.name} : ${name}`]
+  const { role } = handler
+  if (role === undefined) return [name]
+  const short = role.collection === null ? [] : [`${role.name.split('.').at(-1)} : ${name}`]
+  return [name, `${role.name} : ${name}`, ...short]
 }
 
 function writtenNames(handler: Task): HandlerNames {

@@ -1,17 +1,25 @@
 // Tasks that a play has without its author writing them: gathering facts, flushing handlers, and
 // the check of a role's arguments. Not here: what an author wrote (compile.ts).
+
 import type { Position } from '../../shared/errors.ts'
+import { str } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { findModule } from '../modules/index.ts'
 import type { Inherited, Placed, PlayNode, RoleSource, Task } from './model.ts'
+import type { Sources } from './sources.ts'
+import { renderAtLoad } from './static-vars.ts'
 
 /** The implicit first task, unless the play says no. */
-export function gatherTask(node: PlayNode, base: Inherited, isImplicit: boolean): Task {
-  const wish = node.keywords.get('gather_facts')?.value
+export function gatherTask(node: PlayNode, base: Inherited, sources: Sources): Task {
+  const given = node.keywords.get('gather_facts')?.value
   const isWanted =
-    (wish === undefined && isImplicit) || wish === true || wish === 'yes' || wish === 'true'
-  const name = isWanted ? 'gather_facts' : 'meta'
-  return { ...playTask(node.at, base, [0], name, 'noop'), tags: [...base.tags, 'always'] }
+    given === undefined
+      ? sources.options.isGatheringImplicit !== false
+      : /^(?:true|yes|on|1)$/i.test(
+          str(renderAtLoad(given, sources.layersAt(base, new Map()), 'gather_facts')),
+        )
+  const task = playTask(node.at, base, [0], isWanted ? 'gather_facts' : 'meta', 'noop')
+  return { ...task, whens: isWanted ? base.whens : [], tags: [...base.tags, 'always'] }
 }
 
 export function flushTask(at: Position, base: Outer, path: readonly number[]): Task {

@@ -53,7 +53,11 @@ export function listOf(placed: Placed | undefined): Placed[] {
 /** Tags are plain words; `a,b` is two of them. */
 export function tagsOf(keywords: KeywordValues): string[] {
   return listOf(keywords.get('tags')).flatMap(({ value }) =>
-    typeof value === 'string' ? value.split(',').map((tag) => tag.trim()) : [],
+    typeof value === 'string' || typeof value === 'number'
+      ? String(value)
+          .split(',')
+          .map((tag) => tag.trim())
+      : [],
   )
 }
 

@@ -13,7 +13,8 @@ interface Word {
 }
 
 /** A template holds together; a quote right behind a backslash is none, whatever is before that. */
-const TOKENS = /\s+|\{\{[\s\S]*?\}\}|\{%[\s\S]*?%\}|\{#[\s\S]*?#\}|\\["']|[^\s"'\\{]+|[\s\S]/g
+const TOKENS =
+  /\s+|\{\{(?:'[^']*'|"[^"]*"|[^'"])*?\}\}|\{\{[\s\S]*?\}\}|\{%-?\s*raw\s*-?%\}[\s\S]*?endraw\s*-?%\}|\{%[\s\S]*?%\}|\{#[\s\S]*?#\}|\\["']|[^\s"'\\{]+|[\s\S]/g
 
 /** Words with their offsets, quotes and escapes kept. */
 function cut(text: string, at: Position): Word[] {

@@ -128,7 +128,7 @@ const KEYWORDS: readonly Keyword[] = [
   row('loop_control', TASKS, 'dict', 'none', 'names and pace of the loop'),
   row('register', TASKS, 'text', 'none', 'variable that gets the result'),
   row('until', TASKS, 'conditions', 'none', 'repeat until this holds'),
-  row('retries', TASKS, 'int', 'none', 'how often to repeat'),
+  row('retries', TASKS, 'int', 'none', 'how often to repeat; without until, while the task fails'),
   row('delay', TASKS, 'number', 'none', 'seconds between tries'),
   row('changed_when', TASKS, 'conditions', 'none', 'what counts as a change'),
   row('failed_when', TASKS, 'conditions', 'none', 'what counts as a failure'),
@@ -141,12 +141,15 @@ const KEYWORDS: readonly Keyword[] = [
     ...row('collections', EVERYWHERE, 'list', 'none', 'modules are found without it'),
     isIgnored: true,
   },
+  {
+    ...row('debugger', EVERYWHERE, 'text', 'none', 'accepted; there is no interactive debugger'),
+    isIgnored: true,
+  },
 ]
 
 /** Keywords that Ansible has and that are refused by name, with what to do instead. */
 export const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['vars_prompt', 'pass the values with -e or a file of variables'],
-  ['debugger', 'use -v, or a task with debug'],
 ])
 
 const BY_NAME = new Map(KEYWORDS.map((keyword) => [keyword.name, keyword]))

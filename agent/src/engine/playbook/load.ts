@@ -1,11 +1,13 @@
 // A playbook file and all it imports, compiled to plays. Everything that can be refused without a
 // host is refused here. Not here: running them (engine/run/playbook-run.ts).
+
 import { dirname, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { compilePlay, type PlayContext } from './compile.ts'
 import { listOf, tagsOf, varsOf } from './inherit.ts'
 import type { Play } from './model.ts'
 import { parsePlaybook } from './parse.ts'
+import { collectionPlaybook } from './roles.ts'
 import { findFirst, type SourceOptions, Sources } from './sources.ts'
 
 export interface Playbook {
@@ -44,8 +46,16 @@ function loadInto(
         hint: 'remove one of the imports',
       })
     }
-    const name = sources.staticText(node.file, 'import_playbook')
-    const found = findFirst(name, [folder], node.file.at)
+    const name = sources.staticText(node.file, 'import_playbook', () => [
+      ...sources.layersAt(undefined, node.keywords),
+      ...imported.vars.toReversed(),
+      {
+        name: 'magic variables',
+        vars: new Map([['playbook_dir', { value: folder, at: node.at }]]),
+      },
+    ])
+    const found =
+      collectionPlaybook(name, folder, sources) ?? findFirst(name, [folder], node.file.at)
     const vars = varsOf(node.keywords, 'vars of import_playbook')
     const inner = {
       whens: [...imported.whens, ...listOf(node.keywords.get('when'))],

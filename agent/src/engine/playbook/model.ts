@@ -1,9 +1,11 @@
 // What a playbook is once it has been read: plays, blocks and tasks as plain data with positions.
 // Not here: how YAML is read (parse.ts), how imports and roles are put in (compile.ts).
+
 import type { ClusterError, Position } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
 import { Template, type Value } from '../../shared/value/value.ts'
 import type { Module } from '../modules/common/module.ts'
+import type { Gap } from './unsupported/gaps.ts'
 
 /** A value with the place where its author wrote it. */
 export interface Placed<T = Value> {
@@ -22,6 +24,8 @@ export interface Arguments {
   readonly named: ReadonlyMap<string, Placed>
   /** `command: ls -l`: the text that has no name. */
   readonly free: Placed | undefined
+  /** `args: "{{ dict }}"`: more arguments, known once they are rendered. */
+  readonly whole?: Placed | undefined
 }
 
 export interface TaskNode {
@@ -32,8 +36,8 @@ export interface TaskNode {
   readonly spelling: string
   readonly args: Arguments
   readonly keywords: KeywordValues
-  /** Set where the action is of a collection that is not here. */
-  readonly missing?: ClusterError | undefined
+  /** The module, or arguments of it, that this engine lacks. */
+  readonly gaps: readonly Gap[]
 }
 
 export interface BlockNode {
@@ -97,6 +101,12 @@ export interface Role {
   readonly parents: readonly string[]
   /** Brought by the meta of another role, not named by the play. */
   readonly isDependency: boolean
+  /** The roles that include it or depend on it, outermost first: it sees their variables. */
+  readonly outer: readonly Role[]
+  /** The roles that it depends on, in their order: it sees their variables too. */
+  readonly needed: readonly Role[]
+  /** The rest of the play does not see its variables. */
+  readonly isPrivate?: boolean
 }
 
 /** A task ready to run: keywords inherited, its place in the order of the play known. */
@@ -110,7 +120,7 @@ export interface Task {
   readonly spelling: string
   /** Undefined for actions of the play itself (meta, includes). */
   readonly module: Module | undefined
-  /** What a host is told that comes to a task whose collection is not here. */
+  /** What a host is told that comes to a task whose module is not here. */
   readonly missing?: ClusterError | undefined
   readonly args: Arguments
   /** The task's own and inherited ones; extending keywords are lists, outermost first. */
@@ -150,6 +160,11 @@ export interface Inherited {
   readonly folder: string
   /** Brought by an include: read while hosts are at work, and only by those that come to it. */
   readonly isIncluded?: boolean
+  /** How many includes the tasks stand in. */
+  readonly includeDepth: number
+  readonly playIndex: number
+  /** The tasks are handlers. */
+  readonly isHandler?: boolean
   /** Gets the roles that imports among the tasks bring, whose handlers belong to the play. */
   readonly brought: BroughtRole[]
 }
@@ -193,6 +208,8 @@ export interface Block {
   readonly always: readonly Item[]
   /** A role: not again on a host where one of this key has run. */
   readonly once?: string | undefined
+  /** The tasks of a role, which `meta: end_role` leaves. */
+  readonly isRole?: boolean
 }
 
 export type Item = Task | Block

@@ -1,5 +1,6 @@
 // module_defaults: arguments that tasks of a module get where they do not give them. Not here: how
 // the keyword passes to tasks within (inherit.ts).
+
 import { ClusterError } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { keyText } from '../../shared/value/plain-json.ts'
@@ -9,6 +10,7 @@ import { canonicalName, checkNames } from '../modules/common/arguments.ts'
 import type { Module } from '../modules/common/module.ts'
 import { findModule, MODULES } from '../modules/index.ts'
 import type { Placed, Task } from './model.ts'
+import { isLikelyTypo } from './unsupported/gaps.ts'
 
 /** Groups are of modules that are in other collections: there is nothing that they could reach. */
 const GROUP = /^group\//
@@ -21,6 +23,8 @@ export function checkDefaults(node: YamlNode): void {
     if (GROUP.test(key.text)) continue
     const module = findModule(key.text)
     if (module === undefined) {
+      // A task with that module is reported by itself.
+      if (!isLikelyTypo(key.text, MODULES.keys())) continue
       const close = nearest(key.text, MODULES.keys())
       throw new ClusterError('MODULE_UNKNOWN', `there is no module ${key.text}`, {
         where: key.at,
@@ -59,16 +63,16 @@ export function defaultsOf(
   return new Map([...found].map(([name, value]) => [keyText(name), value]))
 }
 
-/** Arguments that are missing and that no default may give. */
-export function checkMissing(task: Task): void {
+/** Arguments that are missing and that no default may give; an `unknown` one is the likely cause. */
+export function checkMissing(task: Task, unknown?: ClusterError): void {
   const { module, args, action } = task
-  if (module === undefined) return
+  if (module === undefined || args.whole !== undefined) return
   const names = [...args.named.keys()]
   if (args.free !== undefined && module.freeForm !== undefined) names.push(module.freeForm)
   const mistake = checkNames(module, names).find(({ name }) => name === undefined)
   if (mistake === undefined || mayHaveDefaults(task.keywords.get('module_defaults'), module)) return
   const { message, hint } = mistake
-  throw new ClusterError('MODULE_ARGUMENT', message, { where: action.at, hint })
+  throw unknown ?? new ClusterError('MODULE_ARGUMENT', message, { where: action.at, hint })
 }
 
 function mayHaveDefaults(placed: Placed | undefined, module: Module): boolean {

@@ -1,12 +1,14 @@
 // Plays, blocks and tasks out of YAML. Every name is looked up in the keyword table or the list of
 // modules; what is not known or not supported is refused at its place. Not here: files that
 // imports and roles name (compile.ts).
+
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { Template, type Value } from '../../shared/value/value.ts'
 import type { MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { toValue } from '../../shared/yaml/value.ts'
 import { parseAction } from './action.ts'
+import { listOf } from './inherit.ts'
 import {
   findKeyword,
   type Keyword,
@@ -66,11 +68,13 @@ function parsePlay(play: MappingNode): PlayNode {
     } else if (key.text === 'roles') {
       roles = parseRoles(value)
     } else {
-      keywords.set(key.text, keywordValue(keyword, value))
+      setKeyword(keywords, keyword, value)
     }
   }
-  if (!keywords.has('hosts')) {
-    throw shape(play.at, NO_HOSTS, 'add "hosts: all"')
+  const hosts = keywords.get('hosts')
+  if (hosts === undefined) throw shape(play.at, NO_HOSTS, 'add "hosts: all"')
+  if (listOf(hosts).every(({ value }) => value === null || value === '')) {
+    throw shape(hosts.at, 'hosts is empty', 'name a host or group, for instance "hosts: all"')
   }
   return { kind: 'play', at: play.at, keywords, roles, sections }
 }
@@ -94,6 +98,7 @@ function parseImport(play: MappingNode, importKey: ScalarNode): ImportNode {
 }
 
 function parseRoles(node: YamlNode): RoleNode[] {
+  if (node.kind === 'scalar' && node.value === null) return []
   if (node.kind !== 'sequence') {
     throw shape(node.at, 'roles is a list', 'write "- name-of-role" below it')
   }
@@ -146,7 +151,7 @@ function parseBlock(item: MappingNode, isHandler: boolean): BlockNode {
     if (BLOCK_LISTS.includes(key.text as 'block')) {
       lists[key.text as 'block'] = parseTasks(value, isHandler)
     } else {
-      keywords.set(key.text, keywordValue(keyword, value))
+      setKeyword(keywords, keyword, value)
     }
   }
   return { kind: 'block', at: item.at, keywords, ...lists }
@@ -163,7 +168,7 @@ function parseTask(item: MappingNode, isHandler: boolean): TaskNode {
       actions.push(entry)
       keywords.set('delegate_to', { value: 'localhost', at: entry.key.at })
     } else if (keyword !== undefined) {
-      keywords.set(entry.key.text, keywordValue(keyword, entry.value))
+      setKeyword(keywords, keyword, entry.value)
     } else if (entry.key.text.startsWith('with_')) {
       keywords.set('with', lookupOf(entry.key))
       keywords.set('loop', { value: toValue(entry.value, { templates: true }), at: entry.value.at })
@@ -209,13 +214,20 @@ function misplaced(key: ScalarNode, level: Level): ClusterError {
   })
 }
 
+/** A keyword without a value counts as not given, but for those that cannot do without one. */
+function setKeyword(keywords: Map<string, Placed>, keyword: Keyword, node: YamlNode): void {
+  const isEmpty = node.kind === 'scalar' && node.value === null
+  if (isEmpty && keyword.name !== 'hosts' && keyword.name !== 'loop') return
+  keywords.set(keyword.name, keywordValue(keyword, node))
+}
+
 /** A keyword's value, its type checked as far as it is written out. */
 function keywordValue(keyword: Keyword, node: YamlNode): Placed {
   if (keyword.type === 'conditions') return { value: conditions(node), at: node.at }
   if (keyword.name === 'module_defaults') checkDefaults(node)
   if (keyword.name === 'loop_control') checkLoopControl(node)
   const value = toValue(node, { templates: true })
-  const isLater = value instanceof Template
+  const isLater = value instanceof Template || value === null
   const wrong = isLater ? undefined : typeMistake(keyword, value, node)
   if (wrong !== undefined) {
     const choices = keyword.choices === undefined ? '' : `: ${keyword.choices.join(', ')}`

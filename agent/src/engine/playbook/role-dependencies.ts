@@ -4,7 +4,7 @@
 import { dirname, join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { repr } from '../../shared/value/python.ts'
-import { isDict, Template, type Value } from '../../shared/value/value.ts'
+import { authored, isDict, Template, type Value } from '../../shared/value/value.ts'
 import { inherit } from './inherit.ts'
 import type { BroughtRole, Inherited, PlayNode, Role, RoleNode, RoleSource } from './model.ts'
 import { loadRole, type RoleParts } from './roles.ts'
@@ -23,6 +23,8 @@ interface RoleWish {
   readonly isRepeatable?: boolean
   /** Named by an include or import, which are not the same as a mention under roles. */
   readonly isIncluded?: boolean
+  /** `public:` of an include or import, where it is given. */
+  readonly isPublic?: boolean | undefined
   /** False: its arguments are not checked. */
   readonly isValidated?: boolean
   /** Variables of the loop that an include stands in, which tell its roles apart. */
@@ -31,12 +33,17 @@ interface RoleWish {
 
 /** A role and those it depends on, dependencies first; what is the same runs once. */
 export function expandRole(
-  node: RoleNode,
+  mention: RoleNode,
   base: Inherited,
   sources: Sources,
   wish: RoleWish,
 ): BroughtRole[] {
   const { folder, dependents = [], isRepeatable = false } = wish
+  const { value, at } = mention.role
+  const named = { value: wish.isIncluded === true ? value : authored(value, at), at }
+  const name = sources.staticText(named, 'roles', () => sources.layersAt(base, mention.keywords))
+  const keywords = sources.withTags(mention.keywords, base)
+  const node = { ...mention, role: { value: name, at }, keywords }
   if (dependents.includes(node.role.value) || dependents.length > DEPTH_MAX) {
     throw new ClusterError('PLAYBOOK_SHAPE', `the role ${node.role.value} depends on itself`, {
       where: node.role.at,
@@ -47,21 +54,29 @@ export function expandRole(
   // A dependency stands where the role does that needs it.
   const isDependency = dependents.length > 0
   const parents = parentsOf(base.role, isDependency)
-  const search = { folders: [folder, ...around], parents, isDependency }
+  const outer = base.role === undefined ? [] : [...base.role.outer, base.role]
+  const search = { folders: [folder, ...around], parents, isDependency, outer }
   const read = loadRole(node, sources, search, wish.parts)
-  const role = wish.isValidated === false ? { ...read, argumentSpec: undefined } : read
-  const inherited = inherit({ ...base, role: role.role }, node.keywords, 'the role')
-  const own: Inherited = {
-    ...inherited,
-    searchFolders: [role.role.folder, ...base.searchFolders],
-    folder: join(role.role.folder, 'tasks'),
-  }
-  const needs = role.dependencies.flatMap((dependency) =>
+  const inherited = inherit({ ...base, role: read.role }, node.keywords, 'the role')
+  const needs = read.dependencies.flatMap((dependency) =>
     expandRole(dependency, inherited, sources, {
       folder,
       dependents: [...dependents, node.role.value],
+      isPublic: wish.isPublic,
     }),
   )
+  const isPrivate = !(wish.isPublic ?? sources.options.hasPrivateRoleVars !== true)
+  const role: RoleSource = {
+    ...read,
+    role: { ...read.role, needed: needs.map((each) => each.role.role), isPrivate },
+    argumentSpec: wish.isValidated === false ? undefined : read.argumentSpec,
+  }
+  const own: Inherited = {
+    ...inherited,
+    role: role.role,
+    searchFolders: [role.role.folder, ...base.searchFolders],
+    folder: join(role.role.folder, 'tasks'),
+  }
   const origin = wish.isIncluded === true ? 'included' : 'listed'
   const mayRepeat = role.allowsDuplicates || isRepeatable
   const parts = Object.entries(wish.parts ?? {}).filter(([, name]) => name !== undefined)

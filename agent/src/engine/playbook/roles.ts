@@ -1,13 +1,21 @@
 // A role's folder, read: tasks, handlers, defaults, vars and what it depends on. Not here: where
 // its tasks stand in a play (compile.ts).
-import { basename, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
-import { fileKind, listFolder } from '../../shared/sys/files.ts'
+import { fileKind, listFolder, readTextIfThere } from '../../shared/sys/files.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
 import { toValue } from '../../shared/yaml/value.ts'
 import { varsOf } from './inherit.ts'
-import type { ArgumentSpec, ItemNode, Placed, RoleNode, RoleSource, StaticLayer } from './model.ts'
+import type {
+  ArgumentSpec,
+  ItemNode,
+  Placed,
+  Role,
+  RoleNode,
+  RoleSource,
+  StaticLayer,
+} from './model.ts'
 import { parseRole } from './parse.ts'
 import type { Sources } from './sources.ts'
 
@@ -26,6 +34,7 @@ interface RoleSearch {
   readonly folders: readonly string[]
   readonly parents: readonly string[]
   readonly isDependency: boolean
+  readonly outer: readonly Role[]
 }
 
 export function loadRole(
@@ -49,6 +58,8 @@ export function loadRole(
       folder,
       parents: search.parents,
       isDependency: search.isDependency,
+      outer: search.outer,
+      needed: [],
       defaults: layer(sources, folder, 'defaults', need('defaults'), name),
       vars: layer(sources, folder, 'vars', need('vars'), name),
       given: varsOf(node.keywords, `vars for the role ${name}`),
@@ -69,7 +80,7 @@ function findRole(node: RoleNode, sources: Sources, around: readonly string[]): 
     ...roleFolders,
     ...sources.options.rolesPath,
     playFolder,
-    ...collectionFolders(name, playFolder, sources.options.rolesPath),
+    ...collectionFolders(name, playFolder, sources, 'roles'),
   ]
   const bare = isCollectionName(name) ? [name, name.split('.').at(-1) ?? name] : [name]
   const tried = folders.flatMap((folder) => bare.map((each) => resolve(folder, each)))
@@ -91,17 +102,52 @@ function collectionOf(folder: string): string | null {
   return space === undefined ? null : `${space}.${name}`
 }
 
-/** Where collections lie: beside the playbook and beside the folders of roles. */
+/** The folders in which a collection may keep its roles or playbooks. */
 function collectionFolders(
   name: string,
   playFolder: string,
-  rolesPath: readonly string[],
+  { options }: Sources,
+  part: 'roles' | 'playbooks',
 ): string[] {
   if (!isCollectionName(name)) return []
   const [space = '', collection = ''] = name.split('.')
-  return [playFolder, ...rolesPath.map((path) => join(path, '..'))].map((folder) =>
-    join(folder, 'collections/ansible_collections', space, collection, 'roles'),
+  const beside = [playFolder, ...options.rolesPath.map((path) => join(path, '..'))]
+  const roots = [
+    ...beside.map((path) => join(path, 'collections')),
+    ...(options.collectionsPath ?? []),
+  ]
+  const installed = roots.map((root) =>
+    join(
+      root.replace(/\/ansible_collections$/, ''),
+      'ansible_collections',
+      space,
+      collection,
+      part,
+    ),
   )
+  // A checkout of the collection itself, or its installed copy, names its own content.
+  const own = [playFolder, dirname(playFolder)].filter((folder) =>
+    isCollection(folder, space, collection),
+  )
+  return [...own.map((folder) => join(folder, part)), ...installed]
+}
+
+function isCollection(folder: string, space: string, name: string): boolean {
+  const text = readTextIfThere(join(folder, 'galaxy.yml')) ?? ''
+  const has = (key: string, value: string): boolean =>
+    new RegExp(`^${key}:\\s*["']?${value}\\b`, 'm').test(text)
+  return has('namespace', space) && has('name', name)
+}
+
+/** The file of a playbook that is named `namespace.collection.name`. */
+export function collectionPlaybook(
+  name: string,
+  folder: string,
+  sources: Sources,
+): string | undefined {
+  return collectionFolders(name, folder, sources, 'playbooks')
+    .flatMap((each) => ['yml', 'yaml'].map((end) => join(each, `${name.split('.').at(-1)}.${end}`)))
+    .find((path) => fileKind(path) === 'file')
 }
 
 /** The file of a part: the one that is named, which must be there, or main. */
@@ -114,7 +160,10 @@ function partFile(
 ): string | undefined {
   if (wish === undefined) return mainFile(folder, part)
   const tried = ['', '.yml', '.yaml', '.json'].map((end) => join(folder, part, `${wish}${end}`))
-  const found = tried.find((path) => fileKind(path) === 'file')
+  const isVars = part === 'vars' || part === 'defaults'
+  const found =
+    tried.find((path) => fileKind(path) === 'file') ??
+    tried.find((path) => isVars && fileKind(path) === 'folder')
   if (found !== undefined) return found
   throw new ClusterError('PLAYBOOK_SHAPE', `the role ${role} has no ${part}/${wish}`, {
     where: at,
@@ -137,21 +186,22 @@ function layer(
   sources: Sources,
   folder: string,
   part: string,
-  single: string | undefined,
+  named: string | undefined,
   role: string,
 ): StaticLayer {
   const vars = new Map<string, Placed>()
-  const main = join(folder, part, 'main')
-  const files =
-    fileKind(main) === 'folder'
-      ? listFolder(main).map((file) => join(main, file))
-      : single === undefined
-        ? []
-        : [single]
-  for (const file of files) {
+  for (const file of varsFilesAt(named ?? join(folder, part, 'main'))) {
     for (const [key, placed] of sources.readVariables(file)) vars.set(key, placed)
   }
   return { name: `${part} of the role ${role}`, vars }
+}
+
+/** The file itself, or the files of variables below a folder. */
+function varsFilesAt(path: string): string[] {
+  if (fileKind(path) === 'file') return [path]
+  return listFolder(path)
+    .filter((name) => /^[^.]*[^.~]$|^[^.].*\.(?:ya?ml|json)$/.test(name))
+    .flatMap((name) => varsFilesAt(join(path, name)))
 }
 
 /** meta/argument_specs.yml, or argument_specs of meta/main.yml. */

@@ -1,18 +1,24 @@
 // The author's files behind a run: read once, found by Ansible's search order, and looked through
 // for the facts they use. Not here: what stands in them (parse.ts).
+
 import { isAbsolute, join, relative, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
-import { Template, Undefined, type Value } from '../../shared/value/value.ts'
+import { fileMark } from '../../shared/sys/files.ts'
+import { fileChunks, LARGE_FILE_BYTES, LargeFile } from '../../shared/sys/large-files.ts'
+import { decodeText, decodeWithBom } from '../../shared/text/encoding.ts'
+import { Template } from '../../shared/value/value.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { toValue } from '../../shared/yaml/value.ts'
 import { digestOf } from '../journal/journal.ts'
-import { render, type TemplateContext } from '../template/template.ts'
+import { isVault } from '../vault/envelope.ts'
 import { Keyring } from '../vault/keyring.ts'
 import type { PlannedFiles } from './files/check-mode-files.ts'
 import { type AuthorFiles, DISK } from './files/source-files.ts'
-import type { Inherited, ItemNode, Placed } from './model.ts'
+import { varsOf } from './inherit.ts'
+import type { Inherited, ItemNode, KeywordValues, Placed, StaticLayer } from './model.ts'
 import { parseTasks } from './parse.ts'
+import { hasTemplatedTags, renderStatic, staticLayers, withRenderedTags } from './static-vars.ts'
 
 export interface SourceOptions {
   readonly extraVars: ReadonlyMap<string, Placed>
@@ -20,16 +26,39 @@ export interface SourceOptions {
   readonly rolesPath: readonly string[]
   /** Whether plays gather facts that do not say so; true unless given. */
   readonly isGatheringImplicit?: boolean
+  /** What Ansible accepts and this engine lacks is a warning at load, and an error when reached. */
+  readonly isLenient?: boolean
+  /** Not a cluster member's run: templates and file names may reach the whole controller. */
+  readonly isByHand?: boolean
+  /** Keywords that the settings give to every play that does not set them. */
+  readonly playDefaults?: KeywordValues
+  /** Folders that hold `ansible_collections`, after `collections` beside the playbook. */
+  readonly collectionsPath?: readonly string[]
+  /** The defaults and variables of a role are not visible to the rest of the play. */
+  readonly hasPrivateRoleVars?: boolean
   /** Opens vaults; without it they are refused. */
   readonly keyring?: Keyring
   /** Reads a file's documents in place of `read`, or changes them. */
   readonly readTree?: (path: string, read: () => YamlNode[]) => YamlNode[]
   /** Told of each file that is read, as it lies there. */
-  readonly onRead?: (path: string, bytes: Buffer) => void
+  readonly onRead?: (path: string, content: Buffer | LargeFile) => void
+}
+
+/** Says of a file name that a host's values went into it. */
+export interface HostInfluence {
+  /** How often the author's own part of it has `..`. */
+  readonly authoredClimbs: number
+}
+
+/** How many `..` segments a path, or the template of one, has. */
+export function climbsIn(text: string): number {
+  return text.match(/(?<=^|[/'"])\.\.(?=$|[/'"])/g)?.length ?? 0
 }
 
 export class Sources {
   readonly options: SourceOptions
+  /** Variables of each play that need no host, highest first. */
+  readonly playLayers = new Map<number, readonly StaticLayer[]>()
   /** Of the playbook that is being read, where its roles lie. */
   playFolder = '.'
   readonly keyring: Keyring
@@ -40,6 +69,7 @@ export class Sources {
   planned: PlannedFiles | undefined
   readonly files: AuthorFiles
   readonly #trees = new Map<string, YamlNode[]>()
+  readonly #large = new Map<string, LargeFile>()
   readonly #names = new Set<string>()
 
   constructor(options: SourceOptions, files = DISK) {
@@ -65,8 +95,31 @@ export class Sources {
     return content
   }
 
+  /** Undefined for a file that is small, or a vault. */
+  largeFile(path: string): LargeFile | undefined {
+    if (this.files.size(path) <= LARGE_FILE_BYTES) return undefined
+    const key = `${path} ${fileMark(path)}`
+    const known = this.#large.get(key)
+    if (known !== undefined) return known
+    const [start] = fileChunks(path)
+    if (start !== undefined && isVault(start)) return undefined
+    const file = new LargeFile(path)
+    this.#large.set(key, file)
+    this.options.onRead?.(path, file)
+    if (!this.digests.has(path)) {
+      this.digests.set(path, file.digest('sha256'))
+      this.onRead?.(path, file.digest('sha256'))
+    }
+    return file
+  }
+
   readText(path: string): string {
-    return this.readBytes(path).toString('utf8')
+    return decodeText(this.readBytes(path), path)
+  }
+
+  /** The source of a template file; a UTF-8 BOM is part of it. */
+  readTemplateText(path: string): string {
+    return decodeWithBom(this.readBytes(path), path)
   }
 
   /** The documents of a YAML file; an empty file is a null scalar. */
@@ -75,8 +128,9 @@ export class Sources {
     if (trees === undefined) {
       this.noteText(this.readText(path))
       // The parser opens a vault itself, to know that all that is in it is secret.
+      const duplicates = this.options.isLenient === true ? 'warn' : 'error'
       const read = (): YamlNode[] =>
-        parseYaml(this.files.read(path).toString('utf8'), path, this.keyring)
+        parseYaml(decodeText(this.files.read(path), path), path, this.keyring, duplicates)
       trees = this.options.readTree?.(path, read) ?? read()
       this.#trees.set(path, trees)
     }
@@ -99,7 +153,7 @@ export class Sources {
     names: readonly string[],
     folder: string,
     at: Position,
-    isHostMade: boolean,
+    influence: HostInfluence | undefined,
   ): { path: string; vars: Map<string, Placed> } {
     const candidates = names.flatMap((name) =>
       [resolve(folder, 'vars', name), resolve(folder, name)].map((path) => ({ name, path })),
@@ -107,7 +161,7 @@ export class Sources {
     const found = candidates.find(({ path }) => this.files.kind(path) === 'file')
     if (found !== undefined) {
       const { name, path } = found
-      if (isHostMade) refuseEscape(name, path, [folder], at, this.files)
+      this.refuseEscape(name, path, { folders: [folder], at, influence })
       return { path, vars: this.readVariables(path) }
     }
     const tried = candidates.map(({ path }) => path)
@@ -119,6 +173,22 @@ export class Sources {
         hint: `looked for ${tried.join(', ')}`,
       },
     )
+  }
+
+  /** Refuses a file whose name holds a host's value and leads where it must not. */
+  refuseEscape(
+    name: string,
+    found: string,
+    from: { folders: readonly string[]; at: Position; influence: HostInfluence | undefined },
+  ): void {
+    const { folders, at, influence } = from
+    if (influence === undefined || this.isUnconfined(name, influence)) return
+    refuseEscape(name, found, folders, at, this.files)
+  }
+
+  /** By hand, a name may lead anywhere as long as each `..` in it is the author's. */
+  isUnconfined(name: string, { authoredClimbs }: HostInfluence): boolean {
+    return this.options.isByHand === true && climbsIn(name) <= authoredClimbs
   }
 
   readTasks(path: string, isHandler: boolean): ItemNode[] {
@@ -161,17 +231,24 @@ export class Sources {
     this.playFolder = folder
   }
 
-  /** The text of a value that must be known before the run; only -e may be in its template. */
-  staticText(placed: Placed, what: string): string {
+  /** The variables that a template sees at load, highest first. */
+  layersAt(inherited: Inherited | undefined, own: KeywordValues): StaticLayer[] {
+    const extra = { name: 'extra vars', vars: this.options.extraVars }
+    if (inherited === undefined) return [extra, varsOf(own, 'vars')]
+    return [extra, ...staticLayers(inherited, own, this.playLayers.get(inherited.playIndex) ?? [])]
+  }
+
+  /** The keywords with their tags rendered. */
+  withTags(keywords: KeywordValues, inherited: Inherited): KeywordValues {
+    if (!hasTemplatedTags(keywords)) return keywords
+    return withRenderedTags(keywords, this.layersAt(inherited, keywords))
+  }
+
+  /** The text of a value that must be known before the run. */
+  staticText(placed: Placed, what: string, layers: () => readonly StaticLayer[]): string {
     const { value } = placed
-    if (typeof value === 'string') return value
-    if (value instanceof Template) {
-      const { extraVars } = this.options
-      const lookup = (name: string): Value =>
-        extraVars.get(name)?.value ?? new Undefined(`'${name}' is undefined`)
-      const text = staticRender(value, { scope: { lookup } }, what)
-      if (typeof text === 'string') return text
-    }
+    const text = value instanceof Template ? renderStatic(value, layers(), what) : value
+    if (typeof text === 'string') return text
     throw new ClusterError('PLAYBOOK_SHAPE', `${what} needs the name of a file`, {
       where: placed.at,
       hint: 'write it out, or use include_tasks, which is read when a host comes to it',
@@ -181,30 +258,17 @@ export class Sources {
   /** The file of tasks that a name means, seen from where it is written. */
   findTasks(
     name: string,
-    from: Pick<Inherited, 'folder' | 'role' | 'searchFolders'>,
+    from: Pick<Inherited, 'folder' | 'role' | 'searchFolders' | 'isHandler'>,
     at: Position,
   ): string {
-    const role = from.role === undefined ? [] : [join(from.role.folder, 'tasks'), from.role.folder]
+    const parts = from.isHandler === true ? ['handlers', 'tasks', ''] : ['tasks', '']
+    const role = parts.flatMap((part) => (from.role ? [join(from.role.folder, part)] : []))
     const folders = [
       from.folder,
       ...role,
       ...from.searchFolders.flatMap((f) => [f, join(f, 'tasks')]),
     ]
     return findFirst(name, folders, at, this.files)
-  }
-}
-
-/** What a name needs that is known before the run comes from -e alone. */
-function staticRender(value: Template, context: TemplateContext, what: string): Value {
-  try {
-    return render(value, context)
-  } catch (error) {
-    if (!(error instanceof ClusterError) || error.code !== 'TEMPLATE_UNDEFINED') throw error
-    throw new ClusterError('PLAYBOOK_SHAPE', `${error.message} where ${what} is read`, {
-      where: error.where,
-      hint: 'give it with -e, or use include_tasks, which is read when a host comes to it',
-      cause: error,
-    })
   }
 }
 
@@ -242,7 +306,7 @@ export function variablesOf(root: YamlNode): Map<string, Placed> {
 }
 
 /** TEMPLATE_REFUSED when a file named with a host's value lies outside the author's folders. */
-export function refuseEscape(
+function refuseEscape(
   name: string,
   found: string,
   folders: readonly string[],
@@ -259,6 +323,6 @@ export function refuseEscape(
   if (isInside && !name.split('/').includes('..')) return
   throw new ClusterError('TEMPLATE_REFUSED', `${JSON.stringify(name)} leads out of the playbook`, {
     where: at,
-    hint: 'a file name that holds a value of a host stays below the playbook or role',
+    hint: 'a value of a host cannot add ".." to a file name; cluster roles stay within their folder',
   })
 }

@@ -2,12 +2,15 @@
 // at its place and not when a host comes to it. Not here: their values.
 
 import { isDict, Template, type Value } from '../../shared/value/value.ts'
+import { namesOf } from '../template/dispatch.ts'
 import { shortLookup } from '../template/lookups/lookup.ts'
-import { checkSyntax } from '../template/template.ts'
+import { type Kind, unknownNames } from '../template/template.ts'
 import { listOf } from './inherit.ts'
 import { moved } from './key-value-args.ts'
 import { isKnownLookup, unknownLookup } from './lookup-names.ts'
 import type { Task } from './model.ts'
+import { type Gap, isLikelyTypo } from './unsupported/gaps.ts'
+import { LOOKUPS, withGaps } from './with-loop.ts'
 
 const CONDITIONS = ['until', 'changed_when', 'failed_when'] as const
 const CHECKED = [
@@ -20,47 +23,49 @@ const CHECKED = [
   'module_defaults',
 ] as const
 
-/** Throws TEMPLATE_SYNTAX at the first mistake. */
-export function checkTask(task: Task): void {
-  for (const { value } of task.whens) checkCondition(value)
-  for (const name of CONDITIONS) {
-    for (const { value } of listOf(task.keywords.get(name))) checkCondition(value)
-  }
-  for (const name of CHECKED) checkValue(task.keywords.get(name)?.value ?? null)
+/** The filters, tests and lookups that the task lacks. Throws TEMPLATE_SYNTAX for other mistakes. */
+export function templateGaps(task: Task): Gap[] {
+  const conditions = [
+    ...task.whens,
+    ...CONDITIONS.flatMap((name) => listOf(task.keywords.get(name))),
+  ]
+  const gaps = conditions.flatMap(({ value }) => conditionGaps(value))
+  const values = CHECKED.map((name) => task.keywords.get(name)?.value ?? null)
   const raw = task.module?.rawParams ?? []
   for (const [name, { value }] of task.args.named) {
     if (name === 'that' && raw.includes('that')) {
-      for (const condition of Array.isArray(value) ? value : [value]) checkCondition(condition)
-    } else if (!raw.includes(name) || !(value instanceof Template)) {
-      checkValue(value)
-    } else if (value.source.includes('{{')) {
-      checkValue(value)
+      gaps.push(...(Array.isArray(value) ? value : [value]).flatMap(conditionGaps))
+    } else if (!raw.includes(name) || !(value instanceof Template) || value.source.includes('{{')) {
+      values.push(value)
     }
   }
-  checkValue(task.args.free?.value ?? null)
-  for (const layer of task.layers) for (const { value } of layer.vars.values()) checkValue(value)
+  values.push(task.args.free?.value ?? null, task.args.whole?.value ?? null)
+  for (const layer of task.layers) for (const { value } of layer.vars.values()) values.push(value)
+  const loop = task.keywords.get('with')
+  return [...gaps, ...valueGaps(values), ...(loop === undefined ? [] : withGaps(loop))]
 }
 
-function checkCondition(value: Value): void {
-  if (!(value instanceof Template)) return
-  checkSyntax(value.source, value.origin, 'expression')
-  refuseLookups(value)
+function conditionGaps(value: Value): Gap[] {
+  return value instanceof Template ? gapsOf(value, 'expression') : []
 }
 
-/** Lookups that are not here: named in a text, they are told before anything runs. */
+function valueGaps(value: Value): Gap[] {
+  if (value instanceof Template) return gapsOf(value, 'template')
+  if (Array.isArray(value)) return value.flatMap(valueGaps)
+  return isDict(value) ? [...value.values()].flatMap(valueGaps) : []
+}
+
 const LOOKUP_CALLS = /\b(?:lookup|query|q)\(\s*(['"])([\w.]+)\1/g
 
-function refuseLookups({ source, origin }: Template): void {
-  for (const match of source.matchAll(LOOKUP_CALLS)) {
-    const name = shortLookup(match[2] ?? '')
-    if (!isKnownLookup(name)) throw unknownLookup(name, moved(origin, source, match.index))
-  }
-}
-
-export function checkValue(value: Value): void {
-  if (value instanceof Template) {
-    checkSyntax(value.source, value.origin, 'template')
-    refuseLookups(value)
-  } else if (Array.isArray(value)) for (const item of value) checkValue(item)
-  else if (isDict(value)) for (const item of value.values()) checkValue(item)
+function gapsOf({ source, origin }: Template, kind: Kind): Gap[] {
+  const names = unknownNames(source, origin, kind).map((each) => ({
+    ...each,
+    isLikelyTypo: isLikelyTypo(each.name, namesOf(each.kind)),
+  }))
+  const lookups = [...source.matchAll(LOOKUP_CALLS)].flatMap(({ 2: name = '', index }): Gap[] => {
+    if (isKnownLookup(shortLookup(name))) return []
+    const error = unknownLookup(shortLookup(name), moved(origin, source, index))
+    return [{ kind: 'lookup', name, error, isLikelyTypo: isLikelyTypo(name, LOOKUPS) }]
+  })
+  return [...names, ...lookups]
 }

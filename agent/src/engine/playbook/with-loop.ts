@@ -1,26 +1,36 @@
 // The old spelling of loops: with_NAME takes its items from the lookup NAME. Not here: the lookups
 // (lookups/, template/lookups) and the loop itself (engine/vars/loop-items.ts).
+
 import { ClusterError } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
+import { str } from '../../shared/value/python.ts'
 import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import type { Placed } from './model.ts'
+import { type Gap, isLikelyTypo } from './unsupported/gaps.ts'
 
 export const LOOKUPS: readonly string[] = (
   'items list dict fileglob first_found file template lines sequence subelements nested cartesian ' +
   'together indexed_items flattened random_choice env vars varnames inventory_hostnames ini ' +
-  'csvfile url pipe password'
+  'csvfile url pipe password unvault'
 ).split(' ')
 
-/** The lookup that a key such as with_items names; KEYWORD_UNKNOWN when there is none. */
+/** The lookup that a key such as with_items names. */
 export function lookupOf(key: ScalarNode): Placed<string> {
   const written = key.text.slice('with_'.length)
   const name = written.replace(/^(ansible\.(builtin|legacy)|community\.general)\./, '')
-  if (LOOKUPS.includes(name)) return { value: name, at: key.at }
+  return { value: LOOKUPS.includes(name) ? name : written, at: key.at }
+}
+
+/** One gap where there is no such lookup. */
+export function withGaps({ value, at }: Placed): Gap[] {
+  const name = str(value)
+  if (LOOKUPS.includes(name)) return []
   const close = nearest(name, LOOKUPS)
-  throw new ClusterError('KEYWORD_UNKNOWN', `there is no lookup ${written} for ${key.text}`, {
-    where: key.at,
+  const error = new ClusterError('KEYWORD_UNKNOWN', `there is no lookup ${name} for with_${name}`, {
+    where: at,
     hint: close === undefined ? 'use loop' : `did you mean with_${close}?`,
   })
+  return [{ kind: 'lookup', name, error, isLikelyTypo: isLikelyTypo(name, LOOKUPS) }]
 }
 
 /** What loop_control may say, with what it is for. */
@@ -30,24 +40,14 @@ export const LOOP_CONTROL: Readonly<Record<string, string>> = {
   label: 'what the output shows instead of the whole item',
   pause: 'seconds to wait between items',
   extended: 'ansible_loop has index, revindex, first, last, length, previtem, nextitem and more',
+  break_when: 'conditions that end the loop after an item',
   extended_allitems: 'false leaves all items out of ansible_loop, for long lists',
-}
-
-/** What ansible-core has and is not here, with what to do instead. */
-export const NO_LOOP_CONTROL: Readonly<Record<string, string>> = {
-  break_when: 'leave items out by when, or by a filter in loop',
 }
 
 /** Refuses what loop_control does not know, at its place. */
 export function checkLoopControl(node: YamlNode): void {
   for (const { key } of node.kind === 'mapping' ? node.entries : []) {
     if (Object.hasOwn(LOOP_CONTROL, key.text)) continue
-    if (Object.hasOwn(NO_LOOP_CONTROL, key.text)) {
-      throw new ClusterError('KEYWORD_UNSUPPORTED', `loop_control: ${key.text} is not supported`, {
-        where: key.at,
-        hint: NO_LOOP_CONTROL[key.text],
-      })
-    }
     const names = Object.keys(LOOP_CONTROL)
     const close = nearest(key.text, names)
     throw new ClusterError('KEYWORD_UNKNOWN', `loop_control has no ${key.text}`, {

@@ -4,10 +4,9 @@
 import { systemClock } from '../../shared/sys/clock.ts'
 import { keyText } from '../../shared/value/plain-json.ts'
 import { str } from '../../shared/value/python.ts'
-import { Template, type Value } from '../../shared/value/value.ts'
+import { OMIT, Template, type Value } from '../../shared/value/value.ts'
 import type { GatherOptions } from '../facts/gather.ts'
 import type { TaskPlace } from '../journal/entry.ts'
-import { prefixed } from '../playbook/handlers.ts'
 import { listOf } from '../playbook/inherit.ts'
 import { type Play, type Role, type StaticLayer, type Task, taskTitle } from '../playbook/model.ts'
 import type { HandlerNames, Status } from '../playbook/steps.ts'
@@ -23,7 +22,8 @@ import { readRecord, type TaskRecord, writeRecord } from './journal-record.ts'
 import { type Finished, keptFor, type Partner } from './remote-runner.ts'
 import type { ScopePlace, World } from './run-state.ts'
 import type { BatchDriver, HostOutcome, Started } from './strategy/batch.ts'
-import { missingHandler } from './strategy/notify.ts'
+import { missingHandler, namesOfHandler } from './strategy/notify.ts'
+import { isIncludeForOne } from './strategy/task-rules.ts'
 import { errorResult } from './task-loop.ts'
 import { TaskRun } from './task-run.ts'
 import { applyKept } from './task-vars.ts'
@@ -85,9 +85,10 @@ export class TaskRuns {
     this.#world.options.report({ kind: 'running', task: info, host })
     const done = await run.result()
     const notify = this.#notified(host, task, done)
+    const isIgnored = this.#world.options.isMissingHandlerIgnored === true
     const missing =
       done.status === 'changed' && notify.length > 0
-        ? missingHandler([...this.#play.handlers, ...this.#brought], task, notify)
+        ? missingHandler([...this.#play.handlers, ...this.#brought], task, notify, isIgnored)
         : undefined
     const result =
       missing === undefined ? done : run.judged(errorResult(missing, task, host, done.isNoLog))
@@ -225,7 +226,8 @@ export class TaskRuns {
     const finished = this.#finished.get(outcome.result)
     if (finished === undefined) return
     // Only the host that did it notifies its handlers.
-    const shared = { ...finished, record: { ...finished.record, notify: [] } }
+    const included = isIncludeForOne(task) ? [] : finished.included
+    const shared = { ...finished, included, record: { ...finished.record, notify: [] } }
     for (const host of others) this.partnerOf(host)?.finish(task, () => keptFor(host, shared))
   }
 
@@ -287,16 +289,7 @@ export class TaskRuns {
   }
 
   handlerNames(handler: Task, host: string): HandlerNames {
-    const rendered = (template: Template): Value =>
-      this.scope(host, handler, new Map(), true).render(template)
-    const texts = (keyword: string): string[] =>
-      listOf(handler.keywords.get(keyword)).map(({ value }) =>
-        str(value instanceof Template ? rendered(value) : value),
-      )
-    return {
-      names: texts('name').flatMap((name) => prefixed(handler, name)),
-      listen: texts('listen'),
-    }
+    return namesOfHandler(handler, () => this.scope(host, handler, new Map(), true))
   }
 
   #handlerWords(handler: Task, host: string): string[] {
@@ -360,7 +353,9 @@ export class TaskRuns {
   #notified(host: string, task: Task, result: TaskResult): string[] {
     if (result.status !== 'changed' && result.status !== 'unknown') return []
     const scope = this.scope(host, task, new Map(), true)
-    return listOf(task.keywords.get('notify')).map(({ value }) => str(render(value, scope.context)))
+    return listOf(task.keywords.get('notify'))
+      .flatMap(({ value }) => render(value, scope.context))
+      .flatMap((name) => (name === OMIT || name === null || name === '' ? [] : [str(name)]))
   }
 }
 

@@ -15,14 +15,15 @@ export function playMagic(
     case 'ansible_play_name':
       return place.play.name
     case 'ansible_play_hosts':
-    case 'play_hosts':
       // Who is still in the play depends on how the others fared.
       if (!mayReadOthers) throw new NeedsOthers(name)
       return [...place.hosts()]
     case 'ansible_play_hosts_all':
       return [...place.allHosts]
+    case 'play_hosts':
     case 'ansible_play_batch':
-      return [...place.batch]
+      if (!mayReadOthers) throw new NeedsOthers(name)
+      return place.hosts().filter((host) => place.batch.includes(host))
     case 'playbook_dir':
       return place.play.folder
     case 'role_name':
@@ -46,11 +47,20 @@ export function playMagic(
       return task && listOf(task.keywords.get('environment')).map(({ value }) => value)
     case 'ansible_parent_role_names':
       return [...(task?.role?.parents ?? [])]
+    case 'ansible_parent_role_paths':
+      return task?.role?.parents.length ? parentPaths(task.role) : undefined
     case 'ansible_search_path':
       return [...(task?.searchFolders ?? [])]
     default:
       return undefined
   }
+}
+
+function parentPaths({ outer, parents }: Role): string[] {
+  return outer
+    .filter(({ name }) => parents.includes(name))
+    .map(({ folder }) => folder)
+    .toReversed()
 }
 
 function namesOf(roles: readonly Role[]): string[] {

@@ -11,7 +11,7 @@ import { makeController } from '../vars/controller-access.ts'
 import { environmentOf } from '../vars/environment.ts'
 import { isHidden, keywordNumber, keywordTruth } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
-import { hasHostMadeArgument } from '../vars/untrusted.ts'
+import { argumentInfluence } from '../vars/untrusted.ts'
 import { type BackgroundWish, type Jobs, SILENCE } from './async.ts'
 import type { TaskWatch } from './events/observer.ts'
 import { type Attempt, executeModule, type ModuleRun } from './module-execute.ts'
@@ -82,7 +82,7 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
 }
 
 function contextMaker(
-  { world, task, reach, scope }: ModuleAttempt,
+  { world, task, reach, scope, delegated }: ModuleAttempt,
   host: Host,
 ): ModuleRun['makeContext'] {
   const { options, links, jobs } = world
@@ -98,6 +98,7 @@ function contextMaker(
       now: () => systemClock.now(),
     },
     at: task.at,
+    isDelegated: delegated !== undefined,
     environment: environmentOf(task, scope),
     isDiff: keywordTruth(task, 'diff', scope, options.isDiff),
     verbosity: options.verbosity,
@@ -111,7 +112,7 @@ function controllerOf(world: World, task: Task, scope: VariableScope): Controlle
     scope: scope.withBelow(isFirstName),
     sources: world.sources,
     managed: world.options.managed,
-    isHostMade: () => hasHostMadeArgument(task, scope),
+    influence: () => argumentInfluence(task, scope),
   })
 }
 

@@ -1,8 +1,9 @@
 // A module run once on a host: arguments rendered and parsed, the probe, the changes. In check mode
 // the host is an overlay, and nothing here knows it. Not here: loops and conditions (task-loop.ts).
+
 import { ClusterError } from '../../shared/errors.ts'
-import { str } from '../../shared/value/python.ts'
-import { authored, type Dict, OMIT, Unknown, type Value } from '../../shared/value/value.ts'
+import { str, UnknownUsed } from '../../shared/value/python.ts'
+import { authored, type Dict, isDict, OMIT, Unknown, type Value } from '../../shared/value/value.ts'
 import { RememberingHost } from '../host/caching-host.ts'
 import type { ExecResult, Host } from '../host/host.ts'
 import { wordsOf } from '../host/taint.ts'
@@ -19,6 +20,7 @@ import type { Task } from '../playbook/model.ts'
 import { defaultsOf, isGiven } from '../playbook/module-defaults.ts'
 import type { Status } from '../playbook/steps.ts'
 import { render } from '../template/template.ts'
+import { asVariables } from '../vars/precedence.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import type { BackgroundWish, Jobs } from './async.ts'
 import { dictOf } from './events/result.ts'
@@ -263,6 +265,9 @@ function renderArguments(module: Module, task: Task, scope: VariableScope) {
   }
   const defaults = defaultsOf(task, module, (value) => render(value, scope.context))
   for (const [name, value] of defaults) if (!isGiven(task, module, name)) take(name, value)
+  for (const [name, value] of wholeArguments(task, scope)) {
+    if (!isGiven(task, module, name)) take(name, value)
+  }
   for (const [name, { value, at }] of task.args.named) {
     // Names of facts may be templates, as authors write them.
     const isTemplate = module.isOpen === true && name.includes('{{')
@@ -272,6 +277,19 @@ function renderArguments(module: Module, task: Task, scope: VariableScope) {
     take(module.freeForm, task.args.free.value)
   }
   return { given, raw }
+}
+
+/** The arguments of `args: "{{ dict }}"`. */
+function wholeArguments(task: Task, scope: VariableScope): ReadonlyMap<string, Value> {
+  const { whole } = task.args
+  if (whole === undefined) return new Map()
+  const rendered = render(whole.value, scope.context)
+  if (rendered instanceof Unknown) throw new UnknownUsed(rendered)
+  if (isDict(rendered)) return asVariables(rendered)
+  throw new ClusterError('MODULE_ARGUMENT', `the arguments of ${task.action.value} are no dict`, {
+    where: whole.at,
+    hint: 'write them as a mapping below the module',
+  })
 }
 
 /** `~` and `~/x` are below the home of the user that the task works as. */

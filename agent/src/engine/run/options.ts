@@ -41,6 +41,8 @@ export interface RunOptions {
   readonly verbosity: number
   /** Failed hosts run the handlers that they have notified, in plays that do not say. */
   readonly isForcingHandlers: boolean
+  /** A name in `notify` that no handler has is a warning. */
+  readonly isMissingHandlerIgnored?: boolean | undefined
   /** The longest that a single task may take on a host, in milliseconds; undefined for no limit. */
   readonly taskLimitMs: number | undefined
   readonly signal: AbortSignal

@@ -29,10 +29,10 @@ export function stagesOf(playbook: Playbook, options: RunOptions): readonly Stag
 
 export function hostsOfPlay(world: World, play: Play): string[] {
   const { inventory, limit } = world.options
-  const scope = world.scope('localhost', undefined, undefined, new Map(), true)
-  const names = listOf(play.hosts).map(({ value }) =>
-    typeof value === 'string' ? value : str(scope.render(value)),
-  )
+  const scope = playScope(world, play, [])
+  const names = listOf(play.hosts)
+    .flatMap(({ value }) => scope.render(value))
+    .map((name) => str(name))
   const hosts = matched(world, names.join(','), play)
   if (limit === undefined) return hosts
   const chosen = new Set(matchPattern(inventory, limit, undefined))
@@ -52,5 +52,6 @@ function matched(world: World, pattern: string, play: Play): string[] {
 
 /** What keywords of the play itself may name: its variables and those of the command line. */
 export function playScope(world: World, play: Play, hosts: readonly string[]): VariableScope {
-  return world.scope('localhost', wholePlay(play, hosts), undefined, new Map(), true)
+  const files = world.sources.playLayers.get(play.index)?.slice(0, -1).toReversed()
+  return world.scope('localhost', wholePlay(play, hosts, files), undefined, new Map(), true)
 }

@@ -293,7 +293,7 @@ class PlayRuns {
   }
 }
 
-/** The play's own actions do not count; an include of a file does for each that it brought. */
+/** The play's own actions do not count; an include does for each file or role that it brought. */
 function countTask(
   stats: HostStats,
   task: Task,
@@ -303,7 +303,6 @@ function countTask(
 ): void {
   const action = task.action.value
   if (action === 'meta' && status !== 'failed') return
-  if (action === 'include_role' && status === 'ok') return
   const isInclude = INCLUDES.includes(action) && result.items !== undefined
   const items = result.items ?? []
   const isSkipped = items.every((item) => item.status === 'skipped')

@@ -68,7 +68,13 @@ export class NeedsController extends Error {}
 const ELSEWHERE = ['delegate_to', 'async', 'throttle'] as const
 
 /** Modules that bring something to the controller, or that outlive the connection. */
-const CONTROLLERS = new Set(['fetch', 'async_status', 'reboot', 'wait_for_connection'])
+const CONTROLLERS = new Set([
+  'fetch',
+  'synchronize',
+  'async_status',
+  'reboot',
+  'wait_for_connection',
+])
 
 /** Whether the controller alone does a task, whatever its host has. `isAlone`: no other hosts. */
 export function isForController(task: Task, isAlone: boolean): boolean {

@@ -1,6 +1,7 @@
 // The state of a run over all its plays: variables of every host, magic variables, connections.
 // Not here: the order of tasks (engine/run/strategy/linear.ts, engine/run/strategy/batch.ts) and
 // single tasks (task-loop.ts).
+
 import { dirname } from 'node:path'
 import { localZone, systemClock } from '../../shared/sys/clock.ts'
 import { randomFraction } from '../../shared/sys/random.ts'
@@ -16,10 +17,12 @@ import {
   matchPattern,
   type VarLayer,
 } from '../inventory/inventory.ts'
+import { controllerPaths } from '../lookups/controller-paths.ts'
 import { type LookupRun, makeLookup } from '../lookups/lookup.ts'
 import { PlannedFiles } from '../playbook/files/check-mode-files.ts'
 import type { Play, Task } from '../playbook/model.ts'
 import type { Sources } from '../playbook/sources.ts'
+import { ANSIBLE_VERSION, MAGIC, OF_OTHERS } from '../vars/magic-names.ts'
 import {
   HostVariables,
   layersOf,
@@ -58,50 +61,6 @@ export function wholePlay(
   return { play, layers, batch: hosts, hosts: () => hosts, allHosts: hosts }
 }
 
-const MAGIC = new Set([
-  'inventory_hostname',
-  'inventory_hostname_short',
-  'group_names',
-  'groups',
-  'hostvars',
-  'vars',
-  'omit',
-  'ansible_facts',
-  'ansible_check_mode',
-  'ansible_diff_mode',
-  'ansible_forks',
-  'ansible_verbosity',
-  'ansible_version',
-  'ansible_run_tags',
-  'ansible_skip_tags',
-  'ansible_limit',
-  'ansible_inventory_sources',
-  'ansible_play_name',
-  'ansible_play_hosts',
-  'ansible_play_hosts_all',
-  'ansible_play_batch',
-  'play_hosts',
-  'ansible_playbook_python',
-  'ansible_role_names',
-  'ansible_play_role_names',
-  'ansible_dependent_role_names',
-  'ansible_parent_role_names',
-  'ansible_config_file',
-  'role_names',
-  'environment',
-  'ansible_search_path',
-  'playbook_dir',
-  'inventory_dir',
-  'inventory_file',
-  'role_name',
-  'ansible_role_name',
-  'ansible_collection_name',
-  'role_path',
-])
-
-/** Names whose values rest on other hosts, or on how they have fared. */
-const OF_OTHERS = new Set(['hostvars', 'ansible_play_hosts', 'play_hosts'])
-
 function noLookup(name: string): never {
   throw new NeedsController(`the lookup ${name}`)
 }
@@ -118,6 +77,7 @@ export class World {
   readonly #variables = new Map<string, HostVariables>()
   readonly #playFolder: string
   readonly #lookupRun: LookupRun
+  readonly #paths: ReturnType<typeof controllerPaths>
   readonly #outpost: Outpost | undefined
 
   /** `outpost` is given to a runner on a host, which knows of that host alone. */
@@ -136,6 +96,8 @@ export class World {
       isLocalNear: options.isLocalNear,
     })
     this.#playFolder = playFolder
+    const own = sources.options.isByHand === true ? controllerPaths(sources.planned) : {}
+    this.#paths = outpost === undefined ? own : { pathTest: noLookup, pathFilter: noLookup }
     this.#lookupRun = {
       sources,
       isCheck: options.isCheck,
@@ -213,6 +175,7 @@ export class World {
         !isReachVariable(name),
       otherwise: variables.mayHaveMore,
       context: {
+        ...this.#paths,
         unknowns: isCheck,
         now: this.#outpost?.now ?? (() => systemClock.wall()),
         zone: this.#outpost?.zone ?? localZone,
@@ -290,7 +253,7 @@ export class World {
       case 'ansible_verbosity':
         return options.verbosity
       case 'ansible_version':
-        return fromPlain({ full: '2.14.18', major: 2, minor: 14, revision: 18, string: '2.14.18' })
+        return fromPlain(ANSIBLE_VERSION)
       case 'ansible_run_tags':
         return options.tags.length === 0 ? ['all'] : [...options.tags]
       case 'ansible_skip_tags':

@@ -1,14 +1,14 @@
 // One task on one host: loop, conditions, arguments, the module, retries, and what counts as
 // changed or failed. Not here: which task comes next (engine/run/strategy/linear.ts), where
 // variables come from.
-import { ClusterError, isPosition, withWhere } from '../../shared/errors.ts'
+import { asLimitError, ClusterError, isPosition, withWhere } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { UnknownUsed } from '../../shared/value/python.ts'
 import { isDict, Template, Unknown, type Value } from '../../shared/value/value.ts'
 import { type Task, taskTitle } from '../playbook/model.ts'
 import { render } from '../template/template.ts'
 import { truth } from '../vars/controller-access.ts'
-import { loopControl, loopItems, loopVariables } from '../vars/loop-items.ts'
+import { type LoopControl, loopControl, loopItems, loopVariables } from '../vars/loop-items.ts'
 import { isHidden, judge, keywordNumber, keywordTruth } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import { combineItems, dictOf, type TaskResult, unknownResult, withFlags } from './events/result.ts'
@@ -54,7 +54,8 @@ export async function runTask(environment: TaskEnvironment): Promise<TaskResult>
     const done = loop.done(index)
     if (done !== undefined) {
       results.push(done)
-      if (done.status === 'unreachable') break
+      if (done.status === 'unreachable' || (await isBreak(environment, control, items, results)))
+        break
       continue
     }
     const special = withLast(task, loopVariables(control, items, index), results)
@@ -69,12 +70,28 @@ export async function runTask(environment: TaskEnvironment): Promise<TaskResult>
     loop.finish(index, named)
     environment.progress({ kind: 'item', result: named, left: items.length - index - 1 })
     // A host that has gone is not waited for again with each item.
-    if (result.status === 'unreachable') break
+    if (result.status === 'unreachable' || (await isBreak(environment, control, items, results)))
+      break
   }
   const combined = combineItems(results)
   return results.length > 0
     ? combined
     : { ...combined, isNoLog: keywordTruth(task, 'no_log', scope) }
+}
+
+/** Whether `break_when` ends the loop after the last of the results. */
+async function isBreak(
+  environment: TaskEnvironment,
+  control: LoopControl,
+  items: readonly Value[],
+  results: readonly TaskResult[],
+): Promise<boolean> {
+  const { breakWhen } = control
+  const last = results.at(-1)
+  if (breakWhen === undefined || last === undefined) return false
+  const own = loopVariables(control, items, results.length - 1)
+  const special = withRegister(environment.task, own, last)
+  return (await environment.settle(() => truth(breakWhen, environment.scope(special)))) === true
 }
 
 /** The mistake of one item is that item's failure; the others are still done. */
@@ -111,18 +128,16 @@ async function runOnce(
   if (verdict instanceof Unknown) return unknownResult(verdict, isNoLog)
   if (!verdict) return skipped(task, scope, isNoLog)
   const until = task.keywords.get('until')
-  const tries = until === undefined ? 1 : 1 + retries(task, scope)
+  const tries = 1 + retries(task, scope)
+  if (tries === 1) return attemptOnce(environment, special, isNoLog, undefined)
   for (let attempt = 1; ; attempt += 1) {
-    const finished = await attemptOnce(environment, special, isNoLog)
-    const result =
-      until === undefined
-        ? finished
-        : { ...finished, attempts: attempt, value: withAttempts(finished.value, attempt) }
-    if (until === undefined || result.status === 'unknown' || result.status === 'unreachable') {
-      return result
-    }
+    const result = await attemptOnce(environment, special, isNoLog, attempt)
+    if (result.status === 'unknown' || result.status === 'unreachable') return result
     const after = withRegister(task, special, result)
-    const isDone = await environment.settle(() => truth(until.value, environment.scope(after)))
+    const isDone =
+      until === undefined
+        ? result.status !== 'failed'
+        : await environment.settle(() => truth(until.value, environment.scope(after)))
     if (isDone instanceof Unknown) return unknownResult(isDone, isNoLog)
     if (isDone) return result
     if (attempt === tries) return givenUp(result, attempt - 1)
@@ -147,7 +162,8 @@ function withAttempts(value: Value, attempts: number): Value {
 }
 
 function retries(task: Task, scope: VariableScope): number {
-  return Math.max(1, keywordNumber(task, 'retries', scope) ?? RETRIES_DEFAULT)
+  const otherwise = task.keywords.has('until') ? RETRIES_DEFAULT : 0
+  return Math.max(0, Math.trunc(keywordNumber(task, 'retries', scope) ?? otherwise))
 }
 
 function skipped(task: Task, scope: VariableScope, isNoLog: boolean): TaskResult {
@@ -166,8 +182,12 @@ async function attemptOnce(
   environment: TaskEnvironment,
   special: ReadonlyMap<string, Value>,
   isNoLog: boolean,
+  attempts: number | undefined,
 ): Promise<TaskResult> {
-  const base = await bareAttempt(environment, special, isNoLog)
+  const bare = await bareAttempt(environment, special, isNoLog)
+  // changed_when and failed_when see the count too.
+  const base =
+    attempts === undefined ? bare : { ...bare, attempts, value: withAttempts(bare.value, attempts) }
   if (['unknown', 'unreachable', 'skipped'].includes(base.status)) return base
   return environment.settle(() => applyVerdicts(environment, special, base))
 }
@@ -276,7 +296,7 @@ export function errorResult(
 ): TaskResult {
   const unknown = unknownBehind(error)
   if (unknown !== undefined) return unknownResult(unknown, isNoLog)
-  const placed = withWhere(error, { host, task: taskTitle(task) })
+  const placed = withWhere(asLimitError(error), { host, task: taskTitle(task) })
   if (!(placed instanceof ClusterError)) throw error
   const isLost = LOST.has(placed.code)
   const where = placed.where !== undefined && isPosition(placed.where) ? placed.where : undefined

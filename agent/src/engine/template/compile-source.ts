@@ -1,17 +1,14 @@
 // From text to a program that can run: parsed and compiled once, kept by text. Not here: what a
 // program means to a caller (template.ts).
 import { ClusterError, type Position } from '../../shared/errors.ts'
-import { nearest } from '../../shared/value/missing.ts'
 import { type Condition } from './compile/conditions.ts'
 import type { Run } from './compile/expressions.ts'
 import { setReuse } from './compile/reuse.ts'
 import { Frame, Runtime } from './compile/runtime.ts'
 import { compileBody, type Exec, expressions } from './compile/statements.ts'
-import { findFilter, findTest, TemplateEngine } from './dispatch.ts'
-import { FILTERS } from './filters/index.ts'
+import { findFilter, findTest, TemplateEngine, unknownName } from './dispatch.ts'
 import { GLOBALS } from './globals.ts'
 import { readHeader } from './header.ts'
-import { TESTS } from './jinja-tests/index.ts'
 import type { FileOptions, TemplateContext } from './runtime/context.ts'
 import { JinjaLexer } from './syntax/lexer.ts'
 import { type Node, type Parent, type SymbolNode, type TestNode, walk } from './syntax/nodes.ts'
@@ -29,6 +26,14 @@ export interface Program {
   readonly body: Exec | undefined
   /** Whether it calls methods that change lists or dicts. */
   readonly mutates: boolean
+  /** Filters and tests that do not exist; each is an error once it is reached. */
+  readonly unknownNames: readonly UnknownName[]
+}
+
+export interface UnknownName {
+  readonly kind: 'filter' | 'test'
+  readonly name: string
+  readonly mistake: SyntaxMistake
 }
 
 /** Texts kept compiled; the oldest half goes when there are more. */
@@ -51,10 +56,20 @@ export function load(text: string, kind: Kind, options: FileOptions = DEFAULTS):
   const key = options === DEFAULTS ? `${kind}:${text}` : `${kind}${JSON.stringify(options)}:${text}`
   const kept = cache.get(key)
   if (kept !== undefined) return kept
-  const program = compile(parse(text, kind, options), kind)
+  const program = withinStack(() => compile(parse(text, kind, options), kind))
   if (cache.size >= CACHE_LIMIT) dropOldest()
   cache.set(key, program)
   return program
+}
+
+/** Parser and compiler are recursive, so the stack bounds how deep a template may nest. */
+function withinStack(build: () => Program): Program {
+  try {
+    return build()
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    throw new SyntaxMistake('the template is nested too deeply', 0, 0, 'split the expression')
+  }
 }
 
 function dropOldest(): void {
@@ -80,9 +95,7 @@ function parse(source: string, kind: Kind, wishes: FileOptions): Node {
   if (kind === 'expression') lexer.startInCode()
   lexer.keepsBackslashes = kind === 'template'
   const parser = new JinjaParser(lexer)
-  const root = kind === 'expression' ? parser.parseOnlyExpression() : parser.parseAsRoot()
-  checkNames(root)
-  return root
+  return kind === 'expression' ? parser.parseOnlyExpression() : parser.parseAsRoot()
 }
 
 function tags(options: FileOptions): Record<string, string> {
@@ -92,23 +105,21 @@ function tags(options: FileOptions): Record<string, string> {
   return Object.fromEntries(given) as Record<string, string>
 }
 
-// A filter or test that does not exist is a mistake in the text, also where it is never reached.
-function checkNames(root: Node): void {
-  for (const node of walk(root)) {
+function unknownNamesIn(root: Node): UnknownName[] {
+  return [...walk(root)].flatMap((node) => {
     if (node.typename === 'Filter') {
       const { value } = (node as unknown as { name: SymbolNode }).name
-      if (findFilter(value) === undefined) throw noSuch('filter', value, node, FILTERS.keys())
-    } else if (node.typename === 'Test') {
-      const { name } = node as TestNode
-      if (findTest(name) === undefined) throw noSuch('test', name, node, TESTS.keys())
+      return findFilter(value) === undefined ? [noSuch('filter', value, node)] : []
     }
-  }
+    if (node.typename !== 'Test') return []
+    const { name } = node as TestNode
+    return findTest(name) === undefined ? [noSuch('test', name, node)] : []
+  })
 }
 
-function noSuch(kind: string, name: string, at: Node, names: Iterable<string>): SyntaxMistake {
-  const near = nearest(name, names)
-  const hint = near === undefined ? undefined : `did you mean '${near}'?`
-  return new SyntaxMistake(`no ${kind} is named '${name}'`, at.lineno, at.colno, hint)
+function noSuch(kind: UnknownName['kind'], name: string, at: Node): UnknownName {
+  const { message, hint } = unknownName(kind, name)
+  return { kind, name, mistake: new SyntaxMistake(message, at.lineno, at.colno, hint) }
 }
 
 function compile(root: Node, kind: Kind): Program {
@@ -119,7 +130,7 @@ function compile(root: Node, kind: Kind): Program {
   const value = only === undefined ? undefined : expressions.value(only)
   const condition = kind === 'expression' ? expressions.condition(root) : undefined
   const body = kind === 'expression' ? undefined : compileBody(root)
-  return { root, value, condition, body, mutates }
+  return { root, value, condition, body, mutates, unknownNames: unknownNamesIn(root) }
 }
 
 function onlyExpression(root: Node): Node | undefined {

@@ -1,7 +1,9 @@
 // Applies filters and tests by name: finds the row, puts the arguments in order, and keeps
 // Undefined and Unknown away from functions that must not see them.
+
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { spend } from '../../shared/value/budget.ts'
+import { nearest } from '../../shared/value/missing.ts'
 import { undefinedError } from '../../shared/value/python.ts'
 import { Undefined, Unknown, type Value } from '../../shared/value/value.ts'
 import { FILTERS } from './filters/index.ts'
@@ -78,5 +80,11 @@ export class TemplateEngine implements Engine {
 }
 
 export function unknownName(kind: 'filter' | 'test', name: string): ClusterError {
-  return new ClusterError('TEMPLATE_SYNTAX', `no ${kind} is named '${name}'`)
+  const near = nearest(name, namesOf(kind))
+  const hint = near === undefined ? undefined : `did you mean '${near}'?`
+  return new ClusterError('TEMPLATE_SYNTAX', `no ${kind} is named '${name}'`, { hint })
+}
+
+export function namesOf(kind: 'filter' | 'test'): Iterable<string> {
+  return (kind === 'filter' ? FILTERS : TESTS).keys()
 }

@@ -1,8 +1,10 @@
-// What ansible-core 2.14 does with a rendered text that looks like a list, a dict or a bool: it is
-// read as a Python literal, and stays a text when it is none.
+// A rendered text that looks like a list, a dict or a bool is read as a Python literal, as
+// ansible-core did before 2.19. It stays a text when it is none, and wherever text is wanted.
+
 import { int } from '../../shared/value/number.ts'
 import { dictSet } from '../../shared/value/python.ts'
 import { type Dict, Float, type Value } from '../../shared/value/value.ts'
+import { withWrittenText } from '../../shared/value/written-text.ts'
 import { negate, tuple } from './runtime/operators.ts'
 import { JinjaLexer } from './syntax/lexer.ts'
 import type { LiteralNode, Node, PairNode, Parent, SymbolNode, UnaryNode } from './syntax/nodes.ts'
@@ -12,7 +14,8 @@ import { SyntaxMistake } from './syntax/syntax-error.ts'
 /** The value of a rendered text: a literal when it looks like one and is one, else the text. */
 export function readLiteral(text: string): Value {
   if (text === 'True' || text === 'False') return text === 'True'
-  return text.startsWith('[') || text.startsWith('{') ? (parseLiteral(text) ?? text) : text
+  if (!text.startsWith('[') && !text.startsWith('{')) return text
+  return withWrittenText(parseLiteral(text), text) ?? text
 }
 
 /** A Python literal's value; undefined when the text is none. */

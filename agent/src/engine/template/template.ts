@@ -2,6 +2,7 @@
 // undefined, native types and three-valued conditions. It is nunjucks' lexer and parser with an
 // evaluator of our own. It is not a sandbox around JavaScript: no JavaScript object, file or
 // process can be named from a template; what is outside comes through the TemplateContext.
+
 import { ClusterError, type Position, withWhere } from '../../shared/errors.ts'
 import { withBudget } from '../../shared/value/budget.ts'
 import { undefinedError } from '../../shared/value/python.ts'
@@ -16,6 +17,7 @@ import {
   Unknown,
   type Value,
 } from '../../shared/value/value.ts'
+import { writtenText } from '../../shared/value/written-text.ts'
 import type { Run } from './compile/expressions.ts'
 import { runWhole } from './compile/reuse.ts'
 import { type Frame, Sink } from './compile/runtime.ts'
@@ -57,6 +59,7 @@ export function truth3(
 export function render(value: Value, context: TemplateContext): Value {
   if (value instanceof Sealed) return value.open()
   if (value instanceof Template) return renderTemplate(value, context)
+  if (writtenText(value) !== undefined) return value
   if (Array.isArray(value)) {
     const items = value.map((item) => render(item, context)).filter((item) => !isOmit(item))
     return value instanceof Tuple ? tuple(items) : items
@@ -122,8 +125,22 @@ function print(program: Program, frame: Frame): string {
 
 /** Throws TEMPLATE_SYNTAX at the exact place when the text is no template. */
 export function checkSyntax(source: string, origin: Position, kind: Kind): void {
+  const [first] = unknownNames(source, origin, kind)
+  if (first !== undefined) throw first.error
+}
+
+/** The filters and tests of a text that do not exist. Throws TEMPLATE_SYNTAX for other mistakes. */
+export function unknownNames(
+  source: string,
+  origin: Position,
+  kind: Kind,
+): { kind: 'filter' | 'test'; name: string; error: ClusterError }[] {
   const [text, at] = kind === 'expression' ? bare(source, origin) : [source, origin]
-  locate(at, () => load(text, kind))
+  return locate(at, () => load(text, kind)).unknownNames.map((each) => ({
+    kind: each.kind,
+    name: each.name,
+    error: located(each.mistake, at),
+  }))
 }
 
 /** The names that a text looks up in its scope. Throws TEMPLATE_SYNTAX as checkSyntax does. */
@@ -161,6 +178,10 @@ function locate<T>(origin: Position, run: () => T): T {
 
 // The engine's own stack is bounded by node; running out of it is the template's doing.
 function explained(error: unknown, frame: Frame): unknown {
+  if (error instanceof URIError) {
+    const where = frame.runtime.position()
+    return new ClusterError('TEMPLATE_TYPE', 'the text is not valid UTF-8', { where, cause: error })
+  }
   if (!(error instanceof RangeError)) return withWhere(error, frame.runtime.position())
   return new ClusterError('TEMPLATE_REFUSED', 'the template nests or grows without bounds', {
     where: frame.runtime.position(),
@@ -177,11 +198,31 @@ function bare(expression: string, origin: Position): [string, Position] {
   if (opening !== undefined && inner !== undefined && !/\{\{|\}\}/.test(inner)) {
     return [inner, shift(origin, opening)]
   }
+  const joined = withoutEmbedded(expression)
+  if (joined !== undefined) return [joined, origin]
   const at = expression.indexOf('{{')
   if (!/\{\{\s*['"\w[(][^]*\}\}/.test(expression)) return [expression, origin]
   throw new ClusterError('TEMPLATE_SYNTAX', "'{{ }}' stands inside an expression", {
     hint: 'a condition is an expression already: write the name without braces',
     where: shift(origin, expression.slice(0, at)),
+  })
+}
+
+const STRING = /'[^'\\]*(?:\\.[^'\\]*)*'|"[^"\\]*(?:\\.[^"\\]*)*"/gs
+
+/**
+ * `x == 'a{{ y }}'` as `x == ('a' ~ (y) ~ '')`, which Ansible accepts too. The value of `y` stays
+ * data. Undefined where braces stand outside of quotes.
+ */
+function withoutEmbedded(expression: string): string | undefined {
+  if (expression.replaceAll(STRING, '').includes('{{')) return undefined
+  return expression.replaceAll(STRING, (text) => {
+    const quote = text[0] ?? ''
+    const joined = text.replaceAll(
+      /\{\{(\s*['"\w[(].*?)\}\}/gs,
+      (_, inner) => `${quote} ~ (${inner}) ~ ${quote}`,
+    )
+    return joined === text ? text : `(${joined})`
   })
 }
 
@@ -194,6 +235,7 @@ function shift(origin: Position, text: string): Position {
 /** A result may hold no Undefined, at any depth; `omit` inside it is left out. */
 function finished(value: Value): Value {
   if (value instanceof Undefined) throw undefinedError(value)
+  if (writtenText(value) !== undefined) return value
   if (Array.isArray(value)) {
     if (!value.some(needsCare)) return value
     const items = value.map(finished).filter((item) => !isOmit(item))

@@ -1,14 +1,22 @@
 // The author's side of a task, as modules see it: files found by Ansible's search order, templates
 // rendered with the host's variables, conditions judged. Not here: the host.
+
 import { isAbsolute, join, relative, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
-import { writeBelow } from '../../shared/sys/files.ts'
+import { listFolder, streamBelow, writeBelow } from '../../shared/sys/files.ts'
+import { lookAt } from '../../shared/sys/stat.ts'
 import { repr } from '../../shared/value/python.ts'
 import { Template, Undefined, type Unknown, type Value } from '../../shared/value/value.ts'
-import { type Controller, type TemplateOptions, UnknownVerdict } from '../modules/common/module.ts'
+import { fileTypeOf } from '../host/parse.ts'
+import {
+  type Controller,
+  type TemplateOptions,
+  type TreeEntry,
+  UnknownVerdict,
+} from '../modules/common/module.ts'
 import type { AuthorFiles } from '../playbook/files/source-files.ts'
 import type { Task } from '../playbook/model.ts'
-import { refuseEscape, type Sources } from '../playbook/sources.ts'
+import type { HostInfluence, Sources } from '../playbook/sources.ts'
 import { freeNames, render, renderFile, truth3 } from '../template/template.ts'
 import type { VariableScope } from './scope.ts'
 import { templateNames } from './template-vars.ts'
@@ -20,7 +28,7 @@ export interface ControllerOptions {
   /** What `ansible_managed` of the settings says. */
   readonly managed: string | undefined
   /** Whether a file name may hold a value that came from a host. */
-  readonly isHostMade: () => boolean
+  readonly influence: () => HostInfluence | undefined
 }
 
 export function makeController(options: ControllerOptions): Controller {
@@ -33,11 +41,17 @@ export function makeController(options: ControllerOptions): Controller {
       const found = search(name, folders(kind), task.at, sources)
       const doubt = sources.planned?.doubt(found)
       if (doubt !== undefined) throw new UnknownVerdict(doubt)
-      if (options.isHostMade()) refuseEscape(name, found, task.searchFolders, task.at, files)
+      const influence = options.influence()
+      sources.refuseEscape(name, found, { folders: task.searchFolders, at: task.at, influence })
       return found
     },
     readFile: (path, isKeptSealed) =>
       isKeptSealed === true ? sources.readSealed(path) : sources.readBytes(path),
+    readContent: (path, isKeptSealed) =>
+      sources.largeFile(path) ??
+      (isKeptSealed === true ? sources.readSealed(path) : sources.readBytes(path)),
+    sizeOf: (path) => (files.kind(path) === 'file' ? files.size(path) : undefined),
+    listTree: (path, isFollowed) => listTree(files.real(path), '', isFollowed),
     isFolder: (path) => files.kind(path) === 'folder',
     fileMode: (path) => files.mode(path) ?? 0o644,
     listFiles: (path) => listFiles(path, '', files),
@@ -50,6 +64,10 @@ export function makeController(options: ControllerOptions): Controller {
       const path = outputPath(folder, name, options)
       const root = resolve(playFolder(task), folder)
       writeBelow(root, relative(root, path), content)
+    },
+    streamFile: (folder, name, fill) => {
+      const root = resolve(playFolder(task), folder)
+      return streamBelow(root, relative(root, outputPath(folder, name, options)), fill)
     },
     renderFile: (path, wishes) => renderTemplateFile(path, wishes, options),
     truth: (condition) => truth(condition, scope),
@@ -80,8 +98,9 @@ function outputPath(folder: string, name: string, options: ControllerOptions): s
   const path = resolve(root, name.replace(/^\/+/, ''))
   const way = relative(root, path)
   // A folder named by a host is kept below the playbook as well.
-  const isStray =
-    options.isHostMade() && (isAbsolute(folder) || relative(play, root).startsWith('..'))
+  const influence = options.influence()
+  const isConfined = influence !== undefined && !options.sources.isUnconfined(folder, influence)
+  const isStray = isConfined && (isAbsolute(folder) || relative(play, root).startsWith('..'))
   if (!isOutside(way) && !isStray && !path.includes('\0')) return path
   throw new ClusterError('TEMPLATE_REFUSED', `${JSON.stringify(name)} leads out of ${folder}`, {
     where: task.at,
@@ -121,6 +140,19 @@ function listFiles(root: string, below: string, files: AuthorFiles): string[] {
   })
 }
 
+/** Devices, sockets and pipes are left out. */
+function listTree(root: string, name: string, isFollowed: boolean): TreeEntry[] {
+  const path = join(root, name)
+  const look = lookAt(path, isFollowed)
+  const type = look ? fileTypeOf(look.mode) : undefined
+  if (!look || (type !== 'file' && type !== 'directory' && type !== 'link')) return []
+  const { uid, gid, sizeBytes, modifyTime } = look
+  const target = type === 'link' ? look.target : undefined
+  const own = { name, type, mode: look.mode & 0o7777, uid, gid, sizeBytes, modifyTime, target }
+  if (type !== 'directory') return [own]
+  return [own, ...listFolder(path).flatMap((each) => listTree(root, join(name, each), isFollowed))]
+}
+
 function renderTemplateFile(
   path: string,
   wishes: TemplateOptions,
@@ -128,7 +160,7 @@ function renderTemplateFile(
 ): string | Unknown {
   const file = { name: wishes.name, path, dest: wishes.dest }
   const names = templateNames(file, managed, scope, sources.files)
-  const rendered = renderFile(sources.readText(path), path, scope.with(names).context, {
+  const rendered = renderFile(sources.readTemplateText(path), path, scope.with(names).context, {
     ...(wishes.trimBlocks === undefined ? {} : { trimBlocks: wishes.trimBlocks }),
     ...(wishes.lstripBlocks === undefined ? {} : { lstripBlocks: wishes.lstripBlocks }),
     ...wishes.marks,

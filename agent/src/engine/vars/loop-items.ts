@@ -1,8 +1,17 @@
 // What a task is repeated for: the items of loop or with_*, and the names that they go by. Not
 // here: the runs themselves (engine/run/task-loop.ts).
+
 import { ClusterError } from '../../shared/errors.ts'
+import { definedPart } from '../../shared/value/missing.ts'
 import { truth as isTrue, str } from '../../shared/value/python.ts'
-import { type Dict, isDict, Undefined, Unknown, type Value } from '../../shared/value/value.ts'
+import {
+  type Dict,
+  isDict,
+  Template,
+  Undefined,
+  Unknown,
+  type Value,
+} from '../../shared/value/value.ts'
 import type { Task } from '../playbook/model.ts'
 import { evaluate, render } from '../template/template.ts'
 import { judge } from './render-keyword.ts'
@@ -37,12 +46,20 @@ function itemsOf(
   scope: VariableScope,
   scopeOf: (special: ReadonlyMap<string, Value>) => VariableScope,
 ): Value {
-  const items = render(task.keywords.get('loop')?.value ?? null, scope.context)
+  const written = task.keywords.get('loop')?.value ?? null
   const lookup = task.keywords.get('with')
+  const items =
+    lookup?.value === 'first_found' ? candidates(written, scope) : render(written, scope.context)
   if (lookup === undefined || items instanceof Unknown) return items
   const terms = Array.isArray(items) ? items : [items]
   const { context } = scopeOf(new Map([[WITH_TERMS, terms]]))
   return evaluate(`query('${str(lookup.value)}', *${WITH_TERMS})`, lookup.at, context)
+}
+
+/** A candidate of first_found that needs an undefined variable is skipped. */
+function candidates(written: Value, scope: VariableScope): Value {
+  const name = written instanceof Template ? /^\{\{\s*(\w+)\s*\}\}$/.exec(written.source) : null
+  return definedPart(name?.[1] ? scope.lookup(name[1]) : scope.renderMembers(written)) ?? []
 }
 
 /** The name under which the terms of with_* go into their lookup. */
@@ -58,6 +75,7 @@ export interface LoopControl {
   readonly name: string
   readonly indexName: string | undefined
   readonly label: Value | undefined
+  readonly breakWhen: Value | undefined
   readonly pauseSeconds: number
   readonly isExtended: boolean
   /** Whether ansible_loop holds all items. */
@@ -76,6 +94,7 @@ export function loopControl(task: Task, scope: VariableScope): LoopControl {
     name: text('loop_var') ?? 'item',
     indexName: text('index_var'),
     label: get('label'),
+    breakWhen: get('break_when') ?? undefined,
     pauseSeconds: Number(text('pause') ?? 0),
     isExtended: isTrue(get('extended') ?? false),
     hasAllItems: isTrue(get('extended_allitems') ?? true),

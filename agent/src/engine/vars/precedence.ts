@@ -164,7 +164,11 @@ export function layersOf(
   extra: ReadonlyMap<string, Placed>,
 ): Layer[] {
   const role = task?.role
-  const otherRoles = play.roles.filter(({ vars }) => vars !== role?.vars).toReversed()
+  const otherRoles = play.roles
+    .filter(({ vars, isPrivate }) => vars !== role?.vars && isPrivate !== true)
+    .toReversed()
+  const outer = role?.outer.toReversed() ?? []
+  const needed = role?.needed.toReversed() ?? []
   const layers: Layer[] = []
   // Most are empty, and each would be asked for each name.
   const add = (layer: StaticLayer | undefined): void => {
@@ -173,15 +177,17 @@ export function layersOf(
   add({ name: 'extra vars', vars: extra })
   task?.includeLayers.toReversed().forEach(add)
   add(role?.params)
+  for (const { params } of outer) add(params)
   layers.push(...variables.madeLayers)
   task?.layers.toReversed().forEach(add)
   add(role?.vars)
+  for (const { vars } of [...needed, ...outer]) add(vars)
   otherRoles.flatMap(({ vars, given }) => [vars, given]).forEach(add)
   play.files.toReversed().forEach(add)
   add(play.vars)
   layers.push(variables.factLayer, ...variables.inventory.toReversed().map(inventoryLayer))
   add(role?.defaults)
-  for (const { defaults } of otherRoles) add(defaults)
+  for (const { defaults } of [...outer, ...needed, ...otherRoles]) add(defaults)
   return layers
 }
 

@@ -2,7 +2,7 @@
 // for, and the magic variables above them. Not here: the order of layers (precedence.ts).
 import { ClusterError, isPosition } from '../../shared/errors.ts'
 import { Needy } from '../../shared/value/missing.ts'
-import { Template, Undefined, type Unknown, type Value } from '../../shared/value/value.ts'
+import { isDict, Template, Undefined, type Unknown, type Value } from '../../shared/value/value.ts'
 import type { Scope, TemplateContext } from '../template/runtime/context.ts'
 import { render } from '../template/template.ts'
 import type { Found, Layer } from './precedence.ts'
@@ -85,7 +85,7 @@ export class VariableScope implements Scope {
       if (this.#options.isMissingFact(name)) throw new NeedsFacts(name, this.#options.host)
       return this.#options.otherwise ?? new Undefined(`'${name}' is undefined`)
     }
-    const value = this.#renderOrUndefined(name, found)
+    const value = this.#orUndefined(found.value, () => this.#render(name, found))
     this.#rendered.set(name, value)
     return value
   }
@@ -137,16 +137,25 @@ export class VariableScope implements Scope {
     return undefined
   }
 
+  /** A list or dict in which each member that needs an undefined variable is an Undefined. */
+  renderMembers(value: Value): Value {
+    const each = (member: Value): Value => this.#orUndefined(member, () => this.render(member))
+    if (Array.isArray(value)) return value.map(each)
+    return isDict(value) ? new Map([...value].map(([key, item]) => [key, each(item)])) : each(value)
+  }
+
   /** A variable that needs what is not there is not there itself: `is defined` says so. */
-  #renderOrUndefined(name: string, found: Found): Value {
+  #orUndefined(value: Value, run: () => Value): Value {
     try {
-      return this.#render(name, found)
+      return run()
     } catch (error) {
       const isMissing = error instanceof ClusterError && error.code === 'TEMPLATE_UNDEFINED'
       if (!isMissing) throw error
       const { where, hint } = error
       const origin = where !== undefined && isPosition(where) ? where : undefined
-      return new Needy(error.message, origin, hint)
+      const hasMembers = Array.isArray(value) || isDict(value)
+      const members = hasMembers ? () => this.renderMembers(value) : undefined
+      return new Needy(error.message, origin, hint, members)
     }
   }
 

@@ -3,7 +3,8 @@
 // (engine/playbook/sources.ts).
 
 import { Template, type Value } from '../../shared/value/value.ts'
-import type { Task } from '../playbook/model.ts'
+import type { Placed, Task } from '../playbook/model.ts'
+import { climbsIn, type HostInfluence } from '../playbook/sources.ts'
 import { freeNames } from '../template/template.ts'
 import type { VariableScope } from './scope.ts'
 
@@ -36,9 +37,48 @@ export function isMadeByHost(value: Value, scope: VariableScope, task?: Task): b
   return visit(value)
 }
 
-/** Whether any argument of the task may. */
-export function hasHostMadeArgument(task: Task, scope: VariableScope): boolean {
-  const { named, free } = task.args
-  const all = free === undefined ? [...named.values()] : [...named.values(), free]
-  return all.some(({ value }) => isMadeByHost(value, scope, task))
+/** Undefined where no value of a host goes into the value. */
+export function hostInfluence(
+  value: Value,
+  scope: VariableScope,
+  task?: Task,
+): HostInfluence | undefined {
+  if (!isMadeByHost(value, scope, task)) return undefined
+  const seen = new Set<string>()
+  const count = (part: Value): number => {
+    if (typeof part === 'string') return climbsIn(part)
+    if (part instanceof Map) return count([...part.values()])
+    if (Array.isArray(part))
+      return part.reduce<number>((most, item) => Math.max(most, count(item)), 0)
+    if (!(part instanceof Template)) return 0
+    const names = [...freeNames(part.source, 'template')]
+    return names.reduce((sum, name) => sum + named(name), climbsIn(part.source))
+  }
+  const named = (name: string): number => {
+    if (seen.has(name) || DOORS.includes(name)) return 0
+    seen.add(name)
+    const found = scope.find(name)
+    if (found === undefined || found.isHostMade === true || FROM_HOSTS.includes(found.layer))
+      return 0
+    return count(found.layer === 'loop' ? (task?.keywords.get('loop')?.value ?? null) : found.value)
+  }
+  return { authoredClimbs: count(value) }
+}
+
+/** Arguments that name a file of the controller; `dest` does so for fetch and synchronize. */
+const FILE_ARGUMENTS = ['src', 'file', 'dir', 'cmd']
+
+const valuesOf = (all: (Placed | undefined)[]): Value[] => all.map((each) => each?.value ?? null)
+
+/** The same for the file names among the arguments of a task. */
+export function argumentInfluence(task: Task, scope: VariableScope): HostInfluence | undefined {
+  const { named, free, whole } = task.args
+  if (!isMadeByHost(valuesOf([...named.values(), free, whole]), scope, task)) return undefined
+  const names = ['fetch', 'synchronize'].includes(task.action.value)
+    ? ['src', 'dest']
+    : FILE_ARGUMENTS
+  const files = valuesOf([...names.map((name) => named.get(name)), free, whole])
+  // Where only other arguments hold a host's values, every `..` in the name is the author's.
+  const isDefaulted = task.keywords.has('module_defaults')
+  return hostInfluence(files, scope, task) ?? { authoredClimbs: isDefaulted ? 0 : Infinity }
 }

@@ -8,7 +8,7 @@ import type { Placed, Play, StaticLayer } from '../playbook/model.ts'
 import type { Sources } from '../playbook/sources.ts'
 import { render } from '../template/template.ts'
 import type { VariableScope } from './scope.ts'
-import { isMadeByHost } from './untrusted.ts'
+import { hostInfluence } from './untrusted.ts'
 
 export class VarsFiles {
   readonly #play: Play
@@ -51,8 +51,8 @@ export class VarsFiles {
       }
     }
     const folder = this.#play.folder
-    const isHostMade = listOf(file).some(({ value }) => isMadeByHost(value, scope))
-    const { path, vars } = this.#sources.readFirstVariables(names, folder, file.at, isHostMade)
+    const influence = hostInfluence(file.value, scope)
+    const { path, vars } = this.#sources.readFirstVariables(names, folder, file.at, influence)
     return [{ name: `vars_files ${path}`, vars }]
   }
 }

@@ -1,13 +1,17 @@
 // The passwords of a run, each with its vault id, and what they open. Readers tell `keepSecret` what
 // came out, so that it can be kept out of what is printed. Not here: where passwords come from
 // (passwords.ts) and the format (envelope.ts).
+
 import { ClusterError, type Position } from '../../shared/errors.ts'
+import { decodeWithBom } from '../../shared/text/encoding.ts'
 import { BadEnvelope, type Envelope, isVault, openEnvelope, readEnvelope } from './envelope.ts'
 
 export interface VaultPassword {
   /** The vault id; `default` when none was given. */
   readonly id: string
   readonly password: Buffer
+  /** Other readings of the same file, under which existing vaults may have been encrypted. */
+  readonly fallbacks?: readonly Buffer[]
 }
 
 export interface Opened {
@@ -44,7 +48,7 @@ export class Keyring {
 
   /** The text of a vault, or the text itself when it is none. Throws VAULT. */
   readonly openText = (text: string, where: Position): string =>
-    isVault(text) ? this.open(text, where).content.toString('utf8') : text
+    isVault(text) ? decodeWithBom(this.open(text, where).content, where.file) : text
 
   /** The content of a file, decrypted when it is a vault. Throws VAULT. */
   openBytes(content: Buffer, where: Position): Buffer {
@@ -71,8 +75,10 @@ export class Keyring {
     // The password of the same id first; the others too, as a label is only a hint.
     const own = this.passwords.filter(({ id }) => id === (label ?? 'default'))
     for (const by of [...own, ...this.passwords.filter((other) => !own.includes(other))]) {
-      const content = openEnvelope(envelope, by.password)
-      if (content !== undefined) return { content, by, label }
+      for (const password of [by.password, ...(by.fallbacks ?? [])]) {
+        const content = openEnvelope(envelope, password)
+        if (content !== undefined) return { content, by: { id: by.id, password }, label }
+      }
     }
     const ids = this.passwords.map(({ id }) => id).join(', ')
     throw new ClusterError('VAULT', `${named(envelope)} is not opened by the passwords given`, {

@@ -1,10 +1,12 @@
 // Where the passwords of vaults come from: a file, a program that prints one, or the person at the
 // terminal. Spelt as Ansible spells it, `LABEL@SOURCE`. Not here: what they open (keyring.ts).
+
 import { basename, join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { homeFolder } from '../../shared/sys/env.ts'
-import { fileKind, isExecutable, readText } from '../../shared/sys/files.ts'
+import { fileKind, isExecutable, readFile } from '../../shared/sys/files.ts'
 import { runProgram } from '../../shared/sys/process.ts'
+import { decodeText, encodeText } from '../../shared/text/encoding.ts'
 import { isVault } from './envelope.ts'
 import { Keyring, type VaultPassword } from './keyring.ts'
 
@@ -18,6 +20,9 @@ export interface VaultWishes {
 
 export type Ask = (question: string) => Promise<string>
 
+/** The password that encrypts, and those that are tried after it to decrypt. */
+type Readings = readonly [Buffer, ...Buffer[]]
+
 const PROGRAM_LIMIT_MS = 60_000
 
 /** Programs that Ansible calls with the vault id they are asked for. */
@@ -29,8 +34,9 @@ export async function readPasswords(wishes: VaultWishes, ask: Ask): Promise<Vaul
   const sources = [...wishes.ids.map(splitId), ...wishes.files.map(fileSource)]
   if (wishes.isAsked) sources.push({ id: 'default', source: 'prompt' })
   for (const { id, source } of sources) {
-    const text = await readPassword(id, source, ask, passwords)
-    passwords.push({ id, password: Buffer.from(text, 'utf8') })
+    const [password, ...others] = await readPassword(id, source, ask, passwords)
+    const fallbacks = others.filter((other) => other.length > 0 && !other.equals(password))
+    passwords.push({ id, password, ...(fallbacks.length === 0 ? {} : { fallbacks }) })
   }
   return passwords
 }
@@ -50,12 +56,12 @@ async function readPassword(
   source: string,
   ask: Ask,
   earlier: readonly VaultPassword[],
-): Promise<string> {
+): Promise<Readings> {
   const isPrompt = source === 'prompt' || source === 'prompt_ask_vault_pass'
-  const text = isPrompt
-    ? await ask(`Vault password (${id}): `)
+  const readings: Readings = isPrompt
+    ? [Buffer.from(await ask(`Vault password (${id}): `), 'utf8')]
     : await readSource(id, expand(source), earlier)
-  if (text !== '') return text
+  if (readings[0].length > 0) return readings
   throw new ClusterError('VAULT', `the vault password of ${id} is empty`, {
     hint: isPrompt ? 'type it again' : `${source} gave no text`,
   })
@@ -70,16 +76,34 @@ async function readSource(
   id: string,
   path: string,
   earlier: readonly VaultPassword[],
-): Promise<string> {
+): Promise<Readings> {
   if (fileKind(path) === undefined || fileKind(path) === 'folder') {
     throw new ClusterError('VAULT', `there is no vault password file ${path}`, {
       hint: 'check --vault-password-file, --vault-id and the settings of the same names',
     })
   }
-  if (isExecutable(path)) return runSource(id, path)
-  const text = readText(path).trim()
-  if (!isVault(text)) return text
-  return new Keyring(earlier).openText(text, { file: path, line: 1, column: 1 }).trim()
+  if (isExecutable(path)) {
+    const printed = encodeText(await runSource(id, path))
+    return [printed, Buffer.from(printed.toString('utf8'), 'utf8')]
+  }
+  const bytes = readFile(path)
+  const text = decodeText(bytes, path).trim()
+  if (!isVault(text)) return readingsOf(bytes, path)
+  const where = { file: path, line: 1, column: 1 }
+  return readingsOf(new Keyring(earlier).open(text, where).content, path)
+}
+
+/**
+ * The text of the file; then its plain bytes, as Ansible takes them, BOM included; then the text
+ * with U+FFFD for each invalid byte, as earlier releases read it.
+ */
+function readingsOf(bytes: Buffer, path: string): Readings {
+  const plain = bytes.toString('latin1').replaceAll(/^[ \t-\r]+|[ \t-\r]+$/g, '')
+  return [
+    encodeText(decodeText(bytes, path).trim()),
+    Buffer.from(plain, 'latin1'),
+    Buffer.from(bytes.toString('utf8').trim(), 'utf8'),
+  ]
 }
 
 async function runSource(id: string, path: string): Promise<string> {

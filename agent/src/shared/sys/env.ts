@@ -29,6 +29,11 @@ export function accountName(uid: number): string {
   return line?.split(':')[0] ?? String(uid)
 }
 
+export function accountHome(name: string): string | undefined {
+  const lines = readTextIfThere('/etc/passwd')?.split('\n') ?? []
+  return lines.find((line) => line.startsWith(`${name}:`))?.split(':')[5]
+}
+
 export function hostName(): string {
   return hostname()
 }

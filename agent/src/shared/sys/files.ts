@@ -1,10 +1,12 @@
 // Files of the controller. Not here: files of hosts, which are reached through host/.
+
 import {
   appendFileSync,
   closeSync,
   fchmodSync,
   fsyncSync,
   linkSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   openSync,
@@ -13,6 +15,7 @@ import {
   realpathSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   writeFileSync,
   writeSync,
@@ -20,6 +23,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, isAbsolute, join, relative } from 'node:path'
 import { ClusterError } from '../errors.ts'
+import { decodeText } from '../text/encoding.ts'
 
 /** Reads a file; FILE_UNREADABLE names it and says why. */
 export function readFile(path: string): Buffer {
@@ -33,8 +37,9 @@ export function readFile(path: string): Buffer {
   }
 }
 
+/** The text of a file in UTF-8 or UTF-16, without its BOM; see `decodeText` for other bytes. */
 export function readText(path: string): string {
-  return readFile(path).toString('utf8')
+  return decodeText(readFile(path), path)
 }
 
 /** The text of a file, or undefined when there is none. */
@@ -53,10 +58,26 @@ export function readShortText(path: string, mostBytes: number): string | undefin
 
 /** What a path is, following links; undefined when nothing is there. */
 export function fileKind(path: string): 'file' | 'folder' | 'other' | undefined {
-  const stats = statSync(path, { throwIfNoEntry: false })
+  const stats = statIfThere(path)
   if (stats === undefined) return undefined
   if (stats.isFile()) return 'file'
   return stats.isDirectory() ? 'folder' : 'other'
+}
+
+/** Names that cannot lead to a file count as absent: below a file, too long, a loop of links. */
+function statIfThere(path: string): Stats | undefined {
+  try {
+    return statSync(path, { throwIfNoEntry: false })
+  } catch (error) {
+    const { code = '' } = error as { code?: string }
+    if (['ENOTDIR', 'ENAMETOOLONG', 'ELOOP', 'ERR_INVALID_ARG_VALUE'].includes(code)) {
+      return undefined
+    }
+    throw new ClusterError('FILE_UNREADABLE', `cannot read ${path}: ${reasonOf(error)}`, {
+      hint: 'check the path and its permissions',
+      cause: error,
+    })
+  }
 }
 
 export function isExecutable(path: string): boolean {
@@ -90,6 +111,40 @@ export function appendPrivate(path: string, text: string): void {
 
 /** Writes a file below a folder, whole; links among the folders between must not lead out of it. */
 export function writeBelow(root: string, name: string, content: Buffer): void {
+  const { path, temporary } = placeBelow(root, name)
+  writeFileSync(temporary, content, { mode: 0o644, flag: 'wx' })
+  renameSync(temporary, path)
+}
+
+/** As `writeBelow`, for a content that `fill` delivers in chunks. */
+export async function streamBelow(
+  root: string,
+  name: string,
+  fill: (write: (chunk: Buffer) => void) => Promise<void>,
+): Promise<void> {
+  const { path, temporary } = placeBelow(root, name)
+  const file = openSync(temporary, 'wx', 0o644)
+  try {
+    await fill((chunk) => {
+      try {
+        writeFileSync(file, chunk)
+      } catch (cause) {
+        throw new ClusterError('FILE_UNREADABLE', `cannot write ${path}: ${reasonOf(cause)}`, {
+          cause,
+        })
+      }
+    })
+    renameSync(temporary, path)
+  } finally {
+    closeSync(file)
+    removeFile(temporary)
+  }
+}
+
+/** Hosts may write the same file at the same time. */
+let temporaries = 0
+
+function placeBelow(root: string, name: string): { path: string; temporary: string } {
   const path = join(root, name)
   const folder = dirname(path)
   mkdirSync(folder, { recursive: true })
@@ -99,9 +154,8 @@ export function writeBelow(root: string, name: string, content: Buffer): void {
       hint: 'remove the link that leads out',
     })
   }
-  const temporary = `${path}.${process.pid}.cos`
-  writeFileSync(temporary, content, { mode: 0o644, flag: 'wx' })
-  renameSync(temporary, path)
+  temporaries += 1
+  return { path, temporary: `${path}.${process.pid}.${temporaries}.cos` }
 }
 
 /**
@@ -236,4 +290,17 @@ export function enterFolder(path: string): void {
       cause: error,
     })
   }
+}
+
+export function isLink(path: string): boolean {
+  return (
+    fileKind(dirname(path)) === 'folder' &&
+    lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
+  )
+}
+
+/** What tells a file apart from all others of this machine; links are followed. */
+export function fileIdentity(path: string): { device: number; inode: number } | undefined {
+  const stats = statIfThere(path)
+  return stats && { device: stats.dev, inode: stats.ino }
 }

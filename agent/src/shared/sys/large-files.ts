@@ -1,6 +1,17 @@
 // Large files, in pieces, while other things go on. Not here: small ones, read and written whole
 // (files.ts, durable-write.ts).
-import { readdirSync, renameSync, rmSync, statfsSync, statSync, utimesSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import {
+  closeSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  utimesSync,
+} from 'node:fs'
 import { type FileHandle, open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { disk } from './durable-write.ts'
@@ -63,4 +74,52 @@ export function markUsed(path: string, ms: number): void {
 export function freeBytes(folder: string): number {
   const { bavail, bsize } = statfsSync(folder)
   return bavail * bsize
+}
+
+/** Above this a file is streamed instead of held in memory. */
+export const LARGE_FILE_BYTES = 8 * 2 ** 20
+
+const CHUNK_BYTES = 2 ** 20
+
+/** The content of a file in chunks; each is valid until the next one is asked for. */
+export function* fileChunks(path: string): Generator<Buffer> {
+  const file = openSync(path, 'r')
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES)
+  try {
+    for (let count = readSync(file, buffer); count > 0; count = readSync(file, buffer)) {
+      yield buffer.subarray(0, count)
+    }
+  } finally {
+    closeSync(file)
+  }
+}
+
+/** A file of this machine that stands for its content. Each digest is computed once, on demand. */
+export class LargeFile {
+  readonly path: string
+  readonly sizeBytes: number
+  readonly #digests = new Map<string, string>()
+
+  constructor(path: string) {
+    this.path = path
+    this.sizeBytes = fileBytes(path)
+  }
+
+  digest(algorithm: string): string {
+    const known = this.#digests.get(algorithm)
+    if (known !== undefined) return known
+    const hash = createHash(algorithm)
+    for (const chunk of fileChunks(this.path)) hash.update(chunk)
+    const digest = hash.digest('hex')
+    this.#digests.set(algorithm, digest)
+    return digest
+  }
+
+  get sha1(): string {
+    return this.digest('sha1')
+  }
+
+  get md5(): string {
+    return this.digest('md5')
+  }
 }

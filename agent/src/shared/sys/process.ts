@@ -1,8 +1,10 @@
 // Programs started on this machine, with a limit on how long they may take. Not here: commands on
 // hosts, which go through host/, and deciding which program to start.
+
 import { spawn, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { ClusterError } from '../errors.ts'
+import { decodeUtf8 } from '../text/encoding.ts'
 
 export interface ProgramOptions {
   input?: string
@@ -20,6 +22,7 @@ export interface ProgramEnd {
   /** Null when a signal ended it. */
   code: number | null
   signal: string | null
+  /** Bytes that are not UTF-8 are kept; `encodeText` restores them. */
   stdout: string
   stderr: string
 }
@@ -63,7 +66,7 @@ export function runProgram(
   })
   child.on('close', (code, signal) => {
     clearTimeout(timer)
-    resolve({ code, signal, stdout: text(stdout), stderr: text(stderr) })
+    resolve({ code, signal, stdout: decodeUtf8(Buffer.concat(stdout)), stderr: text(stderr) })
   })
   return promise
 }

@@ -2,7 +2,7 @@
 // Flags are set after the start and not on the command line, as flags there make Node compile its
 // own library anew at each start, half a second of work.
 import { readdirSync, readFileSync } from 'node:fs'
-import { setFlagsFromString } from 'node:v8'
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 
 /** Mostly the threads are asleep already, and the first look tells without a pause. */
 const LOOK_MS = 1
@@ -75,4 +75,13 @@ function engineThreads(): string {
 
 function set(flags: readonly string[]): void {
   for (const flag of flags) setFlagsFromString(flag)
+}
+
+/** The most that V8 sets aside for new objects; it counts towards the heap's limit. */
+const YOUNG_GENERATION_BYTES = 192 * 2 ** 20
+
+/** How many more bytes of long-lived objects the heap takes, roughly. */
+export function freeHeapBytes(): number {
+  const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics()
+  return Math.max(limit - YOUNG_GENERATION_BYTES, limit / 3) - used
 }

@@ -1,5 +1,6 @@
 // Values as JSON that comes back as it was: ints and floats, tuples, keys that are no texts and the
 // order of dicts survive. Not here: JSON as other programs expect it (plain-json.ts).
+
 import type { Plain } from './plain-json.ts'
 import {
   Float,
@@ -14,6 +15,7 @@ import {
   Unknown,
   type Value,
 } from './value.ts'
+import { withWrittenText, writtenText } from './written-text.ts'
 
 type Tagged = { [tag: string]: Plain }
 
@@ -25,6 +27,10 @@ export function toExact(value: Value): Plain {
   }
   if (typeof value === 'bigint') return { bigint: String(value) }
   if (value instanceof Float) return { float: Object.is(value.value, -0) ? '-0' : `${value.value}` }
+  const written = writtenText(value)
+  if (written !== undefined) {
+    return { written, value: toExact(isDict(value) ? new Map(value) : [...(value as Value[])]) }
+  }
   if (value instanceof Tuple) return { tuple: [...value].map(toExact) }
   if (Array.isArray(value)) return value.map(toExact)
   if (value instanceof LazyDict) return toExact(value.toDict())
@@ -57,6 +63,7 @@ function fromTagged(plain: Tagged): Value {
     const found = plain[tag]
     return typeof found === 'string' ? found : ''
   }
+  if ('written' in plain) return withWrittenText(fromExact(plain['value'] ?? null), text('written'))
   if ('number' in plain) return Number(plain['number'])
   if ('bigint' in plain) return BigInt(text('bigint'))
   if ('float' in plain) return new Float(Number(plain['float']))

@@ -1,6 +1,6 @@
 // What was not found, with the names that were there, so that an error can offer the nearest one.
 import type { Position } from '../errors.ts'
-import { Undefined } from './value.ts'
+import { Undefined, type Value } from './value.ts'
 
 /** An Undefined that remembers what was asked and which names would have been right. */
 export class Missing extends Undefined {
@@ -28,8 +28,17 @@ export class Missing extends Undefined {
 export class Needy extends Undefined {
   readonly hint: string | undefined
 
-  constructor(message: string, origin: Position | undefined, hint: string | undefined) {
+  /** Of a list or dict: its members, of which only some are undefined. The others can be used. */
+  readonly members: (() => Value) | undefined
+
+  constructor(
+    message: string,
+    origin: Position | undefined,
+    hint: string | undefined,
+    members?: () => Value,
+  ) {
     super(message, origin)
+    this.members = members
     this.hint = hint
   }
 
@@ -37,7 +46,7 @@ export class Needy extends Undefined {
   usedBy(name: string, { file, line, column }: Position): Needy {
     const use = `${name} needs it and is used at ${file}:${line}:${column}`
     const hint = this.hint === undefined ? use : `${this.hint}; ${use}`
-    return new Needy(this.message, this.origin, hint)
+    return new Needy(this.message, this.origin, hint, this.members)
   }
 }
 
@@ -79,4 +88,14 @@ function editDistance(a: string, b: string): number {
     previous = row
   }
   return previous[b.length] ?? 0
+}
+
+/** The value without its undefined parts, at any depth; undefined when nothing of it is defined. */
+export function definedPart(value: Value): Value | undefined {
+  if (value instanceof Needy && value.members) return definedPart(value.members())
+  if (value instanceof Undefined) return undefined
+  if (Array.isArray(value)) return value.map(definedPart).filter((item) => item !== undefined)
+  if (!(value instanceof Map)) return value
+  const entries = [...value].map(([key, item]) => [key, definedPart(item)] as const)
+  return new Map(entries.filter((entry): entry is [Value, Value] => entry[1] !== undefined))
 }

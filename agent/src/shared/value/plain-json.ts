@@ -1,4 +1,5 @@
 // The passage between values and plain JSON. Not here: YAML and Jinja's own spellings.
+
 import {
   type Dict,
   Float,
@@ -9,6 +10,7 @@ import {
   Unknown,
   type Value,
 } from './value.ts'
+import { writtenText } from './written-text.ts'
 
 /** What JSON can say. */
 export type Plain = null | boolean | number | string | Plain[] | { [key: string]: Plain }
@@ -16,6 +18,7 @@ export type Plain = null | boolean | number | string | Plain[] | { [key: string]
 /** Reads plain JSON as a value; undefined members of an object are left out. */
 export function fromPlain(plain: unknown): Value {
   if (plain === null || plain === undefined) return null
+  if (writtenText(plain) !== undefined) return plain as Value
   if (Array.isArray(plain)) return plain.map(fromPlain)
   if (typeof plain === 'object') {
     // Floats, Unknowns and dicts that are values already pass as they are.
@@ -63,4 +66,13 @@ export function keyText(key: Value): string {
   if (typeof key === 'boolean') return key ? 'true' : 'false'
   const plain = toPlain(key)
   return typeof plain === 'string' ? plain : JSON.stringify(plain)
+}
+
+export function isJson(text: string): boolean {
+  try {
+    JSON.parse(text)
+    return true
+  } catch {
+    return false
+  }
 }

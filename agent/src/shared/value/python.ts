@@ -1,6 +1,7 @@
 // How values behave and print: Python's truth, equality, order, repr and str. Everything that
 // compares or prints a value asks here, so that a playbook means what it means under Ansible. Not
 // here: arithmetic and methods, which only templates have (template/).
+
 import { ClusterError } from '../errors.ts'
 import { boundText, checkTextLength, spend } from './budget.ts'
 import { Missing, Needy } from './missing.ts'
@@ -20,6 +21,7 @@ import {
   Unknown,
   type Value,
 } from './value.ts'
+import { writtenText } from './written-text.ts'
 
 /** An error as Python's TypeError and ValueError are: an operation that the value does not have. */
 export function typeError(message: string, hint?: string): ClusterError {
@@ -89,7 +91,9 @@ export function equals(a: Value, b: Value): boolean {
   if (a instanceof Undefined) throw undefinedError(a)
   if (b instanceof Undefined) throw undefinedError(b)
   if (a === b) return !Number.isNaN(a)
-  if (a === null || b === null || typeof a === 'string' || typeof b === 'string') return false
+  if (typeof a === 'string') return a === writtenText(b)
+  if (typeof b === 'string') return b === writtenText(a)
+  if (a === null || b === null) return false
   const x = numeric(a)
   const y = numeric(b)
   if (x !== undefined || y !== undefined) {
@@ -197,7 +201,7 @@ function compareLists(a: Value[], b: Value[], operator: string): number | undefi
 
 /** Python's str(): what `{{ value }}` prints inside a text. */
 export function str(value: Value): string {
-  return typeof value === 'string' ? value : write(value, 0)
+  return typeof value === 'string' ? value : (writtenText(value) ?? write(value, 0))
 }
 
 /** Python's repr(): strings in quotes. */

@@ -26,6 +26,8 @@ export interface DumpOptions {
   flowStyle?: boolean | null
   explicitStart?: boolean
   explicitEnd?: boolean
+  /** True unless told: `...` follows a plain scalar at the root. libyaml, so Ansible, omits it. */
+  marksOpenEnd?: boolean
 }
 
 /**
@@ -44,6 +46,7 @@ export function dumpYaml(value: Value, options: DumpOptions = {}): string {
     width: width > bestIndent * 2 ? width : 80,
     explicitStart: options.explicitStart ?? false,
     explicitEnd: options.explicitEnd ?? false,
+    marksOpenEnd: options.marksOpenEnd ?? true,
   })
 }
 

@@ -14,6 +14,7 @@ export interface Layout {
   width: number
   explicitStart: boolean
   explicitEnd: boolean
+  readonly marksOpenEnd: boolean
 }
 
 interface Context {
@@ -55,7 +56,7 @@ class Emitter {
       this.#indicator('...', true)
       this.#writeIndent()
     }
-    if (this.#openEnded) {
+    if (this.#openEnded && this.#layout.marksOpenEnd) {
       this.#indicator('...', true)
       this.#writeIndent()
     }

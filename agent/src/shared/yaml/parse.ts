@@ -1,17 +1,25 @@
 // Reads YAML as Ansible does: 1.1 types, anchors, merge keys, `!unsafe` and `!vault`, and every
 // node with its place. js-yaml finds the structure; what scalars mean is ours. Not here: plain
 // values (value.ts), writing (dump.ts), and what the nodes of a play or an inventory mean.
+
 import { EVENT_ID, type Event, getScalarValue } from 'js-yaml'
 import type { ClusterError, Position } from '../errors.ts'
-import { Float, Sealed, Timestamp, type Value } from '../value/value.ts'
+import { refuseRawBytes } from '../text/encoding.ts'
+import { isJson } from '../value/plain-json.ts'
+import { float, Sealed, type Value } from '../value/value.ts'
 import { readEvents } from './events.ts'
+import { type DuplicateKeys, noteKey, overlay } from './keys.ts'
+import { warnOfLookalike } from './lookalikes.ts'
 import type { MappingEntry, ScalarNode, YamlNode } from './node.ts'
 import { readScalar, type ScalarType } from './scalar.ts'
 import { makeSource, type Source, yamlError } from './source.ts'
 import { bareTemplate } from './syntax-errors.ts'
 
 /** Nodes that aliases may add to a file; beyond that it is a bomb, not a configuration. */
-const MAX_ALIASED_NODES = 100_000
+const MAX_ALIASED_NODES = 2_000_000
+
+/** A number in JSON, and a string in YAML 1.1, which wants a point and a signed exponent. */
+const JSON_EXPONENT = /^-?\d+(?:\.\d+)?[eE][-+]?\d+$/
 
 const STYLES = ['plain', 'plain', 'single', 'double', 'literal', 'folded'] as const
 
@@ -40,10 +48,15 @@ export interface VaultReader {
  * file that is a vault is opened at once, and values tagged `!vault` when they are used. Throws
  * YAML_SYNTAX at the mistake's place.
  */
-export function parseYaml(text: string, file: string, vault?: VaultReader): YamlNode[] {
+export function parseYaml(
+  text: string,
+  file: string,
+  vault?: VaultReader,
+  duplicates: DuplicateKeys = 'error',
+): YamlNode[] {
   const plain = vault?.openText(text, { file, line: 1, column: 1 }) ?? text
   const source = makeSource(plain.replace(/^\uFEFF/, ''), file)
-  const builder = new Builder(source, readEvents(source), vault, plain !== text)
+  const builder = new Builder(source, readEvents(source), vault, plain !== text, duplicates)
   const documents = builder.documents()
   return documents.length > 0 ? documents : [emptyScalar({ file, line: 1, column: 1 })]
 }
@@ -68,6 +81,8 @@ class Builder {
   readonly #isSecret: boolean
   /** Names are told, in hints and reports, of a vault's variables too. */
   #isKey = false
+  readonly #duplicates: DuplicateKeys
+  #isJson: boolean | undefined
   #next = 0
   /** Where the text read so far ends: the place of an empty scalar. */
   #end = 0
@@ -81,7 +96,9 @@ class Builder {
     events: readonly Event[],
     vault: VaultReader | undefined,
     isSecret: boolean,
+    duplicates: DuplicateKeys,
   ) {
+    this.#duplicates = duplicates
     this.#source = source
     this.#events = events
     this.#vault = vault
@@ -182,7 +199,8 @@ class Builder {
     const raw = this.#source.text.slice(event.tagStart, event.tagEnd)
     const tag = raw.replace(/^!<tag:yaml\.org,2002:(.*)>$/, '!!$1').replace(/^!<(!.*)>$/, '$1')
     if (tag === '!vault-encrypted') return '!vault'
-    const known = tag in CORE_TAGS || ['!unsafe', '!vault', '!!map', '!!seq'].includes(tag)
+    const known =
+      Object.hasOwn(CORE_TAGS, tag) || ['!unsafe', '!vault', '!!map', '!!seq'].includes(tag)
     if (!known) throw this.#badTag(event, tag)
     return tag
   }
@@ -201,16 +219,20 @@ class Builder {
     const style = STYLES[event.style]
     const text = getScalarValue(this.#source.text, event)
     this.#end = event.valueEnd
+    const written = this.#source.text.slice(event.valueStart, event.valueEnd)
+    refuseRawBytes(written, (offset) => this.#source.at(event.valueStart + offset))
     const quoted = style === 'single' || style === 'double'
     const block = style === 'literal' || style === 'folded'
     const value = this.#scalarValue(event, text, tag)
     if (this.#isSecret && !this.#isKey && typeof value === 'string') this.#vault?.keepSecret(value)
-    const place = { kind: 'scalar', value, text, style, tag: this.#keptTag(tag) } as const
+    const kept = this.#keptTag(tag)
     const start = this.#source.at(event.valueStart)
-    if (quoted) return { ...place, at: this.#source.at(event.valueStart - 1), textAt: start }
-    if (!block) return { ...place, at: start }
+    const node = { kind: 'scalar', value, text, style, tag: kept, at: start } as const
+    if (quoted) return { ...node, at: this.#source.at(event.valueStart - 1), textAt: start }
+    if (!block && this.#duplicates !== 'ignore') warnOfLookalike(node)
+    if (!block) return node
     const textAt = { ...start, column: Math.max(event.indent, 0) + 1 }
-    return { ...place, at: this.#headerPlace(event.valueStart), textAt }
+    return { ...node, at: this.#headerPlace(event.valueStart), textAt }
   }
 
   /** The tags that later stages ask for; core tags have done their work. */
@@ -241,6 +263,10 @@ class Builder {
     }
     if (tag !== undefined && core === undefined) return text
     if (core === undefined && event.style !== 1) return text
+    if (core === undefined && JSON_EXPONENT.test(text)) {
+      this.#isJson ??= /^\s*[[{]/.test(this.#source.text) && isJson(this.#source.text)
+      if (this.#isJson) return float(Number(text))
+    }
     const value = readScalar(text, core)
     if (value === undefined) {
       const hint = 'quote it if it is a text'
@@ -253,17 +279,18 @@ class Builder {
     const own: MappingEntry[] = []
     const seen = new Map<string, ScalarNode>()
     const merged: MappingEntry[] = []
+    let hasDuplicates = false
     while (!this.#peekPop()) {
       const key = this.#key()
       if (key.style === 'plain' && key.text === '<<' && key.tag === undefined) {
-        merged.push(...this.#mergeSource(this.#node(), key.at))
+        for (const entry of this.#mergeSource(this.#node(), key.at)) merged.push(entry)
       } else {
-        refuseDuplicate(seen, key)
+        if (noteKey(seen, key, this.#duplicates)) hasDuplicates = true
         own.push({ key, value: this.#value() })
       }
     }
     this.#take()
-    return merged.length === 0 ? own : overlay([...merged, ...own])
+    return merged.length === 0 && !hasDuplicates ? own : overlay([...merged, ...own])
   }
 
   #value(): YamlNode {
@@ -302,31 +329,4 @@ export function sealed(text: string, vault: VaultReader, where: Position): Seale
     vault.keepSecret(opened)
     return opened
   })
-}
-
-/** Keys that Python holds equal are one key: 1, 1.0 and true too. */
-function keyIdentity(value: Value): string {
-  if (typeof value === 'string') return `text ${value}`
-  if (value instanceof Timestamp) return `time ${value.text}`
-  if (value instanceof Float) return `number ${value.value}`
-  return value === null ? 'null' : `number ${Number(value)}`
-}
-
-function refuseDuplicate(seen: Map<string, ScalarNode>, key: ScalarNode): void {
-  const identity = keyIdentity(key.value)
-  const first = seen.get(identity)
-  seen.set(identity, key)
-  if (first === undefined) return
-  throw yamlError(
-    key.at,
-    `the key "${key.text}" is given twice, in lines ${first.at.line} and ${key.at.line}`,
-    'remove one of the two, or merge them',
-  )
-}
-
-/** Later entries replace earlier ones of the same key, at the earlier one's place. */
-function overlay(entries: readonly MappingEntry[]): MappingEntry[] {
-  const byKey = new Map<string, MappingEntry>()
-  for (const entry of entries) byKey.set(keyIdentity(entry.key.value), entry)
-  return [...byKey.values()]
 }

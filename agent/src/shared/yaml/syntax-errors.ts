@@ -1,7 +1,9 @@
 // Turns what the YAML parser says into an error a person can act on: the place where the mistake
 // was made rather than where the parser gave up, and a hint. Not here: finding mistakes.
+
 import type { YAMLException } from 'js-yaml'
 import type { ClusterError } from '../errors.ts'
+import { explainLookalike } from './lookalikes.ts'
 import { type Source, yamlError } from './source.ts'
 
 const QUOTE_TEMPLATE = 'quote it: key: "{{ value }}"'
@@ -17,6 +19,8 @@ export function bareTemplate(source: Source, offset: number): ClusterError {
 export function explainSyntax(error: YAMLException, source: Source): ClusterError {
   const offset = Math.min(error.mark?.position ?? 0, source.text.length)
   const place = source.at(offset)
+  const lookalike = explainLookalike(source, place.line)
+  if (lookalike !== undefined) return lookalike
   const template = findBareTemplate(source, place.line)
   if (template !== undefined) {
     return yamlError(

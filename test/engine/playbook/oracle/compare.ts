@@ -49,8 +49,8 @@ const MARK = '# args: '
 /** Of playbooks that only root can run, as they become other users. */
 const ROOT_MARK = '# needs: root'
 
-export function keptAnswers(): Record<string, Answer> {
-  return JSON.parse(readFileSync(join(FOLDER, 'answers.json'), 'utf8')) as Record<string, Answer>
+export function keptAnswers(file = 'answers.json'): Record<string, Answer> {
+  return JSON.parse(readFileSync(join(FOLDER, file), 'utf8')) as Record<string, Answer>
 }
 
 /** Those of cases.json, and every other playbook, once for each of its lines of arguments. */

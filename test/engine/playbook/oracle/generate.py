@@ -82,7 +82,7 @@ def tree(work):
 def ask(case):
     work = pathlib.Path(tempfile.mkdtemp(prefix="oracle-"))
     environment = dict(os.environ, ANSIBLE_STDOUT_CALLBACK="ansible.posix.json",
-                       ANSIBLE_JINJA2_NATIVE="1", ANSIBLE_LOCALHOST_WARNING="0",
+                       ANSIBLE_ALLOW_BROKEN_CONDITIONALS="1", ANSIBLE_LOCALHOST_WARNING="0",
                        ANSIBLE_PYTHON_INTERPRETER="/usr/bin/python3", ANSIBLE_TIMEOUT="5")
     command = ["ansible-playbook", "-i", case.get("inventory", "inventory.yml"), case["playbook"]]
     if case.get("work"):

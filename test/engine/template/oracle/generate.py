@@ -1,22 +1,23 @@
-#!/usr/bin/python3
 r"""Asks ansible-core what every probe in ../probes/*.yml gives and writes the answers beside this
-file. Run by `make oracle` on a machine with Debian's ansible-core; the answers are kept as data.
+file. Run by `make oracle`; the answers are kept as data.
 
 A probe file has `vars` and probes, one a line, under `values` (bare expressions: the Python value
 that Jinja computes), `texts` (templates in a playbook) and `files` (the template module's
 rendering). In a probe the mark \u23ce stands for a newline.
 """
+import copy
 import datetime
 import glob
 import json
 import os
 import sys
 
-import ansible
+import ansible.release
 import jinja2
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
+from ansible.plugins.loader import init_plugin_loader
+from ansible.template import Templar, trust_as_template
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 FAILURE = {'error': True}
@@ -46,17 +47,8 @@ def encode(value):
         return {'text': str(value)}
 
 
-def probe_value(templar, expression, seen):
-    seen.clear()
-    try:
-        templar.template('{% if capture_probe(' + expression + '\n) %}{% endif %}')
-    except Exception as error:  # noqa: BLE001, the kind of failure is the answer
-        if not seen:
-            return classify(error)
-    try:
-        return {'value': encode(seen[0])} if seen else FAILURE
-    except jinja2.UndefinedError:
-        return {'undefined': True}
+def probe_value(templar, expression):
+    return probe_text(templar.evaluate_expression, expression)
 
 
 def classify(error):
@@ -65,35 +57,30 @@ def classify(error):
 
 def probe_text(render, text, **options):
     try:
-        answer = render(text, fail_on_undefined=True, **options)
-    except Exception as error:  # noqa: BLE001
+        return {'value': encode(render(trust_as_template(text), **options))}
+    except Exception as error:  # noqa: BLE001, the kind of failure is the answer
         return classify(error)
-    return {'value': encode(answer)}
 
 
 def probe_file(templar, text):
-    templar.environment.trim_blocks = True
-    templar.environment.lstrip_blocks = False
-    return probe_text(
-        templar.do_template, text, preserve_trailing_newlines=True, escape_backslashes=False)
+    """Rendered as the template module does it, which makes text of any result."""
+    return probe_text(lambda source: as_text(templar.template(
+        source, escape_backslashes=False, overrides={'trim_blocks': True})), text)
+
+
+def as_text(value):
+    return '' if value is None else str(value)
 
 
 def answers(path):
     with open(path, encoding='utf-8') as handle:
         probes = yaml.safe_load(handle)
-    seen = []
-
-    def capture(value):
-        seen.append(value)
-        return ''
 
     def make():
-        with open(path, encoding='utf-8') as handle:
-            names = yaml.safe_load(handle).get('vars') or {}
-        return Templar(DataLoader(), variables={**names, 'capture_probe': capture})
+        return Templar(DataLoader(), variables=copy.deepcopy(probes.get('vars') or {}))
 
     return {
-        'values': [probe_value(make(), text, seen) for text in lines(probes, 'values')],
+        'values': [probe_value(make(), text) for text in lines(probes, 'values')],
         'texts': [probe_text(make().template, text) for text in lines(probes, 'texts')],
         'files': [probe_file(make(), text) for text in lines(probes, 'files')],
     }
@@ -105,7 +92,8 @@ def lines(probes, kind):
 
 
 def main():
-    made_with = f'ansible-core {ansible.__version__}, jinja2 {jinja2.__version__}'
+    init_plugin_loader()
+    made_with = f'ansible-core {ansible.release.__version__}, jinja2 {jinja2.__version__}'
     total = 0
     for path in sorted(glob.glob(os.path.join(HERE, '..', 'probes', '*.yml'))):
         name = os.path.splitext(os.path.basename(path))[0]

@@ -1,7 +1,9 @@
 // command, shell and raw: programs of the host. Check mode does not run them: their result is
 // unknown, unless creates or removes decides that nothing would be run.
+
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
+import { warn } from '../../../shared/warnings.ts'
 import { quoteWord } from '../../connection/quote.ts'
 import { splitWords } from '../../connection/shell-split.ts'
 import type { ExecRequest, ExecResult } from '../../host/host.ts'
@@ -48,6 +50,10 @@ export const command = defineModule({
     ...common,
     cmd: text().optional().describe('the program and its arguments, in one text'),
     argv: words().optional().describe('the program and its arguments, a list'),
+    executable: path().optional().describe('ignored with a warning, as in Ansible: use shell'),
+    expand_argument_vars: bool()
+      .default(true)
+      .describe('expand $NAME and a leading ~ in arguments'),
   }),
   freeForm: 'cmd',
   effect: 'runs',
@@ -58,7 +64,8 @@ export const command = defineModule({
   probe: async (params, context) => {
     const argv = params.argv ?? splitWords(params.cmd ?? '')
     if (argv.length === 0) return nothingGiven()
-    const isPlain = !argv.some((word) => /^~|\$[\w{]/.test(word))
+    if (params.executable !== undefined) warn('command ignores executable; use shell', context.at)
+    const isPlain = !params.expand_argument_vars || !argv.some((word) => /^~|\$[\w{]/.test(word))
     const what = isPlain ? { argv } : { script: `exec ${argv.map(expanding).join(' ')}` }
     return planCommand(params, context, what, argv)
   },

@@ -1,9 +1,11 @@
 // A task's arguments against its module's schema: names first, then types. Mistakes are data, so
 // that the parser can point at the place and the runner can name host and task.
+
 import type * as z from 'zod'
 import { nearest } from '../../../shared/value/did-you-mean.ts'
 import { toPlain } from '../../../shared/value/plain-json.ts'
 import { findUnknown, isDict, type Unknown, type Value } from '../../../shared/value/value.ts'
+import { asWritten, membersAsWritten } from '../../../shared/value/written-text.ts'
 import type { Module } from './module.ts'
 
 export interface ArgumentMistake {
@@ -11,12 +13,14 @@ export interface ArgumentMistake {
   readonly name: string | undefined
   readonly message: string
   readonly hint: string
+  /** Ansible may well accept it: a name or choice that resembles none of ours. */
+  readonly isGap?: boolean
 }
 
 /** The schema's name of an argument, or undefined when the module has none such. */
 export function canonicalName(module: Module, name: string): string | undefined {
   const known = module.aliases?.[name] ?? name
-  return known in module.params.shape || module.isOpen === true ? known : undefined
+  return Object.hasOwn(module.params.shape, known) || module.isOpen === true ? known : undefined
 }
 
 /** Whether the module sees the argument as it was written. */
@@ -62,6 +66,7 @@ function unknownName(module: Module, name: string): ArgumentMistake {
   return {
     name,
     message: `${module.name} has no argument ${name}`,
+    isGap: true,
     hint: close === undefined ? `it has ${names.join(', ')}` : `did you mean ${close}?`,
   }
 }
@@ -89,6 +94,7 @@ function mistakeOf(module: Module, name: string, value: Value, error: z.ZodError
     return {
       name,
       message: `${name} of ${module.name} cannot be ${shown}`,
+      isGap: close === undefined,
       hint: close === undefined ? `one of ${choices.join(', ')}` : `did you mean ${close}?`,
     }
   }
@@ -163,8 +169,10 @@ export function parseArguments(module: Module, given: ReadonlyMap<string, Value>
       if (module.unknownParams?.includes(known) !== true) return { unknown }
       params[known] = unknown
     } else if (schema !== undefined) {
+      // An argument without a value counts as not given, as in Ansible.
+      if (value === null && !schema.safeParse(null).success && !required.includes(known)) continue
       const isAsIs = raw.has(known) || unknown !== undefined
-      const parsed = schema.safeParse(isAsIs ? value : toPlain(value))
+      const parsed = schema.safeParse(isAsIs ? value : toPlain(textWhereWanted(schema, value)))
       if (!parsed.success) mistake ??= mistakeOf(module, name, value, parsed.error)
       params[known] = parsed.data
     } else if (known !== '__proto__') {
@@ -174,6 +182,14 @@ export function parseArguments(module: Module, given: ReadonlyMap<string, Value>
   const isWrong = mistake !== undefined || !required.every((name) => name in params)
   const first = isWrong ? (checkNames(module, [...given.keys()])[0] ?? mistake) : undefined
   return first === undefined ? { params } : { mistake: first }
+}
+
+/** Text that was read as a list or dict is text again for an argument that takes text. */
+function textWhereWanted(schema: z.ZodType, value: Value): Value {
+  if (typeof value !== 'object') return value
+  const { type, elements } = metaOf(schema)
+  if (type === 'str' || type === 'path') return asWritten(value)
+  return elements === 'str' || type === 'dict' ? membersAsWritten(value) : value
 }
 
 function schemaOf({ params: { shape } }: Module, name: string): z.ZodType | undefined {

@@ -1,17 +1,13 @@
 // A file with a wanted content: what copy, template, lineinfile and others have in common. Not
 // here: where the content comes from.
+
 import { createHash } from 'node:crypto'
 import { dirname } from 'node:path'
+import { LARGE_FILE_BYTES } from '../../../shared/sys/large-files.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import type { Change } from '../../host/change.ts'
 import { OverlayHost } from '../../host/check-mode-host.ts'
-import {
-  type HostContent,
-  isHostContent,
-  makeFolder,
-  setAttributes,
-  writeFile,
-} from '../../host/file-changes.ts'
+import { type Content, makeFolder, setAttributes, writeFile } from '../../host/file-changes.ts'
 import type { FileState, Host } from '../../host/host.ts'
 import {
   type AttributeParams,
@@ -27,7 +23,7 @@ import { type Diff, known, type ModuleContext, type Outcome } from './module.ts'
 
 export interface ContentWish extends AttributeParams {
   readonly path: string
-  readonly content: Buffer | HostContent | Unknown
+  readonly content: Content
   readonly hasBackup: boolean
   readonly validate: string | undefined
   /** A link at the path is kept and its target written. */
@@ -154,7 +150,9 @@ function refused(wish: ContentWish, state: FileState | null, failure: string): C
 }
 
 async function contentDiff(host: Host, wish: ContentWish, state: FileState | null): Promise<Diff> {
-  const before = state === null ? '' : await host.read(wish.path)
+  const size = typeof state?.sizeBytes === 'number' ? state.sizeBytes : 0
+  const short = size > LARGE_FILE_BYTES ? Buffer.from(`(${size} bytes)\n`) : undefined
+  const before = state === null ? '' : (short ?? (await host.read(wish.path)))
   return {
     before: before instanceof Unknown ? before : (before?.toString('utf8') ?? ''),
     after: textOf(wish),
@@ -165,13 +163,16 @@ async function contentDiff(host: Host, wish: ContentWish, state: FileState | nul
 
 function textOf({ content, source }: ContentWish): string | Unknown {
   if (content instanceof Unknown) return content
-  if (isHostContent(content)) return `(${content.sizeBytes} bytes of ${source})\n`
+  if (!Buffer.isBuffer(content)) return `(${content.sizeBytes} bytes of ${source})\n`
   return content.toString('utf8')
 }
 
-function digestOf(content: ContentWish['content'], algorithm: 'md5' | 'sha1'): string | Unknown {
+export function digestOf(
+  content: ContentWish['content'],
+  algorithm: 'md5' | 'sha1',
+): string | Unknown {
   if (content instanceof Unknown) return content
-  if (isHostContent(content)) return content[algorithm]
+  if (!Buffer.isBuffer(content)) return content[algorithm]
   return createHash(algorithm).update(content).digest('hex')
 }
 

@@ -1,8 +1,10 @@
 // What a module is: a schema of arguments and a probe that reads the host and says what would have
 // to change. The runner applies the changes, or lets an overlay believe them: a module never asks
 // whether it runs in check mode. Not here: loops, conditions and registers (playbook/).
+
 import type * as z from 'zod'
 import type { Position } from '../../../shared/errors.ts'
+import type { LargeFile } from '../../../shared/sys/large-files.ts'
 import { Unknown, type Value } from '../../../shared/value/value.ts'
 import type { Change } from '../../host/change.ts'
 import type { ExecRequest, ExecResult, Host } from '../../host/host.ts'
@@ -61,7 +63,13 @@ export interface Controller {
   findFile(name: string, kind: 'files' | 'templates' | 'vars'): string
   /** A file that is a vault is opened, unless it is to stay as it is. */
   readFile(path: string, isKeptSealed?: boolean): Buffer
+  /** As `readFile`, but a large file stays on disk. */
+  readContent(path: string, isKeptSealed?: boolean): Buffer | LargeFile
   isFolder(path: string): boolean
+  /** Undefined where there is no such file. */
+  sizeOf(path: string): number | undefined
+  /** The path itself, under the name '', and all below it; a folder comes before its entries. */
+  listTree(path: string, isFollowed: boolean): readonly TreeEntry[]
   /** Permission bits of a controller's file. */
   fileMode(path: string): number
   /** Files below a folder, as paths relative to it, sorted. */
@@ -71,9 +79,15 @@ export interface Controller {
   /** A controller's file, or undefined when none is there. */
   readIfThere(path: string): Buffer | undefined
   /** Has check mode believe from now on what `writeFile` would do. */
-  planFile(path: string, content: Buffer): void
+  planFile(path: string, content: Buffer | undefined): void
   /** Writes what `outputPath` names; folders are made. Never called in check mode. */
   writeFile(folder: string, name: string, content: Buffer): void
+  /** As `writeFile`, for a content that `fill` delivers in chunks. */
+  streamFile(
+    folder: string,
+    name: string,
+    fill: (write: (chunk: Buffer) => void) => Promise<void>,
+  ): Promise<void>
   renderFile(path: string, options: TemplateOptions): string | Unknown
   /** A condition's truth: a bare expression, a list of them, or a boolean. */
   truth(condition: Value): boolean | Unknown
@@ -85,6 +99,18 @@ export interface Controller {
   readVariables(path: string): ReadonlyMap<string, Value>
   /** Where the value of each variable in a condition came from, for messages. */
   explain(condition: Value): readonly string[]
+}
+
+export interface TreeEntry {
+  readonly name: string
+  readonly type: 'file' | 'directory' | 'link'
+  readonly mode: number
+  readonly uid: number
+  readonly gid: number
+  readonly sizeBytes: number
+  /** Seconds since 1970. */
+  readonly modifyTime: number
+  readonly target: string | undefined
 }
 
 export interface TemplateMarks {
@@ -135,6 +161,8 @@ export interface ModuleContext {
   /** `environment:` of the task. */
   readonly environment: Readonly<Record<string, string>>
   readonly isDiff: boolean
+  /** The host stands in for another one, by `delegate_to`. */
+  readonly isDelegated?: boolean
   /** The task has `unsafe_writes: true`. */
   readonly mayWriteInPlace?: boolean
   /** Of -v; some modules say more. */

@@ -1,8 +1,10 @@
 // debug, fail and assert: what an author says and checks. Nothing is asked of the host.
+
 import * as z from 'zod'
 import { ClusterError } from '../../../shared/errors.ts'
 import { str } from '../../../shared/value/python.ts'
 import { Template, Unknown, type Value } from '../../../shared/value/value.ts'
+import { writtenText } from '../../../shared/value/written-text.ts'
 import { type Controller, defineModule, type Outcome } from '../common/module.ts'
 import { bool, int, raw, text } from '../common/params.ts'
 
@@ -28,7 +30,8 @@ export const debug = defineModule({
     if (name !== undefined && params.msg !== undefined) {
       return { failure: 'msg and var exclude each other' }
     }
-    if (name === undefined) return { result: { msg: params.msg ?? 'Hello world!' } }
+    if (name === undefined)
+      return { result: { msg: writtenText(params.msg) ?? params.msg ?? 'Hello world!' } }
     const words = name instanceof Template ? name.source : str(name)
     const source = words.includes('{{') ? words : `{{ ${words} }}`
     const value = valueOf(new Template(source, at), controller)

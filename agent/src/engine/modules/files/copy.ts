@@ -1,16 +1,21 @@
 // copy: files of the controller, or of the host itself, or a content given in the task.
-import { createHash } from 'node:crypto'
+
 import { basename, dirname, join, posix } from 'node:path'
 import * as z from 'zod'
+import { LARGE_FILE_BYTES } from '../../../shared/sys/large-files.ts'
+import { encodeText } from '../../../shared/text/encoding.ts'
 import { toPlain } from '../../../shared/value/plain-json.ts'
 import { str } from '../../../shared/value/python.ts'
 import { Unknown, type Value } from '../../../shared/value/value.ts'
+import { writtenText } from '../../../shared/value/written-text.ts'
 import type { Change } from '../../host/change.ts'
-import type { Host } from '../../host/host.ts'
+import type { Content } from '../../host/file-changes.ts'
+import type { FileState, Host } from '../../host/host.ts'
 import { attributeParams, modeText } from '../common/file-attributes.ts'
 import {
   type ContentWish,
   contentOutcome,
+  digestOf,
   planContent,
   planParents,
   stage,
@@ -79,7 +84,7 @@ export const copy = defineModule({
 async function planGivenContent(params: Params, context: ModuleContext): Promise<Outcome> {
   if (params.src !== undefined) return { failure: 'src and content are mutually exclusive' }
   const content = params.content
-  const data = content instanceof Unknown ? content : Buffer.from(contentText(content), 'utf8')
+  const data = content instanceof Unknown ? content : encodeText(contentText(content))
   if (params.dest.endsWith('/')) {
     return { failure: `a content needs a file as dest, not the folder ${params.dest}` }
   }
@@ -89,6 +94,8 @@ async function planGivenContent(params: Params, context: ModuleContext): Promise
 /** A structure is written as JSON, as Ansible does. */
 function contentText(content: unknown): string {
   if (content === null) return ''
+  const written = writtenText(content)
+  if (written !== undefined) return written
   if (typeof content === 'object') return pythonJson(toPlain(content as Value))
   return str(content as Value)
 }
@@ -108,10 +115,19 @@ async function planRemote(params: Params, src: string, context: ModuleContext): 
   const state = known(await host.stat(src, { follow: true }))
   if (state === null) return { failure: `Source ${src} not found` }
   if (state.type === 'directory') return planRemoteFolder(params, src, context)
-  const content = await host.read(src)
+  const content = await contentOnHost(host, src, state)
   const withMode = params.mode === 'preserve' ? { ...params, mode: modeText(state.mode) } : params
   const dest = await fileDestination(context, params.dest, src)
   return planOne(withMode, context, dest, content ?? Buffer.alloc(0), src)
+}
+
+/** A large file is copied on the host, and never travels. */
+async function contentOnHost(host: Host, path: string, state: FileState): Promise<Content | null> {
+  const { sizeBytes } = state
+  if (sizeBytes instanceof Unknown || sizeBytes <= LARGE_FILE_BYTES) return host.read(path)
+  const sha1 = known(await host.checksum(path, 'sha1')) ?? ''
+  const md5 = known(await host.checksum(path, 'md5')) ?? ''
+  return { path, sha1, md5, sizeBytes, isKept: true }
 }
 
 async function planFromController(
@@ -122,9 +138,9 @@ async function planFromController(
   const { controller } = context
   const found = controller.findFile(src, 'files')
   if (controller.isFolder(found)) return planFolder(params, src, found, context)
-  const content = controller.readFile(found, !params.decrypt)
-  const digest = createHash('sha1').update(content).digest('hex')
-  if (params.checksum !== undefined && params.checksum !== digest) {
+  const content = controller.readContent(found, !params.decrypt)
+  const digest = params.checksum === undefined ? undefined : known(digestOf(content, 'sha1'))
+  if (params.checksum !== digest) {
     return { failure: `the checksum of ${found} is ${digest}, not ${params.checksum}` }
   }
   const withMode =
@@ -143,7 +159,7 @@ interface SourceFile {
   /** Relative to the folder. */
   readonly name: string
   readonly source: string
-  readonly content: Buffer
+  readonly content: Content
   readonly mode: number
 }
 
@@ -157,7 +173,7 @@ async function planFolder(
   const { controller } = context
   const files = controller.listFiles(found).map((name): SourceFile => {
     const source = join(found, name)
-    const content = controller.readFile(source, !params.decrypt)
+    const content = controller.readContent(source, !params.decrypt)
     return { name, source, content, mode: controller.fileMode(source) }
   })
   const root = src.endsWith('/') ? params.dest : posix.join(params.dest, basename(found))
@@ -184,7 +200,7 @@ async function remoteFiles(host: Host, root: string, below: string): Promise<Sou
     const source = posix.join(root, name)
     const state = known(await host.stat(source, { follow: true }))
     if (state?.type === 'directory') found.push(...(await remoteFiles(host, root, name)))
-    const content = state?.type === 'file' ? known(await host.read(source)) : null
+    const content = state?.type === 'file' ? known(await contentOnHost(host, source, state)) : null
     if (content !== null && state !== null) found.push({ name, source, content, mode: state.mode })
   }
   return found
@@ -227,7 +243,7 @@ async function planOne(
   params: Params,
   context: ModuleContext,
   dest: string,
-  content: Buffer | Unknown,
+  content: Content,
   source: string,
 ): Promise<Outcome> {
   const wish: ContentWish = {

@@ -1,8 +1,10 @@
 // fetch: a file of the host, kept on the controller. Check mode writes nothing there.
-import { createHash } from 'node:crypto'
+
 import { posix } from 'node:path'
 import * as z from 'zod'
 import { str } from '../../../shared/value/python.ts'
+import type { FileState } from '../../host/host.ts'
+import { planDownload } from '../common/download-file.ts'
 import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
 import { bool, path, text } from '../common/params.ts'
 
@@ -33,27 +35,28 @@ export const fetch = defineModule({
     dest: logs`,
   notes: ['The file stays below dest whatever path the host has it at.'],
   probe: async (params, context): Promise<Outcome> => {
-    const { host, controller } = context
+    const { host } = context
     const state = known(await host.stat(params.src, { follow: true }))
     const refused = refuse(params, state?.type)
     if (refused !== undefined) return refused
-    const content = known(await host.read(params.src)) ?? Buffer.alloc(0)
-    const { folder, name } = place(params, context)
-    const dest = controller.outputPath(folder, name)
-    const digest = (kind: string): string => createHash(kind).update(content).digest('hex')
-    const checksum = digest('sha1')
-    const common = { checksum, dest, md5sum: digest('md5') }
-    if (controller.readIfThere(dest)?.equals(content) === true) {
-      return { result: { ...common, file: params.src } }
-    }
-    if (host.isOverlay) controller.planFile(dest, content)
+    const download = await planDownload(
+      context,
+      params.src,
+      state as FileState,
+      place(params, context),
+    )
+    const { dest, digests } = download
+    const fields = (of: typeof digests) => ({ checksum: of?.sha1, dest, md5sum: of?.md5 })
+    if (!download.isChanged) return { result: { ...fields(digests), file: params.src } }
+    const written = (of: typeof digests) => ({
+      ...fields(of),
+      remote_checksum: of?.sha1,
+      remote_md5sum: null,
+    })
     return {
       isChanged: true,
-      result: { ...common, remote_checksum: checksum, remote_md5sum: null },
-      finish: () => {
-        controller.writeFile(folder, name, content)
-        return {}
-      },
+      result: written(digests),
+      finish: async () => ({ result: written(await download.run()) }),
     }
   },
 })

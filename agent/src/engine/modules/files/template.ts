@@ -1,6 +1,8 @@
 // template: an author's template, rendered with the host's variables.
+
 import { basename, posix } from 'node:path'
 import * as z from 'zod'
+import { encodeAs } from '../../../shared/text/codecs.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import { attributeParams, modeText } from '../common/file-attributes.ts'
 import { contentOutcome, planContent } from '../common/file-content.ts'
@@ -25,7 +27,9 @@ const schema = z.object({
   variable_end_string: text().optional().describe('what ends it'),
   comment_start_string: text().optional().describe('what begins a comment, instead of {#'),
   comment_end_string: text().optional().describe('what ends it'),
-  output_encoding: choice(['utf-8', 'UTF-8', 'utf8']).default('utf-8').describe('utf-8'),
+  output_encoding: text()
+    .default('utf-8')
+    .describe('encoding of the file on the host, for instance latin-1, cp1252 or utf-16'),
   unsafe_writes: unsafeWrites(),
   ...attributeParams,
 })
@@ -70,7 +74,8 @@ export const template = defineModule({
       dest: params.dest,
       marks: marksOf(params),
     })
-    const content = rendered instanceof Unknown ? rendered : Buffer.from(rendered, 'utf8')
+    const content =
+      rendered instanceof Unknown ? rendered : encodeAs(rendered, params.output_encoding)
     const there = await host.stat(params.dest, { follow: true })
     const isFolder = !(there instanceof Unknown) && there?.type === 'directory'
     const dest =

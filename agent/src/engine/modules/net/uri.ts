@@ -1,8 +1,11 @@
 // uri: a request to a web server and its answer. Check mode sends none, so its result is unknown.
+
 import { posix } from 'node:path'
 import * as z from 'zod'
+import { isJson } from '../../../shared/value/plain-json.ts'
 import { str } from '../../../shared/value/python.ts'
 import { Unknown, type Value } from '../../../shared/value/value.ts'
+import { writtenText } from '../../../shared/value/written-text.ts'
 import { quoteWord } from '../../connection/quote.ts'
 import type { ExecRequest, ExecResult } from '../../host/host.ts'
 import { fromJson, toJson } from '../../template/filters/data.ts'
@@ -169,6 +172,14 @@ async function bodyOf(
   const body = params.body as Value | undefined
   if (body === undefined || body === null) return undefined
   if (typeof body === 'string') return Buffer.from(body, 'utf8')
+  const written = writtenText(body)
+  // A dict in Python's spelling is not JSON as it stands, and is converted below.
+  if (
+    written !== undefined &&
+    (params.body_format === 'raw' || (params.body_format === 'json' && isJson(written)))
+  ) {
+    return Buffer.from(written, 'utf8')
+  }
   if (params.body_format === 'json') return Buffer.from(toJson(body, JSON_STYLE), 'utf8')
   if (params.body_format === 'form-urlencoded') {
     const pairs = pairsOf(body)

@@ -1,6 +1,12 @@
 // pip: packages of Python, of the system or of a virtual environment. Not here: versions and what
 // fits them (pep440.ts).
 import * as z from 'zod'
+import {
+  fits,
+  normalName,
+  parseRequirement,
+  type Requirement,
+} from '../../../shared/value/pep440.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import { pathWord, quoteWord, quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
@@ -9,7 +15,6 @@ import { defineModule, known, type Outcome } from '../common/module.ts'
 import { bool, choice, path, text, words } from '../common/params.ts'
 import { findProgram } from '../common/require-program.ts'
 import { splitLines } from '../common/split-lines.ts'
-import { fits, normalName, parseRequirement, type Requirement } from './pep440.ts'
 
 const STATES = ['present', 'absent', 'latest', 'forcereinstall'] as const
 

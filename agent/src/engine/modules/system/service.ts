@@ -76,17 +76,20 @@ export const service = defineModule({
   name: 'service',
   summary: 'Start, stop and enable services.',
   params: z.object({
-    name: text().describe('the service'),
+    name: text().optional().describe('the service; not needed for daemon_reload alone'),
     state: choice(STATES).optional().describe('what the service shall do'),
     enabled: bool().optional().describe('whether it starts at boot'),
     daemon_reload: bool().default(false).describe('have systemd read unit files first'),
+    daemon_reexec: bool().default(false).describe('have systemd re-execute itself first'),
+    masked: bool().optional().describe('whether it cannot be started at all'),
+    no_block: bool().default(false).describe('do not wait until it has started or stopped'),
     use: choice(['auto', 'systemd']).default('auto').describe('what manages services'),
     pattern: text().optional().describe('accepted; systemd knows its processes'),
     sleep: text().optional().describe('accepted; systemd waits by itself'),
     arguments: text().optional().describe('accepted; units hold their arguments'),
     runlevel: text().optional().describe('accepted; systemd has no runlevels'),
   }),
-  aliases: { args: 'arguments' },
+  aliases: { args: 'arguments', 'daemon-reload': 'daemon_reload' },
   effect: 'changes',
   returns,
   examples: `- service:
@@ -94,8 +97,7 @@ export const service = defineModule({
     state: reloaded`,
   notes: ['Works where systemd is; other init systems are refused by name.'],
   probe: async (params, context) => {
-    const { name, state, enabled, daemon_reload } = params
-    return planUnit(systemdSchema.parse({ name, state, enabled, daemon_reload }), context)
+    return planUnit(systemdSchema.parse(params), context)
   },
 })
 

@@ -1,6 +1,7 @@
 // The author's files as a run reads them: from the disk of the controller, or, for a runner on a
 // host, out of what the controller has sent. Not here: what stands in them
 // (engine/playbook/sources.ts).
+
 import { accountName, hostName } from '../../../shared/sys/env.ts'
 import {
   fileKind,
@@ -10,6 +11,7 @@ import {
   readFile,
   realPath,
 } from '../../../shared/sys/files.ts'
+import { fileBytes } from '../../../shared/sys/large-files.ts'
 
 export interface AuthorFiles {
   /** What a path is, following links; undefined when nothing is there. */
@@ -17,6 +19,7 @@ export interface AuthorFiles {
   mode(path: string): number | undefined
   list(path: string): readonly string[]
   read(path: string): Buffer
+  size(path: string): number
   /** The path with every link followed. */
   real(path: string): string
   /** Whose it is, and when it was last written. */
@@ -35,6 +38,7 @@ export const DISK: AuthorFiles = {
   mode: fileMode,
   list: listFolder,
   read: readFile,
+  size: fileBytes,
   real: realPath,
   stamp: (path) => {
     const found = fileStamp(path)

@@ -1,9 +1,10 @@
 // include_tasks and include_role: tasks of a file or role that is named while a host is at it. Not
 // here: imports, which are put in beforehand (engine/playbook/compile.ts).
+
 import { dirname } from 'node:path'
 import { ClusterError, type Position } from '../../../shared/errors.ts'
 import { str } from '../../../shared/value/python.ts'
-import { Template, type Value } from '../../../shared/value/value.ts'
+import { OMIT, Template, type Value } from '../../../shared/value/value.ts'
 import { compileItems, handlersOf, roleBlock, roleWish } from '../../playbook/compile.ts'
 import { inherit } from '../../playbook/inherit.ts'
 import type {
@@ -16,12 +17,16 @@ import type {
   Task,
 } from '../../playbook/model.ts'
 import { expandRole } from '../../playbook/role-dependencies.ts'
-import { refuseEscape, type Sources } from '../../playbook/sources.ts'
+import type { Sources } from '../../playbook/sources.ts'
 import { chooseItems, type TagChoice } from '../../playbook/tags.ts'
 import { render } from '../../template/template.ts'
 import { asVariables } from '../../vars/precedence.ts'
+import { isYes } from '../../vars/render-keyword.ts'
 import type { VariableScope } from '../../vars/scope.ts'
-import { isMadeByHost } from '../../vars/untrusted.ts'
+import { hostInfluence, isMadeByHost } from '../../vars/untrusted.ts'
+
+/** Retry loops recurse by includes; ansible-core runs out of stack at a few hundred. */
+const INCLUDE_DEPTH_MAX = 1000
 
 export interface IncludeOptions {
   readonly task: Task
@@ -53,9 +58,9 @@ export function includeTasks(options: IncludeOptions): Included {
   if (around === undefined || named === undefined) throw new Error('an include without a file')
   const name = str(render(named.value, scope.context))
   const file = sources.findTasks(name, around, named.at)
-  if (isMadeByHost(named.value, scope, task)) {
-    refuseEscape(name, file, [around.folder, ...around.searchFolders], named.at)
-  }
+  const influence = hostInfluence(named.value, scope, task)
+  const folders = [around.folder, ...around.searchFolders]
+  sources.refuseEscape(name, file, { folders, at: named.at, influence })
   const within = { ...inheritedBy(options, around), folder: dirname(file) }
   const path = [...task.path, options.index]
   const items = compileItems(sources.readTasks(file, task.isHandler), within, path, sources, 0)
@@ -70,7 +75,9 @@ export function includeRole(options: IncludeOptions): Included {
   const text = (name: string): string | undefined => {
     const placed = task.args.named.get(name)
     if (placed === undefined) return undefined
-    const word = str(render(placed.value, scope.context))
+    const rendered = render(placed.value, scope.context)
+    if (rendered === OMIT) return undefined
+    const word = str(rendered)
     if (isMadeByHost(placed.value, scope, task)) refuseWay(word, placed.at)
     return word
   }
@@ -87,14 +94,20 @@ export function includeRole(options: IncludeOptions): Included {
     folder: playFolder,
     parts,
     isIncluded: true,
+    isPublic: flagOf(options, 'public') === true ? true : undefined,
     loop: options.special,
-    isValidated: task.args.named.get('rolespec_validate')?.value !== false,
-    isRepeatable: task.args.named.get('allow_duplicates')?.value !== false,
+    isValidated: flagOf(options, 'rolespec_validate') !== false,
+    isRepeatable: flagOf(options, 'allow_duplicates') !== false,
   })
   const path = [...task.path, options.index]
   const items = roles.map((role, index) => roleBlock(role, [...path, index], sources))
   within.brought.push(...roles)
   return finish(options, name, items, within.brought)
+}
+
+function flagOf({ task, scope }: IncludeOptions, name: string): boolean | undefined {
+  const value = render(task.args.named.get(name)?.value ?? null, scope.context)
+  return value === null || value === OMIT ? undefined : isYes(str(value))
 }
 
 /** A role that a host's words name is a name, and no way to a folder. */
@@ -108,6 +121,12 @@ function refuseWay(word: string, at: Position): void {
 
 function inheritedBy(options: IncludeOptions, around: Inherited): Inherited {
   const { task, scope, special } = options
+  if (around.includeDepth >= INCLUDE_DEPTH_MAX) {
+    throw new ClusterError('LIMIT', `includes are nested more than ${INCLUDE_DEPTH_MAX} deep`, {
+      where: task.at,
+      hint: 'a file or role that includes itself needs a condition that ends the recursion',
+    })
+  }
   const vars = new Map<string, Placed>()
   const own = asVariables(task.keywords.get('vars')?.value ?? null)
   for (const [key, value] of own) vars.set(key, { value, at: task.at })
@@ -125,8 +144,9 @@ function inheritedBy(options: IncludeOptions, around: Inherited): Inherited {
     { name: 'vars of the include', vars },
     { name: 'loop of the include', vars: loop, isHostMade },
   ]
-  const includeLayers = [...inner.includeLayers, ...layers]
-  return { ...inner, includeLayers, isIncluded: true, brought: [] }
+  const includeLayers = [...inner.includeLayers, ...layers.filter((layer) => layer.vars.size > 0)]
+  const includeDepth = around.includeDepth + 1
+  return { ...inner, includeLayers, includeDepth, isIncluded: true, brought: [] }
 }
 
 function finish(
@@ -138,7 +158,7 @@ function finish(
   const { task, sources } = options
   const path = [...task.path, options.index]
   const block = chooseItems(items, options.choice)
-  const isPublic = task.args.named.get('public')?.value === true
+  const isPublic = flagOf(options, 'public') === true
   return {
     name,
     block: { kind: 'block', path, at: task.at, block, rescue: [], always: [] },

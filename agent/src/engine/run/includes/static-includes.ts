@@ -1,8 +1,11 @@
 // What includes will bring, as far as it is known without a host: where the names of files and
 // roles are written out. Not here: what a run does with them (include.ts).
+
 import { ClusterError } from '../../../shared/errors.ts'
 import { INCLUDES } from '../../playbook/builtin-actions.ts'
+import type { Playbook } from '../../playbook/load.ts'
 import type { Item, Task } from '../../playbook/model.ts'
+import { Sources } from '../../playbook/sources.ts'
 import { tasksIn } from '../../playbook/tags.ts'
 import { VariableScope } from '../../vars/scope.ts'
 import { type IncludeOptions, includeRole, includeTasks } from './include.ts'
@@ -40,5 +43,29 @@ export function tasksBehind(
   } catch (error) {
     if (error instanceof ClusterError) return []
     throw error
+  }
+}
+
+/**
+ * Compiles what the includes of a leniently loaded playbook name, each once, so that the warnings
+ * about it come before the run. Its errors are left to the host that reaches the include.
+ */
+export function warnOfIncludes({ plays, sources: original }: Playbook): void {
+  if (original.options.isLenient !== true) return
+  // Sources of their own: the run's must list only the files that it uses.
+  const { onRead: _, ...options } = original.options
+  const sources = new Sources(options)
+  for (const [index, layers] of original.playLayers) sources.playLayers.set(index, layers)
+  const seen = new Set<string>()
+  const choice = { tags: ['all', 'never'], skipTags: [] }
+  for (const { items, handlers, folder } of plays) {
+    const queue = includesIn([...items, ...handlers])
+    for (const task of queue) {
+      const key = `${task.at.file}:${task.at.line}:${task.at.column}`
+      if (seen.has(key)) continue
+      seen.add(key)
+      const tasks = tasksBehind(task, { sources, choice, playFolder: folder }, DEPTH_MAX)
+      queue.push(...includesIn(tasks))
+    }
   }
 }

@@ -98,6 +98,15 @@ export class Cursor {
     for (const each of this.#stack) each.isFailing = false
   }
 
+  /** Leaves the innermost role; no `always` within it runs. */
+  endRole(): void {
+    const index = this.#stack.findLastIndex(({ block }) => block?.isRole === true)
+    const role = this.#stack[index]
+    if (role === undefined) return
+    this.#stack.length = index + 1
+    role.index = role.items.length
+  }
+
   /** No further tasks. */
   stop(): void {
     this.#stack.length = 0

@@ -4,6 +4,7 @@
 // are reported in the order of the play; what a host did ahead of a play's end is dropped, which
 // loses nothing because it changed nothing. Pure; not here: how a task is run
 // (engine/run/task-loop.ts).
+
 import { keyText } from '../../../shared/value/plain-json.ts'
 import { ONCE_ACTIONS, OWN_META } from '../../playbook/builtin-actions.ts'
 import { Handlers, handlerKey, isDue, type Notified } from '../../playbook/handlers.ts'
@@ -11,6 +12,7 @@ import { comparePaths, type Item, type Task } from '../../playbook/model.ts'
 import type { Effect, EndReason, Input, Outcome, Policy } from '../../playbook/steps.ts'
 import { judgeLosses, type Loss, type Verdict } from './failure-limits.ts'
 import { Cursor } from './host-cursor.ts'
+import { isFlush, isSame, sharedOutcome } from './task-rules.ts'
 
 interface Report<R> {
   readonly task: Task
@@ -39,8 +41,6 @@ interface HostState<R> {
   /** Only here for handlers that run in spite of its failure. */
   isForced: boolean
 }
-
-const FLUSH = 'flush_handlers'
 
 export class Iteration<R> {
   readonly #hosts: readonly HostState<R>[]
@@ -211,8 +211,7 @@ export class Iteration<R> {
     const names = others.map(({ name }) => name)
     const hosts = isShared ? names : []
     effects.push({ kind: 'share', from: host.name, hosts, others: names, task, outcome })
-    // Only the host that did it notifies its handlers.
-    for (const other of others) this.#apply(other, task, { ...outcome, notify: [] })
+    for (const other of others) this.#apply(other, task, sharedOutcome(task, outcome))
   }
 
   #apply(host: HostState<R>, task: Task, outcome: Outcome<R>): void {
@@ -251,6 +250,7 @@ export class Iteration<R> {
       host.cursor.stop()
       host.hasLeft = true
     }
+    if (task.args.free?.value === 'end_role') host.cursor.endRole()
     if (task.args.free?.value === 'end_play') this.#isPlayOver = true
     // end_play and end_batch concern every host that is still in the play.
     if (['end_play', 'end_batch'].includes(keyText(task.args.free?.value ?? null))) {
@@ -261,6 +261,7 @@ export class Iteration<R> {
     }
     if (task.args.free?.value === 'clear_host_errors') {
       this.#present = undefined
+      this.#isBroken = false
       for (const other of this.#hosts) {
         other.fate = undefined
         other.losses.length = 0
@@ -390,11 +391,3 @@ export class Iteration<R> {
 }
 
 const isPresent = (host: HostState<unknown>): boolean => host.fate === undefined && !host.hasLeft
-
-function isSame(a: Task | undefined, b: Task): boolean {
-  return a !== undefined && comparePaths(a.path, b.path) === 0
-}
-
-function isFlush(task: Task): boolean {
-  return task.action.value === 'meta' && task.args.free?.value === FLUSH
-}

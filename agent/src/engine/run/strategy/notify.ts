@@ -1,11 +1,16 @@
 // What a task notifies, held against the handlers that there are. Not here: when they run
 // (linear.ts).
+
 import { ClusterError } from '../../../shared/errors.ts'
 import { nearest } from '../../../shared/value/did-you-mean.ts'
-import { Template } from '../../../shared/value/value.ts'
+import { str } from '../../../shared/value/python.ts'
+import { Template, Undefined } from '../../../shared/value/value.ts'
+import { warn } from '../../../shared/warnings.ts'
 import { prefixed } from '../../playbook/handlers.ts'
 import { listOf } from '../../playbook/inherit.ts'
 import type { Task } from '../../playbook/model.ts'
+import type { HandlerNames } from '../../playbook/steps.ts'
+import type { VariableScope } from '../../vars/scope.ts'
 
 /**
  * PLAYBOOK_SHAPE when a name is that of no handler of the play: the change would never be acted
@@ -15,6 +20,7 @@ export function missingHandler(
   handlers: readonly Task[],
   task: Task,
   names: readonly string[],
+  isIgnored = false,
 ): ClusterError | undefined {
   const known = new Set<string>()
   for (const handler of handlers) {
@@ -27,9 +33,24 @@ export function missingHandler(
   }
   const missing = names.find((name) => !known.has(name))
   if (missing === undefined) return undefined
+  if (isIgnored) {
+    warn(`there is no handler ${missing}`, task.at)
+    return undefined
+  }
   const close = nearest(missing, known)
   return new ClusterError('PLAYBOOK_SHAPE', `there is no handler ${missing}`, {
     where: task.keywords.get('notify')?.at ?? task.at,
     hint: close === undefined ? 'add it under handlers' : `did you mean ${close}?`,
   })
+}
+
+/** What a handler answers to. A name that needs an undefined variable answers to nothing. */
+export function namesOfHandler(handler: Task, scope: () => VariableScope): HandlerNames {
+  const texts = (keyword: string): string[] =>
+    listOf(handler.keywords.get(keyword)).flatMap(({ value }) => {
+      const rendered = value instanceof Template ? scope().renderMembers(value) : value
+      return rendered instanceof Undefined ? [] : [rendered].flat().map((each) => str(each))
+    })
+  const withRole = (name: string): string[] => prefixed(handler, name)
+  return { names: texts('name').flatMap(withRole), listen: texts('listen').flatMap(withRole) }
 }

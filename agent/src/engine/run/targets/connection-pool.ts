@@ -252,7 +252,8 @@ function unreached(host: string): ClusterError {
 
 /** A host that answers nothing yet: what a task that waits for its host begins with. */
 export function awaitedHost(name: string, isCheck: boolean): Host {
-  const shell = { run: () => Promise.reject(unreached(name)), retire: () => undefined }
+  const refuse = () => Promise.reject(unreached(name))
+  const shell = { run: refuse, transfer: refuse, retire: () => undefined }
   const host = new RealHost(shell, name)
   return isCheck ? new OverlayHost(host) : host
 }

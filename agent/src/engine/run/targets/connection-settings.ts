@@ -48,6 +48,7 @@ export interface ConnectionDefaults {
   /** Each counts where the host has no such variable. */
   readonly sshArgs: string | undefined
   readonly sshCommonArgs: string | undefined
+  readonly sshExtraArgs?: string | undefined
   readonly become: boolean
   readonly becomeUser: string | undefined
   readonly becomeMethod: string | undefined
@@ -114,10 +115,12 @@ export function reachOf(options: {
 /** Arguments for ssh, of variables and what stands behind them, in the order in which they count. */
 export function sshArgumentsOf(
   variable: (names: readonly string[]) => string | undefined,
-  defaults: { readonly sshArgs?: string | undefined; readonly sshCommonArgs?: string | undefined },
+  defaults: Partial<Pick<ConnectionDefaults, 'sshArgs' | 'sshCommonArgs' | 'sshExtraArgs'>>,
 ): Pick<SshWishes, 'firstArguments' | 'arguments'> {
   const common = variable(REACH.sshCommonArgs) ?? defaults.sshCommonArgs
-  const more = [common, variable(REACH.sshExtraArgs)].filter((text) => text !== undefined)
+  const more = [common, variable(REACH.sshExtraArgs) ?? defaults.sshExtraArgs].filter(
+    (text) => text !== undefined,
+  )
   return {
     firstArguments: variable(REACH.sshArgs) ?? defaults.sshArgs,
     arguments: more.join(' '),

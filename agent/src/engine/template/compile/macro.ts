@@ -1,4 +1,5 @@
 // Macros and call blocks: functions whose bodies are template text.
+
 import { ClusterError } from '../../../shared/errors.ts'
 import { spend } from '../../../shared/value/budget.ts'
 import { orElse, typeError } from '../../../shared/value/python.ts'
@@ -6,6 +7,7 @@ import { Callable, Undefined, type Value } from '../../../shared/value/value.ts'
 import { tuple } from '../runtime/operators.ts'
 import type * as Nodes from '../syntax/nodes.ts'
 import { walk } from '../syntax/nodes.ts'
+import { mistake } from '../syntax/syntax-error.ts'
 import type { Compiler, Run } from './expressions.ts'
 import { Frame, Sink } from './runtime.ts'
 import type { CompileBody } from './statements.ts'
@@ -50,6 +52,10 @@ interface Param {
 function readParam(param: Nodes.Node, compiler: Compiler): Param {
   if (param.typename === 'Symbol') {
     return { name: (param as Nodes.SymbolNode).value, otherwise: undefined }
+  }
+  if (param.typename !== 'Pair') {
+    const hint = 'further arguments are in varargs and kwargs without being declared'
+    throw mistake('a parameter of a macro is a name, or name=default', param, hint)
   }
   const { key, value } = param as Nodes.PairNode
   return { name: (key as Nodes.SymbolNode).value, otherwise: compiler.value(value) }

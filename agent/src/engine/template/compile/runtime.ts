@@ -6,7 +6,7 @@ import { isDict, Tuple, Undefined, type Value } from '../../../shared/value/valu
 import type { TemplateContext } from '../runtime/context.ts'
 import type { Engine } from '../runtime/plugin.ts'
 import { freeNamesOf } from '../syntax/free-variables.ts'
-import type { Node } from '../syntax/nodes.ts'
+import { type LiteralNode, type Node, walk } from '../syntax/nodes.ts'
 
 /** A place inside a template's text; both count from 0. */
 export interface Spot {
@@ -63,6 +63,16 @@ export class Runtime {
     const { spot } = this
     if (!('typename' in spot)) return []
     return [...freeNamesOf(spot as Node)].filter((name) => !this.globals.has(name))
+  }
+
+  /** The texts that are written in the operation under way. */
+  literals(): string[] {
+    const { spot } = this
+    if (!('typename' in spot)) return []
+    return [...walk(spot as Node)].flatMap((node) => {
+      const { value } = node as LiteralNode
+      return node.typename === 'Literal' && typeof value === 'string' ? [value] : []
+    })
   }
 
   resolve(name: string, spot: Spot): Value {

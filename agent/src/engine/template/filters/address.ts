@@ -113,6 +113,19 @@ function ipmath(value: Value, [amount]: Arg[]): Value {
 }
 
 /** Networks joined where two make a bigger one, without those inside others. */
+/** The smallest network that holds all of them. */
+function span(input: Value): Value {
+  const networks = asList(input).flatMap((item) => read(item) ?? [])
+  const [first] = networks
+  if (first === undefined) return null
+  for (let prefix = first.prefix; prefix >= 0; prefix -= 1) {
+    const wider = { ...first, prefix, isNetwork: true }
+    const network = { ...wider, value: baseOf(wider) }
+    if (networks.every((each) => contains(network, each))) return ask(network, 'cidr')
+  }
+  throw typeError('cidr_merge cannot span IPv4 and IPv6')
+}
+
 function merge(input: Value): Value {
   let networks = asList(input).flatMap((item) => {
     const address = read(item)
@@ -142,7 +155,11 @@ function merge(input: Value): Value {
 }
 
 export const ADDRESSES: Filters = {
-  ipaddr: { params: 'query version alias', run: (input, [query]) => ipaddr(input, query) },
+  ipaddr: {
+    params: 'query version alias',
+    run: (input, [query, version]) =>
+      ipaddr(input, query, version === 4 || version === 6 ? version : undefined),
+  },
   ipv4: { params: 'query', run: (input, [query]) => ipaddr(input, query, 4) },
   ipv6: { params: 'query', run: (input, [query]) => ipaddr(input, query, 6) },
   ipwrap: { params: 'query', run: (input, [query]) => ipwrap(input, query) },
@@ -151,7 +168,10 @@ export const ADDRESSES: Filters = {
   nthhost: { params: 'query', run: nthHost },
   network_in_network: { params: 'test', run: (input, [test]) => within(input, test) },
   network_in_usable: { params: 'test', run: (input, [test]) => usableWithin(input, test) },
-  cidr_merge: { params: 'action', run: (input) => merge(input) },
+  cidr_merge: {
+    params: 'action',
+    run: (input, [action]) => (action === 'span' ? span(input) : merge(input)),
+  },
 }
 
 function is(test: (address: Address) => boolean): Tests[string] {

@@ -1,13 +1,17 @@
 // How filters read their arguments: as text, whole numbers, bools, lists and dicts, with Python's
 // complaints when they are something else.
+
 import { isFloat, numeric, toNumber } from '../../../shared/value/number.ts'
 import { asDict, truth, typeError, typeName } from '../../../shared/value/python.ts'
 import type { Dict, Value } from '../../../shared/value/value.ts'
+import { writtenText } from '../../../shared/value/written-text.ts'
+import { warn } from '../../../shared/warnings.ts'
 import type { Arg } from '../runtime/plugin.ts'
 import { tryListOf } from '../runtime/sequence.ts'
 
 export function asText(value: Arg, what = 'the value'): string {
-  if (typeof value === 'string') return value
+  const text = typeof value === 'string' ? value : writtenText(value)
+  if (text !== undefined) return text
   throw typeError(`${what} must be str, not ${value === undefined ? 'missing' : typeName(value)}`)
 }
 
@@ -42,4 +46,15 @@ export function asMapping(value: Arg, what = 'the value'): Dict {
 
 function name(value: Arg): string {
   return value === undefined ? 'missing' : typeName(value)
+}
+
+/** Warns of each keyword argument that is not among `known`, names with spaces between. */
+export function warnOfOthers(
+  what: string,
+  kwargs: ReadonlyMap<string, Value>,
+  known: string,
+): void {
+  for (const name of kwargs.keys()) {
+    if (!known.split(' ').includes(name)) warn(`${what} ignores its argument '${name}'`)
+  }
 }

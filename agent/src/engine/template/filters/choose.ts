@@ -1,16 +1,18 @@
 // Filters that go over lists item by item: map, select, sort and their kin.
+
 import { ClusterError } from '../../../shared/errors.ts'
 import { checkListLength, spend } from '../../../shared/value/budget.ts'
 import { equals, orElse, str, typeError, undefinedError } from '../../../shared/value/python.ts'
 import { Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
+import { warn } from '../../../shared/warnings.ts'
 import { Group, tuple } from '../runtime/operators.ts'
 import type { Arg, Call, Engine, Filter, Filters } from '../runtime/plugin.ts'
 import { sorted, unique } from '../runtime/sequence.ts'
 import { UnknownReached } from '../runtime/unknown.ts'
-import { asList, asMapping, boolOr, intOr } from './arguments.ts'
+import { asList, asMapping, boolOr, intOr, warnOfOthers } from './arguments.ts'
 
 /** Finds `a.b.0` in an item; several names with commas give a tuple. */
-function reader(name: Arg, engine: Engine, otherwise?: Value): (item: Value) => Value {
+export function reader(name: Arg, engine: Engine, otherwise?: Value): (item: Value) => Value {
   if (name === undefined || name === null) return (item) => item
   const paths = str(name)
     .split(',')
@@ -42,6 +44,7 @@ function map(input: Value, { engine, rest, kwargs }: Call): Value {
   const list = asList(input)
   const name = kwargs.get('attribute')
   if (rest.length === 0 && name !== undefined) {
+    warnOfOthers('map', kwargs, 'attribute default')
     const read = reader(name, engine, kwargs.get('default'))
     return list.map((item) => {
       spend()
@@ -66,7 +69,7 @@ function chooser(call: Call, byAttribute: boolean): Keep {
   }
   const [test, ...args] = rest
   if (test === undefined) return (item) => usable(read(item))
-  return (item) => engine.test(str(test), read(item), args)
+  return (item) => engine.test(str(test), read(item), args, call.kwargs)
 }
 
 function itself(item: Value): Value {
@@ -88,7 +91,7 @@ function isEmpty(value: Value): boolean {
 
 function choose(byAttribute: boolean, wanted: boolean): Filter {
   return {
-    params: '*',
+    params: '* **',
     passesUnknown: true,
     run: (input, _args, call) => {
       const keep = chooser(call, byAttribute)
@@ -210,6 +213,7 @@ export const CHOOSING: Filters = {
   dictsort: {
     params: 'case_sensitive by reverse',
     run: (input, [sensitive, by = 'key', reverse]) => {
+      if (by !== 'key' && by !== 'value') warn("dictsort sorts by 'key' or 'value'; using 'key'")
       const index = by === 'value' ? 1 : 0
       const pairs = [...asMapping(input)].map((pair) => tuple(pair))
       const read = (pair: Value): Value => (pair as Value[])[index] as Value

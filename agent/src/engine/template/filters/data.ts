@@ -1,4 +1,5 @@
 // Filters to and from JSON, YAML and other encodings of whole values.
+
 import { boundText } from '../../../shared/value/budget.ts'
 import { int, isFloat, numberText, numeric, toNumber } from '../../../shared/value/number.ts'
 import { asDict, compare, repr, str, typeError, typeName } from '../../../shared/value/python.ts'
@@ -7,7 +8,7 @@ import { dumpYaml } from '../../../shared/yaml/dump.ts'
 import { parseYaml } from '../../../shared/yaml/parse.ts'
 import { toValue } from '../../../shared/yaml/value.ts'
 import type { Arg, Call, Filters } from '../runtime/plugin.ts'
-import { asText, boolOr, intOr } from './arguments.ts'
+import { asText, boolOr, intOr, warnOfOthers } from './arguments.ts'
 
 interface JsonStyle {
   readonly indent: string | undefined
@@ -73,16 +74,21 @@ function bracket(open: string, items: string[], close: string, style: JsonStyle,
   if (items.length === 0) return open + close
   if (style.indent === undefined) return boundText(open + items.join(style.item) + close)
   const pad = `\n${style.indent.repeat(depth + 1)}`
-  const body = items.join(style.item.trimEnd() + pad)
+  const body = items.join(style.item + pad)
   return boundText(`${open}${pad}${body}\n${style.indent.repeat(depth)}${close}`)
 }
 
+/** The last three change nothing here: vaults are always opened, and no text is marked unsafe. */
+const JSON_OPTIONS =
+  'indent separators sort_keys ensure_ascii vault_to_text preprocess_unsafe check_circular'
+
 function jsonStyle(kwargs: Map<string, Value>, nice: boolean): JsonStyle {
+  warnOfOthers(nice ? 'to_nice_json' : 'to_json', kwargs, JSON_OPTIONS)
   const indent = kwargs.get('indent') ?? (nice ? 4 : null)
   const separators = kwargs.get('separators')
   const [item, key] = Array.isArray(separators)
     ? separators.map((part) => asText(part))
-    : [', ', ': ']
+    : [indent === null ? ', ' : ',', ': ']
   return {
     indent:
       indent === null
@@ -97,11 +103,19 @@ function jsonStyle(kwargs: Map<string, Value>, nice: boolean): JsonStyle {
   }
 }
 
+const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"(\s*:)?/g
+
 /** JSON text as a value; numbers keep Python's difference of int and float. */
 export function fromJson(text: string): Value {
   try {
+    // The text itself first, so that an error has the right position.
+    JSON.parse(text)
+    // An object puts keys that look like numbers first, unless each has a prefix.
+    const prefixed = text.replaceAll(JSON_STRING, (token, colon?: string) =>
+      colon === undefined ? token : `"_${token.slice(1)}`,
+    )
     const parsed: unknown = JSON.parse(
-      text,
+      prefixed,
       (_key, value: unknown, context?: { source: string }) =>
         typeof value === 'number'
           ? jsonLiteral(context?.source ?? String(value))
@@ -120,20 +134,24 @@ function jsonLiteral(source: string): Value {
 
 function jsonObject(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
-  return value.constructor === Object ? new Map(Object.entries(value)) : value
+  return new Map(Object.entries(value).map(([key, item]) => [key.slice(1), item]))
 }
 
 const TEXT_FILE = 'text given to from_yaml'
 
 function fromYaml(input: Value): Value {
-  if (typeof input !== 'string') return input
-  const documents = parseYaml(input, TEXT_FILE)
+  // A copy forgets the text that the structure was read from.
+  if (Array.isArray(input)) return [...input]
+  if (typeof input !== 'string') return input instanceof Map ? new Map(input) : input
+  const documents = parseYaml(input, TEXT_FILE, undefined, 'ignore')
   const [only] = documents
   if (documents.length > 1) throw typeError('the text holds several YAML documents')
   return only === undefined ? null : toValue(only, { templates: false })
 }
 
 function yaml(input: Value, [indent]: Arg[], { kwargs }: Call, nice: boolean): string {
+  const known = 'width sort_keys default_flow_style explicit_start explicit_end allow_unicode'
+  warnOfOthers(nice ? 'to_nice_yaml' : 'to_yaml', kwargs, known)
   const flow = kwargs.get('default_flow_style')
   return boundText(
     dumpYaml(input, {
@@ -143,6 +161,7 @@ function yaml(input: Value, [indent]: Arg[], { kwargs }: Call, nice: boolean): s
       flowStyle:
         flow === undefined ? (nice ? false : null) : flow === null ? null : boolOr(flow, false),
       explicitStart: boolOr(kwargs.get('explicit_start'), false),
+      marksOpenEnd: false,
       explicitEnd: boolOr(kwargs.get('explicit_end'), false),
     }),
   )
@@ -181,9 +200,11 @@ export const DATA: Filters = {
   from_yaml: { run: fromYaml },
   from_yaml_all: {
     run: (input) =>
-      parseYaml(asText(input, 'what from_yaml_all reads'), TEXT_FILE).map((node) =>
-        toValue(node, { templates: false }),
-      ),
+      input === null
+        ? []
+        : parseYaml(asText(input, 'what from_yaml_all reads'), TEXT_FILE, undefined, 'ignore').map(
+            (node) => toValue(node, { templates: false }),
+          ),
   },
-  pprint: { run: (input) => (typeof input === 'string' ? repr(input) : str(input)) },
+  pprint: { run: (input) => repr(input) },
 }

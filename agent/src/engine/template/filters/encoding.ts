@@ -1,41 +1,32 @@
 // Filters that hash and encode text, and times.
+
 import { createHash, type Hash } from 'node:crypto'
 import { ClusterError } from '../../../shared/errors.ts'
-import { numeric, toNumber } from '../../../shared/value/number.ts'
+import { decodeAs, encodeAs } from '../../../shared/text/codecs.ts'
+import { encodeText } from '../../../shared/text/encoding.ts'
 import { asDict, str, truth, typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
-import type { Arg, Filters } from '../runtime/plugin.ts'
+import type { Filters } from '../runtime/plugin.ts'
 import { strftime, strptime } from '../runtime/time.ts'
-import { asText, textOr } from './arguments.ts'
+import { asText, boolOr, textOr } from './arguments.ts'
 
-const HASHES = new Set(['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'])
+/** OpenSSL's name of each hash of Python's hashlib. */
+const HASHES: ReadonlyMap<string, string> = new Map([
+  ...['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'].map((name) => [name, name] as const),
+  ...[224, 256, 384, 512].map((bits) => [`sha3_${bits}`, `sha3-${bits}`] as const),
+  ['blake2b', 'blake2b512'],
+  ['blake2s', 'blake2s256'],
+])
 
 function hash(input: Value, name: string): string {
-  if (!HASHES.has(name)) throw typeError(`no hash is named '${name}'`)
-  const digest: Hash = createHash(name)
-  return digest.update(str(input), 'utf8').digest('hex')
+  const algorithm = HASHES.get(name.toLowerCase())
+  if (algorithm === undefined) throw typeError(`no hash is named '${name}'`)
+  const digest: Hash = createHash(algorithm)
+  return digest.update(encodeText(str(input))).digest('hex')
 }
 
 /** What C calls the zone of gmtime. */
 const GMT = { offsetMinutes: 0, name: 'GMT' }
-
-const ENCODINGS: ReadonlyMap<string, BufferEncoding> = new Map(
-  Object.entries<BufferEncoding>({
-    'utf-8': 'utf8',
-    utf8: 'utf8',
-    'utf-16-le': 'utf16le',
-    'utf-16le': 'utf16le',
-    ascii: 'ascii',
-    latin1: 'latin1',
-    'latin-1': 'latin1',
-  }),
-)
-
-function encoding(name: Arg): BufferEncoding {
-  const found = ENCODINGS.get(textOr(name, 'utf-8').toLowerCase())
-  if (found === undefined) throw typeError(`the encoding '${textOr(name, '')}' is not supported`)
-  return found
-}
 
 /** Ansible's own namespace for to_uuid. */
 const UUID_NAMESPACE = '361e6d51-faec-444a-9079-341386da8e2e'
@@ -55,6 +46,13 @@ function percent(text: string, keep: string): string {
     if (mark === '%2F') return keep.includes('/') ? '/' : mark
     return `%${mark.charCodeAt(0).toString(16).toUpperCase()}`
   })
+}
+
+/** A `%` that starts no escape stays as it is. */
+function unquote(text: string): string {
+  return text.replaceAll(/(?:%[\da-f]{2})+/gi, (run) =>
+    Buffer.from(run.replaceAll('%', ''), 'hex').toString('utf8'),
+  )
 }
 
 function urlencode(input: Value): string {
@@ -98,15 +96,19 @@ export const ENCODINGS_AND_TIMES: Filters = {
   sha1: { run: (input) => hash(input, 'sha1') },
   md5: { run: (input) => hash(input, 'md5') },
   b64encode: {
-    params: 'encoding',
-    run: (input, [name]) => Buffer.from(str(input), encoding(name)).toString('base64'),
+    params: 'encoding urlsafe',
+    run: (input, [name, urlsafe]) => {
+      const text = encodeAs(str(input), textOr(name, 'utf-8')).toString('base64')
+      return boolOr(urlsafe, false) ? text.replaceAll('+', '-').replaceAll('/', '_') : text
+    },
   },
   b64decode: {
-    params: 'encoding',
-    run: (input, [name]) => {
-      const text = asText(input, 'what b64decode reads')
+    params: 'encoding urlsafe',
+    run: (input, [name, urlsafe]) => {
+      const given = asText(input, 'what b64decode reads')
+      const text = boolOr(urlsafe, false) ? given.replaceAll('-', '+').replaceAll('_', '/') : given
       if (!/^[A-Za-z0-9+/\s]*={0,2}\s*$/.test(text)) throw typeError('the text is no base64')
-      return Buffer.from(text, 'base64').toString(encoding(name))
+      return decodeAs(Buffer.from(text, 'base64'), textOr(name, 'utf-8'))
     },
   },
   to_uuid: {
@@ -118,12 +120,13 @@ export const ENCODINGS_AND_TIMES: Filters = {
     params: 'query alias',
     run: (input, [wanted]) => urlsplit(asText(input), textOr(wanted, '')),
   },
-  urldecode: { run: (input) => decodeURIComponent(asText(input).replaceAll('+', ' ')) },
+  urldecode: { run: (input) => unquote(asText(input).replaceAll('+', ' ')) },
   strftime: {
     params: 'second utc',
     run: (input, [second, utc], { engine }) => {
-      const given = second === undefined || second === null ? undefined : numeric(second)
-      const ms = given === undefined ? engine.context.now?.() : toNumber(given) * 1000
+      const isNow = second === undefined || second === null
+      const ms = isNow ? engine.context.now?.() : Number(str(second)) * 1000
+      if (Number.isNaN(ms)) throw typeError(`strftime needs seconds, not '${str(second ?? null)}'`)
       if (ms === undefined) throw new ClusterError('TEMPLATE_REFUSED', 'there is no clock here')
       const { zone } = engine.context
       const isUtc = utc !== undefined && truth(utc)

@@ -14,9 +14,9 @@ import type { Arg, Filter, Filters } from '../runtime/plugin.ts'
 
 const TRUE = new Set(['yes', 'on', '1', 'true'])
 
-/** Ansible's bool: only these spellings are true, everything else is false; None stays None. */
-function toBool(value: Value): boolean | null {
-  if (value === null || typeof value === 'boolean') return value
+/** Ansible's bool: only these spellings are true, everything else is false. */
+function toBool(value: Value): boolean {
+  if (typeof value === 'boolean') return value
   const number = numeric(value)
   if (number !== undefined) return toNumber(number) === 1
   return typeof value === 'string' && TRUE.has(value.toLowerCase())

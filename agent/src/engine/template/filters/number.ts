@@ -1,4 +1,5 @@
 // Filters on numbers, and sizes as people write them.
+
 import {
   compareNumbers,
   int,
@@ -14,6 +15,7 @@ import { formatFloat } from '../runtime/format-spec.ts'
 import { add, power } from '../runtime/operators.ts'
 import type { Arg, Filters } from '../runtime/plugin.ts'
 import { asList, boolOr, intOr, textOr } from './arguments.ts'
+import { reader } from './choose.ts'
 
 type Numeric = number | bigint | Float
 
@@ -182,9 +184,7 @@ export const NUMBERS: Filters = {
   sum: {
     params: 'attribute start',
     run: (input, [name = null, start = 0], { engine }) =>
-      asList(input)
-        .map((item) => (name === null ? item : engine.member(item, name)))
-        .reduce(add, start),
+      asList(input).map(reader(name, engine)).reduce(add, start),
   },
   log: {
     params: 'base',
@@ -207,7 +207,7 @@ export const NUMBERS: Filters = {
   root: {
     params: 'base',
     run: (input, [base]) => {
-      const [x, b] = [toNumber(need(input)), intOr(base, 2)]
+      const [x, b] = [toNumber(need(input)), toNumber(need(base ?? 2))]
       if (x < 0) throw typeError('root() can only be used on positive numbers')
       return float(b === 2 ? Math.sqrt(x) : x ** (1 / b))
     },

@@ -1,9 +1,11 @@
 // Filters that hash passwords, and that seal and open texts as vaults. Not here: the hashes
 // themselves (crypt.ts) and the format of vaults (vault/).
+
 import { hashSync } from 'bcryptjs'
 import { ClusterError } from '../../../shared/errors.ts'
 import { str, typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
+import { warn } from '../../../shared/warnings.ts'
 import {
   BadEnvelope,
   isVault,
@@ -130,9 +132,12 @@ function spelt(
 }
 
 function passwordHash(input: Value, args: Arg[], { engine }: Call): Value {
-  const [type, salt, , rounds, ident] = args
+  const [type, salt, saltSize, rounds, ident] = args
+  const { random } = engine.context
+  const size = intOr(saltSize, 0)
+  const sized = size > 0 && random !== undefined ? saltFrom(random, Math.min(size, 64)) : undefined
   const wish = {
-    salt: salt === undefined || salt === null ? undefined : str(salt),
+    salt: salt === undefined || salt === null ? sized : str(salt),
     rounds: rounds === undefined || rounds === null ? undefined : intOr(rounds, 0),
     ident: ident === undefined || ident === null ? undefined : str(ident),
   }
@@ -145,7 +150,8 @@ function passwordHash(input: Value, args: Arg[], { engine }: Call): Value {
 }
 
 function vault(input: Value, args: Arg[], { engine }: Call): Value {
-  const [secret, salt, id] = args
+  const [secret, salt, id, wrap] = args
+  if (wrap === true) warn("vault ignores its argument 'wrap_object'")
   const { random } = engine.context
   if (salt === undefined && random === undefined) {
     throw new ClusterError('TEMPLATE_REFUSED', 'a random salt is refused here', {

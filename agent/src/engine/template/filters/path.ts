@@ -1,10 +1,10 @@
-// Filters on paths, as text only: nothing here looks at a file.
+// Filters on paths. Those that depend on the controller ask the template's context.
 import path from 'node:path'
 import { ClusterError } from '../../../shared/errors.ts'
 import { str } from '../../../shared/value/python.ts'
-import { Undefined, type Value } from '../../../shared/value/value.ts'
+import { type Value } from '../../../shared/value/value.ts'
 import { tuple } from '../runtime/operators.ts'
-import type { Filters } from '../runtime/plugin.ts'
+import type { Call, Filters } from '../runtime/plugin.ts'
 import { asText, textOr } from './arguments.ts'
 
 /** Python's os.path.basename: nothing behind a last slash. */
@@ -41,7 +41,10 @@ function normalize(text: string): string {
   return normal.length > 1 ? normal.replace(/\/$/, '') : normal
 }
 
-function refuse(name: string): Undefined {
+/** Has the controller complete a path. */
+function onController(name: string, text: string, { engine }: Call): string {
+  const { pathFilter } = engine.context
+  if (pathFilter !== undefined) return pathFilter(name, text)
   throw new ClusterError(
     'TEMPLATE_REFUSED',
     `the filter '${name}' would look at this machine's files`,
@@ -49,6 +52,16 @@ function refuse(name: string): Undefined {
       hint: 'use a path that is complete as it is written',
     },
   )
+}
+
+function relativePath(text: string, start: string, call: Call): string {
+  // Between two relative paths the working folder cancels out.
+  const isAlike = text.startsWith('/') === start.startsWith('/')
+  const whole = (part: string): string =>
+    isAlike || call.engine.context.pathFilter === undefined
+      ? path.posix.resolve('/', part)
+      : onController('abspath', part, call)
+  return path.posix.relative(whole(start), whole(text)) || '.'
 }
 
 export const PATHS: Filters = {
@@ -69,7 +82,7 @@ export const PATHS: Filters = {
   },
   relpath: {
     params: 'start',
-    run: (input, [start]) => path.posix.relative(textOr(start, '/'), asText(input)) || '.',
+    run: (input, [start], call) => relativePath(asText(input), textOr(start, '.'), call),
   },
   win_basename: { run: (input) => path.win32.basename(str(input)) },
   win_dirname: { run: (input) => path.win32.dirname(str(input)) },
@@ -79,7 +92,13 @@ export const PATHS: Filters = {
       return tuple([drive, str(input).slice(drive.length)])
     },
   },
-  realpath: { run: () => refuse('realpath') },
-  expanduser: { run: (input) => (str(input).startsWith('~') ? refuse('expanduser') : str(input)) },
-  expandvars: { run: (input) => (str(input).includes('$') ? refuse('expandvars') : str(input)) },
+  realpath: { run: (input, _args, call) => onController('realpath', str(input), call) },
+  expanduser: {
+    run: (input, _args, call) =>
+      str(input).startsWith('~') ? onController('expanduser', str(input), call) : str(input),
+  },
+  expandvars: {
+    run: (input, _args, call) =>
+      str(input).includes('$') ? onController('expandvars', str(input), call) : str(input),
+  },
 }

@@ -59,8 +59,13 @@ const BASIC_SPECIAL = /[[\].^$*\\]/g
 export const REGEX: Filters = {
   regex_replace: {
     params: 'pattern replacement ignorecase multiline count mandatory_count',
-    run: (input, [pattern, to, ignoreCase, multiline, count]) => {
+    run: (input, [pattern, to, ignoreCase, multiline, count, mandatory]) => {
       const how = options(ignoreCase, multiline)
+      const wanted = intOr(mandatory, 0)
+      const most = intOr(count, 0) || Infinity
+      const regex = compileRegex(textOr(pattern, ''), how)
+      const made = wanted === 0 ? 0 : matchAll(regex, str(input), most).length
+      if (made !== wanted) throw typeError(`the pattern matches ${made} times instead of ${wanted}`)
       return replaceAll(str(input), textOr(pattern, ''), textOr(to, ''), how, intOr(count, 0))
     },
   },

@@ -7,7 +7,7 @@ import { tuple } from '../runtime/operators.ts'
 import type { Arg, Filters } from '../runtime/plugin.ts'
 import { unique, ValueSet } from '../runtime/sequence.ts'
 import { characters } from '../runtime/text.ts'
-import { asList, boolOr, intOr } from './arguments.ts'
+import { asList, boolOr, intOr, warnOfOthers } from './arguments.ts'
 import { asDictOrUndefined } from './dictionary.ts'
 
 function distinct(items: Value[]): Value[] {
@@ -119,10 +119,17 @@ export const SETS: Filters = {
     run: (input, [levels, skip]) => flatten(asList(input), intOr(levels, -1), boolOr(skip, true)),
   },
   zip: {
-    params: '*',
+    params: '* **',
     passesUnknown: true,
-    run: (input, args, { rest }) => {
+    run: (input, args, { rest, kwargs }) => {
+      warnOfOthers('zip', kwargs, 'strict')
       const lists = [asList(input), ...others(args, rest)]
+      if (
+        boolOr(kwargs.get('strict'), false) &&
+        new Set(lists.map(({ length }) => length)).size > 1
+      ) {
+        throw typeError('the lists of zip differ in length')
+      }
       return zip(lists, Math.min(...lists.map((list) => list.length)), null)
     },
   },
@@ -131,16 +138,24 @@ export const SETS: Filters = {
     passesUnknown: true,
     run: (input, args, { rest, kwargs }) => {
       const lists = [asList(input), ...others(args, rest)]
+      warnOfOthers('zip_longest', kwargs, 'fillvalue')
       const length = Math.max(...lists.map((list) => list.length))
       return zip(lists, length, kwargs.get('fillvalue') ?? null)
     },
   },
   product: {
-    params: '* repeat',
-    run: (input, [repeat], { rest }) => {
-      const isCount = typeof repeat === 'number'
-      const lists = [asList(input), ...others([isCount ? undefined : repeat], rest)]
-      const times = isCount ? Math.max(0, repeat) : 1
+    params: '* **',
+    run: (input, _args, { rest, kwargs }) => {
+      warnOfOthers('product', kwargs, 'repeat')
+      const count = kwargs.get('repeat') ?? rest.find((each) => typeof each === 'number')
+      const lists = [
+        asList(input),
+        ...others(
+          [],
+          rest.filter((each) => typeof each !== 'number'),
+        ),
+      ]
+      const times = Math.max(0, intOr(count, 1))
       checkListLength(lists.length * times)
       return product(Array.from({ length: times }, () => lists).flat())
     },

@@ -1,4 +1,5 @@
 // Filters on text.
+
 import { boundText, checkTextLength } from '../../../shared/value/budget.ts'
 import { str, typeError } from '../../../shared/value/python.ts'
 import { Tuple, type Value } from '../../../shared/value/value.ts'
@@ -7,7 +8,8 @@ import { formatPercent } from '../runtime/format.ts'
 import { tuple } from '../runtime/operators.ts'
 import type { Arg, Filters } from '../runtime/plugin.ts'
 import { characters } from '../runtime/text.ts'
-import { asMapping, asText, boolOr, intOr, textOr } from './arguments.ts'
+import { asMapping, asText, boolOr, intOr, textOr, warnOfOthers } from './arguments.ts'
+import { reader } from './choose.ts'
 import { wrap } from './wrap.ts'
 
 function indent(text: string, [width, first, blank]: Arg[]): string {
@@ -79,6 +81,11 @@ function times(count: Arg): number {
 
 /** Ansible's comment: a box of comment lines around the text. */
 function comment(text: string, args: Arg[], kwargs: Map<string, Value>): string {
+  warnOfOthers(
+    'comment',
+    kwargs,
+    'decoration newline beginning end prefix prefix_count postfix postfix_count',
+  )
   const style = textOr(args[0], 'plain')
   const row = Object.hasOwn(STYLES, style) ? STYLES[style] : undefined
   if (row === undefined) throw typeError(`no comment style is named '${style}'`)
@@ -155,7 +162,10 @@ export const TEXT: Filters = {
     params: 'sep maxsplit',
     run: (input, [sep, most]) => split(asText(input), sep, intOr(most, -1)),
   },
-  splitlines: { run: (input) => splitLines(asText(input), false) },
+  splitlines: {
+    params: 'keepends',
+    run: (input, [keeps]) => splitLines(asText(input), boolOr(keeps, false)),
+  },
   quote: { run: (input) => shellQuote(input === null ? '' : str(input)) },
   comment: {
     params: 'style **',
@@ -173,7 +183,7 @@ export const TEXT: Filters = {
     params: 'd attribute',
     run: (input, [mark, name], { engine }) => {
       const list = input instanceof Tuple || Array.isArray(input) ? input : [...asListText(input)]
-      const items = name === undefined ? list : list.map((item) => engine.member(item, name))
+      const items = name === undefined ? list : list.map(reader(name, engine))
       return boundText(items.map((item) => str(item)).join(str(mark ?? '')))
     },
   },

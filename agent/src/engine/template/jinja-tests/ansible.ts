@@ -41,7 +41,8 @@ const changed = result((value) => {
 
 function matches(input: Value, [pattern, ignoreCase, multiline]: Arg[], kind: string): boolean {
   const how = { ignoreCase: boolOr(ignoreCase, false), multiline: boolOr(multiline, false) }
-  const regex = compileRegex(textOr(pattern, ''), how)
+  const written = textOr(pattern, '')
+  const regex = compileRegex(kind === 'fullmatch' ? `(?:${written})\\Z` : written, how)
   const [first] = matchAll(regex, str(input), 1)
   return first !== undefined && (kind === 'search' || first.index === 0)
 }
@@ -75,12 +76,12 @@ const superset: Test = {
 
 const path = (name: string): Test => ({
   params: 'other',
-  run: (input, _args, call) => askPath(name, str(input), call),
+  run: (input, [other], call) => askPath(name, str(input), textOr(other, ''), call),
 })
 
-function askPath(name: string, text: string, { engine }: Call): boolean {
+function askPath(name: string, text: string, other: string, { engine }: Call): boolean | Unknown {
   const ask = engine.context.pathTest
-  if (ask !== undefined) return ask(name, text, { file: '', line: 1, column: 1 })
+  if (ask !== undefined) return ask(name, text, other)
   throw new ClusterError('TEMPLATE_REFUSED', `the test '${name}' cannot look at files here`, {
     hint: 'use the stat module and test its result',
   })
@@ -91,6 +92,11 @@ function truthy(value: Value, [convert]: Arg[]): boolean {
   const known =
     typeof value === 'string' && /^(?:y|yes|on|1|true|t|n|no|off|0|false|f)$/i.test(value)
   return known ? /^(?:y|yes|on|1|true|t)$/i.test(value) : truth(value)
+}
+
+function hasScheme(address: Value, schemes: Arg): boolean {
+  if (schemes === undefined || schemes === null) return true
+  return isIn(str(address).split(':')[0]?.toLowerCase() ?? '', schemes)
 }
 
 const defined: Test = {
@@ -138,8 +144,15 @@ export const ANSIBLE_TESTS: Tests = {
   truthy: { params: 'convert_bool', run: truthy },
   falsy: { params: 'convert_bool', run: (value, args) => !truthy(value, args) },
   vault_encrypted: { run: () => false },
-  uri: { params: 'schemes', run: (value) => /^[a-z][\w+.-]*:\S*$/i.test(str(value)) },
-  url: { params: 'schemes', run: (value) => /^[a-z][\w+.-]*:\/\/[^/\s]+/i.test(str(value)) },
+  uri: {
+    params: 'schemes',
+    run: (value, [schemes]) => /^[a-z][\w+.-]*:\S*$/i.test(str(value)) && hasScheme(value, schemes),
+  },
+  url: {
+    params: 'schemes',
+    run: (value, [schemes]) =>
+      /^(?:[a-z][\w+.-]*:\/\/[^/\s]+|file:)/i.test(str(value)) && hasScheme(value, schemes),
+  },
   urn: { run: (value) => /^urn:[\w-]+:\S+$/i.test(str(value)) },
   abs: { run: (value) => str(value).startsWith('/') },
   is_abs: { run: (value) => str(value).startsWith('/') },

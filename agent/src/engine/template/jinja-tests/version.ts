@@ -1,4 +1,5 @@
 // Versions compared as Ansible's version test does: loosely unless told otherwise.
+import { compareVersions as comparePep440 } from '../../../shared/value/pep440.ts'
 import { typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
 import { boolOr } from '../filters/arguments.ts'
@@ -37,7 +38,7 @@ export function compareVersions(
   if (a === '' || b === '') throw typeError('a version to compare is empty')
   const how = type === '' ? (strict !== null && boolOr(strict, false) ? 'strict' : 'loose') : type
   if (how === 'semver' || how === 'semantic') return check(compareSemantic(a, b))
-  if (how === 'pep440') return check(compareLoose(a.replace(/^v/i, ''), b.replace(/^v/i, '')))
+  if (how === 'pep440') return check(comparePep440(a, b))
   if (how !== 'strict' && how !== 'loose') throw typeError(`unknown version type '${how}'`)
   return check(how === 'strict' ? compareStrict(a, b) : compareLoose(a, b))
 }

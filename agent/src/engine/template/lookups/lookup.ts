@@ -1,7 +1,9 @@
 // lookup(), query() and q() with the plugins that are pure. Not here: plugins that read files, the
 // environment or programs, which are the caller's (TemplateContext.lookup).
+
 import { ClusterError } from '../../../shared/errors.ts'
 import { boundText, checkListLength } from '../../../shared/value/budget.ts'
+import { definedPart } from '../../../shared/value/missing.ts'
 import {
   asDict,
   str,
@@ -10,8 +12,9 @@ import {
   undefinedError,
 } from '../../../shared/value/python.ts'
 import { Undefined, type Value } from '../../../shared/value/value.ts'
+import { warn } from '../../../shared/warnings.ts'
 import type { Runtime } from '../compile/runtime.ts'
-import { asList, boolOr } from '../filters/arguments.ts'
+import { asList, boolOr, warnOfOthers } from '../filters/arguments.ts'
 import { product, subelements } from '../filters/sets.ts'
 import { tuple } from '../runtime/operators.ts'
 import { compileRegex, matchAll } from '../runtime/regex.ts'
@@ -106,7 +109,7 @@ const PLUGINS: Readonly<Record<string, Plugin>> = {
   nested,
   cartesian: nested,
   subelements: subelementPairs,
-  sequence: (terms) => sequence(terms),
+  sequence,
   varnames,
   random_choice: (terms, _kwargs, runtime) => {
     const { random } = runtime.context
@@ -116,6 +119,11 @@ const PLUGINS: Readonly<Record<string, Plugin>> = {
     const chosen = terms[Math.floor(random() * terms.length)]
     return chosen === undefined ? [] : [chosen]
   },
+}
+
+const OPTIONS: Readonly<Record<string, string>> = {
+  vars: 'default',
+  sequence: 'start end count stride format',
 }
 
 /** Names of the lookups that need nothing from outside. */
@@ -131,7 +139,7 @@ export function shortLookup(name: string): string {
 /** Runs a lookup by name; the result is a list, or for `lookup` its items joined by commas. */
 export function runLookup(
   runtime: Runtime,
-  [named, ...terms]: Value[],
+  [named, ...written]: Value[],
   given: Map<string, Value>,
   isQuery: boolean,
 ): Value {
@@ -142,6 +150,10 @@ export function runLookup(
   kwargs.delete('wantlist')
   const errors = kwargs.get('errors') ?? 'strict'
   kwargs.delete('errors')
+  const terms = name === 'first_found' ? (definedPart(written) as Value[]) : written
+  for (const [option, value] of name === 'first_found' ? kwargs : []) {
+    kwargs.set(option, definedPart(value) ?? null)
+  }
   if (name !== 'vars')
     for (const term of terms) if (term instanceof Undefined) throw undefinedError(term)
   try {
@@ -154,16 +166,21 @@ export function runLookup(
     const unknown = isBenign ? deepUnknown(terms) : undefined
     if (unknown !== undefined) return unknown
     if (errors === 'strict' || !isBenign) throw error
+    if (errors === 'warn') warn(`the lookup ${name} failed: ${error.message}`, runtime.position())
     return wantsList ? [] : null
   }
 }
 
 function find(runtime: Runtime, name: string, terms: Value[], kwargs: Map<string, Value>): Value {
   const plugin = Object.hasOwn(PLUGINS, name) ? PLUGINS[name] : undefined
-  if (plugin !== undefined) return plugin(terms, kwargs, runtime)
+  if (plugin !== undefined) {
+    warnOfOthers(`the lookup ${name}`, kwargs, OPTIONS[name] ?? '')
+    return plugin(terms, kwargs, runtime)
+  }
   const { lookup } = runtime.context
   if (lookup !== undefined) {
-    return lookup(name, terms, kwargs, runtime.position(), runtime.names())
+    const inputs = { names: runtime.names(), literals: runtime.literals() }
+    return lookup(name, terms, kwargs, runtime.position(), inputs)
   }
   throw new ClusterError('TEMPLATE_REFUSED', `the lookup '${name}' cannot be used here`)
 }

@@ -4,13 +4,18 @@ import { ClusterError } from '../../../shared/errors.ts'
 import { RANGE_LIMIT } from '../../../shared/value/budget.ts'
 import { str, typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
+import { warn } from '../../../shared/warnings.ts'
 import { formatPercent } from '../runtime/format.ts'
+
+const NAMES = ['start', 'end', 'count', 'stride', 'format']
 
 const SHORT = /^(?:(0x[\da-f]+|\d+)-)?(0x[\da-f]+|\d+)(?:\/(-?\d+))?(?::(.+))?$/i
 
-/** As in Ansible a term says all there is to say: options of the call mean nothing. */
-export function sequence(terms: Value[]): Value[] {
-  return terms.flatMap((term) => numbers(readTerm(str(term))))
+/** A term overrides the keyword arguments; without a term these stand alone. */
+export function sequence(terms: Value[], kwargs: ReadonlyMap<string, Value>): Value[] {
+  const given = [...kwargs].map(([name, value]) => [name, str(value)] as const)
+  if (terms.length === 0 && given.length > 0) return numbers(new Map(given))
+  return terms.flatMap((term) => numbers(new Map([...given, ...readTerm(str(term))])))
 }
 
 function readTerm(text: string): Map<string, string> {
@@ -23,11 +28,12 @@ function readTerm(text: string): Map<string, string> {
     }
     return options
   }
-  for (const word of text.split(/\s+/)) {
+  for (const word of text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []) {
     const [key = '', item] = word.split(/=(.*)/s)
     if (item === undefined)
       throw typeError(`unknown error parsing with_sequence arguments: '${text}'`)
-    options.set(key, item)
+    if (!NAMES.includes(key)) warn(`the lookup sequence ignores its argument '${key}'`)
+    options.set(key, item.replace(/^(["'])(.*)\1$/s, '$2'))
   }
   return options
 }

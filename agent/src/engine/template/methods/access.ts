@@ -1,7 +1,8 @@
 // How templates reach into values: `a.b` and `a['b']`. Only dict keys, list indexes and the methods
 // in the whitelist can be reached; no property of a JavaScript object ever is.
+
 import { ClusterError, type Position } from '../../../shared/errors.ts'
-import { Missing } from '../../../shared/value/missing.ts'
+import { Missing, Needy } from '../../../shared/value/missing.ts'
 import { dictGet, repr, str, typeName } from '../../../shared/value/python.ts'
 import {
   Callable,
@@ -12,6 +13,7 @@ import {
   Unknown,
   type Value,
 } from '../../../shared/value/value.ts'
+import { writtenText } from '../../../shared/value/written-text.ts'
 import { CallableObject, TemplateObject } from '../runtime/objects.ts'
 import { Group } from '../runtime/operators.ts'
 import { indexOf } from '../runtime/slice.ts'
@@ -51,11 +53,17 @@ function lazyMethods(target: LazyDict): Methods {
 
 /** The method that `target.name(...)` calls; undefined when there is none. */
 export function methodOf(target: Value, name: string): Method | undefined {
-  return methodsOf(target).get(name)
+  const own = methodsOf(target).get(name)
+  const written = own === undefined ? writtenText(target) : undefined
+  const ofText = written === undefined ? undefined : textMethods.get(name)
+  // A key such as `title` or `split` stays a key.
+  if (ofText === undefined || member(target, name) !== undefined) return own
+  return (_self, args, kwargs) => ofText(written as never, args, kwargs)
 }
 
 /** `target.name`: a method first, then a key, as Jinja looks. Undefined when neither is there. */
 export function attribute(target: Value, name: string, at: () => Position): Value {
+  if (target instanceof Needy && target.members) return attribute(target.members(), name, at)
   if (target instanceof Undefined || target instanceof Unknown) return target
   const method = methodOf(target, name)
   if (method !== undefined) {
@@ -67,6 +75,7 @@ export function attribute(target: Value, name: string, at: () => Position): Valu
 
 /** `target[key]`: a key or an index first, then a method. Undefined when neither is there. */
 export function subscript(target: Value, key: Value, at: () => Position): Value {
+  if (target instanceof Needy && target.members) return subscript(target.members(), key, at)
   if (target instanceof Undefined || target instanceof Unknown) return target
   if (key instanceof Undefined || key instanceof Unknown) return key
   const found = member(target, key)

@@ -2,7 +2,7 @@
 // engine itself opens none.
 import type { Position } from '../../../shared/errors.ts'
 import type { Zone } from '../../../shared/sys/clock.ts'
-import type { Value } from '../../../shared/value/value.ts'
+import type { Unknown, Value } from '../../../shared/value/value.ts'
 
 export interface Scope {
   /** The value of a name, already rendered; an Undefined when there is none. */
@@ -15,20 +15,22 @@ export interface TemplateContext {
   readonly scope: Scope
   /**
    * Lookups that need the outside: env, file, template, password, pipe, first_found, fileglob,
-   * lines, url. Gives a list, as Ansible's plugins do, or one value. `names` are those that the
-   * call takes from the scope, or from the template's own statements.
+   * lines, url. Gives a list, as Ansible's plugins do, or one value. `inputs` are the names that
+   * the call takes from the scope or from the template's own statements, and the texts written in it.
    */
   readonly lookup?: (
     name: string,
     args: Value[],
     kwargs: Map<string, Value>,
     at: Position,
-    names?: readonly string[],
+    inputs?: { readonly names: readonly string[]; readonly literals: readonly string[] },
   ) => Value
   /** The text of a template that include, import or extends names. */
   readonly readTemplate?: (name: string, at: Position) => { text: string; file: string }
   /** Asks the machine that templates run on about a path, for tests such as `is file`. */
-  readonly pathTest?: (test: string, path: string, at: Position) => boolean
+  readonly pathTest?: (test: string, path: string, other?: string) => boolean | Unknown
+  /** The same for the filters realpath, expanduser and expandvars, and `abspath` for relpath. */
+  readonly pathFilter?: (filter: string, path: string) => string
   /** The wall clock in milliseconds since 1970, for `now()` and `strftime`. */
   readonly now?: () => number
   /** The local zone at an instant; Greenwich's where it is not given. */

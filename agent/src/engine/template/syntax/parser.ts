@@ -18,7 +18,7 @@ const STATEMENTS: Readonly<Record<string, Statement>> = {
   include: (parser, tag) => parser.parseIncluded(tag),
   set: (parser, tag) => parser.parseAssignment(tag),
   macro: (parser) => parser.parseMacro(),
-  call: (parser) => parser.parseCall(),
+  call: (parser, tag) => parser.parseCallBlock(tag),
   import: (parser) => parser.parseImport(),
   from: (parser) => parser.parseFrom(),
   filter: (parser, tag) => parser.parseFilterBlock(tag),
@@ -159,6 +159,16 @@ export class JinjaParser extends nunjucksParser.Parser {
     }
     const captured = this.capture(tag, 'endset')
     return make('Assign', tag, target, null, captured)
+  }
+
+  /** nunjucks takes whatever follows `call` for a call of a macro. */
+  parseCallBlock(tag: Token): Node {
+    try {
+      return this.parseCall()
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error
+      throw mistake("'call' needs the call of a macro", tag, 'write {% call name(arguments) %}')
+    }
   }
 
   parseFilterBlock(tag: Token): Node {

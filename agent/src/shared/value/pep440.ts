@@ -1,4 +1,4 @@
-// Versions of Python packages and what is wished of them, by PEP 440. Not here: pip (pip.ts).
+// Versions of Python packages and what is wished of them, by PEP 440.
 
 interface Version {
   readonly epoch: number

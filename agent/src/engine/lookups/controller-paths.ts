@@ -1,0 +1,60 @@
+// The filters and tests that look at paths of the controller. Runs started by a person have them;
+// roles that cluster members apply do not, as every member would get another answer.
+import { basename, dirname, join, resolve } from 'node:path'
+import { accountHome, environment, homeFolder } from '../../shared/sys/env.ts'
+import { fileIdentity, fileKind, isLink, realPath } from '../../shared/sys/files.ts'
+import type { Unknown } from '../../shared/value/value.ts'
+import type { PlannedFiles } from '../playbook/files/check-mode-files.ts'
+import type { TemplateContext } from '../template/runtime/context.ts'
+
+function isMount(path: string): boolean {
+  if (fileKind(path) === undefined || isLink(path)) return false
+  const [own, above] = [fileIdentity(path), fileIdentity(dirname(realPath(path)))]
+  return own?.device !== above?.device || own?.inode === above?.inode
+}
+
+function isSameFile(path: string, other: string): boolean {
+  const [one, two] = [fileIdentity(path), fileIdentity(other)]
+  return one !== undefined && one.device === two?.device && one.inode === two.inode
+}
+
+const TESTS: Readonly<Record<string, (path: string, other: string) => boolean>> = {
+  file: (path) => fileKind(path) === 'file',
+  directory: (path) => fileKind(path) === 'folder',
+  exists: (path) => fileKind(path) !== undefined,
+  link: isLink,
+  link_exists: (path) => isLink(path) || fileKind(path) !== undefined,
+  mount: isMount,
+  same_file: isSameFile,
+}
+
+/** As Python's realpath: the part of the path that does not exist stays as it is. */
+function resolveLinks(path: string): string {
+  if (fileKind(path) !== undefined) return realPath(path)
+  return dirname(path) === path ? path : join(resolveLinks(dirname(path)), basename(path))
+}
+
+const FILTERS: Readonly<Record<string, (path: string) => string>> = {
+  realpath: (path) => resolveLinks(resolve(path)),
+  abspath: (path) => resolve(path),
+  expanduser: (path) =>
+    path.replace(/^~([^/]*)/, (written, user: string) =>
+      user === '' ? homeFolder() : (accountHome(user) ?? written),
+    ),
+  expandvars: (path) =>
+    path.replaceAll(
+      /\$(?:(\w+)|\{([^}]*)\})/g,
+      (written, plain?: string, braced?: string) => environment(plain ?? braced ?? '') ?? written,
+    ),
+}
+
+/** `planned` is set in check mode, where a path that the run would change is unknown. */
+export function controllerPaths(
+  planned: PlannedFiles | undefined,
+): Pick<TemplateContext, 'pathTest' | 'pathFilter'> {
+  return {
+    pathTest: (test, path, other = ''): boolean | Unknown =>
+      planned?.hope([resolve(path)]) ?? TESTS[test]?.(path, other) ?? false,
+    pathFilter: (filter, path) => FILTERS[filter]?.(path) ?? path,
+  }
+}

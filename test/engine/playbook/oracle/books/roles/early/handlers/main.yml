@@ -1,0 +1,4 @@
+- name: early steps
+  include_tasks: steps.yml
+- name: "{{ never_defined }}"
+  fail: {}

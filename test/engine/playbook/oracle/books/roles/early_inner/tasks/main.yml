@@ -1,0 +1,1 @@
+- debug: { msg: "{{ early_word }}" }
