@@ -5,7 +5,12 @@ BENCH_SUITE := $(filter membership slurm,$(SUITE))
 
 .PHONY: bench
 
-# bench: time playbooks beside peers, or SUITE=membership or slurm beside theirs; ROUNDS=5 ROWS='a b' WRITE=1
+# bench: time playbooks and transfers beside peers, or SUITE=transfer, membership or slurm; ROUNDS=5 ROWS='a b' WRITE=1
 bench: setup build
+ifneq ($(SUITE),transfer)
 	@$(RUNTIME) test/bench/$(if $(BENCH_SUITE),$(BENCH_SUITE)/bench.ts,bench.ts) $(ROUNDS) \
 	  "$(ROWS)" $(if $(BENCH_SUITE),,"$(PEERS)") $(if $(WRITE),--write)
+endif
+ifeq ($(filter-out transfer,$(SUITE))$(ROWS),)
+	@$(RUNTIME) test/bench/transfer.ts $(ROUNDS) $(if $(WRITE),--write)
+endif

@@ -2,10 +2,9 @@
 // state as the gate. Not here: anything that passes or fails on a clock; people read the table.
 import { join } from 'node:path'
 import { ClusterError } from '../../agent/src/shared/errors.ts'
-import { $ } from '../../lab/command.ts'
 import { say } from '../../lab/say.ts'
-import { ROOT } from '../../lab/site.ts'
 import { type Started, startNodes } from '../lab/nodes.ts'
+import { measure } from './measure.ts'
 import { type Job, LOGINS, OURS, ownCommand, type Peer, preparePeers, versions } from './peers.ts'
 import { type Cost, type Figures, keepFigures, machine, summarize, tell } from './report.ts'
 import { GROUNDS, ROWS, type Row } from './rows.ts'
@@ -143,17 +142,6 @@ async function measureStart(rounds: number): Promise<Costs> {
     for (const [name, argv] of programs) costs.get(name)?.push(await measure(argv, {}))
   }
   return costs
-}
-
-async function measure(
-  argv: readonly string[],
-  env: Readonly<Record<string, string>>,
-): Promise<Cost> {
-  const script = join(ROOT, 'test/bench/measure.py')
-  const { stdout } = await $({
-    env: { ...process.env, ...env },
-  })`/usr/bin/python3 ${script} ${argv}`
-  return JSON.parse(stdout) as Cost
 }
 
 await main()
