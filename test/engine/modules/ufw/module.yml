@@ -16,3 +16,11 @@
   params: { rule: allow, port: x }
   state: { asks: [*program, { match: user.rules, stdout: "" }, { match: dry-run, rc: 1, stderr: "ERROR: Bad port\n" }] }
   expect: { status: failed, message: "ERROR: Bad port" }
+- name: deletes no rule that is not there
+  params: { rule: allow, port: 22, proto: tcp, delete: true }
+  state: { asks: [*program, { match: user.rules, stdout: "" }, *tried] }
+  expect: { status: ok }
+- name: deletes a rule whatever its comment
+  params: { rule: allow, port: 22, proto: tcp, delete: true }
+  state: { asks: [*program, { match: user.rules, stdout: "### tuple ### allow tcp 22 0.0.0.0/0 any 0.0.0.0/0 in comment=78\n" }, *tried] }
+  expect: { status: changed, changes: [ufw delete allow from any to any port 22 proto tcp] }

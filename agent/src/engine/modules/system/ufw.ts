@@ -175,14 +175,16 @@ async function planRule(params: Params, host: Host): Promise<Change[] | string> 
   const words = [...route, ...verb, ...rule]
   const planned = host.planned(`ufw ${key}`)
   if (planned !== undefined) return planned === wanted ? [] : [call(words, key, wanted)]
-  const tried = await host.ask(`LC_ALL=C ${quoteWords(['ufw', '--dry-run', ...words])}`)
+  // A dry run of `delete` says the same whether or not the rule is there; one that adds it does not.
+  const tried = await host.ask(`LC_ALL=C ${quoteWords(['ufw', '--dry-run', ...route, ...rule])}`)
   // In check mode ufw itself may be still to come.
   if (tried.rc === 127 && host.isOverlay) return params.delete ? [] : [call(words, key, wanted)]
   if (tried.rc !== 0) return tried.stderr.toString('utf8').trim()
-  const isChange = params.delete
-    ? /^Rules? (?:updated|deleted)/m.test(tried.stdout.toString('utf8'))
-    : tuplesIn(tried.stdout).some((tuple) => !before.has(tuple))
-  return isChange ? [call(words, key, wanted)] : []
+  const identity = (tuple: string): string =>
+    params.delete ? tuple.replace(/ comment=.*/, '') : tuple
+  const known = new Set([...before].map(identity))
+  const isThere = tuplesIn(tried.stdout).every((tuple) => known.has(identity(tuple)))
+  return isThere === params.delete ? [call(words, key, wanted)] : []
 }
 
 function tuplesIn(output: Buffer): string[] {
