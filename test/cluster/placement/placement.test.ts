@@ -191,8 +191,8 @@ test('the summary counts members that are up and that the playbook is for', () =
 
 test('the summary names a member that has another version of the package', () => {
   const members = [
-    member('1', 'head', web({ ...READY, ...lead(5) }), { isSelf: true, agentDigest: 'aa' }),
-    member('2', 'newer', {}, { agentDigest: 'bb' }),
+    member('2', 'head', web({ ...READY, ...lead(5) }), { isSelf: true, agentDigest: 'aa' }),
+    member('3', 'newer', {}, { agentDigest: 'bb' }),
   ]
   assert.deepEqual(summarize(WEB, placed(members)).pending, [
     { node: 'newer', reason: 'has another version of Cluster-OS' },
