@@ -205,7 +205,7 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     failureTests,
     [
       [
-        ['docs/failure-modes.md', '| what | tried by |\n|---|---|\n| a | lab/a, lab/b |\n'],
+        ['docs/failure-modes.md', '| failure | tests |\n|---|---|\n| a | lab/a, lab/b |\n'],
         ['test/lab/a.test.ts', ''],
       ],
       [['docs/failure-modes.md', '| a disk is full | nothing |  |\n']],

@@ -64,8 +64,9 @@ test('a site role called slurm or users keeps its name, its floor and its bundle
   }
 })
 
+const uids = (text: string) => parse(text).users?.map(({ uid }) => uid)
+
 test("a user's uid follows from the name alone, unless it is written", () => {
-  const uids = (text: string) => parse(text).users?.map(({ uid }) => uid)
   const [alice] = uids('users: {alice: {}}') ?? []
   assert.ok(alice !== undefined && alice >= 20_000 && alice < 60_000)
   assert.deepEqual(uids('users: {bob: {uid: 1500}, alice: }'), [1500, alice])

@@ -26,7 +26,7 @@ interface Node {
 
 class World {
   readonly clock = handClock()
-  readonly nodes = ['a', 'b', 'c'].map((name) => this.#node(name as NodeId)) as [Node, Node, Node]
+  readonly nodes = ['a', 'b', 'c'].map((name) => this.#node(name)) as [Node, Node, Node]
   readonly starts: string[] = []
   readonly moves: string[] = []
   mostAtOnce = 0
@@ -80,7 +80,7 @@ class World {
       )
     const leadership = new Leadership({
       clock,
-      now: clock.now,
+      now: () => clock.now(),
       self: id,
       log: () => undefined,
       lease,

@@ -28,6 +28,8 @@ let down: Node[]
 let revoked: Node[]
 let term: number
 
+const present = (): NodeId[] => nodes.filter((node) => !down.includes(node)).map(({ id }) => id)
+
 async function makeNode(place: number): Promise<Node> {
   const { gate, member } = await room.gate(place, { judge: () => undefined })
   const folder = join(top, String(place))
@@ -37,7 +39,6 @@ async function makeNode(place: number): Promise<Node> {
     () => standby,
     () => undefined,
   )
-  const present = (): NodeId[] => nodes.filter((node) => !down.includes(node)).map(({ id }) => id)
   const replication = new Replication({
     clock: systemClock,
     self: member.id,

@@ -17,7 +17,7 @@ import { suite } from '../../harness.ts'
 
 const test = suite('cluster/placement/placement')
 
-const idOf = (digit: string): NodeId => `ed25519:${digit.repeat(64)}` as NodeId
+const idOf = (digit: string): NodeId => `ed25519:${digit.repeat(64)}`
 
 const member = (
   digit: string,
