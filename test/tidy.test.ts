@@ -184,18 +184,15 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     attackCases,
     [
       [
-        [
-          'docs/development/threat-model.md',
-          `${attacks(80)}- test/a.test.ts: of whom no test speaks\n`,
-        ],
+        ['test/attacks.md', `${attacks(80)}- test/a.test.ts: of whom no test speaks\n`],
         ['test/a.test.ts', attacks(80)],
       ],
       [
-        ['docs/development/threat-model.md', attacks(79)],
+        ['test/attacks.md', attacks(79)],
         ['test/a.test.ts', attacks(80)],
       ],
       [
-        ['docs/development/threat-model.md', attacks(80) + attacks(1)],
+        ['test/attacks.md', attacks(80) + attacks(1)],
         ['test/a.test.ts', attacks(80)],
       ],
     ],

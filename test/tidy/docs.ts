@@ -110,7 +110,7 @@ export function labCosts(files: readonly SourceFile[]): Finding[] {
   return findings
 }
 
-const ATTACKS_PAGE = 'docs/development/threat-model.md'
+const ATTACKS_PAGE = 'test/attacks.md'
 const ATTACKS_LEAST = 80
 
 /** Every attack names a test by its words, each once, and there are at least 80. */
