@@ -104,7 +104,7 @@ test('a role goes to the node that a person names, where it is coordinated', asy
   const move = `role voters move ${there.id}`
   const { message } = await failed(`${move} --socket ${there.agent.socket}`)
   assert.match(message, /handed over on the node that coordinates it/)
-  assert.match(await asked(move, here), /^voters goes to ed25519:/)
+  assert.match(await asked(move, here), /^voters moves to ed25519:/)
   await untilRoles((view) => coordinatorOf(view) === there.id)
   assert.match((await failed(`${move} --socket ${there.agent.socket}`)).message, /already/)
 })
@@ -118,7 +118,7 @@ test('where the only voter is gone an operator names another, which is elected',
   assert.match(await asked('status'), /nobody can be elected: .* cluster-os voters reset --to NODE/)
   const said = await asked(`voters reset --to ${left.id} ${WITH}`)
   const [, file = ''] = /^written: (.*)$/m.exec(said) ?? []
-  assert.match(await asked(`statement add ${file}`), /: taken$/m)
+  assert.match(await asked(`statement add ${file}`), /: accepted$/m)
   await untilRoles((view) => view.areEnough && coordinatorOf(view) === left.id)
   assert.match(await asked('voters'), new RegExp(`${left.id.slice(0, 20)}  here`))
 })

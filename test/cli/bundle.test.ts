@@ -66,9 +66,9 @@ const REFUSED: [words: string, said: RegExp, ...answers: string[]][] = [
   ['bundle', /bundle cannot do nothing/],
   ['bundle biuld x', /bundle cannot biuld/],
   ['bundle build', /needs the folder of a role/],
-  ['bundle build HOME/none', /none is no folder/],
+  ['bundle build HOME/none', /none is not a folder/],
   ['bundle build HOME', /there is no .*role.yml/],
-  [`bundle build ${MOTD} -o HOME/pw`, /pw is there already/],
+  [`bundle build ${MOTD} -o HOME/pw`, /pw already exists/],
   [`bundle build ${MOTD} --json`, /build has no --json/],
   ['bundle sign', /needs a file/],
   [`bundle sign HOME/none ${WITH}`, /cannot read .*none/],
@@ -119,7 +119,7 @@ test('a signed role is pushed to this member, which lists it with its signer', a
   writeFileSync(at('agent.yml'), lines.join(''))
   try {
     const pushed = await call('bundle push HOME/motd.bundle --settings HOME/agent.yml')
-    assert.deepEqual([pushed.exitCode, pushed.stdout, pushed.stderr], [0, 'kept by here\n', ''])
+    assert.deepEqual([pushed.exitCode, pushed.stdout, pushed.stderr], [0, 'stored on here\n', ''])
   } finally {
     await agent.close()
     await room.close()

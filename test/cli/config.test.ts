@@ -41,7 +41,7 @@ test('what is applied is shown, in force, in the history, and different from wha
   )
   await untilInForce(1)
   assert.equal(await config('show'), 'vars: {zone: north}\n')
-  assert.match(await config(`apply HOME/one.yml ${WITH}`), /in force already, as version 1/)
+  assert.match(await config(`apply HOME/one.yml ${WITH}`), /already active, as version 1/)
   write('two.yml', 'vars: {zone: south}\n')
   assert.match(await config('diff HOME/two.yml'), /^-vars: \{zone: north\}\n\+vars: \{zone: south/m)
   await config(`apply HOME/two.yml ${WITH}`)
@@ -69,7 +69,7 @@ test('what is applied while the disk takes nothing is in force, and said to be g
 test('on a member a node is revoked at once, and no file has to be carried anywhere', async () => {
   const id = `ed25519:${createHash('sha256').update('a node').digest('hex')}`
   const said = await done(`revoke ${id} ${WITH} --socket ${agent.socket}`)
-  assert.match(said, /^it is in force, and on its way to all members$/m)
+  assert.match(said, /^accepted; propagating to all members$/m)
   const file = /^written: (.*)$/m.exec(said)?.[1] ?? ''
   assert.match(await done(`statement add ${file} --socket ${agent.socket}`), /: known$/m)
 })
@@ -79,11 +79,11 @@ test('a document that is signed where no agent is needs no key on a member', asy
   const none = `--socket ${home}/none`
   assert.match(
     (await failed(`config apply HOME/one.yml ${WITH} ${none}`)).message,
-    /no agent here tells which version/,
+    /cannot read the active configuration version/,
   )
   await done(`config apply HOME/one.yml --replaces 4 ${WITH} ${none}`)
   const file = lab('config', '5.yml')
-  assert.match((await failed(`config apply ${file} ${none}`)).message, /no agent here takes it/)
+  assert.match((await failed(`config apply ${file} ${none}`)).message, /no local agent is running/)
   await config(`apply ${file}`)
   const { documents } = await untilInForce(5)
   assert.equal(documents.at(-1)?.text, 'vars: {zone: north}\n')
@@ -135,7 +135,7 @@ test('a role whose bundle no member has is not begun, and none is stopped for it
   write('two.yml', withRole('nobody has this'))
   write('three.yml', withRole('vars: {zone: north}\n'))
   const { message, hint } = await failed(`config apply HOME/two.yml --socket ${agent.socket}`)
-  assert.match(message, /no member that was asked has the bundle of web/)
+  assert.match(message, /none of the members asked has the bundle of web/)
   assert.match(hint ?? '', /bundle push/)
   await config(`apply HOME/one.yml ${WITH}`)
   await untilInForce(1)

@@ -155,7 +155,7 @@ test('revoke takes a beginning of an id for one only from eight digits on', asyn
 
 test('revoke without an agent says that a name needs one', async () => {
   const { error } = await call(`revoke node-a --socket ${at('none')} ${WITH}`)
-  assert.match(String(error), /no agent here knows names/)
+  assert.match(String(error), /no local agent is running to look up names/)
 })
 
 test('members are an inventory, asked of the agent that the environment names', async () => {
@@ -171,7 +171,7 @@ test('members are an inventory, asked of the agent that the environment names', 
 test('status warns as long as the root key lies on the member', async () => {
   await withAgent(async (socket) => {
     assert.ok(existsSync(at('pw')))
-    const warning = /warning +the root key lies on this member, at .*pw/
+    const warning = /warning +the root key is on this member, at .*pw/
     assert.match(await done(`status --socket ${socket}`), warning)
     rmSync(at('pw'))
     assert.doesNotMatch(await done(`status --socket ${socket}`), warning)
@@ -180,8 +180,8 @@ test('status warns as long as the root key lies on the member', async () => {
 
 test('status tells who coordinates each role, and in which term', async () => {
   const said = await withAgent((socket) => done(`status --socket ${socket}`))
-  assert.match(said, /^role +mesh: node-b, term 3\nrole +slurm: nobody$/m)
-  assert.match(said, /^role +web: c \(gone\), term 1$/m)
+  assert.match(said, /^role +mesh: coordinator node-b, term 3\nrole +slurm: no coordinator$/m)
+  assert.match(said, /^role +web: coordinator c \(gone\), term 1$/m)
 })
 
 test('member tells where its machine is in the overlay', async () => {
@@ -243,7 +243,7 @@ const askDoctor = (found: Diagnosis[]) =>
 test('doctor ends well where a healthy node may have all that it tells', async () => {
   const note = { ...FOUND, isNote: true }
   const { stdout, exitCode } = await askDoctor([note])
-  assert.match(stdout, /^nothing is wrong .*\nby the way: the agent was asked\n {2}nothing\n$/)
+  assert.match(stdout, /^no problems found\nnote: the agent was asked\n {2}nothing\n$/)
   assert.equal(exitCode, 0)
   assert.equal((await askDoctor([note, FOUND])).exitCode, 1)
 })
@@ -255,7 +255,7 @@ test('doctor tells of settings that a running agent has refused', async () => {
     (socket) => call(`doctor --socket ${socket} --settings ${settings}`),
     [],
   )
-  assert.match(told.stdout, /^\/.*agent\.yml:1:1: .*rolez\n {2}to mend it: did you mean roles/)
+  assert.match(told.stdout, /^\/.*agent\.yml:1:1: .*rolez\n {2}fix: did you mean roles/)
   assert.equal(told.exitCode, 1)
 })
 
@@ -272,10 +272,7 @@ test('doctor tells what is wrong with a seed by which no agent starts', async ()
   writeFileSync(at('seed.yml'), 'version: 1\n', { mode: 0o600 })
   writeFileSync(settings, `identity: ${at('identity')}\nseed: ${at('seed.yml')}\n`)
   const { stdout } = await call(`doctor --settings ${settings} --socket ${at('none')}`)
-  assert.match(
-    stdout,
-    /^\/.*\/seed\.yml:1:1: the seed has no cluster\n {2}to mend it: make a new one/,
-  )
+  assert.match(stdout, /^\/.*\/seed\.yml:1:1: the seed has no cluster\n {2}fix: make a new one/)
 })
 
 test('more statements than one request holds are handed over one request after another', async () => {

@@ -58,10 +58,10 @@ test('init makes a folder for its owner alone, with keys that the password opens
 test('init asks for the password twice, tells the id, and shows no secret', async () => {
   const called = await call('cluster init --name two --expires 12h', PASSWORD, PASSWORD)
   assert.equal(called.error, undefined)
-  assert.deepEqual(called.asked, ['New password of the keys of two: ', 'The same once more: '])
+  assert.deepEqual(called.asked, ['New password of the keys of two: ', 'Confirm password: '])
   const cluster = readCluster(at('.cluster-os/two/cluster.yml'))
   assert.ok(called.stdout.includes(nodeIdOf(cluster.clusterId)))
-  assert.match(called.stdout, /good until \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC/)
+  assert.match(called.stdout, /valid until \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC/)
   assert.ok(!called.stdout.includes(Buffer.from(cluster.discoverySecret).toString('base64')))
   assert.ok(!called.stdout.includes(PASSWORD))
 })
@@ -70,7 +70,7 @@ test('init --here makes this machine the first member, and keeps the root key el
   mkdirSync(at('stick'))
   const words = `cluster init --here --name two --root-key HOME/stick/root.key --identity HOME/id`
   const said = await done(`${words} ${WITH}`)
-  assert.match(said, /To bring in a second machine:\n {2}cluster-os seed create --cluster two -o/)
+  assert.match(said, /To add a second node:\n {2}cluster-os seed create --cluster two -o/)
   assert.ok(existsSync(at('stick/root.key')))
   assert.ok(!existsSync(at('.cluster-os/two/root.key')))
   const store = new Store(at('id'))

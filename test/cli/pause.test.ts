@@ -42,7 +42,7 @@ test('a role is paused for a time, and goes on when it is told to', async () => 
 test('what cannot be paused is refused before a password is asked for', async () => {
   for (const [words, said] of [
     ['pause mesh', /needs a role and a time/],
-    ['pause mesh --for ever', /ever is no time/],
+    ['pause mesh --for ever', /ever is not a duration/],
     ['pause mehs --for 2h', /no role mehs/],
     ['unpause', /needs a role/],
   ] as const) {

@@ -240,7 +240,7 @@ test('logs show the latest round of a role, and run show any', async () => {
 
 test('logs of a role that never was are refused, and one that has done nothing is told', async () => {
   assert.match(String((await callWith('logs mtd')).error), /runs no role mtd/)
-  assert.match((await callWith('logs idle')).stderr, /had anything to do yet/)
+  assert.match((await callWith('logs idle')).stderr, /No runs yet/)
 })
 
 test('logs that follow go on with the next round, though the last one has no end', async () => {
@@ -262,10 +262,10 @@ test('logs that follow go on with the next round, though the last one has no end
 })
 
 test('a round without an end is broken off once its role has another', async () => {
-  assert.match((await callWith('runs')).stdout, /motd-b .* {2}under way, or broken off$/m)
+  assert.match((await callWith('runs')).stdout, /motd-b .* {2}running or aborted$/m)
   const next = named('motd-b', 3)
   keep(next, begin(next, 'motd-b'), END)
-  assert.match((await callWith('runs')).stdout, /motd-b .* {2}broken off$/m)
+  assert.match((await callWith('runs')).stdout, /motd-b .* {2}aborted$/m)
 })
 
 test('lines that no coordinator writes break nothing', async () => {

@@ -150,7 +150,7 @@ test('a seed that was taken back lets nobody in, and its node says so', async ()
   const put = await $({
     input: statement.toString('base64'),
   })`docker exec -i ${node(1).container} sh -c ${'base64 -d > /root/r && cluster-os statement add /root/r'}`
-  assert.match(put.stdout, /taken/)
+  assert.match(put.stdout, /accepted/)
   await until(
     'all know',
     DEADLINE_MS,
@@ -187,7 +187,7 @@ test('a copied disk is named on both machines, and a seed of its own ends it', a
   await join(node(4), operator.seed('own'))
   await node(3).read('systemctl restart cluster-os')
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
-  assert.match(await node(3).read('cluster-os doctor'), /nothing is wrong/)
+  assert.match(await node(3).read('cluster-os doctor'), /no problems found/)
 })
 
 test.run()

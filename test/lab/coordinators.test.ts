@@ -102,7 +102,7 @@ test('status tells the same members, roles, coordinators and terms on each', asy
     const [told = '', ...others] = new Set(
       await Promise.all(lab.nodes.map((one) => one.read(status))),
     )
-    return others.length === 0 && /5 alive.*mesh: node\d, term \d/s.test(told)
+    return others.length === 0 && /5 alive.*mesh: coordinator node\d, term \d/s.test(told)
   })
 })
 

@@ -176,7 +176,7 @@ test('a member whose disk is full stays one and says so', async () => {
   await put(other, operator.revoke(['seed', 'revoke', 'unused']), '/root/unused.statement')
   await other.read('cluster-os statement add /root/unused.statement')
   await untilSaid(one, sinceS, 'state: cannot be written .*no space left')
-  assert.match(await one.read('cluster-os doctor || true'), /cannot be written down/)
+  assert.match(await one.read('cluster-os doctor || true'), /cannot write its state/)
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   assert.equal((await saidSince(one, sinceS, 'Started')).length, 0)
 })
@@ -194,7 +194,7 @@ test('a start with a full disk waits for space and then is the member it was', a
   await one.read(`rm ${FOLDER}/fill`)
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   assert.equal((await membersOn(one)).find(({ isSelf }) => isSelf)?.id, id)
-  assert.match(await one.read('cluster-os doctor'), /nothing is wrong/)
+  assert.match(await one.read('cluster-os doctor'), /no problems found/)
 })
 
 test.run()

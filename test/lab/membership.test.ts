@@ -166,11 +166,11 @@ test('a revoked node is out and stays out', async () => {
   const put = await $({
     input: statement.toString('base64'),
   })`docker exec -i ${node(1).container} sh -c ${'base64 -d > /root/r && cluster-os statement add /root/r'}`
-  assert.match(put.stdout, /taken/)
+  assert.match(put.stdout, /accepted/)
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   await until('it says itself that it is alone, and why that may be', DEADLINE_MS, async () => {
     const said = await node(5).read('cluster-os status; cluster-os doctor || true')
-    return /no other member is heard[^]*Who was revoked hears nobody/.test(said)
+    return /no other member is heard[^]*A revoked node also hears nobody/.test(said)
   })
   await node(5).read('systemctl restart cluster-os')
   await pause(systemClock, 5000)

@@ -41,7 +41,7 @@ for (const [signal, code] of Object.entries(SIGNALS)) {
     if (signalCode !== undefined) return
     signalledAtMs = now
     signalCode = code
-    process.stderr.write(`\n${signal}: coming to an end; once more to leave at once\n`)
+    process.stderr.write(`\n${signal}: stopping; repeat to force\n`)
     abort.abort(code)
   })
 }

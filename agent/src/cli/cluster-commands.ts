@@ -55,26 +55,30 @@ const load = {
 
 /** The node's own process, and what it knows of its cluster. */
 export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
-  add('agent', "This node's agent, as systemd starts it", OPTIONS.agent, async (_words, values) =>
-    (await load.agent()).agentCommand(
-      flagsOf<AgentFlags & Flags>(values),
-      process.argv[1] ?? '',
-      context,
-    ),
+  add(
+    'agent',
+    "Run this node's agent (started by systemd)",
+    OPTIONS.agent,
+    async (_words, values) =>
+      (await load.agent()).agentCommand(
+        flagsOf<AgentFlags & Flags>(values),
+        process.argv[1] ?? '',
+        context,
+      ),
   )
   const ask =
     (name: 'statusCommand' | 'membersCommand' | 'eventsCommand' | 'leaveCommand'): Action =>
     async (_words, values) =>
       (await load.members())[name](flagsOf<MembersFlags & Flags>(values), context)
-  add('status', 'This node and its cluster in short', OPTIONS.status, ask('statusCommand'))
-  add('members', 'Who is in the cluster', OPTIONS.members, ask('membersCommand'))
-  add('member [node]', 'All about a member', OPTIONS.member, async (words, values) =>
+  add('status', 'Show the state of this node and its cluster', OPTIONS.status, ask('statusCommand'))
+  add('members', 'List the members of the cluster', OPTIONS.members, ask('membersCommand'))
+  add('member [node]', 'Show one member in detail', OPTIONS.member, async (words, values) =>
     (await load.members()).memberCommand(words[0], flagsOf<MembersFlags & Flags>(values), context),
   )
-  add('events', 'What happens to members, as it happens', OPTIONS.member, ask('eventsCommand'))
+  add('events', 'Follow membership events', OPTIONS.member, ask('eventsCommand'))
   add(
     'statement [action] [...files]',
-    'Hand the cluster what an operator has signed: add FILE',
+    'Submit signed statements to the cluster: add FILE',
     OPTIONS.statement,
     async (words, values) =>
       (await load.statement()).statementCommand(
@@ -84,16 +88,16 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
         context,
       ),
   )
-  add('metrics', "The agent's figures for Prometheus", OPTIONS.metrics, async (_words, values) =>
+  add('metrics', "Print the agent's Prometheus metrics", OPTIONS.metrics, async (_words, values) =>
     (await load.statement()).metricsCommand(flagsOf<MembersFlags & Flags>(values), context),
   )
-  add('reload', 'Have the agent read its settings anew', OPTIONS.reload, async (_words, values) =>
+  add('reload', "Reload the agent's settings", OPTIONS.reload, async (_words, values) =>
     (await load.statement()).reloadCommand(flagsOf<MembersFlags & Flags>(values), context),
   )
-  add('doctor', "What is wrong with this node's joining", OPTIONS.doctor, async (_words, values) =>
+  add('doctor', 'Diagnose this node and its roles', OPTIONS.doctor, async (_words, values) =>
     (await load.doctor()).doctorCommand(flagsOf<DoctorFlags & Flags>(values), context),
   )
-  add('leave', 'Say good-bye to the cluster and end the agent', OPTIONS.leave, ask('leaveCommand'))
+  add('leave', 'Leave the cluster and stop the agent', OPTIONS.leave, ask('leaveCommand'))
   add(
     'selftest',
     'Check the cluster, and run test jobs on it',
@@ -115,7 +119,7 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
 
 /** Who coordinates and who votes. */
 function addElectionRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
-  add('roles', 'Who coordinates what, since when and why', OPTIONS.member, async (_words, values) =>
+  add('roles', 'List the roles and their coordinators', OPTIONS.member, async (_words, values) =>
     (await load.roles()).rolesCommand(flagsOf<RolesFlags & Flags>(values), context),
   )
   add(
@@ -127,7 +131,7 @@ function addElectionRows(add: Add, flagsOf: FlagsOf, context: CommandContext): v
   )
   add(
     'voters [action]',
-    'Who elects coordinators; reset names them anew',
+    'List the voters, or replace them: reset',
     OPTIONS.voters,
     async (words, values) =>
       (await load.voters()).votersCommand(words[0], flagsOf<VotersFlags & Flags>(values), context),
@@ -136,12 +140,12 @@ function addElectionRows(add: Add, flagsOf: FlagsOf, context: CommandContext): v
 
 /** What coordinators do: the first two are started by agents. */
 function addRoundRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
-  add('act [role]', "A machine's part of a role", OPTIONS.act, async (words, values) =>
+  add('act [role]', 'Apply a role here (internal)', OPTIONS.act, async (words, values) =>
     (await load.act()).actCommand(words[0], flagsOf<ActFlags & Flags>(values), context),
   )
   add(
     'coordinate [role]',
-    'One round of a coordinator',
+    'Run one round as coordinator (internal)',
     OPTIONS.coordinate,
     async (words, values) =>
       (await load.coordinate()).coordinateCommand(
@@ -150,24 +154,24 @@ function addRoundRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void
         context,
       ),
   )
-  add(
-    'runs [name]',
-    'What coordinators have done; one run whole',
-    OPTIONS.runs,
-    async (words, values) =>
-      (await load.runs()).runsCommand(words[0], flagsOf<RunsFlags & Flags>(values), context),
+  add('runs [name]', 'List reconciliation runs, or show one', OPTIONS.runs, async (words, values) =>
+    (await load.runs()).runsCommand(words[0], flagsOf<RunsFlags & Flags>(values), context),
   )
-  add('logs [role]', 'The latest of them, line by line', OPTIONS.logs, async (words, values) =>
-    (await load.runs()).logsCommand(words[0], flagsOf<RunsFlags & Flags>(values), context),
+  add(
+    'logs [role]',
+    'Show the log of the latest reconciliation run',
+    OPTIONS.logs,
+    async (words, values) =>
+      (await load.runs()).logsCommand(words[0], flagsOf<RunsFlags & Flags>(values), context),
   )
 }
 
 /** An operator has coordinators rest. */
 function addPauseRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
-  add('pause [role]', 'Leave a role as it is for a time', OPTIONS.pause, async (words, values) =>
+  add('pause [role]', 'Stop applying a role for a time', OPTIONS.pause, async (words, values) =>
     (await load.pause()).pauseCommand(words[0], flagsOf<PauseFlags>(values), context),
   )
-  add('unpause [role]', 'Go on with it at once', OPTIONS.unpause, async (words, values) =>
+  add('unpause [role]', 'End the pause of a role', OPTIONS.unpause, async (words, values) =>
     (await load.pause()).unpauseCommand(words[0], flagsOf<PauseFlags>(values), context),
   )
 }
@@ -176,14 +180,14 @@ function addPauseRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void
 export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
   add(
     'cluster [action]',
-    'Make a cluster, or give it another root key: init, rotate-root',
+    'Create a cluster, or replace its root key: init, rotate-root',
     OPTIONS.cluster,
     async (words, values) =>
       (await load.cluster()).clusterCommand(words[0], flagsOf<ClusterFlags>(values), context),
   )
   add(
     'operator [action] [name]',
-    'Who may make seeds and revoke: add, list, revoke',
+    'Manage operator keys: add, list, revoke',
     OPTIONS.operator,
     async (words, values) =>
       (await load.operator()).operatorCommand(
@@ -195,14 +199,14 @@ export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandCont
   )
   add(
     'seed [action] [name]',
-    'Files by which machines join: create, list, revoke',
+    'Manage seeds (join tokens): create, list, revoke',
     OPTIONS.seed,
     async (words, values) =>
       (await load.seed()).seedCommand(words[0], words[1], flagsOf<SeedFlags>(values), context),
   )
   add(
     'bundle [action] [path]',
-    'Roles of your own as signed files: build, sign, push, list',
+    'Package your own roles as signed files: build, sign, push, list',
     OPTIONS.bundle,
     async (words, values) =>
       (await load.bundle()).bundleCommand(
@@ -214,7 +218,7 @@ export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandCont
   )
   add(
     'config [action] [which]',
-    'What the cluster is to be: apply, show, history, diff, seal',
+    'Manage the cluster configuration: apply, show, history, diff, seal',
     OPTIONS.config,
     async (words, values) =>
       (await load.config()).configCommand(
@@ -224,17 +228,17 @@ export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandCont
         context,
       ),
   )
-  add('revoke [node]', 'Take a node out for good', OPTIONS.revoke, async (words, values) =>
+  add('revoke [node]', 'Remove a node permanently', OPTIONS.revoke, async (words, values) =>
     (await load.revoke()).revokeCommand(words[0], flagsOf<RevokeFlags>(values), context),
   )
   add(
     'key [purpose]',
-    'The secret key of the tunnel, for a file',
+    'Print the WireGuard private key (internal)',
     OPTIONS.id,
     async (words, values) =>
       (await load.key()).keyCommand(words[0], flagsOf<IdentityFlags & Flags>(values), context),
   )
-  add('id', 'Who this machine is, in public keys', OPTIONS.id, async (_words, values) =>
+  add('id', "Show this node's id and public keys", OPTIONS.id, async (_words, values) =>
     (await load.id()).idCommand(flagsOf<IdentityFlags & Flags>(values), context),
   )
 }

@@ -103,7 +103,7 @@ test('rounds are listed, and each is shown by its name', async () => {
 test('a report that its coordinator has not signed is told as such', async () => {
   keeps(textOf(CHANGED), false)
   assert.match((await runs()).stdout, /ended, NOT SIGNED\n$/)
-  assert.match((await runs(RUN)).stderr, /its coordinator has not signed this/)
+  assert.match((await runs(RUN)).stderr, /not signed by its coordinator/)
 })
 
 test('words of a member steer no terminal, and are no line of another machine', async () => {

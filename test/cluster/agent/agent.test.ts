@@ -230,7 +230,7 @@ test('one listener to events more than may is told so', async () => {
   )
   const firsts = listeners.map((lines) => lines.next())
   const { value } = await Promise.race(firsts)
-  assert.match(String(value), /"error":"as many listen to events already as may"/)
+  assert.match(String(value), /"error":"too many clients are following events"/)
   await agent.stop()
   const rest = await Promise.all(firsts)
   assert.equal(rest.filter(({ done }) => done).length, 256)

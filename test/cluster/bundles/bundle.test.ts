@@ -116,11 +116,14 @@ test('a folder with more than a bundle may have is refused before it is read', (
 test('links, and a folder without a role file, are refused', () => {
   const role = roleFolder()
   symlinkSync('/etc/passwd', join(role, 'passwd'))
-  assert.throws(() => buildBundle(role), { code: 'BUNDLE', message: /passwd is no ordinary file/ })
+  assert.throws(() => buildBundle(role), {
+    code: 'BUNDLE',
+    message: /passwd is not a regular file/,
+  })
   rmSync(join(role, 'passwd'))
   rmSync(join(role, 'role.yml'))
   assert.throws(() => buildBundle(role), { code: 'BUNDLE', message: /there is no .*role.yml/ })
-  assert.throws(() => buildBundle(join(role, 'site.yml')), { message: /is no folder/ })
+  assert.throws(() => buildBundle(join(role, 'site.yml')), { message: /is not a folder/ })
 })
 
 /** Lines after a name and a version, and where the mistake is told. */
@@ -136,7 +139,7 @@ const ROLE_FILES: [text: string, place: string, said: RegExp][] = [
   [`${ROLE}playbook: /etc/site.yml\n`, '3:11', /no path/],
   [`${ROLE}wach: look\n`, '3:1', /has no wach/],
   [`${ROLE}---\nname: x\n`, '4:1', /second document/],
-  ['- motd\n', '1:1', /names with values/],
+  ['- motd\n', '1:1', /must be a mapping/],
   [`${ROLE}watch: "x\n`, '3:8', /quote/],
   [`${ROLE}watch: ${'['.repeat(16_000)}`, '3:107', /nesting/],
   [`${ROLE}#${'x'.repeat(16_384)}`, '1:1', /at most 16384 characters/],

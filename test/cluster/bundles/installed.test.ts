@@ -129,7 +129,7 @@ test('a bundle that a member has comes from there, and until then the role rests
   const bytes = node.blobs.get(digest)
   node.blobs.clear()
   assert.equal(await node.wants(digest), false)
-  assert.match(node.warning, /the role web rests here: no member has its bundle/)
+  assert.match(node.warning, /the role web is blocked here: no member has its bundle/)
   node.away.set(digest, bytes ?? new Uint8Array())
   await node.clock.pass(5000)
   assert.deepEqual([node.isReady(), node.warning], [true, ''])
@@ -183,7 +183,7 @@ test('what a member sends for a bundle that is none leaves the agent and other r
   for (const bytes of [Buffer.alloc(0), Buffer.from('{}\n'), Buffer.alloc(2 ** 20, '[')]) {
     node.blobs.set('b'.repeat(64), bytes)
     assert.equal(await node.wants('b'.repeat(64)), false)
-    assert.match(node.warning, /rests here/)
+    assert.match(node.warning, /is blocked here/)
   }
   assert.equal(await node.wants(digest), true)
 })

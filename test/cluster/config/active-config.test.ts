@@ -107,7 +107,7 @@ test('who lacks a document is followed by the next, and after a pause by others'
   assert.deepEqual(node.state.current?.desired.vars, { a: 1 })
   await node.hears(configOf(2, 'vars: {}\n'))
   assert.equal(node.state.current?.version, 1)
-  assert.match(node.state.warning ?? '', /no member has the desired state, version 2/)
+  assert.match(node.state.warning ?? '', /could not fetch configuration version 2/)
   node.held.set(MEMBERS[2] as NodeId, 'vars: {}\n')
   node.held.delete(MEMBERS[1] as NodeId)
   await node.waits()
@@ -154,7 +154,7 @@ test('a document that this program does not understand leaves what was in force'
     await node.hears(configOf(version + 1, text))
     assert.equal(node.state.current?.version, 1)
   }
-  assert.match(node.state.warning ?? '', /version 3, cannot be in force here/)
+  assert.match(node.state.warning ?? '', /version 3, cannot be activated here/)
   assert.deepEqual(node.changes, [1])
 })
 

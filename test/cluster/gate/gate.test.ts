@@ -120,7 +120,7 @@ test('of who dies while it is called no other address is tried', async () => {
   const said = reasonOf(a.gate.peers.ask(member.id, { kind: 'hello' }))
   const socket = await called.promise
   a.gate.peers.letGo(member.id)
-  assert.match(await said, /no way to its gate: 127\.0\.0\.37 [^;]*$/)
+  assert.match(await said, /cannot connect to its gate \(SSH\): 127\.0\.0\.37 [^;]*$/)
   socket.destroy()
   await new Promise((resolve) => silent.close(resolve))
 })

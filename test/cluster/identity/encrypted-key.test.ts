@@ -105,7 +105,7 @@ for (const name of ['salt', 'nonce', 'ciphertext']) {
 
 const SPOILT: [what: string, spoil: (file: string) => string, said: RegExp, line: number][] = [
   ['cut short', (file) => file.replace(/ciphertext: .*/, ''), /has no ciphertext/, 2],
-  ['empty', () => '', /names with values/, 1],
+  ['empty', () => '', /must be a mapping/, 1],
   ['no YAML', () => '"', /./, 1],
   ['of version 2', (file) => file.replace('version: 1', 'version: 2'), /version 2/, 2],
   ['with a short salt', (file) => file.replace(/salt: .*/, 'salt: AAAA'), /3 bytes and not 16/, 5],

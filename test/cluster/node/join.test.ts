@@ -149,7 +149,7 @@ test('who comes to another cluster begins without the state of before, which lie
   const [line = '', ...others] = joinHere(undefined, seed.clusterId)
   assert.deepEqual([areThere().some(Boolean), others], [false, []])
   assert.deepEqual(rememberedPlaces(at('state'), 'hints'), [hint])
-  const aside = /^state: this machine is another node now, .* lies in (.*)$/.exec(line)?.[1] ?? ''
+  const aside = /^state: this machine has a new identity; .* is in (.*)$/.exec(line)?.[1] ?? ''
   assert.equal(readFileSync(join(aside, 'promises'), 'utf8'), 'state/promises')
   assert.equal(readFileSync(join(aside, 'tried/mesh/a'), 'utf8'), 'roles/mesh/a')
   // A voter that came back without its promises could vote twice.

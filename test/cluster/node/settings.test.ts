@@ -97,7 +97,7 @@ test('a reload of settings that are refused keeps the old ones and says why', as
   const reread = SEVENTEEN
   const agent = await startAgent({ settings: { roles: ['web'] }, reread })
   const [answer] = (await agent.ask({ ask: 'reload' })) as [{ error: string }]
-  assert.match(answer.error, /stay as they were: roles are at most 16 at .*agent\.yml:1:8$/)
+  assert.match(answer.error, /are unchanged: roles are at most 16 at .*agent\.yml:1:8$/)
   const [member] = (await agent.ask({ ask: 'members' })) as [{ roles: string[] }]
   assert.deepEqual(member.roles, ['web'])
   await agent.stop()

@@ -3,25 +3,25 @@ import { type Option, saying } from './option.ts'
 
 /** Whose key it is that signs. */
 export const WHOSE: readonly Option[] = [
-  ['--cluster <name>', 'the cluster, where ~/.cluster-os has several'],
-  ['--password-file <file>', 'file with the password of the key, instead of asking for it'],
+  ['--cluster <name>', 'the cluster to use, if ~/.cluster-os has several'],
+  ['--password-file <file>', 'read the password of the key from this file'],
 ]
 
 /** What a command needs that signs with the keys of an operator. */
-const SIGNING: readonly Option[] = [...WHOSE, ['--force', 'put new files where some are already']]
+const SIGNING: readonly Option[] = [...WHOSE, ['--force', 'overwrite existing files']]
 
 const ROOT_KEY: readonly Option[] = [
-  ['--root-key <file>', 'file of the root key, where it is not in ~/.cluster-os/NAME'],
-  ['--new-password-file <file>', 'file with the password of the key that is made'],
+  ['--root-key <file>', 'the root key, if it is not in ~/.cluster-os/NAME'],
+  ['--new-password-file <file>', 'read the password of the new key from this file'],
 ]
 
-const EXPIRES: Option = ['--expires <time>', 'good for so long: 90s, 15m, 12h, 7d, 52w']
+const EXPIRES: Option = ['--expires <time>', 'validity: 90s, 15m, 12h, 7d, 52w']
 
 const IDENTITY: readonly Option[] = [
-  ['--identity <folder>', "folder of this machine's identity (that of its agent)"],
+  ['--identity <folder>', "folder of this node's identity (as in agent.yml)"],
 ]
 
-const TAKING: Option = ['--take-admitted', 'revoke: the machines that it let in are taken out too']
+const TAKING: Option = ['--take-admitted', 'revoke: also revoke the nodes that it admitted']
 
 /** Commands of operators. */
 const OPERATING = {
@@ -29,11 +29,11 @@ const OPERATING = {
     ...SIGNING,
     ['--name <name>', 'init: the name of the cluster (cluster)'],
     ['--here', 'init: make this machine the first member; needs --root-key'],
-    ['--ipv4 <network>', 'init: the network of the overlay, 10.A.0.0/16'],
+    ['--ipv4 <network>', 'init: the mesh network, 10.A.0.0/16'],
     ['--services <names>', 'init: the built-in services that are on: all, none or a list (all)'],
-    ...saying([EXPIRES], { '--expires': 'init: the operator key is good for so long (365d)' }),
+    ...saying([EXPIRES], { '--expires': 'init: validity of the operator key (365d)' }),
     ...saying(ROOT_KEY, {
-      '--root-key': 'init: write the root key there; rotate-root: it is there now',
+      '--root-key': 'init: write the root key there; rotate-root: the current root key',
       '--new-password-file': 'rotate-root: file with the password of the new key',
     }),
     ['--new-root-key <file>', 'rotate-root: write the new root key there'],
@@ -42,20 +42,20 @@ const OPERATING = {
   operator: [
     ...SIGNING,
     ...ROOT_KEY,
-    ...saying([EXPIRES], { '--expires': 'add: the key is good for so long (365d)' }),
+    ...saying([EXPIRES], { '--expires': 'add: validity of the key (365d)' }),
     ['-o, --out <folder>', 'add: write the folder of the new operator there'],
     TAKING,
   ],
   seed: [
     ...SIGNING,
     ['-o, --out <file>', 'create: write the seed there'],
-    ...saying([EXPIRES], { '--expires': 'create: it lets machines in for so long (7d)' }),
-    ['--most-joins <count>', 'create: so many machines (256); 0 for no bound'],
-    ['--most-coordinators <count>', 'create: so many of them may coordinate (0: no bound)'],
-    ['--no-coordinate', 'create: none of its machines may coordinate'],
-    ['--roles <roles>', 'create: its machines may have these roles only, a,b'],
-    ['--expect <count>', 'create: how many members the cluster is to have'],
-    ['--hint <address>', 'create: where a member is found, ADDRESS:PORT; may be repeated'],
+    ...saying([EXPIRES], { '--expires': 'create: how long it admits nodes (7d)' }),
+    ['--most-joins <count>', 'create: the most nodes that it admits (256); 0 for no limit'],
+    ['--most-coordinators <count>', 'create: the most nodes that may coordinate (0: no limit)'],
+    ['--no-coordinate', 'create: none of its nodes may coordinate'],
+    ['--roles <roles>', 'create: the node roles that its nodes may have, a,b'],
+    ['--expect <count>', 'create: the expected number of members'],
+    ['--hint <address>', 'create: the address of a member, ADDRESS:PORT; may be repeated'],
     ['--wifi-ssid <name>', 'create: the wireless network that machines join'],
     ['--wifi-password-file <file>', 'create: file with the password of that network'],
     TAKING,
@@ -63,20 +63,16 @@ const OPERATING = {
   bundle: [
     ...SIGNING,
     ['-o, --output <file>', 'build: write the bundle there (NAME-VERSION.bundle)'],
-    ['--settings <file>', 'push, list: instead of /etc/cluster-os/agent.yml'],
-    ['--json', 'list: for programs'],
+    ['--settings <file>', 'push, list: settings file (/etc/cluster-os/agent.yml)'],
+    ['--json', 'list: print JSON'],
   ],
-  id: [...IDENTITY, ['--settings <file>', 'instead of /etc/cluster-os/agent.yml']],
+  id: [...IDENTITY, ['--settings <file>', 'settings file (/etc/cluster-os/agent.yml)']],
 } as const satisfies Record<string, readonly Option[]>
 
 export const SOCKET: Option = ['--socket <file>', "the agent's control socket"]
-const JSON_FLAG: Option = ['--json', 'for programs']
-const PRESSING: Option = ['--pressing', 'also machines that rest after failures']
-const FOLLOWING = [
-  ['-f, --follow', 'go on as it happens, with the next ones too'],
-  JSON_FLAG,
-  SOCKET,
-] as const
+const JSON_FLAG: Option = ['--json', 'print JSON']
+const PRESSING: Option = ['--pressing', 'ignore the backoff after failures']
+const FOLLOWING = [['-f, --follow', 'follow this run and later ones'], JSON_FLAG, SOCKET] as const
 
 const WAITING: readonly Option[] = [
   ['--wait', 'wait until every role is ready on every node that is up, with progress'],
@@ -84,7 +80,7 @@ const WAITING: readonly Option[] = [
 ]
 
 export const CLUSTER_OPTIONS = {
-  agent: [['--settings <file>', 'instead of /etc/cluster-os/agent.yml']],
+  agent: [['--settings <file>', 'settings file (/etc/cluster-os/agent.yml)']],
   status: [JSON_FLAG, ...WAITING, SOCKET],
   member: [JSON_FLAG, SOCKET],
   selftest: [
@@ -101,18 +97,18 @@ export const CLUSTER_OPTIONS = {
     ['--ssh-key <file>', 'add: file with the public SSH keys, one a line'],
     ['--ask-user-password', 'add: ask for a password for the user'],
     ['--user-password-file <file>', 'add: file with a password for the user'],
-    ['--json', 'list: for programs'],
+    ['--json', 'list: print JSON'],
     ...WAITING,
     ...WHOSE,
     SOCKET,
   ],
-  members: [JSON_FLAG, ['--watch', 'again whenever it changes'], SOCKET],
+  members: [JSON_FLAG, ['--watch', 'print again on every change'], SOCKET],
   revoke: [
     ...SIGNING,
-    ['--explain', 'sign nothing, and ask all members what they still have of it'],
+    ['--explain', 'sign nothing; check that all members have dropped the node'],
     SOCKET,
   ],
-  leave: [['--drain', 'first take no more jobs, and wait for those that run here'], SOCKET],
+  leave: [['--drain', 'stop accepting jobs and wait for running ones first'], SOCKET],
   role: [SOCKET],
   voters: [
     ...SIGNING,
@@ -121,17 +117,17 @@ export const CLUSTER_OPTIONS = {
     SOCKET,
   ],
   act: [
-    ['--play <number>', 'of its playbook, from 0'],
-    ['--basis <digest>', 'what the coordinator goes by'],
-    ['--here', 'by this machine itself, all plays'],
+    ['--play <number>', 'index of the play, from 0'],
+    ['--basis <digest>', "the coordinator's input digest"],
+    ['--here', 'apply all plays without a coordinator'],
     ['--remove', 'with --here: the removal playbook of a role that is off'],
-    ['--more', 'a later play is for this machine too'],
+    ['--more', 'a later play also targets this node'],
     PRESSING,
-    ['-C, --check', 'look only, and change nothing'],
+    ['-C, --check', 'dry run: change nothing'],
     SOCKET,
   ],
   coordinate: [
-    ['-C, --check', 'have members look only, and tell'],
+    ['-C, --check', 'dry run on all members'],
     PRESSING,
     ['--prepared', 'wait until this node is elected'],
     SOCKET,
@@ -140,16 +136,16 @@ export const CLUSTER_OPTIONS = {
   logs: FOLLOWING,
   config: [
     ...SIGNING,
-    ['--replaces <version>', 'apply: the version in force, where no agent tells it'],
-    ['--json', 'show, history: for programs'],
+    ['--replaces <version>', 'apply: the active version, if no local agent is running'],
+    ['--json', 'show, history: print JSON'],
     ...WAITING,
     SOCKET,
   ],
-  pause: [['--for <time>', 'so long: 90s, 15m, 12h, 7d, 52w'], ...SIGNING.slice(0, 2), SOCKET],
+  pause: [['--for <time>', 'duration: 90s, 15m, 12h, 7d, 52w'], ...SIGNING.slice(0, 2), SOCKET],
   unpause: [...SIGNING.slice(0, 2), SOCKET],
   statement: [SOCKET],
   metrics: [SOCKET],
   reload: [SOCKET],
-  doctor: [JSON_FLAG, ['--settings <file>', 'instead of /etc/cluster-os/agent.yml'], SOCKET],
+  doctor: [JSON_FLAG, ['--settings <file>', 'settings file (/etc/cluster-os/agent.yml)'], SOCKET],
   ...OPERATING,
 } as const satisfies Record<string, readonly Option[]>

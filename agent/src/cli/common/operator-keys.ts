@@ -58,8 +58,8 @@ export function operatorFolder(flags: OperatingFlags, context: CommandContext): 
   if (names.length === 0) {
     throw new ClusterError('ADMISSION', `there is no cluster in ${home}`, {
       hint:
-        'an operator signs this: do it where the keys of the cluster are, or copy the folder of its ' +
-        'operator there; to begin a new cluster: cluster-os cluster init',
+        'this needs an operator key: run it on the machine that has one, or copy the folder of an ' +
+        'operator there; to create a new cluster: cluster-os cluster init',
     })
   }
   const what = wanted === undefined ? 'are several clusters' : `is no cluster ${wanted}`
@@ -109,7 +109,7 @@ export function placeOf(path: string): string {
   const file = resolve(path)
   if (fileKind(dirname(file)) === 'folder') return file
   throw new ClusterError('ADMISSION', `there is no folder ${dirname(file)}`, {
-    hint: 'plug the stick in and mount it, or make the folder',
+    hint: 'mount the drive, or create the folder',
   })
 }
 
@@ -118,7 +118,7 @@ export function expiryOf(flags: OperatingFlags, standard: string): number {
   const text = flags.expires ?? standard
   const seconds = parseDuration(text)
   if (seconds !== undefined) return seconds
-  throw new ClusterError('USAGE', `--expires ${text} is no time`, {
+  throw new ClusterError('USAGE', `--expires ${text} is not a duration`, {
     hint: 'write 90s, 15m, 12h, 7d or 52w, at most 100 years',
   })
 }
@@ -193,16 +193,15 @@ export async function tellHandOut(
   const here = await askIfThere<Status>({ ask: 'status' }, flags, context)
   if (here?.cluster !== cluster) {
     return context.write(
-      'No member knows of it yet. Copy it to one and run there: cluster-os statement add FILE\n',
+      'Not active yet. Copy it to a member and run there: cluster-os statement add FILE\n',
     )
   }
   const request = { ask: 'add', statements: [Buffer.from(bytes).toString('base64')] } as const
   const { taken } = await askOnce<{ taken: readonly string[] }>(request, flags, context)
-  const [said = 'the agent said nothing of it'] = taken
-  if (IN_FORCE.includes(said))
-    return context.write('it is in force, and on its way to all members\n')
+  const [said = 'the agent gave no answer for it'] = taken
+  if (IN_FORCE.includes(said)) return context.write('accepted; propagating to all members\n')
   if (said.startsWith(NOT_KEPT)) return context.writeError(`${escapeLine(said)}\n`)
-  throw new ClusterError('ADMISSION', `members do not go by it: ${said}`, {
-    hint: 'who may sign it is told by: cluster-os operator list',
+  throw new ClusterError('ADMISSION', `the cluster did not accept it: ${said}`, {
+    hint: 'see who may sign it: cluster-os operator list',
   })
 }

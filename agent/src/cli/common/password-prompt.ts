@@ -51,11 +51,13 @@ export async function newPasswordOf(
   const password = given ?? (await ask(`New password of the ${what}: `, what, flag, context))
   if (password.length < PASSWORD_LEAST) {
     const message = `the password of the ${what} is shorter than ${PASSWORD_LEAST} characters`
-    throw new ClusterError('ADMISSION', message, { hint: 'several words are easy to keep in mind' })
+    throw new ClusterError('ADMISSION', message, {
+      hint: 'a phrase of several words is easy to remember',
+    })
   }
   if (given !== undefined) return given
-  if ((await ask('The same once more: ', what, flag, context)) === password) return password
-  throw new ClusterError('ADMISSION', 'the two passwords are not the same', { hint: 'try again' })
+  if ((await ask('Confirm password: ', what, flag, context)) === password) return password
+  throw new ClusterError('ADMISSION', 'the passwords do not match', { hint: 'try again' })
 }
 
 async function ask(
@@ -86,7 +88,7 @@ export function secretLine(name: string): string {
 function readSecretFile(file: string): Buffer {
   const kind = fileKind(file)
   if (kind === 'file' && ((fileMode(file) ?? 0) & 0o077) !== 0) {
-    throw new ClusterError('ADMISSION', `others may read the password file ${file}`, {
+    throw new ClusterError('ADMISSION', `other users can read the password file ${file}`, {
       hint: `chmod 600 ${file}`,
     })
   }

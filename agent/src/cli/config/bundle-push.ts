@@ -29,7 +29,7 @@ export async function pushBundle(
 ): Promise<number> {
   const members = await askMembers({ socket }, context)
   const self = members.find(({ isSelf }) => isSelf)
-  if (self === undefined) throw new Error('the agent does not name itself among the members')
+  if (self === undefined) throw new Error('the agent is missing from its own member list')
   const others = members.filter(({ isSelf, state }) => !isSelf && state === 'alive')
   const peers = peersOf(self.id, gate)
   let missing = Math.min(KEEPERS, 1 + others.length)
@@ -38,9 +38,9 @@ export async function pushBundle(
       const name = escapeLine(member.hostname || member.id)
       if (failure === undefined) {
         missing -= 1
-        context.write(`kept by ${name}\n`)
+        context.write(`stored on ${name}\n`)
       } else {
-        context.writeError(`not kept by ${name}: ${escapeLine(failure)}\n`)
+        context.writeError(`not stored on ${name}: ${escapeLine(failure)}\n`)
       }
     }
   } finally {

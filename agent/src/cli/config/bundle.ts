@@ -77,9 +77,9 @@ function build(folder: string, flags: BundleFlags, context: CommandContext): num
   if (findings.length > 0) {
     throw new ClusterError(
       'BUNDLE',
-      `members cannot run ${role.name}: ${findings.length === 1 ? 'a mistake' : `${findings.length} mistakes`}`,
+      `members cannot run ${role.name}: ${findings.length === 1 ? '1 error' : `${findings.length} errors`}`,
       {
-        hint: 'mend what is told above; docs/cluster/roles.md says why it cannot be',
+        hint: 'fix the errors above; docs/cluster/roles.md lists what a role may do',
       },
     )
   }
@@ -89,7 +89,7 @@ function build(folder: string, flags: BundleFlags, context: CommandContext): num
   const shown = escapeLine(file)
   context.write(
     `${role.name} ${role.version}: ${shown}, ${files.length} files, ${bytes.length} bytes\n` +
-      `Sign it where the cluster is kept: cluster-os bundle sign ${shown}\n`,
+      `Sign it with an operator key: cluster-os bundle sign ${shown}\n`,
   )
   return 0
 }
@@ -103,8 +103,8 @@ async function sign(file: string, flags: BundleFlags, context: CommandContext): 
   const dateS = nowS()
   if (dateS < notBefore || dateS > notAfter) {
     const [from, until] = [utcText(notBefore), utcText(notAfter)]
-    throw new ClusterError('ADMISSION', `the operator key is good from ${from} until ${until}`, {
-      hint: `here it is ${utcText(dateS)}; who has the root key makes another: cluster-os operator add NAME`,
+    throw new ClusterError('ADMISSION', `the operator key is valid from ${from} until ${until}`, {
+      hint: `the local time is ${utcText(dateS)}; create a new key with the root key: cluster-os operator add NAME`,
     })
   }
   const signed = signBundle(bytes, await operatorHand(folder, cluster, flags, context), dateS)
@@ -112,8 +112,8 @@ async function sign(file: string, flags: BundleFlags, context: CommandContext): 
   const { digest } = readBundle(signed)
   context.write(
     `${role.name} ${role.version} is signed: sha256 ${digest}\n` +
-      `Copy it to a member and run there: cluster-os bundle push ${escapeLine(file)}\n` +
-      `Then have it run, in the configuration of the cluster:\n` +
+      `Upload it on a member: cluster-os bundle push ${escapeLine(file)}\n` +
+      `Then add it to the cluster configuration:\n` +
       `roles:\n  ${role.name}:\n    bundle: ${digest}\n`,
   )
   return 0
@@ -126,7 +126,7 @@ async function push(file: string, flags: BundleFlags, context: CommandContext): 
   const isKnown = (key: Uint8Array, dateS: number) => isOperator(key, store, dateS)
   if (!isSignedFor(bundle, membership.clusterId, isKnown)) {
     throw new ClusterError('BUNDLE', `${file} is not signed by an operator of this cluster`, {
-      hint: `where the cluster is kept: cluster-os bundle sign ${file}`,
+      hint: `sign it with an operator key: cluster-os bundle sign ${file}`,
     })
   }
   return pushBundle({ file, digest: bundle.digest }, settings, context)
@@ -143,7 +143,7 @@ async function list(flags: BundleFlags, context: CommandContext): Promise<number
   const rows = held.map(({ name, version, signer, bytes, sha256 }) => [
     name,
     version,
-    signer ?? 'nobody known',
+    signer ?? 'unknown',
     String(bytes),
     sha256,
   ])
@@ -156,6 +156,6 @@ function memberOf(folder: string): { store: Store; membership: Membership } {
   const membership = store.membership()
   if (membership !== undefined) return { store, membership }
   throw new ClusterError('ADMISSION', 'this machine is in no cluster', {
-    hint: 'run it on a member; why this is none: cluster-os doctor',
+    hint: 'run it on a member; to see why this machine is not one: cluster-os doctor',
   })
 }

@@ -37,7 +37,7 @@ export async function applyConfig(
 ): Promise<number> {
   if (file === undefined) {
     throw new ClusterError('USAGE', 'config apply needs a file', {
-      hint: 'begin with what is in force: cluster-os config show > cluster.yml',
+      hint: 'start from the active configuration: cluster-os config show > cluster.yml',
     })
   }
   const { signed, document } = readSigned(readText(file), file)
@@ -51,9 +51,13 @@ export async function applyConfig(
       })
     }
     if (signed === undefined) return writeSigned(document, flags, context)
-    throw new ClusterError('AGENT', `${file} is signed, and no agent here takes it`, {
-      hint: 'copy it to a member and run there: cluster-os config apply FILE',
-    })
+    throw new ClusterError(
+      'AGENT',
+      `${file} is signed, but no local agent is running to accept it`,
+      {
+        hint: 'copy it to a member and run there: cluster-os config apply FILE',
+      },
+    )
   }
   await refuseLosses(document, view, flags, context)
   return applyDocument({ signed, document, name: file }, view, flags, context)
@@ -69,8 +73,8 @@ export async function activeConfig(
 ): Promise<ConfigView> {
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   if (view.signed === undefined || view.signed === view.version) return view
-  throw new ClusterError('DESIRED', `version ${view.signed} is not in force here yet`, {
-    hint: 'try again in a moment; what keeps it is told by: cluster-os status',
+  throw new ClusterError('DESIRED', `version ${view.signed} is not active here yet`, {
+    hint: 'try again in a moment; for the cause, see: cluster-os status',
   })
 }
 
@@ -94,13 +98,13 @@ export async function applyDocument(
     flags.wait === true ? awaitConverged(flags, context, version) : 0
   // One that counts no more is signed again as it is.
   if (inForce?.text === document && view.signed === view.version) {
-    context.write(`this is in force already, as version ${inForce.version}\n`)
+    context.write(`this is already active, as version ${inForce.version}\n`)
     return finish(inForce.version)
   }
   context.write(differenceTo(inForce, document, name, context))
   const config = signed ?? (await sign(document, versionAfter(view), flags, context))
   await handIn(config, document, view, flags, context)
-  context.write(`version ${config.body.version} is on its way to all members\n`)
+  context.write(`version ${config.body.version} is propagating to all members\n`)
   return finish(config.body.version)
 }
 
@@ -139,8 +143,8 @@ async function handIn(
     await giveBlob(peers, gate.self, config.body.document, Buffer.from(document))
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    throw new ClusterError('AGENT', `the agent does not take the document: ${reason}`, {
-      hint: 'cluster-os status warns of its gate',
+    throw new ClusterError('AGENT', `the agent did not accept the document: ${reason}`, {
+      hint: 'look for a warning about the gate: cluster-os status',
       cause,
     })
   } finally {
@@ -152,13 +156,13 @@ async function handIn(
     flags,
     context,
   )
-  const [word = 'the agent said nothing of it'] = taken
+  const [word = 'the agent gave no answer for it'] = taken
   if (word === 'taken' || word === 'known') return
   if (word.startsWith(NOT_KEPT)) return context.writeError(`${word}\n`)
   throw new ClusterError('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
     hint: word.includes(UNKNOWN_OPERATOR)
-      ? 'make the operator known first: cluster-os statement add operator.statement, from its folder'
-      : 'look at what is in force now, and apply it again: cluster-os config diff FILE',
+      ? 'register the operator first: cluster-os statement add operator.statement, from its folder'
+      : 'compare it with the active configuration, then apply it again: cluster-os config diff FILE',
   })
 }
 
@@ -170,16 +174,20 @@ async function writeSigned(
   const { replaces } = flags
   const version = Number(replaces ?? Number.NaN) + 1
   if (!Number.isSafeInteger(version) || version < 1 || version > VARINT_MAX) {
-    throw new ClusterError('USAGE', 'no agent here tells which version is in force', {
-      hint: 'name it: --replaces VERSION, 0 for the first; on a member: cluster-os config history',
-    })
+    throw new ClusterError(
+      'USAGE',
+      'cannot read the active configuration version: no local agent is running',
+      {
+        hint: 'name it: --replaces VERSION, 0 for the first; on a member: cluster-os config history',
+      },
+    )
   }
   const folder = operatorFolder(flags, context)
   const file = folder.configFile(version)
   refuseOverwrite(
     [file],
     flags.force === true,
-    `the next version is made with --replaces ${version}`,
+    `to create the next version, use --replaces ${version}`,
   )
   const config = await sign(document, version, flags, context)
   putPrivate(file, Buffer.from(signedText(config, document)))

@@ -41,9 +41,9 @@ export async function refuseLosses(
     for (const { name, bundle = '' } of roles.filter(isNew)) {
       const isKept = (await areKept(bundle, [self], peers)) || (await areKept(bundle, asked, peers))
       if (isKept) continue
-      const message = `no member that was asked has the bundle of ${name}, ${bundle.slice(0, 12)}`
+      const message = `none of the members asked has the bundle of ${name}, ${bundle.slice(0, 12)}`
       throw new ClusterError('DESIRED', message, {
-        hint: 'give it to them first, or the role rests everywhere: cluster-os bundle push FILE',
+        hint: 'upload it first, or the role is blocked on all nodes: cluster-os bundle push FILE',
       })
     }
   } finally {
@@ -65,7 +65,7 @@ function refuseUserChanges(document: string, { documents }: ConfigView): void {
 
 /** Bundles of roles that are on by what is in force. */
 function runBy({ documents }: ConfigView): (string | undefined)[] {
-  const inForce = parseDesired(documents.at(-1)?.text ?? '', 'what is in force')
+  const inForce = parseDesired(documents.at(-1)?.text ?? '', 'the active configuration')
   return [...inForce.roles.values()].flatMap(({ bundle, isOff }) => (isOff ? [] : [bundle]))
 }
 
@@ -91,7 +91,7 @@ function refuseLowerFloor({ name, floor }: DesiredRole, { floors }: ConfigView):
     'DESIRED',
     `the floor of ${name} is ${before}, and the document has ${now}`,
     {
-      hint: `write "floor: ${before}"; to go back, give the older files a higher version: docs/cluster/roles.md`,
+      hint: `write "floor: ${before}"; to roll back, release the older files under a higher version: docs/cluster/roles.md`,
     },
   )
 }

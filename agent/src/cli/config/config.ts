@@ -87,6 +87,6 @@ function versionOf(which: string, { documents }: ConfigView): KeptDocument {
   const found = documents.findLast(({ version }) => String(version) === which)
   if (found !== undefined) return found
   throw new ClusterError('USAGE', `this member has no version ${which}`, {
-    hint: 'those that it has: cluster-os config history',
+    hint: 'list the stored versions: cluster-os config history',
   })
 }

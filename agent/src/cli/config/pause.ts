@@ -22,16 +22,16 @@ export async function pauseCommand(
   const seconds = parseDuration(flags.for ?? '')
   if (role === undefined || seconds === undefined) {
     const isMissing = role === undefined || flags.for === undefined
-    const message = isMissing ? 'pause needs a role and a time' : `${flags.for} is no time`
+    const message = isMissing ? 'pause needs a role and a time' : `${flags.for} is not a duration`
     throw new ClusterError('USAGE', message, {
-      hint: 'cluster-os pause mesh --for 2h; 90s, 15m, 7d and 52w are times too',
+      hint: 'cluster-os pause mesh --for 2h; other durations: 90s, 15m, 7d, 52w',
     })
   }
   const untilS = nowS() + seconds
   const until = new Date(untilS * 1000).toISOString().replace('.000Z', 'Z')
   await change(role, until, flags, context)
   context.write(
-    `${role} is left alone until ${utcText(untilS)}; before: cluster-os unpause ${role}\n`,
+    `${role} is paused until ${utcText(untilS)}; to end it sooner: cluster-os unpause ${role}\n`,
   )
   return 0
 }

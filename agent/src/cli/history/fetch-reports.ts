@@ -83,7 +83,7 @@ function placeOf(run: string): string {
 }
 
 export function unknownRun(run: string): ClusterError {
-  return new ClusterError('USAGE', `nobody here knows a run ${run}`, {
-    hint: 'the latest are listed by: cluster-os runs',
+  return new ClusterError('USAGE', `no reachable member has the run ${run}`, {
+    hint: 'list recent runs: cluster-os runs',
   })
 }

@@ -97,7 +97,7 @@ export function tellLine(line: ReportLine): string {
   const at = timeOf(line)
   if (line.kind === 'begin') {
     const { run, hostname, role, term } = line
-    return `${run}: ${hostname} ${term === 0 ? 'by itself' : `coordinates, term ${term}`}: ${role}`
+    return `${run}: ${hostname} ${term === 0 ? 'local run' : `coordinates, term ${term}`}: ${role}`
   }
   if (line.kind === 'end') return `${at} end, exit code ${line.exitCode}`
   return `${at} ${line.host} ${tellEvent(line)}`
@@ -111,15 +111,15 @@ export function tellEvent(event: ReportEvent): string {
       return `${event.status}${restored}: ${event.task}${message}${diffsText(event.diff)}`
     }
     case 'again':
-      return event.command ? `may have run before: ${event.task}` : `looks again: ${event.task}`
+      return event.command ? `may have run before: ${event.task}` : `checking again: ${event.task}`
     case 'started':
       return 'started'
     case 'owed':
-      return `handlers were left: ${event.handlers.join(', ')}`
+      return `pending handlers: ${event.handlers.join(', ')}`
     case 'lost':
       return `not done: ${event.message}`
     case 'working':
-      return 'is still at work, and is not waited for'
+      return 'is still running; not waiting for it'
     case 'refused':
       return `refused: ${event.message}`
     case 'settled':
@@ -129,11 +129,11 @@ export function tellEvent(event: ReportEvent): string {
 
 function settledText(event: Extract<ReportEvent, { event: 'settled' }>): string {
   if (event.did !== 'rested') {
-    return event.failure === undefined ? 'is as it should be' : `failed: ${event.failure}`
+    return event.failure === undefined ? 'is up to date' : `failed: ${event.failure}`
   }
   const { isQuarantined, untilMs, failure } = event
   const until = new Date(untilMs).toISOString().slice(11, 19)
-  return `${isQuarantined ? 'is quarantined until' : 'is tried again at'} ${until}: ${failure}`
+  return `${isQuarantined ? 'is quarantined until' : 'will be retried at'} ${until}: ${failure}`
 }
 
 function diffsText(diffs: unknown): string {

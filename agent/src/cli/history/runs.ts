@@ -50,6 +50,12 @@ export async function logsCommand(
   }
 }
 
+/** The table's words for states whose JSON values are released. */
+const STATES_SHOWN: Readonly<Record<string, string>> = {
+  [OPEN]: 'running or aborted',
+  'broken off': 'aborted',
+}
+
 async function list(rounds: Rounds, flags: RunsFlags, context: CommandContext): Promise<void> {
   const latest = (await rounds.kept()).slice(-SHOWN)
   const sums = await Promise.all(latest.map(async (kept) => sumOf(await rounds.told(kept))))
@@ -67,7 +73,7 @@ async function list(rounds: Rounds, flags: RunsFlags, context: CommandContext): 
     String(changed),
     failed.join(' ') || '-',
     missed.join(' ') || '-',
-    state,
+    STATES_SHOWN[state] ?? state,
   ])
   const head = ['RUN', 'ROLE', 'COORDINATOR', 'TERM', 'CHANGED', 'FAILED', 'NOT REACHED', 'STATE']
   context.write(`${table([head, ...rows])}\n`)
@@ -105,7 +111,7 @@ class Showing {
     if (last === undefined) {
       // One that is run no more may have been.
       await rolesRun(role, this.#flags, this.#context)
-      this.#context.writeError('No coordinator had anything to do yet.\n')
+      this.#context.writeError('No runs yet.\n')
     } else await this.#show(last)
     const old = new Set(before.map(({ run }) => run))
     while (await this.#goesOn()) {
@@ -141,7 +147,7 @@ class Showing {
     for (const text of texts) this.#context.write(`${text}\n`)
     const isOver = lines.some(({ kind }) => kind === 'end')
     if (isOver && !told.isSigned && this.#flags.follow !== true) {
-      this.#context.writeError('its coordinator has not signed this\n')
+      this.#context.writeError('this report is not signed by its coordinator\n')
     }
     return isOver
   }

@@ -26,8 +26,8 @@ const IFF_UP = 1
 const TUNNELS = 'wg show cos0 listen-port; wg show cos0 latest-handshakes'
 
 const broken = (how: 'gone' | 'down'): Diagnosis => ({
-  what: `this machine has had tunnels, and their interface cos0 is ${how}`,
-  mend: 'the agent makes it again within a minute; else journalctl -u cos0 says why not',
+  what: `the mesh interface cos0 is ${how}`,
+  mend: 'the agent restores it within a minute; if not, see journalctl -u cos0',
 })
 
 export async function silentTunnels(
@@ -65,8 +65,8 @@ export function silentAmong(
     {
       what: `members are alive, and no tunnel reaches them: ${names.slice(0, NAMES_MOST).join(', ')}${more}`,
       mend:
-        `is UDP port ${port} open both ways between them and this machine? WireGuard needs it beside ` +
-        'the port of the agents. Where it is, journalctl -u cluster-os-mesh there says more',
+        `is UDP port ${port} open both ways between them and this machine? WireGuard needs it besides ` +
+        'the port of the agents. If it is open, see journalctl -u cluster-os-mesh on those nodes',
     },
   ]
 }

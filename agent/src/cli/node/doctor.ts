@@ -23,9 +23,9 @@ export async function doctorCommand(flags: DoctorFlags, context: CommandContext)
   if (flags.json === true) {
     context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)
   } else {
-    if (isWell) context.write('nothing is wrong that can be seen from here\n')
+    if (isWell) context.write('no problems found\n')
     for (const { what, mend, isNote } of found) {
-      const [before, after] = isNote === true ? ['by the way: ', ''] : ['', 'to mend it: ']
+      const [before, after] = isNote === true ? ['note: ', ''] : ['', 'fix: ']
       context.write(`${before}${escapeLine(what)}\n  ${after}${escapeLine(mend)}\n`)
     }
   }
@@ -78,7 +78,7 @@ function withoutAgent(flags: DoctorFlags): Diagnosis[] {
       return [
         {
           what: `this machine belongs to no cluster, and there is no seed at ${settings.seed}`,
-          mend: 'put a seed there: cluster-os seed create -o seed.yml where the cluster is kept',
+          mend: 'put a seed there: cluster-os seed create -o seed.yml, run with an operator key',
         },
       ]
     }
@@ -90,10 +90,10 @@ function withoutAgent(flags: DoctorFlags): Diagnosis[] {
   }
   return [
     {
-      what: 'the agent does not run, or does not answer on its socket',
+      what: 'the agent is not running, or does not answer on its socket',
       mend:
-        'after cluster-os leave that is as it should be; else, or to come back: ' +
-        'systemctl restart cluster-os; journalctl -u cluster-os may say why',
+        'this is normal after cluster-os leave; to start it: ' +
+        'systemctl restart cluster-os; for the cause, see journalctl -u cluster-os',
     },
   ]
 }

@@ -21,7 +21,7 @@ export function storeHere(flags: IdentityFlags): Store {
   const store = new Store(flags.identity ?? readSettings(flags.settings).identity)
   if (store.hasIdentity()) return store
   throw new ClusterError('IDENTITY', `there is no identity in ${store.folder}`, {
-    hint: 'an agent that has a seed makes it at its first start; is this run as root?',
+    hint: 'the agent creates it from a seed at its first start; are you root?',
   })
 }
 

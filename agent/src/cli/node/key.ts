@@ -12,7 +12,7 @@ export function keyCommand(
   context: CommandContext,
 ): number {
   if (purpose !== 'wireguard') {
-    throw new ClusterError('USAGE', `there is no key ${purpose ?? 'without a name'} to be had`, {
+    throw new ClusterError('USAGE', `there is no key ${purpose ?? 'without a name'}`, {
       hint: 'cluster-os key wireguard > FILE',
     })
   }

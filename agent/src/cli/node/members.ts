@@ -33,9 +33,9 @@ export async function statusCommand(flags: MembersFlags, context: CommandContext
   const rows = [
     ['node', status.id],
     ['cluster', status.cluster],
-    ['stage', status.stage],
+    ['stage', status.stage === 'serve' ? 'serve (ready)' : status.stage],
     ['members', counts.join(', ')],
-    ['view', status.view],
+    ['view', `${status.view} (membership hash)`],
     ['addresses', status.addresses.join(' ')],
     ...status.roles.map((role) => ['role', inShort(role)]),
     ...(status.services ?? []).flatMap(serviceRows),
@@ -48,15 +48,15 @@ export async function statusCommand(flags: MembersFlags, context: CommandContext
 
 /** `mesh: node2, term 3`. */
 function inShort({ role, coordinator, term, isGone }: RoleView): string {
-  if (coordinator === undefined) return `${role}: nobody`
-  return `${role}: ${nameOf(coordinator)}${isGone === true ? ' (gone)' : ''}, term ${term}`
+  if (coordinator === undefined) return `${role}: no coordinator`
+  return `${role}: coordinator ${nameOf(coordinator)}${isGone === true ? ' (gone)' : ''}, term ${term}`
 }
 
 /** Looked for here, as the agent sees no folder of a person. */
 function rootKeyWarnings({ rootKeyPlaces }: Status): string[] {
   return rootKeyPlaces
     .filter((place) => fileKind(place) !== undefined)
-    .map((place) => `the root key lies on this member, at ${place}: move it to where none is`)
+    .map((place) => `the root key is on this member, at ${place}: move it off the cluster`)
 }
 
 const WATCH_MS = 1000
@@ -115,10 +115,10 @@ export async function memberNamed(
   if (member === undefined) {
     const digits =
       leastDigits > 1
-        ? `; of an id at least ${leastDigits} digits are wanted here, and all where it was revoked`
+        ? `; an id needs at least ${leastDigits} digits here, and all of them for a revoked node`
         : ''
     throw new ClusterError('USAGE', `there is no member ${name}`, {
-      hint: `names and ids are listed by: cluster-os members${digits}`,
+      hint: `list names and ids: cluster-os members${digits}`,
     })
   }
   if (other !== undefined) {
@@ -139,7 +139,7 @@ export async function eventsCommand(flags: MembersFlags, context: CommandContext
 export async function leaveCommand(flags: MembersFlags, context: CommandContext): Promise<number> {
   if (flags.drain === true) await drainHere(flags, context)
   await askOnce({ ask: 'leave' }, flags, context)
-  context.write('left the cluster until it is started again: systemctl start cluster-os\n')
+  context.write('left the cluster; to rejoin: systemctl start cluster-os\n')
   return 0
 }
 
@@ -198,7 +198,7 @@ function detailRows(member: MemberView): string[][] {
       ? []
       : [['also at', `${member.twinAddresses.join(' ')}: two machines use its identity`]]),
     ['roles', member.roles.join(', ') || '-'],
-    ['coordinator', member.mayCoordinate ? 'may be' : 'may not be'],
+    ['coordinator', member.mayCoordinate ? 'eligible' : 'not eligible'],
     ['cpu', `${details?.cpu?.cores ?? '?'} x ${details?.cpu?.model ?? '?'}`],
     ['memory', size(details?.memory?.bytes)],
     ['gpus', gpus.join(', ') || '-'],

@@ -42,11 +42,11 @@ export async function rolesRun(
 
 /** Why there was an election. */
 const REASONS: Readonly<Record<string, string>> = {
-  vacant: 'no coordinator was known',
-  lost: 'its coordinator was gone',
-  resigned: 'its coordinator gave it up',
-  moved: 'it was handed over',
-  raised: 'a member knew a later term',
+  vacant: 'first election',
+  lost: 'coordinator lost',
+  resigned: 'coordinator resigned',
+  moved: 'handed over',
+  raised: 'stale term',
 }
 
 function rowOf(view: RoleView): string[] {
@@ -72,11 +72,11 @@ export async function roleCommand(
 ): Promise<number> {
   if (role === undefined || action !== 'move' || node === undefined) {
     throw new ClusterError('USAGE', 'role takes a name, "move" and a node', {
-      hint: 'cluster-os role voters move node2; names are listed by: cluster-os roles',
+      hint: 'cluster-os role voters move node2; list the roles: cluster-os roles',
     })
   }
   const { id } = await memberNamed(node, flags, context)
   await askOnce({ ask: 'move', role, to: id }, flags, context)
-  context.write(`${role} goes to ${node} as soon as its coordinator has a moment\n`)
+  context.write(`${role} moves to ${node} as soon as its coordinator is idle\n`)
   return 0
 }

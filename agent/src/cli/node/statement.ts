@@ -37,7 +37,7 @@ export async function statementCommand(
     for (const [index, { file }] of some.entries()) {
       const word = words[index] ?? ''
       isGood &&= word === 'taken' || word === 'known'
-      context.write(`${escapeLine(file)}: ${word}\n`)
+      context.write(`${escapeLine(file)}: ${word === 'taken' ? 'accepted' : word}\n`)
     }
   }
   return isGood ? 0 : 1
@@ -57,8 +57,8 @@ async function addAll(
       : await askOnce<{ taken: readonly string[] }>({ ask: 'add', statements }, flags, context)
   const words = taken.values()
   return papers.map((bytes) => {
-    if (isShort(bytes)) return words.next().value ?? 'the agent said nothing of it'
-    return `refused: it is no statement: none is longer than ${STATEMENT_MAX_BYTES} bytes`
+    if (isShort(bytes)) return words.next().value ?? 'the agent gave no answer for it'
+    return `refused: not a statement: it is longer than ${STATEMENT_MAX_BYTES} bytes`
   })
 }
 
@@ -71,7 +71,7 @@ export async function reloadCommand(flags: AskFlags, context: CommandContext): P
   const { waiting } = await askOnce<{ waiting?: string[] }>({ ask: 'reload' }, flags, context)
   if (waiting !== undefined) {
     const names = waiting.join(', ')
-    context.write(`${names}: as before until its restart: systemctl restart cluster-os\n`)
+    context.write(`${names}: unchanged until the agent restarts: systemctl restart cluster-os\n`)
   }
   return 0
 }

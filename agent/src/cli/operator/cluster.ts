@@ -92,19 +92,19 @@ interface Wishes {
 function wishesOf(flags: ClusterFlags, context: CommandContext): Wishes {
   const name = flags.name ?? 'cluster'
   if (!isName(name)) {
-    throw new ClusterError('USAGE', `${name} is no name of a cluster`, {
+    throw new ClusterError('USAGE', `${name} is not a valid cluster name`, {
       hint: 'lowercase letters, digits and dashes, at most 32',
     })
   }
   const ipv4 = flags.ipv4 === undefined ? undefined : parsePrefix(flags.ipv4)
   if (flags.ipv4 !== undefined && ipv4 === undefined) {
-    throw new ClusterError('USAGE', `--ipv4 ${flags.ipv4} is no network of an overlay`, {
+    throw new ClusterError('USAGE', `--ipv4 ${flags.ipv4} is not a valid mesh network`, {
       hint: 'write 10.A.0.0/16; A is neither 42 nor 43, which k3s uses',
     })
   }
   if (flags.here === true && flags.rootKey === undefined) {
     throw new ClusterError('USAGE', 'init --here needs --root-key FILE', {
-      hint: 'name a place on a stick: the root key must not stay on a member',
+      hint: 'use a path on a removable drive: the root key must not stay on a member',
     })
   }
   const folder = new OperatorFolder(join(clustersFolder(context), name))
@@ -225,12 +225,12 @@ function toldOf(
 ): string {
   const lines = [
     `cluster ${name}: ${nodeIdOf(clusterId)}`,
-    `overlay: ${prefixText(ipv4)}`,
-    `operator key: ${folder.operatorKeyFile}, good until ${utcText(operator.body.notAfter)}`,
+    `mesh network: ${prefixText(ipv4)}`,
+    `operator key: ${folder.operatorKeyFile}, valid until ${utcText(operator.body.notAfter)}`,
     `root key: ${rootFile}`,
     `services: ${services.join(', ') || 'none'}`,
-    'Keep a copy of the root key where no machine of the cluster is: without it no other',
-    'operator can be made, and none be taken back.',
+    'Back up the root key outside the cluster: without it you cannot add or revoke',
+    'operators.',
   ]
   if (nodeId !== undefined) {
     lines.push(`this machine is the first member: ${nodeId}`)
@@ -238,9 +238,9 @@ function toldOf(
   }
   lines.push(
     '',
-    nodeId === undefined ? 'To bring machines in:' : 'To bring in a second machine:',
+    nodeId === undefined ? 'To add nodes:' : 'To add a second node:',
     `  ${sudo}cluster-os seed create --cluster ${name} -o seed.yml`,
-    'copy seed.yml to /etc/cluster-os/seed.yml there (or to the stick it is installed from),',
+    'copy seed.yml to /etc/cluster-os/seed.yml on the new node,',
     'and start its agent.',
   )
   return lines.map((line) => `${escapeLine(line)}\n`).join('')
@@ -284,7 +284,7 @@ function noteRootKey(
     if (own !== undefined && Buffer.compare(own, clusterId) === 0) store.addRootKeyPlace(file)
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
-    context.write('If this machine is a member, move the new key to where none is.\n')
+    context.write('If this machine is a member, move the new key off the cluster.\n')
   }
 }
 

@@ -73,7 +73,7 @@ async function add(
   context: CommandContext,
 ): Promise<void> {
   if (name === undefined || !isName(name)) {
-    throw new ClusterError('USAGE', `${name ?? 'nothing'} is no name of an operator`, {
+    throw new ClusterError('USAGE', `${name ?? 'nothing'} is not a valid operator name`, {
       hint: 'lowercase letters, digits and dashes, at most 32: cluster-os operator add ada',
     })
   }
@@ -82,7 +82,7 @@ async function add(
   // Never replaced: it could not be taken back by its name any more.
   if (operatorsOf(folder).some(({ body }) => body.name === name)) {
     throw new ClusterError('ADMISSION', `there is an operator ${name} already`, {
-      hint: `choose another name, such as ${name}-2; the old key is good until it is revoked`,
+      hint: `choose another name, such as ${name}-2; the old key stays valid until it is revoked`,
     })
   }
   const theirs = new OperatorFolder(resolve(flags.out ?? `${cluster.name}-${name}`))
@@ -105,9 +105,9 @@ async function add(
   putPrivate(theirs.operatorStatementFile, operator.bytes)
   theirs.keepCluster({ ...cluster, operator })
   context.write(
-    `operator ${name}: ${escapeLine(theirs.path)}, good until ${utcText(operator.body.notAfter)}\n` +
-      `Hand the folder to ${name}, to be put at ~/.cluster-os/${cluster.name} there.\n` +
-      `Members refuse what ${name} signs until one has the statement, which lies there too.\n`,
+    `operator ${name}: ${escapeLine(theirs.path)}, valid until ${utcText(operator.body.notAfter)}\n` +
+      `Give the folder to ${name}, who installs it as ~/.cluster-os/${cluster.name}.\n` +
+      `Members refuse what ${name} signs until operator.statement from that folder is added.\n`,
   )
   await tellHandOut(folder.operatorFile(name), operator, flags, context)
 }
@@ -135,7 +135,7 @@ async function revoke(
   const found = operators.find(({ body }) => body.name === name)
   if (found === undefined) {
     const names = operators.map(({ body }) => body.name).join(', ')
-    throw new ClusterError('ADMISSION', `there is no operator ${name ?? 'of no name'}`, {
+    throw new ClusterError('ADMISSION', `there is no operator ${name ?? 'without a name'}`, {
       hint: `there are ${names}`,
     })
   }

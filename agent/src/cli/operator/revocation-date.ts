@@ -21,13 +21,13 @@ export function revocationDate(
   const now = nowS()
   if (flags.force === true) return now
   const newest = newestOf(folder, cluster)
-  if (now < newest - CLOCK_SLACK_S) throw wrong(now, `something was made on ${utcText(newest)}`)
+  if (now < newest - CLOCK_SLACK_S) throw wrong(now, `a statement was signed on ${utcText(newest)}`)
   const { notAfter } = cluster.operator.body
   if (by === 'operator' && now > notAfter) {
-    throw wrong(now, `the operator key is good until ${utcText(notAfter)} only`)
+    throw wrong(now, `the operator key expires on ${utcText(notAfter)}`)
   }
   if (by === 'root' && now > newest + ROOT_MOST_S) {
-    throw wrong(now, `the newest paper of this folder is of ${utcText(newest)}`)
+    throw wrong(now, `the newest statement in this folder is dated ${utcText(newest)}`)
   }
   return now
 }
@@ -40,7 +40,7 @@ function newestOf(folder: OperatorFolder, { operator }: Cluster): number {
 }
 
 function wrong(now: number, other: string): ClusterError {
-  return new ClusterError('ADMISSION', `here it is ${utcText(now)}, and ${other}`, {
-    hint: 'set the clock of this machine; if the date is right, say --force',
+  return new ClusterError('ADMISSION', `the local time is ${utcText(now)}, but ${other}`, {
+    hint: 'set the clock of this machine; if the date is right, add --force',
   })
 }

@@ -42,14 +42,14 @@ export async function revokeCommand(
   const cluster = folder.cluster()
   const key = keyOf(id)
   if (Buffer.compare(key, cluster.clusterId) === 0) {
-    throw new ClusterError('USAGE', `${id} is the cluster itself and no node`, {
-      hint: 'cluster-os id tells the id of a node on it',
+    throw new ClusterError('USAGE', `${id} is the cluster id, not a node id`, {
+      hint: 'run cluster-os id on the node to see its id',
     })
   }
   const file = folder.revocationFile(`node-${shortOf(id)}`)
   if (flags.force !== true && fileKind(file) !== undefined) {
     throw new ClusterError('ADMISSION', `${id} is revoked already: ${file}`, {
-      hint: `what members still have of it tells cluster-os revoke ${id} --explain; --force signs anew`,
+      hint: `run cluster-os revoke ${id} --explain to check progress, or add --force to sign again`,
     })
   }
   const date = revocationDate('operator', folder, cluster, flags)
@@ -67,7 +67,7 @@ async function nodeOf(text: string, flags: RevokeFlags, context: CommandContext)
   if (id !== undefined) return id
   if (text === '') {
     throw new ClusterError('USAGE', 'revoke needs a node', {
-      hint: 'its id, as cluster-os id tells it there; on a member its name will do',
+      hint: 'give its id, from cluster-os id on that node; on a member its name also works',
     })
   }
   const member = await memberOf(text, flags, context)
@@ -84,9 +84,13 @@ async function memberOf(
     return await memberNamed(text, flags, context, DIGITS_LEAST)
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== 'AGENT') throw error
-    throw new ClusterError('USAGE', `${text} is no node id, and no agent here knows names`, {
-      hint: 'ed25519: and 64 lowercase hexadecimal digits; members have it: cluster-os members --json',
-      cause: error,
-    })
+    throw new ClusterError(
+      'USAGE',
+      `${text} is not a node id, and no local agent is running to look up names`,
+      {
+        hint: 'ed25519: and 64 lowercase hexadecimal digits; on a member, see: cluster-os members --json',
+        cause: error,
+      },
+    )
   }
 }

@@ -104,7 +104,7 @@ async function create(
 ): Promise<void> {
   if (flags.out === undefined) {
     throw new ClusterError('USAGE', 'seed create needs -o FILE', {
-      hint: 'the file by which machines join: -o seed.yml',
+      hint: 'name the seed file to write: -o seed.yml',
     })
   }
   const cluster = folder.cluster()
@@ -129,9 +129,9 @@ async function create(
   putPrivate(folder.seedFile(name), delegation.bytes)
   putPrivate(file, Buffer.from(seedText({ ...cluster, admissionSecret, delegation, hints, wifi })))
   context.write(
-    `seed ${name}: ${escapeLine(file)}, good until ${utcText(delegation.body.notAfter)}\n` +
-      'Whoever has it brings machines in: keep it as a password. Copy it to\n' +
-      '/etc/cluster-os/seed.yml of a machine, or to the stick it is installed from.\n',
+    `seed ${name}: ${escapeLine(file)}, valid until ${utcText(delegation.body.notAfter)}\n` +
+      'Any machine with this file can join: protect it like a password. Copy it to\n' +
+      '/etc/cluster-os/seed.yml on each new node.\n',
   )
 }
 
@@ -143,7 +143,7 @@ function freeName(folder: OperatorFolder): string {
 }
 
 function badName(name: string): ClusterError {
-  return new ClusterError('USAGE', `${name} is no name of a seed`, {
+  return new ClusterError('USAGE', `${name} is not a valid seed name`, {
     hint: 'lowercase letters, digits and dashes, at most 32',
   })
 }
@@ -155,11 +155,11 @@ function boundsOf(flags: SeedFlags, { operator }: Cluster): Bounds {
   const notAfter = now + expiryOf(flags, '7d')
   if (notAfter > operator.body.notAfter) {
     const end = utcText(operator.body.notAfter)
-    throw new ClusterError('ADMISSION', `the operator key is good until ${end} only`, {
+    throw new ClusterError('ADMISSION', `the operator key expires on ${end}`, {
       hint:
         operator.body.notAfter > now
-          ? 'give the seed less time: --expires'
-          : 'who has the root key makes another: cluster-os operator add NAME',
+          ? 'shorten the validity of the seed: --expires'
+          : 'create a new key with the root key: cluster-os operator add NAME',
     })
   }
   return {
@@ -176,8 +176,8 @@ function boundsOf(flags: SeedFlags, { operator }: Cluster): Bounds {
 function numberOf(flag: string, text: string): number {
   const number = /^(?:0|[1-9][0-9]{0,5})$/.test(text) ? Number(text) : Number.NaN
   if (number <= EXPECT_MOST) return number
-  throw new ClusterError('USAGE', `${flag} ${text} is no number of machines`, {
-    hint: `from 1 to ${EXPECT_MOST}; 0 for no bound`,
+  throw new ClusterError('USAGE', `${flag} ${text} is not a valid number of machines`, {
+    hint: `from 1 to ${EXPECT_MOST}; 0 for no limit`,
   })
 }
 
@@ -187,7 +187,7 @@ function rolesOf(text: string | undefined): string[] {
   const bad = roles.find((role) => !isRole(role))
   const isShort = roles.length <= ROLES_MOST && roles.join('').length <= ROLES_MOST_CHARACTERS
   if (bad === undefined && isShort) return roles
-  throw new ClusterError('USAGE', `--roles ${text} is no list of roles`, {
+  throw new ClusterError('USAGE', `--roles ${text} is not a valid list of roles`, {
     hint:
       `at most ${ROLES_MOST} names of lowercase letters, digits and dashes, with ` +
       `${ROLES_MOST_CHARACTERS} characters together: a,b`,
@@ -203,7 +203,7 @@ function hintsOf({ hint = [] }: SeedFlags): Address[] {
   return hint.map((text) => {
     const address = parseAddress(text) ?? makeAddress(text, PORT)
     if (address !== undefined) return address
-    throw new ClusterError('USAGE', `--hint ${text} is no address`, {
+    throw new ClusterError('USAGE', `--hint ${text} is not a valid address`, {
       hint: `write 10.0.0.1:${PORT} or [fd00::1]:${PORT}`,
     })
   })
@@ -217,13 +217,13 @@ function wifiOf({ wifiSsid: ssid, wifiPasswordFile: file }: SeedFlags): Wifi | u
     })
   }
   if (!isSsid(ssid)) {
-    throw new ClusterError('USAGE', `--wifi-ssid ${ssid} is no name of a network`, {
+    throw new ClusterError('USAGE', `--wifi-ssid ${ssid} is not a valid network name`, {
       hint: '1 to 32 bytes without control characters',
     })
   }
   const password = secretLine(file)
   if (isPassphrase(password)) return { ssid, password }
-  throw new ClusterError('USAGE', `${file} holds no password of a wireless network`, {
+  throw new ClusterError('USAGE', `${file} does not hold a valid Wi-Fi password`, {
     hint: '8 to 63 printable ASCII characters, or 64 hexadecimal digits',
   })
 }
@@ -232,7 +232,7 @@ function list(folder: OperatorFolder, context: CommandContext): void {
   const revoked = folder.revocations()
   for (const { body } of folder.seeds()) {
     const state = stateOf('admission', body.admissionKey, body, revoked)
-    const bound = body.mostJoins === 0 ? 'machines without bound' : `machines: ${body.mostJoins}`
+    const bound = body.mostJoins === 0 ? 'machines: unlimited' : `machines: ${body.mostJoins}`
     const line = `${body.name}: ${state}, until ${utcText(body.notAfter)}, ${bound}`
     context.write(`${escapeLine(line)}\n`)
   }

@@ -47,7 +47,7 @@ export async function votersCommand(
     isHere ? 'here' : 'gone',
   ])
   context.write(`${table([['NAME', 'NODE', 'STATE'], ...rows])}\n`)
-  if (!areEnough) context.write('Nobody can be elected: too few of them are here.\n')
+  if (!areEnough) context.write('Nobody can be elected: too few voters are up.\n')
   return 0
 }
 
@@ -64,7 +64,9 @@ async function voterNamed(
   } catch (error) {
     const id = parseNodeId(name)
     if (id === undefined || !isNoAgent(error)) throw error
-    context.writeError(`no agent runs here to tell whether ${id} is a member that may coordinate\n`)
+    context.writeError(
+      `no local agent is running to check whether ${id} is a member that may coordinate\n`,
+    )
     return { id, hostname: '', mayCoordinate: true }
   }
 }
@@ -72,7 +74,7 @@ async function voterNamed(
 async function resetVoters(flags: VotersFlags, context: CommandContext): Promise<number> {
   const names = flags.to ?? []
   if (names.length % 2 === 0) {
-    throw new ClusterError('USAGE', `voters are odd in number, and not ${names.length}`, {
+    throw new ClusterError('USAGE', `the number of voters must be odd, not ${names.length}`, {
       hint: 'cluster-os voters reset --to node1 --to node2 --to node3',
     })
   }
@@ -84,7 +86,7 @@ async function resetVoters(flags: VotersFlags, context: CommandContext): Promise
   const barred = members.find(({ mayCoordinate }) => !mayCoordinate)
   if (barred !== undefined) {
     throw new ClusterError('USAGE', `${barred.hostname || barred.id} may not coordinate`, {
-      hint: 'its seed says so; cluster-os member NODE tells it',
+      hint: 'its seed does not allow it; see: cluster-os member NODE',
     })
   }
   const folder = operatorFolder(flags, context)

@@ -274,7 +274,7 @@ class Agent implements ControlPort {
       if (this.#stage === 'reconfigure') this.#stage = 'join'
     })
     const later = waiting(this.#settings, settings)
-    this.#port.log(`settings: read anew${later.length > 0 ? ` waiting=${later.join()}` : ''}`)
+    this.#port.log(`settings: reloaded${later.length > 0 ? ` waiting=${later.join()}` : ''}`)
     return later
   }
 

@@ -54,7 +54,7 @@ export function judgeBy(elections: () => Pick<Elections, 'judge'> | undefined): 
   }
 }
 
-const UNPROVEN = { refused: 'unproven', message: 'it is not known here that it was elected' }
+const UNPROVEN = { refused: 'unproven', message: 'this node has no proof that it was elected' }
 
 /** Who is in the cluster, and which addresses its overlay has. */
 export interface Network {

@@ -35,7 +35,7 @@ async function login(call: Call, port: LoginsPort): Promise<void> {
   const { ask, lane, from } = call
   const { key } = ask
   if (typeof key !== 'string' || !KEY.test(key)) {
-    throw new GateRefusal({ refused: 'unknown', message: 'that is no key of Ed25519' })
+    throw new GateRefusal({ refused: 'unknown', message: 'that is not an Ed25519 key' })
   }
   // Written anew: base64 is read with whatever stands between its signs.
   const operator = Buffer.from(String(ask['operator']), 'base64').toString('base64')

@@ -101,7 +101,7 @@ export function checkBounds(files: number, bytes: number): void {
 function tooLarge(): ClusterError {
   const mib = UNPACKED_MOST_BYTES / 2 ** 20
   return new ClusterError('BUNDLE', `a bundle has at most ${FILES_MOST} files and ${mib} MiB`, {
-    hint: 'have the role fetch what is large: get_url with a checksum, or a package',
+    hint: 'let the role download large files: get_url with a checksum, or a package',
   })
 }
 
@@ -113,7 +113,7 @@ function badPath(path: string): ClusterError {
 
 export function broken(why: string, cause?: unknown): ClusterError {
   return new ClusterError('BUNDLE', `the bundle is broken: ${why}`, {
-    hint: 'copy it again, or build it anew: cluster-os bundle build FOLDER',
+    hint: 'copy it again, or rebuild it: cluster-os bundle build FOLDER',
     cause,
   })
 }

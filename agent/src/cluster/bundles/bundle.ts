@@ -28,7 +28,9 @@ export interface Bundle {
 /** The folder of a role as an unsigned bundle. Equal folders make equal bytes. */
 export function buildBundle(folder: string): Buffer {
   if (fileKind(folder) !== 'folder') {
-    throw new ClusterError('BUNDLE', `${folder} is no folder`, { hint: 'name the one of a role' })
+    throw new ClusterError('BUNDLE', `${folder} is not a folder`, {
+      hint: 'name the folder of a role',
+    })
   }
   const files = filesOf(folder)
   const { name, version } = roleOf(files, join(folder, ROLE_FILE))
@@ -47,7 +49,7 @@ function filesOf(folder: string): TreeFile[] {
   let all = 0
   for (const { path, kind, isExecutable, bytes } of entriesBelow(folder, isMeant)) {
     if (kind === 'other') {
-      throw new ClusterError('BUNDLE', `${join(folder, path)} is no ordinary file`, {
+      throw new ClusterError('BUNDLE', `${join(folder, path)} is not a regular file`, {
         hint: 'a bundle has no links: put the file itself there',
       })
     }
@@ -65,7 +67,7 @@ function roleOf(files: readonly TreeFile[], place: string): RoleFile {
   const file = find(ROLE_FILE)
   if (file === undefined) {
     throw new ClusterError('BUNDLE', `there is no ${place}`, {
-      hint: 'it says at least the name and version of the role: docs/cluster/roles.md',
+      hint: 'it needs at least the name and version of the role: docs/cluster/roles.md',
     })
   }
   const role = parseRoleFile(Buffer.from(file.content).toString('utf8'), place)
@@ -74,7 +76,7 @@ function roleOf(files: readonly TreeFile[], place: string): RoleFile {
   const missing = named.find((path) => path !== undefined && !find(path))
   if (missing !== undefined) {
     throw new ClusterError('BUNDLE', `${place} names ${missing}, which is not there`, {
-      hint: 'write it: paths begin at the folder of the role, and the playbook is site.yml unless said',
+      hint: 'write it: paths begin at the folder of the role, and the playbook is site.yml by default',
     })
   }
   const programs = [role.watch, ...own.filter(({ isProgram }) => isProgram).map(({ path }) => path)]

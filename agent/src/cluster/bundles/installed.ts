@@ -72,7 +72,7 @@ export class RoleBundles {
     return [...this.#port.desired().roles.values()].flatMap((role) => {
       const found = this.#ready.get(role.bundle ?? '')
       const reason = (found && this.#problemOf(role, found)) ?? this.#failures.get(role.name)
-      return reason === undefined ? [] : [`the role ${role.name} rests here: ${reason}`]
+      return reason === undefined ? [] : [`the role ${role.name} is blocked here: ${reason}`]
     })
   }
 
@@ -137,7 +137,7 @@ export class RoleBundles {
       return true
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error)
-      if (this.#failures.get(name) !== reason) this.#port.log(`role: ${name} rests: ${reason}`)
+      if (this.#failures.get(name) !== reason) this.#port.log(`role: ${name} is blocked: ${reason}`)
       this.#failures.set(name, reason)
       return false
     }
@@ -162,7 +162,7 @@ export class RoleBundles {
     if (!this.#port.isSigned(bundle)) return 'no operator of this cluster has signed it'
     const isBelow = floor !== undefined && compareVersions(role.version, floor) < 0
     return isBelow
-      ? `its version ${role.version} is below ${floor}, the floor that was set`
+      ? `its version ${role.version} is below ${floor}, the minimum version (floor)`
       : undefined
   }
 

@@ -59,8 +59,8 @@ export async function* ask<T>(
         throw new ClusterError('AGENT', `the agent refused: ${error}`, {
           hint:
             request.ask === 'reload'
-              ? 'mend that, and reload again; cluster-os doctor says more'
-              : 'how things are there: cluster-os status, cluster-os roles',
+              ? 'fix that and reload again; cluster-os doctor says more'
+              : 'check its state: cluster-os status, cluster-os roles',
         })
       }
       yield answer as T
@@ -102,7 +102,7 @@ export function isNoAgent(error: unknown): boolean {
 
 function failed(message: string): ClusterError {
   return new ClusterError('AGENT', message, {
-    hint: 'journalctl -u cluster-os has its words',
+    hint: 'see its log: journalctl -u cluster-os',
   })
 }
 
@@ -110,18 +110,18 @@ function unreachable(path: string, cause: unknown): ClusterError {
   const { code } = cause as { code?: string }
   if (code === 'EACCES') {
     return new ClusterError('AGENT', `${path} may not be opened by this user`, {
-      hint: 'ask as root',
+      hint: 'run it as root',
       cause,
     })
   }
   if (code === 'ETIMEDOUT') {
-    return new ClusterError('AGENT', `the agent at ${path} says nothing: it stands still`, {
+    return new ClusterError('AGENT', `the agent at ${path} does not respond: it hangs`, {
       hint: 'systemctl restart cluster-os; its journal may say why: journalctl -u cluster-os',
       cause,
     })
   }
   return new ClusterError('AGENT', `no agent answers at ${path}`, {
-    hint: 'is this machine a member? Then: systemctl status cluster-os, cluster-os doctor; else ask on one',
+    hint: 'is this machine a member? Then: systemctl status cluster-os, cluster-os doctor; otherwise run this on a member',
     cause,
   })
 }

@@ -136,7 +136,7 @@ export class DesiredState {
     }
     if (this.#current === undefined) return undefined
     return (
-      `whoever signed the desired state, version ${this.#current.version}, was revoked, and new ` +
+      `the operator who signed the desired state, version ${this.#current.version}, was revoked, and new ` +
       'members do not get it: apply it again with another key, see cluster-os config'
     )
   }
@@ -152,7 +152,7 @@ export class DesiredState {
     if (other === undefined || !isTwice) return undefined
     return (
       `another document was signed as version ${other.version} of the desired state too, by ` +
-      `${this.#port.nameOf(other.signer)} on ${utcText(other.date)}, and is set aside, as when two ` +
+      `${this.#port.nameOf(other.signer)} on ${utcText(other.date)}, and is ignored; this happens when two ` +
       'clusters meet: members that had it still show it, see cluster-os config history'
     )
   }
@@ -206,7 +206,7 @@ export class DesiredState {
         // The next one may have it.
       }
     }
-    this.#failure ??= `no member has the desired state, version ${version}, that was asked for it`
+    this.#failure ??= `could not fetch configuration version ${version} from any member`
     return undefined
   }
 
@@ -231,7 +231,7 @@ export class DesiredState {
     }
     this.#current = current
     this.#failure = undefined
-    log(`config: is in force version=${version} operator=${kept.operator}`)
+    log(`config: activated version=${version} operator=${kept.operator}`)
     for (const callback of this.#callbacks) callback(current)
     return true
   }
@@ -248,7 +248,7 @@ export class DesiredState {
 
   #fail(version: number, error: unknown): void {
     const reason = error instanceof Error ? error.message : String(error)
-    const failure = `the desired state, version ${version}, cannot be in force here: ${reason}`
+    const failure = `the desired state, version ${version}, cannot be activated here: ${reason}`
     // It is tried again and again.
     if (failure !== this.#failure) this.#port.log(`config: ${failure}`)
     this.#failure = failure

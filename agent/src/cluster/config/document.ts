@@ -59,7 +59,7 @@ export function makeRole(name: string, said: Partial<DesiredRole>): DesiredRole 
 export function parseDesired(text: string, file: string): Desired {
   const start = { file, line: 1, column: 1 }
   if (Buffer.byteLength(text) > DOCUMENT_MOST_BYTES) {
-    const hint = 'what is large belongs into the bundle of its role'
+    const hint = 'put large data into the bundle of its role'
     throw bad(start, `the document has more than ${DOCUMENT_MOST_BYTES / 1024} KiB`, hint)
   }
   const [root, second] = parseYaml(text, file)
@@ -104,7 +104,7 @@ function readRole(key: ScalarNode, node: YamlNode, groups: Groups): DesiredRole 
   const name = key.text
   if (!/^[a-z][a-z0-9-]{0,31}$/.test(name)) {
     const hint = 'lowercase letters, digits and dashes, at most 32'
-    throw bad(key.at, `"${name}" is no name of a role`, hint)
+    throw bad(key.at, `"${name}" is not a valid role name`, hint)
   }
   const said = readKeys(node, name, {
     bundle: matching(/^[0-9a-f]{64}$/, 'the SHA-256 of a bundle: 64 lowercase hexadecimal digits'),
@@ -161,10 +161,14 @@ function readTime(node: YamlNode, name: string): number {
 function readVars(node: YamlNode, what: string): Record<string, Plain> {
   const entries = entriesOf(node, what).map(({ key, value }): [string, Plain] => {
     if (!/^[A-Za-z_]\w*$/.test(key.text) || typeof key.value !== 'string') {
-      throw bad(key.at, `"${key.text}" is no name of a variable`, 'letters, digits and underscores')
+      throw bad(
+        key.at,
+        `"${key.text}" is not a valid variable name`,
+        'letters, digits and underscores',
+      )
     }
     if (key.text.startsWith('ansible_')) {
-      const hint = 'how members are reached, and as whom, is settled by the agents'
+      const hint = 'the agents decide how to connect to members, and as which user'
       throw bad(key.at, `${key.text} cannot be set here`, hint)
     }
     return [key.text, readPlain(value)]

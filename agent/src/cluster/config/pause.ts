@@ -13,9 +13,13 @@ export function withPause(text: string, role: string, until: string | undefined)
   const changed = until === undefined ? withoutKey(text, path) : withValue(text, path, until)
   if (isSameBut(text, changed, role, until)) return changed
   const line = until === undefined ? `the line "${KEY}"` : `"${KEY}: ${until}"`
-  throw new ClusterError('DESIRED', `the document has ${role} in a way that is not changed here`, {
-    hint: `${until === undefined ? 'remove' : 'write'} ${line} yourself, and apply it: docs/cluster/configuration.md`,
-  })
+  throw new ClusterError(
+    'DESIRED',
+    `the document has ${role} in a form that this command cannot edit`,
+    {
+      hint: `${until === undefined ? 'remove' : 'write'} ${line} yourself, and apply it: docs/cluster/configuration.md`,
+    },
+  )
 }
 
 const told = ({ roles, vars }: Desired): string =>

@@ -36,7 +36,7 @@ export function readKeys<R extends Readers>(
 export function entriesOf(node: YamlNode | undefined, what: string): readonly MappingEntry[] {
   if (node === undefined || (node.kind === 'scalar' && node.value === null)) return []
   if (node.kind === 'mapping') return node.entries
-  throw bad(node.at, `${what} has names with values`)
+  throw bad(node.at, `${what} must be a mapping`)
 }
 
 export function bad(

@@ -141,8 +141,8 @@ export class Peers {
       }
     }
     const reason = reasons.join('; ') || 'it is no member, or this node has no gate'
-    throw new ClusterError('UNREACHABLE', `${id}: no way to its gate: ${reason}`, {
-      hint: 'is it alive (cluster-os members), and does its address in the overlay answer a ping?',
+    throw new ClusterError('UNREACHABLE', `${id}: cannot connect to its gate (SSH): ${reason}`, {
+      hint: 'is it alive (cluster-os members), and does its mesh address answer a ping?',
       where: { host: id },
     })
   }

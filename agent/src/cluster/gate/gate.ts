@@ -154,7 +154,7 @@ export class Gate {
         this.#list()
         this.#failures.delete('lists')
       } catch (error) {
-        this.#fail('lists', 'cannot write who may come in', error)
+        this.#fail('lists', 'cannot write the authorised keys', error)
         this.membersChanged()
       }
     })
@@ -190,7 +190,7 @@ export class Gate {
   #tell(act: () => Promise<void>): void {
     this.#telling = this.#telling.then(act).then(
       () => void this.#failures.delete('sshd'),
-      (error: unknown) => this.#fail('sshd', 'cannot tell sshd', error),
+      (error: unknown) => this.#fail('sshd', 'cannot notify sshd', error),
     )
   }
 

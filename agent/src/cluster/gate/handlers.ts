@@ -65,7 +65,7 @@ export function fencedBy(term: number): Refusal {
   return { refused: 'fenced', message: `term ${term} has begun` }
 }
 
-const WORKING: Refusal = { refused: 'working', message: 'it is still at work' }
+const WORKING: Refusal = { refused: 'working', message: 'an earlier action is still running' }
 
 export class Calls {
   readonly #port: CallsPort

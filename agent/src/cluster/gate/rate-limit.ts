@@ -3,7 +3,10 @@
 import type { Clock } from '../../shared/sys/clock.ts'
 import type { Refusal } from './stream.ts'
 
-export const TOO_SOON: Refusal = { refused: 'busy', message: 'this was asked for a moment ago' }
+export const TOO_SOON: Refusal = {
+  refused: 'busy',
+  message: 'rate limit: this was requested a moment ago',
+}
 
 export class Seldom {
   readonly #clock: Clock

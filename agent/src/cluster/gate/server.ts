@@ -93,7 +93,8 @@ export class GateServer {
         onClose: (broken) => {
           wires.delete(mux)
           if (wires.size === 0) this.#wires.delete(id)
-          if (broken !== undefined) this.#port.log(`gate: broken off by=${id} reason=${broken}`)
+          if (broken !== undefined)
+            this.#port.log(`gate: connection aborted by=${id} reason=${broken}`)
         },
       },
     )

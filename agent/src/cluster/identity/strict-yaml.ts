@@ -40,7 +40,7 @@ export class Fields {
   constructor(node: YamlNode, kind: FileKind) {
     this.#kind = kind
     this.#top = node.at
-    if (node.kind !== 'mapping') throw this.fail('', `a ${kind.what} is names with values`)
+    if (node.kind !== 'mapping') throw this.fail('', `a ${kind.what} must be a mapping`)
     for (const entry of node.entries) this.#take(entry)
   }
 
@@ -109,7 +109,7 @@ export function parseFields(text: string, file: string, kind: FileKind): Fields 
   const version = fields.get('version', wholeNumber(0, 0xffff))
   if (version === 1) return fields
   throw fields.fail('version', `a ${kind.what} of version ${version} is not read here`, {
-    hint: 'install a newer cluster-os, or make it anew with this one',
+    hint: 'install a newer cluster-os, or create it again with this one',
   })
 }
 

@@ -30,8 +30,8 @@ export function joinByFile(
     try {
       remove(file)
     } catch (error) {
-      const hint = readOnlyHint(file, error) ?? 'take it away'
-      log(`seed: cannot be removed, and could bring in others error=${String(error)}; ${hint}`)
+      const hint = readOnlyHint(file, error) ?? 'remove it'
+      log(`seed: cannot be removed, and could admit other machines error=${String(error)}; ${hint}`)
     }
   }
   return membership
@@ -39,7 +39,7 @@ export function joinByFile(
 
 function noCluster(file: string): ClusterError {
   return new ClusterError('IDENTITY', `this node belongs to no cluster: there is no seed ${file}`, {
-    hint: 'bring one: cluster-os seed create -o seed.yml where the cluster is kept',
+    hint: 'create one with an operator key: cluster-os seed create -o seed.yml',
   })
 }
 

@@ -104,7 +104,7 @@ export function placesIn(bytes: Uint8Array = new Uint8Array()): Address[] {
 
 const HINTS = {
   read: 'look at the folder and at its disk: dmesg',
-  write: 'free space on its disk, or name a folder there is room in',
+  write: 'free space on its disk, or name a folder with free space',
 } as const
 
 /** FILE_UNREADABLE. */

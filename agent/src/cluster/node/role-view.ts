@@ -91,7 +91,7 @@ export function votersWarning({ voters, version, areEnough }: RolesView): string
   const names = gone.map(nameOf).join(', ')
   // Who was taken out is not told so by anybody.
   const isAlone = voters.length > 2 && gone.length >= voters.length - 1
-  const first = isAlone ? 'look first whether it is this machine that is cut off or revoked; ' : ''
+  const first = isAlone ? 'first check whether this machine is cut off or revoked; ' : ''
   return (
     `${gone.length} of ${voters.length} voters are gone (${names}), so nobody can be elected: ` +
     `${first}bring them back, or name others with cluster-os voters reset --to NODE`

@@ -79,7 +79,7 @@ const text: Reader<string> = (node, name) => {
 
 const path: Reader<string> = (node, name) => {
   const value = text(node, name)
-  if (!value.startsWith('/')) throw bad(node.at, `${name} is a path from the root`)
+  if (!value.startsWith('/')) throw bad(node.at, `${name} must be an absolute path`)
   return value
 }
 
@@ -150,7 +150,7 @@ const LABELS_MOST_BYTES = 8192
 
 const labels: Reader<Record<string, string>> = (node, name) => {
   if (node.kind === 'scalar' && node.value === null) return {}
-  if (node.kind !== 'mapping') throw bad(node.at, `${name} are names with values`)
+  if (node.kind !== 'mapping') throw bad(node.at, `${name} must be a mapping`)
   if (node.entries.length > LABELS_MOST) throw bad(node.at, `${name} are at most ${LABELS_MOST}`)
   const entries = node.entries.map(({ key, value }): [string, string] => {
     if (!/^[a-z][a-z0-9_]{0,62}$/.test(key.text)) {
@@ -208,7 +208,7 @@ export function readSettings(file = SETTINGS_FILE): AgentSettings {
   const [root, second] = parseYaml(readText(file), file)
   if (second !== undefined) throw bad(second.at, 'settings are one document')
   if (root === undefined || (root.kind === 'scalar' && root.value === null)) return DEFAULTS
-  if (root.kind !== 'mapping') throw bad(root.at, 'settings are names with values')
+  if (root.kind !== 'mapping') throw bad(root.at, 'settings must be a mapping')
   const settings: Partial<Record<keyof AgentSettings, unknown>> = {}
   for (const { key, value } of root.entries) {
     const name = NAMES.get(key.text)

@@ -34,7 +34,7 @@ export function keepOwnState(
       const aside = join(state, LEFT, before)
       makePrivateFolder(aside)
       for (const [here, there] of places(state, aside)) move(here, there)
-      log(`state: this machine is another node now, and what it had as the last lies in ${aside}`)
+      log(`state: this machine has a new identity; its previous state is in ${aside}`)
     }
     if (before !== owner) writeDurable(join(state, OWNER), Buffer.from(owner), 0o600)
     // Empty but for a node that is back, or was on its way when the power went.

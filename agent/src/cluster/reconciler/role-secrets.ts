@@ -103,7 +103,7 @@ export class RoleSecrets {
       (secret.without !== this.#without && !isLasting) ||
       this.#revoked().includes(revokedName('node', by))
     ) {
-      const message = 'the secret it brings is from when others were revoked than are here'
+      const message = 'its secret was made for a different set of revoked nodes'
       throw new GateRefusal({ refused: 'differs', message })
     }
     if (isLent) this.#lent.set(role, secret)

@@ -56,7 +56,7 @@ const accusation = makeStatement(
 )
 
 const REFUSED: readonly [string, Pick<Statement, 'bytes'>, RegExp][] = [
-  ['bytes that are none', { bytes: new Uint8Array(9) }, /^refused: it is no whole statement/],
+  ['bytes that are none', { bytes: new Uint8Array(9) }, /^refused: not a valid statement/],
   ['an accusation', accusation, /^refused: it is a node's own accusation/],
   [
     'a revocation by an operator not heard of yet',
@@ -79,7 +79,7 @@ const REFUSED: readonly [string, Pick<Statement, 'bytes'>, RegExp][] = [
     receiptBy(other, self, NOW - 3 * DAY),
     /^refused: its signer was revoked by then/,
   ],
-  ['an operator by another root', operatorBy({}, secret('no root')), /not signed by who may/],
+  ['an operator by another root', operatorBy({}, secret('no root')), /not signed by an authorised/],
 ]
 
 for (const [name, statement, said] of REFUSED) {
@@ -108,7 +108,7 @@ test('what an agent that ends would tell nobody is refused, and what it holds is
   const book = bookHere()
   const addEnding = ({ bytes }: Pick<Statement, 'bytes'>) => addStatement(bytes, book, () => false)
   const revocation = revoke(OPERATOR, keyOf(other.id))
-  assert.match(addEnding(revocation), /^refused: this agent ends/)
+  assert.match(addEnding(revocation), /^refused: this agent is stopping/)
   assert.equal([...book.statements()].length, [...bookHere().statements()].length)
   assert.equal(addEnding(delegation), 'known')
 })

@@ -70,7 +70,7 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
   ['that was revoked', { standing: 'revoked' }, /was revoked/],
   ['above the most of its seed', { standing: 'quarantined' }, /than the seed allows/],
   ['whose disk was copied', { isConflict: true }, /disk was copied/],
-  ['that cannot write', { stateFailure: 'no space' }, /written down: no space/],
+  ['that cannot write', { stateFailure: 'no space' }, /write its state: no space/],
   [
     'with a seed that it cannot use',
     { seedFailure: 'it is torn' },
@@ -83,7 +83,7 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
     { receipts: 0, dateS: 3_000_000, datesElsewhereS: [] },
     /expired on 1970-01-24/,
   ],
-  ['whose seed is not yet good', { receipts: 0, validFrom: 1_500_000 }, /good from/],
+  ['whose seed is not yet good', { receipts: 0, validFrom: 1_500_000 }, /valid from/],
   [
     'taken out with its seed',
     { standing: 'revoked', isTakenBack: true, receipts: 0, ...NO_PAPERS },
@@ -92,7 +92,7 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
   [
     'of a seed from a far date',
     { receipts: 0, validFrom: 2 ** 48 - 1, validTo: 2 ** 48 },
-    /good from second 2/,
+    /valid from second 2/,
   ],
   ['in a far time', { newestDateS: 2 ** 48 - 1 }, /signed on second 281474976710655$/],
   ['whose clock is behind', { newestDateS: 1_100_000 }, /clock here says/],
@@ -101,12 +101,12 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
     { dateS: 1_900_000, datesElsewhereS: [1_000_000, 1_000_001] },
     /clock here says 1970-01-22 .* of another member 1970-01-12/,
   ],
-  ['beside another cluster', { ignored: { tag: 4 } }, /4 datagrams of another cluster/],
+  ['beside another cluster', { ignored: { tag: 4 } }, /4 datagrams .* another cluster/],
   ['called as a role is', { hostname: 'db' }, /^db is this machine's name and a role/],
   [
     'that hears one behind a router',
     { ignored: { 'other source': 10 } },
-    /10 datagrams .* say to be/,
+    /10 datagrams .* do not advertise/,
   ],
   ['that cannot send', { sendFailures: { EPERM: 5 } }, /5 datagrams .* EPERM/],
   ['that is alone', { others: 0 }, /nothing was heard/],

@@ -37,8 +37,8 @@ const CASES: readonly [string, string, string][] = [
   ['to members alone are nothing of it', 'echo KEY', ''],
   ['to nobody are nothing of it', 'true', ''],
   ['to somebody else are told', 'echo KEY; echo X', 'a peer that is no member: X'],
-  ['that cannot be listed are told', 'echo no >&2; exit 1', 'cannot be looked at: no'],
-  ['whose list has no end are told', 'kill $$', 'cannot be looked at: it ended with null'],
+  ['that cannot be listed are told', 'echo no >&2; exit 1', 'cannot be checked: no'],
+  ['whose list has no end are told', 'kill $$', 'cannot be checked: it ended with null'],
 ]
 
 for (const [what, script, told] of CASES) {

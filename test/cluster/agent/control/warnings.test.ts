@@ -31,7 +31,7 @@ test('a role that has failed on this machine is named with its reason until it s
   try {
     assert.deepEqual(failuresOf(folder, ['motd', 'mesh']), [])
     assert.match(tryIt('no space')[0] ?? '', /^the role motd has failed here: no space; /)
-    assert.match(tryIt('no space\nx')[0] ?? '', /has failed here, 2 times by now: no space; see/)
+    assert.match(tryIt('no space\nx')[0] ?? '', /has failed here, 2 times so far: no space; see/)
     assert.deepEqual(tryIt(), [])
   } finally {
     rmSync(folder, { recursive: true })
@@ -41,7 +41,7 @@ test('a role that has failed on this machine is named with its reason until it s
 test('where most voters are gone it says so, and where all others are asks first for this machine', () => {
   assert.equal(warning(2), undefined)
   assert.match(warning(3) ?? '', /^3 of 5 .*node1, node2, node3.* elected: bring them back, or/)
-  assert.match(warning(4) ?? '', /^4 of 5 .* is this machine that is cut off or revoked; bring/)
+  assert.match(warning(4) ?? '', /^4 of 5 .* whether this machine is cut off or revoked; bring/)
 })
 
 test.run()

@@ -56,7 +56,7 @@ test('what is promised is on disk before all are to hold it', () => {
   elections.input({ kind: 'offered', statement, from: undefined })
   elections.input({ kind: 'wake' })
   assert.deepEqual(told, [])
-  assert.equal(lines.filter((line) => line.includes('cannot promise')).length, 1)
+  assert.equal(lines.filter((line) => line.includes('cannot write the vote log')).length, 1)
   rmSync(folder)
   elections.input({ kind: 'wake' })
   assert.deepEqual(told, ['hold'])

@@ -91,9 +91,9 @@ const LINES = text.split('\n')
 const lineOf = (name: string) => LINES.findIndex((line) => line.trim().startsWith(`${name}:`)) + 1
 
 const STRUCTURE: [what: string, spoil: (text: string) => string, said: RegExp, at: string][] = [
-  ['nothing', () => '', /names with values/, '1:1'],
-  ['a text', () => 'seed', /names with values/, '1:1'],
-  ['a list', () => '- a', /names with values/, '1:1'],
+  ['nothing', () => '', /must be a mapping/, '1:1'],
+  ['a text', () => 'seed', /must be a mapping/, '1:1'],
+  ['a list', () => '- a', /must be a mapping/, '1:1'],
   ['broken YAML', () => 'version: 1\ncluster: "', /./, '2:10'],
   ['two documents', (all) => `${all}---\na: b\n`, /second document/, `${LINES.length + 1}:1`],
   ['too long', (all) => `${all}#${' '.repeat(100_000)}`, /at most 98304/, '1:1'],
@@ -107,7 +107,7 @@ const STRUCTURE: [what: string, spoil: (text: string) => string, said: RegExp, a
   ['version 1.0', (all) => all.replace('version: 1', 'version: 1.0'), /is a number/, '2:10'],
   ['version 2^63', (all) => all.replace('version: 1', `version: ${2n ** 63n}`), /number/, '2:10'],
   ['no admission', (all) => all.replace(/^admission.*\n/m, ''), /no admission/, '2:1'],
-  ['wifi as text', (all) => all.replace(/wifi:[^]*/, 'wifi: a'), /names/, `${lineOf('wifi')}:7`],
+  ['wifi as text', (all) => all.replace(/wifi:[^]*/, 'wifi: a'), /mapping/, `${lineOf('wifi')}:7`],
 ]
 
 /** The value of a name, another one, what is said, and the column where it differs from the usual. */
@@ -137,15 +137,15 @@ const VALUES: [name: string, value: string, said: RegExp, column?: number][] = [
   ['delegation', base64(delegationBy({}, operator, selfMade).bytes), /delegation does not lead/],
   ['rotations', `[${turned(rotation.bytes)}]`, /rotations does not lead to the cluster/],
   ['rotations', 'a', /is a list/],
-  ['hints', '[localhost:4665]', /no address/, 9],
-  ['hints', '["10.0.0.1:0"]', /no address/, 9],
-  ['hints', '["10.0.0.1:4665", "::1"]', /no address/, 26],
+  ['hints', '[localhost:4665]', /invalid address/, 9],
+  ['hints', '["10.0.0.1:0"]', /invalid address/, 9],
+  ['hints', '["10.0.0.1:4665", "::1"]', /invalid address/, 26],
   ['hints', `[${'"10.0.0.1:1", '.repeat(17)}]`, /more than 16/],
   ['expect', '5', /not what the delegation says/],
   ['expect', '-1', /is a number/],
   ['expect', '"4"', /is a number/],
-  ['ipv4', '10.42.0.0/16', /no network of an overlay/],
-  ['ipv4', '10.7.0.0/8', /no network of an overlay/],
+  ['ipv4', '10.42.0.0/16', /not a valid mesh network/],
+  ['ipv4', '10.7.0.0/8', /not a valid mesh network/],
   ['ssid', 'a'.repeat(33), /1 to 32 bytes/],
   ['ssid', '"a\\nb"', /without control characters/],
   ['ssid', '"a\\u202eb"', /without control characters/],

@@ -196,7 +196,7 @@ test('why a round broke off is told each time, as no report has it', async () =>
   bench.round = () => Promise.reject(new Error('no room'))
   await bench.elected('web')
   await bench.clock.pass(3000)
-  const reason = 'web: the round broke off error=Error: no room'
+  const reason = 'web: the round was aborted error=Error: no room'
   assert.deepEqual(
     bench.logged.filter((line) => line === reason),
     [reason, reason],

@@ -27,26 +27,26 @@ export function addStatement(
   take: (statement: Statement) => boolean,
 ): string {
   const statement = decodeStatement(bytes, suite)
-  if (isRefused(statement)) return `refused: it is no whole statement: ${statement.refused}`
+  if (isRefused(statement)) return `refused: not a valid statement: ${statement.refused}`
   if (statement.kind === 'record' || statement.kind === 'accusation') {
-    return `refused: it is a node's own ${statement.kind}, and not a paper of an operator`
+    return `refused: it is a node's own ${statement.kind}, not an operator's statement`
   }
   if (statement.kind === 'mandate' || statement.kind === 'voters') {
     return `refused: voters sign a ${statement.kind}, and not an operator`
   }
   if (statement.kind === 'reset') {
     if (!book.orders.isByOperator(statement)) return `refused: ${MISSING.revocation}`
-    return take(statement) ? 'taken' : 'refused: this agent ends, ask one that runs'
+    return take(statement) ? 'taken' : 'refused: this agent is stopping; use another member'
   }
   const isKnown = book.holds(statement)
-  if (!isKnown && !take(statement)) return 'refused: this agent ends, ask one that runs'
+  if (!isKnown && !take(statement)) return 'refused: this agent is stopping; use another member'
   // The book has what was taken, and says again why it does not take what was not.
   const added = book.add(statement)
   if (added.kind === 'refused' || added.kind === 'missing') {
     return `refused: ${reasonOf(statement, added)}`
   }
   if (statement.kind === 'revocation' && !book.counts(statement)) {
-    return 'without effect: whoever signed it was revoked from an earlier date on'
+    return 'without effect: its signer was revoked before that date'
   }
   return isKnown ? 'known' : 'taken'
 }
@@ -55,14 +55,14 @@ function reasonOf({ kind }: AdmissionStatement, added: NotTaken): string {
   if (added.kind === 'missing') return MISSING[kind]
   switch (added.reason) {
     case 'signature':
-      return 'it is not signed by who may say it'
+      return 'it is not signed by an authorised key'
     case 'rights':
-      return RIGHTS[kind] ?? 'its signer may not say that'
+      return RIGHTS[kind] ?? 'its signer is not authorised for it'
     case 'key':
-      return 'a key in it is none that is safe to use'
+      return 'it contains an unsafe key'
     case 'bound':
       if (kind === 'config') return 'the cluster has one of this version already, or a newer one'
-      return 'there are as many of its kind already as a cluster may have'
+      return 'the cluster has reached its limit for this kind of statement'
   }
 }
 
@@ -72,8 +72,8 @@ export const UNKNOWN_OPERATOR =
 const MISSING: Readonly<Record<AdmissionStatement['kind'], string>> = {
   operator: 'its signer is not known here',
   delegation: `the operator who made this seed ${UNKNOWN_OPERATOR}`,
-  certificate: 'the seed that it rests on is not known here yet',
-  receipt: 'the node that signed it, or the paper that it accepts, is not known here yet',
+  certificate: 'the seed that it depends on is not known here yet',
+  receipt: 'the node that signed it, or the certificate that it accepts, is not known here yet',
   revocation: `the operator who signed it ${UNKNOWN_OPERATOR}`,
   rotation: 'the rotation before it is not known here yet: add that first',
   config: `the operator who signed it ${UNKNOWN_OPERATOR}`,
@@ -81,7 +81,7 @@ const MISSING: Readonly<Record<AdmissionStatement['kind'], string>> = {
 
 const RIGHTS: Readonly<Partial<Record<AdmissionStatement['kind'], string>>> = {
   certificate: 'its seed lets nobody coordinate',
-  receipt: 'its signer was revoked by then, or what it accepts was not good on that date',
+  receipt: 'its signer was revoked by then, or what it accepts was not valid on that date',
   revocation: 'another operator can be revoked with the root key only',
   config: 'the operator who signed it was revoked, or had no right to on its date',
 }

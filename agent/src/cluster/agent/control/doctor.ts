@@ -117,16 +117,16 @@ const RULES: readonly Rule[] = [
     standing === 'revoked'
       ? {
           what: isTakenBack
-            ? 'the seed of this node was revoked, and with it the nodes that it had brought in'
+            ? 'the seed of this node was revoked, and with it the nodes that it admitted'
             : 'this node was revoked',
-          mend: `to come back as a new node: ${anew(settings)}`,
+          mend: `to rejoin as a new node: ${anew(settings)}`,
         }
       : undefined,
   ({ standing, settings }) =>
     standing === 'quarantined'
       ? {
           what: 'more nodes were admitted by its seed than the seed allows, and this one was late',
-          mend: `let it come as a new node, by another seed: ${anew(settings)}`,
+          mend: `rejoin as a new node with another seed: ${anew(settings)}`,
         }
       : undefined,
   ({ isConflict, settings }) =>
@@ -140,14 +140,14 @@ const RULES: readonly Rule[] = [
     stateFailure === undefined
       ? undefined
       : {
-          what: `what this node learns cannot be written down: ${stateFailure}`,
-          mend: 'free space there, or mount it for writing; without, the agent could not start again',
+          what: `this node cannot write its state: ${stateFailure}`,
+          mend: 'free space there, or mount it for writing; otherwise the agent cannot restart',
         },
   ({ isTakenBack, receipts, standing, settings }) =>
     isTakenBack && receipts === 0 && standing !== 'revoked'
       ? {
           what: 'the seed of this node was revoked before anybody accepted it',
-          mend: `let it come by another: ${anew(settings)}`,
+          mend: `join with another seed: ${anew(settings)}`,
         }
       : undefined,
   ({ roles, allowedRoles, settings }) => {
@@ -155,7 +155,7 @@ const RULES: readonly Rule[] = [
     if (more.length === 0) return undefined
     return {
       what: `agent.yml names roles that the seed of this node does not allow: ${more.join(', ')}`,
-      mend: `take them out there, and then: cluster-os reload; or, with a seed that allows them: ${anew(settings)}`,
+      mend: `remove them there, then run: cluster-os reload; or, with a seed that allows them: ${anew(settings)}`,
     }
   },
   ({ hostname, rolesOfAll }) =>
@@ -170,7 +170,7 @@ const RULES: readonly Rule[] = [
       ? undefined
       : {
           what: `the seed at ${settings.seed} is not used: ${seedFailure}`,
-          mend: `remove it; or, to come in by a seed as a new node: ${anew(settings)}`,
+          mend: `remove it; or, to join as a new node: ${anew(settings)}`,
         },
   expired,
   clock,
@@ -179,19 +179,19 @@ const RULES: readonly Rule[] = [
     const elsewhere = ignored['other source'] ?? 0
     if (elsewhere < ELSEWHERE) return undefined
     return {
-      what: `${elsewhere} datagrams came lately from where their nodes do not say to be`,
+      what: `${elsewhere} datagrams recently came from addresses that their nodes do not advertise`,
       mend:
-        'a node behind a router that changes addresses is not found: forward a port to it, and ' +
-        'name its outer address in its agent.yml under advertise; nor is one whose agent.yml names ' +
-        'another interface than this network is on. Then, there: cluster-os reload',
+        'for a node behind NAT, forward a port to it and ' +
+        'set advertise in its agent.yml to the outer address; also check whether that file names ' +
+        'the wrong interface. Then run there: cluster-os reload',
     }
   },
   ({ sendFailures }) => {
     const [worst] = Object.entries(sendFailures).toSorted(([, a], [, b]) => b - a)
     if (worst === undefined || worst[1] < FAILURES) return undefined
     return {
-      what: `${worst[1]} datagrams could not be sent lately: ${worst[0]}`,
-      mend: 'look at routes and at the firewall: ip route; nft list ruleset',
+      what: `${worst[1]} datagrams recently could not be sent: ${worst[0]}`,
+      mend: 'check the routes and the firewall: ip route; nft list ruleset',
     }
   },
   survivor,
@@ -232,8 +232,8 @@ function strangers(symptoms: Symptoms): Diagnosis | undefined {
   if (count < FAILURES) return undefined
   const rest = others === 0 ? ', and no member was found' : ''
   return {
-    what: `${count} datagrams of another cluster, or of strangers, came by lately${rest}`,
-    mend: `if they should be one cluster, bring those of one in by a seed of the other: ${anew(settings)}`,
+    what: `${count} datagrams recently came from another cluster or from strangers${rest}`,
+    mend: `if they should be one cluster, rejoin the nodes of one with a seed of the other: ${anew(settings)}`,
     isNote: others > 0 || isFounding(symptoms),
   }
 }
@@ -244,13 +244,13 @@ function expired(symptoms: Symptoms): Diagnosis | undefined {
   if (validTo !== undefined && dateS > validTo) {
     return {
       what: `the seed of this node expired on ${utcText(validTo)}, before anybody accepted it`,
-      mend: `set the clock if today is not the date here; else, by a new seed: ${anew(settings)}`,
+      mend: `set the clock if it is wrong; otherwise join with a new seed: ${anew(settings)}`,
     }
   }
   if (validFrom === undefined || dateS >= validFrom) return undefined
   return {
-    what: `the seed of this node is good from ${utcText(validFrom)} on, and here it is ${utcText(dateS)}`,
-    mend: 'set the clock of this machine; where it is right, wait until then',
+    what: `the seed of this node is valid from ${utcText(validFrom)}, but the local time is ${utcText(dateS)}`,
+    mend: 'set the clock of this machine; if it is right, wait until then',
   }
 }
 
@@ -276,7 +276,7 @@ function survivor(symptoms: Symptoms): Diagnosis | undefined {
   return {
     what: `all other members are dead: ${symptoms.dead.join(', ')}; since then ${found.what}`,
     mend:
-      'see whether they run; where they are gone for good and nobody can be elected: ' +
+      'check whether they are running; if they are gone for good and nobody can be elected: ' +
       `cluster-os voters reset --to NODE; ${found.mend}`,
   }
 }
@@ -291,8 +291,8 @@ function alone(symptoms: Symptoms): Diagnosis | undefined {
   const mend =
     `if there are others: is UDP port ${settings.port} open both ways, are they on this network, or ` +
     'does agent.yml name one of them under hints, and was the agent restarted since? Behind a ' +
-    'router that changes addresses it is to name the outer one under advertise. Who was revoked ' +
-    'hears nobody either: cluster-os revoke ID --explain on another machine tells of it'
+    'NAT router, set advertise to the outer address. A revoked node also ' +
+    'hears nobody: check with cluster-os revoke ID --explain on another machine'
   const isNote = isFounding(symptoms)
   if (settings.interfaces.length === 0) return { what, mend, isNote }
   return {

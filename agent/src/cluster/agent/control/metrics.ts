@@ -17,7 +17,7 @@ export interface Figures {
 export function metricsText(figures: Figures): string {
   return [
     ...metric('members', 'gauge', 'Members by state', 'state', Object.entries(figures.members)),
-    ...metric('ignored_total', 'counter', 'Input not taken, by reason', 'reason', figures.ignored),
+    ...metric('ignored_total', 'counter', 'Rejected input, by reason', 'reason', figures.ignored),
     ...metric('send_failures_total', 'counter', 'Datagrams not sent', 'error', figures.failures),
     ...metric('sent_messages_total', 'counter', 'Messages sent', 'type', figures.messages),
     ...metric('sent_statements_total', 'counter', 'Statements sent', 'kind', figures.statements),
@@ -27,7 +27,7 @@ export function metricsText(figures: Figures): string {
     ...metric('sent_datagrams_total', 'counter', 'Datagrams sent', '', [
       ['', figures.sentDatagrams],
     ]),
-    ...metric('news_waiting', 'gauge', 'Statements waiting to be told on', '', [
+    ...metric('news_waiting', 'gauge', 'Statements queued for broadcast', '', [
       ['', figures.rumours],
     ]),
     ...metric('uptime_seconds', 'gauge', 'Since the agent started', '', [

@@ -80,7 +80,7 @@ async function tracesOf(node: NodeId, port: TracesPort): Promise<Traces> {
     gossip: own === undefined || own.state === 'revoked' ? '' : `it is ${own.state}`,
     tunnel: peers.failure ?? tunnelOf(foreign, own?.wireguardKey),
     ssh: [
-      ...(isKnownHost ? ['its key is good'] : []),
+      ...(isKnownHost ? ['its key is valid'] : []),
       ...(sessions.words.length > 0 ? [`sessions are open: ${sessions.words.length}`] : []),
       ...(sessions.failure === undefined ? [] : [sessions.failure]),
     ].join(', '),
@@ -116,5 +116,5 @@ async function look(argv: readonly [string, ...string[]]): Promise<Found> {
 }
 
 function failed(why: string): Found {
-  return { words: [], failure: `cannot be looked at: ${why}` }
+  return { words: [], failure: `cannot be checked: ${why}` }
 }

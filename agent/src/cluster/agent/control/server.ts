@@ -110,7 +110,7 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
     case 'events': {
       const end = port.onEvent((event) => void answer.write(event))
       if (end !== undefined) return answer.onGone(end)
-      answer.write({ error: 'as many listen to events already as may' })
+      answer.write({ error: 'too many clients are following events' })
       break
     }
     case 'leave':
@@ -194,7 +194,7 @@ function reloaded(port: ControlPort): unknown {
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     const where = error.where === undefined ? '' : ` at ${formatWhere(error.where)}`
-    return { error: `the settings stay as they were: ${error.message}${where}` }
+    return { error: `the settings are unchanged: ${error.message}${where}` }
   }
 }
 

@@ -28,7 +28,7 @@ export interface Worries {
 export function failuresOf(folder: string, roles: readonly string[]): string[] {
   return roles.flatMap((role) =>
     Object.values(readTried(join(folder, role)).failing).map(({ count, reason }) => {
-      const times = count === 1 ? '' : `, ${count} times by now`
+      const times = count === 1 ? '' : `, ${count} times so far`
       const [first] = reason.split('\n')
       return `the role ${role} has failed here${times}: ${first}; see: cluster-os logs ${role}`
     }),
@@ -53,7 +53,9 @@ export function warningsOf(worries: Worries): string[] {
   const { addresses, status } = record
   const cutOff = 'no other member is heard any more; why: cluster-os doctor'
   const isOfSeed =
-    seedFailure === undefined ? 'could bring in others: remove it' : `is not used: ${seedFailure}`
+    seedFailure === undefined
+      ? 'could admit other machines: remove it'
+      : `is not used: ${seedFailure}`
   const noVoters = votersWarning(roles)
   return [
     ...(addresses.length === 0 ? ['no network address that others could use'] : []),
@@ -61,7 +63,7 @@ export function warningsOf(worries: Worries): string[] {
     ...(status === 'conflict' ? ['this identity is in use on another machine'] : []),
     ...(fileKind(seed) === 'file' ? [`the seed ${seed} is still there, and ${isOfSeed}`] : []),
     ...(figuresFailure === undefined ? [] : [`metrics are not served: ${figuresFailure}`]),
-    ...(gateFailure === undefined ? [] : [`members cannot come in by SSH: ${gateFailure}`]),
+    ...(gateFailure === undefined ? [] : [`members cannot connect over SSH: ${gateFailure}`]),
     ...(configWarning === undefined ? [] : [configWarning]),
     ...worries.versionWarnings,
     ...roleWarnings,

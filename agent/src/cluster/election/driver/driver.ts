@@ -131,7 +131,7 @@ export class Elections {
       return `${this.#nameOf(to)} is ${state} and cannot take ${role}`
     }
     if (!book.mayCoordinate(to)) {
-      return `${this.#nameOf(to)} may not coordinate: the seed that it came by does not allow it`
+      return `${this.#nameOf(to)} may not coordinate: its seed does not allow it`
     }
     const isOurs = this.core.leaseUntilMs(role) !== undefined
     const coordinator = isOurs ? this.#self : this.core.mandates.of(role)?.body.coordinator
@@ -253,7 +253,7 @@ export class Elections {
         return `election: there are ${event.voters.body.voters.length} voters`
       case 'history':
         return (
-          'election: another cluster of this root counts now, what was promised in ours is in ' +
+          'election: another cluster of this root counts now; the old vote log is in ' +
           `${this.#setAside(event.left)} history=${event.now}`
         )
     }
@@ -276,7 +276,7 @@ export class Elections {
     try {
       if (this.#unkept !== undefined) keepPromises(folder, this.#unkept)
     } catch (error) {
-      if (!this.#isFailing) log(`election: cannot promise anything error=${String(error)}`)
+      if (!this.#isFailing) log(`election: cannot write the vote log error=${String(error)}`)
       this.#isFailing = true
       return false
     }

@@ -83,6 +83,6 @@ function statementOf<K extends StatementKind>(
   if (text === undefined) return undefined
   const statement = decodeStatement(new Uint8Array(Buffer.from(text, 'base64')), by)
   const isGood = !isRefused(statement) && statement.kind === kind
-  if (!isGood) throw new Error(`the file of promises holds no ${kind}`)
+  if (!isGood) throw new Error(`the vote log holds no ${kind}`)
   return statement as unknown as StatementOf<K>
 }

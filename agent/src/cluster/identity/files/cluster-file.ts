@@ -82,7 +82,7 @@ export function servicesEntry({ services = [] }: Pick<Cluster, 'services'>): [st
 export const prefix: FieldReader<number> = (node, fail) => {
   const found = parsePrefix(plainText(node, fail))
   if (found !== undefined) return found
-  throw fail('is no network of an overlay', 'write 10.A.0.0/16; A is neither 42 nor 43')
+  throw fail('is not a valid mesh network', 'write 10.A.0.0/16; A is neither 42 nor 43')
 }
 
 export function clusterText(cluster: Cluster): string {

@@ -56,7 +56,7 @@ const REST = ['boot', 'cluster', 'papers']
 
 const HINTS = {
   read: 'look at its disk: dmesg; where it is broken, restore the folder from a backup',
-  write: 'free space on its disk; what stood there before is whole',
+  write: 'free space on its disk; the previous file is intact',
   make: 'free space on its disk, or mount it for writing',
 } as const
 
@@ -242,7 +242,7 @@ export class Store {
   #broken(name: string, what: string): ClusterError {
     return new ClusterError('IDENTITY', `${join(this.folder, name)} ${what}`, {
       hint:
-        'restore the folder from a backup, or, to be a new node, move it away, bring a seed and revoke ' +
+        'restore the folder from a backup, or, to be a new node, move it away, install a seed and revoke ' +
         'the old one',
     })
   }

@@ -153,8 +153,8 @@ export function refuseOverwrite(
 ): void {
   const there = isForced ? undefined : files.find((file) => entryAt(file) !== undefined)
   if (there === undefined) return
-  throw new ClusterError('USAGE', `${there} is there already`, {
-    hint: `${instead}; --force puts a new one there`,
+  throw new ClusterError('USAGE', `${there} already exists`, {
+    hint: `${instead}; --force replaces it`,
   })
 }
 

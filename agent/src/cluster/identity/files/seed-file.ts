@@ -107,7 +107,7 @@ function seedOf(fields: Fields): Seed {
 const address: FieldReader<Address> = (node, fail) => {
   const found = parseAddress(plainText(node, fail))
   if (found !== undefined) return found
-  throw fail('has what is no address', 'write 10.0.0.1:4665 or "[fd00::1]:4665"')
+  throw fail('contains an invalid address', 'write 10.0.0.1:4665 or "[fd00::1]:4665"')
 }
 
 const wifi: FieldReader<Wifi> = (node) => {
@@ -156,7 +156,7 @@ export function seedText(seed: Seed): string {
   ]
   if (wifi !== undefined) entries.push(['wifi', new Map(Object.entries(wifi))])
   const yaml = dumpYaml(new Map(entries), { sortKeys: false, width: 2000 })
-  return `# The seed ${name}: whoever has it brings machines into the cluster. Keep it secret.\n${yaml}`
+  return `# The seed ${name}: any machine with this file can join the cluster. Keep it secret.\n${yaml}`
 }
 
 /**

@@ -25,7 +25,8 @@ export function checkLeading(
   const check = (name: string, statement: ChainStatement) => {
     const verdict = chains.add(statement)
     if (verdict.kind === 'new') return
-    const reason = verdict.kind === 'missing' ? 'what it rests on is not here' : verdict.reason
+    const reason =
+      verdict.kind === 'missing' ? 'a statement that it depends on is missing' : verdict.reason
     throw fields.fail(name, `${name} does not lead to the cluster: ${reason}`)
   }
   for (const rotation of rotations) check('rotations', rotation)

@@ -68,14 +68,14 @@ export async function coordinateCommand(
     const view = await viewOf(role, flags, context, secret)
     if (!isCheck) refusePaused(view.work)
     if (hasBegun && view.work.secrecy?.without !== secret?.without) {
-      throw new ClusterError('FENCED', `${role} is to have another secret, or none`, {
+      throw new ClusterError('FENCED', `${role} needs a different secret, or none`, {
         hint: 'the next round begins at once',
       })
     }
     const { token } = view.work
     if (token !== undefined) return { ...view, token }
     throw new ClusterError('FENCED', `this node does not coordinate ${role}`, {
-      hint: 'who does is told by: cluster-os roles',
+      hint: 'see who does: cluster-os roles',
     })
   }
   const first = await look()
@@ -133,13 +133,13 @@ async function stagesTold(
   try {
     const stages = await stagesFor(view, context, (name) => missing.add(name))
     for (const name of isCheck ? missing : []) {
-      const message = 'no member is called so, or in such a group'
+      const message = 'no member or group has this name'
       report.note(view.host, { event: 'task', task: `hosts ${name}`, status: 'skipped', message })
     }
     return stages
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
-    const { message, where, hint = 'mend the role' } = error
+    const { message, where, hint = 'fix the role' } = error
     const place = where === undefined ? '' : ` at ${formatWhere(where)}`
     const failure = context.secrets.hide(`no play can begin: ${message}${place}; ${hint}`)
     const tally = { changed: 0, unknown: 0, ok: 0, failure }

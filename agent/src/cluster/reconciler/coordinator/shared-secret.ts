@@ -44,9 +44,13 @@ export async function agreedSecret(agreeing: Agreeing): Promise<RoleSecret> {
       return held ?? { value: randomToken(VALUE_BYTES), without }
     }
     if (clock.now() > untilMs || signal.aborted) {
-      throw new ClusterError('UNREACHABLE', `no machine of ${role} tells whether it has a secret`, {
-        hint: 'which can be reached: cluster-os members, cluster-os doctor',
-      })
+      throw new ClusterError(
+        'UNREACHABLE',
+        `no machine of ${role} answered whether it has a secret`,
+        {
+          hint: 'check which are reachable: cluster-os members, cluster-os doctor',
+        },
+      )
     }
     await pause(clock, AGAIN_MS)
   }

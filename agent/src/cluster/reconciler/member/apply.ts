@@ -50,7 +50,7 @@ export async function actCommand(
   if (flags.here === true && role !== undefined) return actHere(role, flags, context)
   if (role === undefined || !/^\d+$/.test(flags.play ?? '') || context.stateFolder === undefined) {
     throw new ClusterError('USAGE', 'act is started by the agent, for a coordinator', {
-      hint: 'a person runs: cluster-os run PLAYBOOK -i cluster',
+      hint: 'to run a playbook yourself: cluster-os run PLAYBOOK -i cluster',
     })
   }
   const view = await viewOf(role, flags, context).catch((error: unknown) => {
@@ -123,7 +123,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   if (work.waiting !== undefined) return 0
   if (work.secrecy !== undefined && work.secrecy.secret === undefined) {
     throw new ClusterError('FENCED', `${role} has no secret yet: its first coordinator makes it`, {
-      hint: 'who votes, and why nobody is elected: cluster-os voters',
+      hint: 'see why nobody is elected: cluster-os voters',
     })
   }
   const { peers, nodeOf } = waysTo(inventory, host)
@@ -159,7 +159,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
 export function refusePaused({ role, pausedUntilMs }: Work): void {
   if (pausedUntilMs === undefined) return
   throw new ClusterError('FENCED', `${role} is paused until ${utcText(pausedUntilMs / 1000)}`, {
-    hint: `to have it go on: cluster-os unpause ${role}`,
+    hint: `to continue: cluster-os unpause ${role}`,
   })
 }
 

@@ -13,7 +13,7 @@ export interface PlanningPort extends UnitPort {
 
 export const BUSY: Refusal = {
   refused: 'busy',
-  message: 'its coordinator is at work: cluster-os logs -f',
+  message: 'its coordinator is busy: cluster-os logs -f',
 }
 /** All members look for one of them: nobody has them do nothing else. */
 const APART_MS = 3000

@@ -162,7 +162,7 @@ export class Coordinating {
       clock,
       wanted: () => (canElect() ? undefined : this.#basis(role)),
       run: () => this.#told(role, units.runHere(role)),
-      onFailure: () => log(`${role}: this machine is not as it should be; see: cluster-os runs`),
+      onFailure: () => log(`${role}: this node has not converged; see: cluster-os runs`),
       togetherMs: LONELY_MS,
       againMs: AGAIN_MS,
       againMostMs: AGAIN_MOST_MS,
@@ -278,7 +278,7 @@ export class Coordinating {
           if ((this.#rounds.get(role) ?? round) === round) busy(false)
         }
       },
-      onFailure: () => log(`${role}: not all members are as they should be; see: cluster-os runs`),
+      onFailure: () => log(`${role}: not all members have converged; see: cluster-os runs`),
       togetherMs: role === MESH ? MESH_TOGETHER_MS : TOGETHER_MS,
       againMs: AGAIN_MS,
       againMostMs: AGAIN_MOST_MS,
@@ -291,7 +291,7 @@ export class Coordinating {
   /** Of a round whose unit did not start, or broke off, `cluster-os runs` tells nothing. */
   #told<T>(role: string, round: Promise<T>): Promise<T | false> {
     return round.catch((error: unknown) => {
-      this.#port.log(`${role}: the round broke off error=${String(error)}`)
+      this.#port.log(`${role}: the round was aborted error=${String(error)}`)
       return false
     })
   }

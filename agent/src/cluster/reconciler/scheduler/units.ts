@@ -110,6 +110,6 @@ export class SystemdRoles implements RoleUnits {
     const command = this.#port.command(unit, words)
     const { code, stderr } = await runProgram(command, { timeoutMs: LIMIT_MS })
     if (code === 0 || code === ERROR_CODES.FENCED || stderr === '') return code
-    throw new ClusterError('AGENT', `systemd starts no unit: ${stderr.split('\n')[0]}`)
+    throw new ClusterError('AGENT', `systemd cannot start the unit: ${stderr.split('\n')[0]}`)
   }
 }

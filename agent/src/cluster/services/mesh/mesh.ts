@@ -68,7 +68,7 @@ export function makeMesh(port: MeshPort): Repeating {
     clock,
     wanted,
     run: run ?? (() => Promise.resolve(false)),
-    onFailure: () => log('mesh: could not be set up; journalctl -u cluster-os-mesh has its words'),
+    onFailure: () => log('mesh: could not be set up; see journalctl -u cluster-os-mesh'),
     togetherMs: TOGETHER_MS,
     againMs: AGAIN_MS,
     againMostMs: AGAIN_MS,
