@@ -1,0 +1,84 @@
+// The manual's links resolve, and the commands, flags and make targets that it shows exist.
+// Commands and flags are read from the program's own help and completion.
+import assert from 'node:assert/strict'
+import { resolve } from 'node:path'
+import { callCli } from './cli/call.ts'
+import { suite } from './harness.ts'
+import { type Command, commandCalls, links, makeCalls } from './tidy/manual.ts'
+import { type Rule, readRepository } from './tidy/source.ts'
+
+const test = suite('manual')
+const repository = readRepository(resolve(import.meta.dirname, '..'))
+
+/** cac prints help to the console. */
+async function helpOf(words: readonly string[]): Promise<string> {
+  const { info } = console
+  let help = ''
+  console.info = (text: string) => void (help += text)
+  try {
+    await callCli([...words, '--help'])
+  } finally {
+    console.info = info
+  }
+  return help
+}
+
+async function readCommands(): Promise<Map<string, Command>> {
+  const commands = new Map<string, Command>()
+  const rows = (await helpOf([])).matchAll(/^ {2}([a-z]+)( [[<]action)?/gm)
+  for (const [, name = '', action] of rows) {
+    const spellings = (await helpOf([name])).match(/^ {2}-[\w-]+(?:, -[\w-]+)*/gm) ?? []
+    const flags = new Set(spellings.flatMap((row) => row.trim().split(', ')))
+    const offered = action === undefined ? '' : (await callCli(['complete', '--', name, ''])).stdout
+    commands.set(
+      name,
+      offered === '' ? { flags } : { flags, actions: new Set(offered.split('\n')) },
+    )
+  }
+  return commands
+}
+
+const commands = await readCommands()
+
+/** Each rule, a page that obeys it, and pages that break it once. */
+const RULES: readonly [sentence: string, rule: Rule, good: string, bad: string[]][] = [
+  [
+    'links lead to files and headings',
+    links,
+    '# A `b`, c\n# A b c\n[x](#a-b-c-1) [x](../Makefile) [x](../docs/) [x](https://a.example) `[x](y)`',
+    ['[x](gone.md)', '# A\n[x](a.md#b)', '```\n# b\n```\n[x](#b)'],
+  ],
+  [
+    'commands, actions and flags exist',
+    (files) => commandCalls(files, commands),
+    '`cluster-os config apply FILE --wait | grep -q x`, `systemctl stop cluster-os now`',
+    [
+      '`cluster-os stat`',
+      '    sudo cluster-os config aply FILE',
+      '```\n$ npx cluster-os status --wat\n```',
+      '`cluster-os logs -z`',
+    ],
+  ],
+  [
+    'make targets and variables exist',
+    makeCalls,
+    "    make up NODES='a B=1'  # make sure",
+    ['`make upp`', '    make up NODE=1'],
+  ],
+]
+
+for (const [sentence, rule, good, bad] of RULES) {
+  test(`a violation is found of: ${sentence}`, () => {
+    const makefile = { path: 'Makefile', text: '\nup:\n\techo $(NODES)\n' }
+    const found = (text: string) => rule([makefile, { path: 'docs/a.md', text }])
+    assert.deepEqual(found(good), [])
+    for (const text of bad) assert.equal(found(text).length, 1, text)
+  })
+
+  test(sentence, () => {
+    const found = rule(repository).map(({ path, line, message }) => `${path}:${line} ${message}`)
+    if (found.length > 0) throw new Error(`\n${found.join('\n')}`)
+  })
+}
+
+test.run()
