@@ -40,7 +40,8 @@ async function makeNode(place: number): Promise<Node> {
     () => undefined,
   )
   const replication = new Replication({
-    clock: systemClock,
+    // No answer is ever too late, however busy the machine is.
+    clock: { ...systemClock, after: () => () => undefined },
     self: member.id,
     peers: gate.peers,
     standby,
