@@ -48,6 +48,7 @@ async function loseLeader(
   cut: (leader: TestNode) => Promise<unknown>,
   heal: typeof cut,
 ): Promise<void> {
+  await growToThree()
   const leader = await cluster.leaderOf('slurm')
   const ids = await fillQueue(cluster, leader, name)
   cluster.lose(leader)
@@ -73,6 +74,12 @@ async function assertBack(
   assert.deepEqual(await cluster.running('slurmctld'), [next.name])
   assert.equal(await asDemo(before, 'srun -N3 hostname | wc -l'), '3')
   await finishQueue(cluster, ids, name)
+}
+
+async function growToThree(): Promise<void> {
+  await cluster.join(...nodes.filter((node) => !cluster.up.includes(node)))
+  await cluster.ready('slurm', ({ copies }) => copies === 3)
+  await untilSlowly('three voters', async () => (await rolesOn(nodes[2]))?.voters.length === 3)
 }
 
 const signal = (name: string) => (node: TestNode) =>
@@ -104,12 +111,10 @@ test('of two nodes the one without the vote may die; without the other, jobs wai
   await cluster.restart(voter)
   await cluster.ready('slurm')
   await finishQueue(cluster, ids, 'two')
-  await cluster.join(nodes[2])
-  await cluster.ready('slurm', ({ copies }) => copies === 3)
-  await untilSlowly('three voters', async () => (await rolesOn(nodes[2]))?.voters.length === 3)
 })
 
 test('a killed slurmctld starts again on the same node', async () => {
+  await growToThree()
   const leader = await cluster.leaderOf('slurm')
   const ids = await fillQueue(cluster, leader, 'killed')
   await leader.read('systemctl kill --signal=KILL slurmctld')
@@ -129,6 +134,7 @@ test('a controller that is cut off stops before the next starts', () =>
   ))
 
 test('the controller of a machine that was suspended does no harm when it wakes', async () => {
+  await growToThree()
   const leader = await cluster.leaderOf('slurm')
   const ids = await fillQueue(cluster, leader, 'paused')
   cluster.lose(leader)
@@ -140,6 +146,7 @@ test('the controller of a machine that was suspended does no harm when it wakes'
 })
 
 test('all nodes lose power at once: the queue and the history are there', async () => {
+  await growToThree()
   const done = await submit(cluster.first, 'true')
   await untilState(cluster.first, done, 'COMPLETED')
   const held = await submit(cluster.first, 'true', '--hold')
@@ -159,6 +166,7 @@ test('all nodes lose power at once: the queue and the history are there', async 
 })
 
 test('with all cores spinning in a job the controller does not move or restart', async () => {
+  await growToThree()
   const leader = await cluster.leaderOf('slurm')
   const instance = () => leader.read('systemctl show -P InvocationID slurmctld')
   const before = await instance()

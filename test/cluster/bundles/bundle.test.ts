@@ -141,7 +141,7 @@ const ROLE_FILES: [text: string, place: string, said: RegExp][] = [
   [`${ROLE}---\nname: x\n`, '4:1', /second document/],
   ['- motd\n', '1:1', /must be a mapping/],
   [`${ROLE}watch: "x\n`, '3:8', /quote/],
-  [`${ROLE}watch: ${'['.repeat(16_000)}`, '3:107', /nesting/],
+  [`${ROLE}watch: ${'['.repeat(16_000)}`, '3:207', /nesting/],
   [`${ROLE}#${'x'.repeat(16_384)}`, '1:1', /at most 16384 characters/],
 ]
 
