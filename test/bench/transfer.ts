@@ -80,7 +80,7 @@ try {
   const section = `${HEADING}
 
 \`make bench SUITE=transfer\`: ${new Date().toISOString().slice(0, 10)}, ${machine()}, load average ${load}.
-Random bytes to and from one container; whole processes in turns, the median of ${rounds} runs.
+Random bytes to and from one container; whole processes in turns, runs of each: ${rounds} (median).
 
 | module | MB | cluster-os s | scp s | ratio | our peak MiB | goal |
 |---|---|---|---|---|---|---|

@@ -44,6 +44,10 @@ test('a no-break space in YAML is named', async () => {
   assert.match(await shown('a', { v: 'a:\u00a01\nb: 2\n' }), /no-break space \(U\+00A0\)[^]*v:1:3/)
 })
 
+test('a Markdown fence that was pasted along is named', async () => {
+  assert.match(await shown('a', { v: '```yaml\na: 1\n```\n' }), /Markdown code fence/)
+})
+
 test('an exponent is a number in JSON and a string in YAML', async () => {
   assert.equal(await shown('a | type_debug', { v: '{"a": 1e-05}' }), '=float')
   assert.equal(await shown('a | type_debug', { v: 'a: 1e-05' }), '=str')

@@ -148,7 +148,7 @@ async function readIfInventory(draft: Draft, path: string, vault?: VaultReader):
 }
 
 function looksLikeYaml(source: string, text: string): boolean {
-  const ending = extname(source)
+  const ending = extname(source).toLowerCase()
   if (YAML_ENDINGS.has(ending)) return true
   if (ending !== '') return false
   const first = textLines(text).find((line) => !/^\s*(?:[#;].*)?$/.test(line)) ?? ''

@@ -19,6 +19,9 @@ export function bareTemplate(source: Source, offset: number): ClusterError {
 export function explainSyntax(error: YAMLException, source: Source): ClusterError {
   const offset = Math.min(error.mark?.position ?? 0, source.text.length)
   const place = source.at(offset)
+  if (source.line(place.line).startsWith('```')) {
+    return yamlError({ ...place, column: 1 }, 'a Markdown code fence', 'remove the lines with ```')
+  }
   const lookalike = explainLookalike(source, place.line)
   if (lookalike !== undefined) return lookalike
   const template = findBareTemplate(source, place.line)
