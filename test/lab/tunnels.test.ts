@@ -160,11 +160,12 @@ test.campaign(
 test('doctor names members that are alive behind a firewall which lets no tunnel through', async () => {
   const rule = 'chain in { type filter hook input priority 0; udp dport 51820 drop; };'
   await node(1).read(`nft 'table inet cut { ${rule} }' && systemctl restart cos0`)
-  // As if the tunnels had had their time.
-  await node(1).read("touch -d '1 minute ago' /run/cos0.endpoints")
-  const said = await node(1).read('cluster-os doctor || true')
+  // As if the tunnels had had their time. The run after the revocation may still write the file.
+  const ask = "touch -d '1 minute ago' /run/cos0.endpoints; cluster-os doctor || true"
+  await until('doctor names them and the port', MESHED_WITHIN_MS, async () =>
+    /no tunnel reaches them: node2, node3\n.*UDP port 51820/.test(await node(1).read(ask)),
+  )
   await node(1).read('nft delete table inet cut')
-  assert.match(said, /no tunnel reaches them: node2, node3\n.*UDP port 51820/)
 })
 
 /**
