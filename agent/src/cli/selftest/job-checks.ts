@@ -59,6 +59,7 @@ function job({ user }: Slurm, options: readonly string[], program: string): Prom
     'srun',
     '--job-name=selftest',
     '--time=3',
+    '--kill-on-bad-exit=1',
     `--immediate=${QUEUE_S}`,
     '--mem-per-cpu=200',
   ]

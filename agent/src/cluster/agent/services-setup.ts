@@ -290,7 +290,8 @@ export class Services {
       const before = this.works().find(({ role }) => role === name)
       const isFor = before === undefined || summary.isTarget(self, before, placement.members)
       if (!isFor || (before !== undefined && this.progress.allowsNext(before))) continue
-      const hasFailed = this.progress.of(name)?.state === 'failed'
+      const { state, hasSucceeded } = this.progress.of(name) ?? {}
+      const hasFailed = state === 'failed' && hasSucceeded !== true
       if (hasFailed)
         return { state: 'failed', message: `needs the role ${name}, which has failed here` }
       return { state: 'waiting', message: `waiting for the role ${name}` }

@@ -101,7 +101,8 @@ export class Settling {
     const unfinished = this.#runs.unfinished((run) => this.#runs.forget(run))
     const left = unfinished.findLast(this.#isSame())
     const resting = restingBy(tried, play, basis, systemClock.wall())
-    if (resting !== undefined && !isCheck && !isPressing) {
+    // Users and secrets are in this node's own digest only; a change of them ends the backoff too.
+    if (resting?.ownBasis === ownBasis && !isCheck && !isPressing) {
       const { untilMs, reason: failure } = resting
       const end = { isQuarantined: isQuarantined(resting), untilMs, failure }
       return say({ event: 'settled', did: 'rested', ...end })
