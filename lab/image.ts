@@ -20,7 +20,7 @@ interface Base {
   readonly packages?: readonly string[]
 }
 
-/** What tasks/slurm installs: with it in the image, a node needs no archive. */
+/** What the built-in roles install: with it in the image, a node needs no archive. */
 const SERVICE_PACKAGES = [
   'chrony',
   'munge',
@@ -29,6 +29,11 @@ const SERVICE_PACKAGES = [
   'slurm-client',
   'openmpi-bin',
   'python3-mpi4py',
+  'glusterfs-server',
+  'lmod',
+  'python3-pip',
+  'python3-yaml',
+  'squashfs-tools',
 ]
 
 /** The values of LAB_BASE. */
@@ -90,7 +95,7 @@ const CUSTOMIZE = [
   'chroot "$1" systemctl mask sshd-keygen.service apt-daily.timer apt-daily-upgrade.timer',
   // The roles start these once they have configured them. By default chrony would ask a public
   // pool.
-  'for unit in chrony munge slurmctld slurmd; do chroot "$1" systemctl -q disable $unit 2>&- || :; done',
+  'for unit in chrony munge slurmctld slurmd glusterd; do chroot "$1" systemctl -q disable $unit 2>&- || :; done',
   'rm -f "$1"/etc/munge/munge.key',
   'rm -f "$1"/etc/ssh/ssh_host_* "$1"/etc/hostname "$1"/etc/resolv.conf',
   ': > "$1"/etc/machine-id',

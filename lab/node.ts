@@ -21,6 +21,9 @@ export interface NodeDescription {
 // units ask of their processes. SYS_RESOURCE is left out: some daemons do not have it to give.
 const CAPABILITIES = ['NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE', 'NET_RAW', 'SYS_NICE', 'IPC_LOCK']
 
+/** /dev/fuse for GlusterFS; loop-control and the loop devices for environments. */
+const DEVICES = ['c 10:229 rmw', 'c 10:237 rmw', 'b 7:* rmw']
+
 /** Host part of a node's address; the lowest ten are left to the bridge. */
 const FIRST_HOST = 10
 
@@ -62,6 +65,7 @@ export function describeNode(
 function hostConfig(network: Network): HostConfig & { CgroupnsMode: 'private' } {
   return {
     CapAdd: CAPABILITIES,
+    DeviceCgroupRules: DEVICES,
     SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined'],
     Tmpfs: { '/run': '', '/run/lock': '' },
     // Docker switches IPv6 off inside, and /proc/sys is read-only later.
@@ -84,6 +88,7 @@ export function createArguments(node: NodeDescription): string[] {
     ...flag('--stop-signal', [options.StopSignal ?? '']),
     ...flag('--cgroupns', ['private']),
     ...flag('--cap-add', host.CapAdd ?? []),
+    ...flag('--device-cgroup-rule', host.DeviceCgroupRules ?? []),
     ...flag('--security-opt', host.SecurityOpt ?? []),
     ...flag('--tmpfs', Object.keys(host.Tmpfs ?? {})),
     ...flag('--sysctl', pairs(host.Sysctls ?? {}, '=')),
