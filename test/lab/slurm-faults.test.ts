@@ -21,7 +21,7 @@ let cluster: Cluster
 let nodes: [TestNode, TestNode, TestNode]
 
 test.before(async () => {
-  cluster = await Cluster.start(3, 'all')
+  cluster = await Cluster.start(3, 'users,slurm')
   nodes = nodesAt(cluster.started, 1, 2, 3) as typeof nodes
   await cluster.join(nodes[0])
   await cluster.ready('slurm')

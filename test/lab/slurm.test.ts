@@ -38,7 +38,7 @@ async function operated(words: string): Promise<void> {
 }
 
 test.before(async () => {
-  cluster = await Cluster.start(4, 'all')
+  cluster = await Cluster.start(4, 'users,slurm')
   await cluster.join(...nodesAt(cluster.started, 1, 2, 3))
   keeper = cluster.first
   signing = (await cluster.desired.operator.moveTo(keeper.container)).join(' ')

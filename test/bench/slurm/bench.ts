@@ -28,7 +28,7 @@ const HEADING = '## SLURM and MPI'
 const [rounds = '5', chosen = ''] = process.argv.slice(2)
 const shared = mkdtempSync(join(tmpdir(), 'cluster-os-bench-'))
 chmodSync(shared, 0o755)
-const cluster = await Cluster.start(3, 'all', { shared })
+const cluster = await Cluster.start(3, 'users,slurm', { shared })
 
 /** Seconds that a script takes on the node itself. */
 async function timed(node: TestNode, script: string): Promise<number> {

@@ -97,6 +97,8 @@ for (const [text, message] of [
   ['leader_units: [x]\nstate: [/var/lib/../../etc]', /belong to the service alone/],
   ['leader_units: ["x y"]', /names of systemd units/],
   ['leader_units: [x]\nscope: node', /needs scope: cluster/],
+  ['strict_serial: true\nscope: node', /strict_serial needs scope: cluster/],
+  ['strict_serial: 1', /true or false/],
   ['after: [web]', /cannot come after itself/],
   ['secrets: {key: {rotate: daily}}', /on-revoke or never/],
   ['ready: ../outside', /no path of a file/],

@@ -36,6 +36,7 @@ export const SERVICE_KEYS = [
   'drain',
   'remove',
   'node_role',
+  'strict_serial',
   'users',
 ]
 
@@ -94,6 +95,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     ...some('drain', fields.maybe('drain', path)),
     ...some('remove', fields.maybe('remove', path)),
     ...some('nodeRole', fields.maybe('node_role', role)),
+    ...some('isSerialStrict', fields.maybe('strict_serial', yesOrNo)),
   }
 }
 

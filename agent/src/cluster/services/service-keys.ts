@@ -39,6 +39,8 @@ export interface ServiceSpec {
   readonly remove?: string
   /** Listed among the node roles of each member that runs the role. */
   readonly nodeRole?: string
+  /** A play with `serial` stops at a host that is down, has failed or is not ready. */
+  readonly isSerialStrict?: boolean
   /** The playbook gets the users of the configuration. */
   readonly hasUsers: boolean
 }

@@ -6,6 +6,7 @@ import { Readable } from 'node:stream'
 import type { Peers } from '../../../../agent/src/cluster/gate/client.ts'
 import { GateRefusal } from '../../../../agent/src/cluster/gate/stream.ts'
 import { Round } from '../../../../agent/src/cluster/reconciler/coordinator/round.ts'
+import type { RoundStage } from '../../../../agent/src/cluster/reconciler/coordinator/strict-serial.ts'
 import type { Stage } from '../../../../agent/src/engine/run/play-hosts.ts'
 import { ClusterError } from '../../../../agent/src/shared/errors.ts'
 import { systemClock } from '../../../../agent/src/shared/sys/clock.ts'
@@ -19,7 +20,11 @@ const FAILED = { ...GOOD, failure: 'no room' }
 const RESTED = { event: 'settled', did: 'rested', untilMs: 1, failure: 'no room' }
 
 /** Who is asked in a round where the first one answers so, and how that ends. */
-async function roundWith(answer: object): Promise<readonly [string, number]> {
+async function roundWith(
+  answer: object,
+  more: Partial<RoundStage> = {},
+  up = HOSTS,
+): Promise<readonly [string, number]> {
   let asked = ''
   const ask = async (node: string): Promise<unknown> => {
     asked += node
@@ -29,7 +34,7 @@ async function roundWith(answer: object): Promise<readonly [string, number]> {
     return { head: {}, lane: Object.assign(lines, { writableEnded: true }) }
   }
   const token = { role: 'web', term: 1, coordinator: 'a', certificate: '' }
-  const view = { token, basis: '', isMoreDue: false, nodes: new Set(HOSTS), newcomers: [] }
+  const view = { token, basis: '', isMoreDue: false, nodes: new Set(up), newcomers: [] }
   const round = new Round({
     clock: systemClock,
     peers: { ask } as unknown as Peers,
@@ -40,7 +45,7 @@ async function roundWith(answer: object): Promise<readonly [string, number]> {
     isPressing: false,
   })
   const stage = { play: { index: 0 }, batches: HOSTS.map((host) => [host]) } as unknown as Stage
-  const exitCode = await round.go([stage], new AbortController().signal)
+  const exitCode = await round.go([{ ...stage, ...more }], new AbortController().signal)
   return [asked, exitCode]
 }
 
@@ -61,5 +66,31 @@ for (const [what, answer, asked, exitCode] of CASES) {
     assert.deepEqual(await roundWith(answer), [asked, exitCode])
   })
 }
+
+const STRICT = { strict: { down: [] } }
+
+for (const [what, answer, , exitCode] of CASES) {
+  test(`strict_serial: the first machine ${what}`, async () => {
+    assert.deepEqual(await roundWith(answer, STRICT), [answer === GOOD ? 'abc' : 'a', exitCode])
+  })
+}
+
+test('strict_serial: one failure in a batch of two stops the round', async () => {
+  const batches = [['a', 'b'], ['c']]
+  assert.deepEqual(await roundWith(FAILED, { batches }), ['abc', 2])
+  assert.deepEqual(await roundWith(FAILED, { batches, ...STRICT }), ['ab', 2])
+})
+
+test('strict_serial: a machine that waits for another role stops the round', async () => {
+  const waiting = { event: 'refused', reason: 'waiting', message: 'waiting for the role users' }
+  assert.deepEqual(await roundWith(waiting), ['abc', 0])
+  assert.deepEqual(await roundWith(waiting, STRICT), ['a', 0])
+})
+
+test('strict_serial: no batch starts while a host of the play is down, or has died since', async () => {
+  assert.deepEqual(await roundWith(GOOD, { strict: { down: ['d'] } }), ['', 4])
+  assert.deepEqual(await roundWith(GOOD, { strict: { down: ['d'] }, batches: [] }), ['', 4])
+  assert.deepEqual(await roundWith(GOOD, STRICT, ['a', 'b']), ['', 4])
+})
 
 test.run()

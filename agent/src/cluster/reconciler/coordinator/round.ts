@@ -6,15 +6,16 @@
 
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { keyringOf, runOptions, sourceOptionsOf } from '../../../engine/api/run-flags.ts'
-import { hostsOf } from '../../../engine/inventory/inventory.ts'
+import { hostsOf, LIVE, loadInventory } from '../../../engine/inventory/inventory.ts'
 import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import { type Stage, stagesOf } from '../../../engine/run/play-hosts.ts'
 import { ClusterError, ERROR_CODES, formatWhere } from '../../../shared/errors.ts'
 import { systemClock } from '../../../shared/sys/clock.ts'
 import { hostName } from '../../../shared/sys/env.ts'
 import { withEach } from '../../../shared/sys/semaphore.ts'
-import { askOnce } from '../../client/control-client.ts'
+import { ask, askOnce, membersReader } from '../../client/control-client.ts'
 import { nodeIn } from '../../client/gate-client.ts'
+import type { MemberView } from '../../node/member-view.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { fromEverywhere } from '../input-digest.ts'
 import { type RoleFlags, refusePaused, type View, viewOf, waysTo } from '../member/apply.ts'
@@ -29,6 +30,7 @@ import {
 import type { RoleSecret } from '../role-secrets.ts'
 import { type RoundView, type Visit, type VisitEnd, visit } from './request-apply.ts'
 import { type NamedSecrets, roundSecrets } from './round-secrets.ts'
+import { addDownNodes, type RoundStage, strictStages } from './strict-serial.ts'
 
 export interface CoordinateFlags extends RoleFlags {
   /** Its lines go to standard output, and nobody keeps them. */
@@ -107,7 +109,7 @@ export async function coordinateCommand(
     isPressing,
   })
   try {
-    return await round.go(stages, context.signal)
+    return await round.go(await withStrictness(stages, first, flags, context), context.signal)
   } finally {
     await report.end(round.exitCode || (round.isFinished ? 0 : ERROR_CODES.FENCED))
     peers.close()
@@ -168,6 +170,23 @@ async function stagesFor(
   }))
 }
 
+async function withStrictness(
+  stages: readonly Stage[],
+  view: View,
+  flags: RoleFlags,
+  context: CommandContext,
+): Promise<readonly RoundStage[]> {
+  const { work } = view
+  if (work.service?.isSerialStrict !== true) return stages
+  const members: MemberView[] = []
+  for await (const each of ask<MemberView>({ ask: 'members' }, flags, context)) members.push(each)
+  const inventory = await loadInventory([LIVE], undefined, async (draft) => {
+    await membersReader(flags, context)(draft)
+    addDownNodes(draft, work, members)
+  })
+  return strictStages(stages, await stagesFor({ ...view, inventory }, context), work.role, members)
+}
+
 const machinesOf = (stages: readonly Stage[]): string[] => [
   ...new Set(stages.flatMap(({ batches }) => batches.flat())),
 ]
@@ -221,23 +240,41 @@ export class Round {
     return !this.#isAborted && ![...this.#lost.values()].includes('working')
   }
 
-  async go(stages: readonly Stage[], signal: AbortSignal): Promise<number> {
+  async go(stages: readonly RoundStage[], signal: AbortSignal): Promise<number> {
     this.#isAborted = true
     await this.#goThrough(stages, signal)
     this.#isAborted = signal.aborted
     return this.exitCode
   }
 
-  async #goThrough(stages: readonly Stage[], signal: AbortSignal): Promise<void> {
-    for (const [at, { play, batches }] of stages.entries()) {
+  async #goThrough(stages: readonly RoundStage[], signal: AbortSignal): Promise<void> {
+    for (const [at, stage] of stages.entries()) {
+      const { play, batches } = stage
       const later = new Set(machinesOf(stages.slice(at + 1)))
       for (const batch of batches) {
+        if (await this.#isHeldUp(stage)) return
         const hosts = batch.filter((host) => !this.#lost.has(host))
         const visitOne = (host: string) => this.#visit(host, play.index, later.has(host))
         await withEach(hosts, FORKS, visitOne, () => signal.aborted)
         if (signal.aborted || this.#hasBroken(hosts)) return
       }
+      if (await this.#isHeldUp(stage)) return
     }
+  }
+
+  /** A strict play goes on only while all of its hosts are up and none has dropped out. */
+  async #isHeldUp({ strict, batches }: RoundStage): Promise<boolean> {
+    if (strict === undefined) return false
+    const { view, nodeOf, report } = this.#options
+    const hosts = batches.flat()
+    if (hosts.some((host) => this.#lost.has(host))) return true
+    const { nodes } = await view()
+    const down = [...strict.down, ...hosts.filter((host) => !nodes.has(nodeOf(host)))]
+    for (const host of down) {
+      this.#lost.set(host, 'lost')
+      report.note(host, { event: 'lost', message: 'it is down, so strict_serial stops the round' })
+    }
+    return down.length > 0
   }
 
   /**

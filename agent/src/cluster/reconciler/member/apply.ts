@@ -11,6 +11,7 @@ import { type Inventory, LIVE, loadInventory } from '../../../engine/inventory/i
 import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import { Keyring } from '../../../engine/vault/keyring.ts'
 import { ClusterError } from '../../../shared/errors.ts'
+import { systemClock } from '../../../shared/sys/clock.ts'
 import { removeFolder } from '../../../shared/sys/files.ts'
 import { askOnce, membersReader } from '../../client/control-client.ts'
 import { nodeIn, peersOf } from '../../client/gate-client.ts'
@@ -22,6 +23,7 @@ import { basisOf, dataWords, folderDigest, ownBasisOf } from '../input-digest.ts
 import type { ActEvent } from '../reports/member-report.ts'
 import { openReport } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
+import { settleUntilReady } from './await-ready.ts'
 import { Settling, wordsOf } from './converge.ts'
 import { publishProgress } from './progress.ts'
 
@@ -81,8 +83,22 @@ export async function actCommand(
       isCheck,
       isPressing: flags.pressing === true,
     })
-  await (isCheck ? settle(say) : withProgress(view, flags, context, say, settle))
+  const program = isCheck ? undefined : gateOf(view.work, Number(flags.play))
+  const gated = (heard: typeof say): Promise<void> =>
+    program === undefined
+      ? settle(heard)
+      : settleUntilReady(settle, heard, { program, clock: systemClock, signal: context.signal })
+  await (isCheck ? settle(say) : withProgress(view, flags, context, say, gated))
   return 0
+}
+
+const playsOf = ({ playbook }: Work) =>
+  loadPlaybook(playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring())).plays
+
+/** The program that must succeed after a play of a role with `strict_serial`. */
+function gateOf(work: Work, play: number): string | undefined {
+  if (work.service?.isSerialStrict !== true) return undefined
+  return playsOf(work)[play]?.keywords.has('serial') ? work.service.ready : undefined
 }
 
 /** Runs one play, and reports to the agent that it has begun and how it has ended. */
@@ -138,7 +154,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
     if (isNews) report.note(host, event)
     if (event.event === 'settled' && event.failure !== undefined) exitCode = 2
   }
-  const { plays } = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring()))
+  const plays = playsOf(work)
   for (const { index: play } of plays) {
     const more = play < plays.length - 1 || exitCode !== 0
     await withProgress(view, { ...flags, more }, context, say, (heard) =>
