@@ -64,6 +64,7 @@ const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
     'cli/node/services',
     'cluster/client/control-client',
   ],
+  artifact: ['cli/config/artifact', 'cluster/client/control-client'],
   user: [
     'cli/config/user',
     'cli/node/services',

@@ -6,6 +6,7 @@ import type { ActFlags } from '../cluster/reconciler/member/apply.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
 import { OPTIONS, type Option } from './common/options.ts'
+import type { ArtifactFlags } from './config/artifact.ts'
 import type { BundleFlags } from './config/bundle.ts'
 import type { ConfigFlags } from './config/config-apply.ts'
 import type { PauseFlags } from './config/pause.ts'
@@ -42,6 +43,7 @@ const load = {
   config: () => import('./config/config.ts'),
   pause: () => import('./config/pause.ts'),
   user: () => import('./config/user.ts'),
+  artifact: () => import('./config/artifact.ts'),
   selftest: () => import('./selftest/selftest.ts'),
   revoke: () => import('./operator/revoke.ts'),
   roles: () => import('./node/roles.ts'),
@@ -112,9 +114,25 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
     async (words, values) =>
       (await load.user()).userCommand(words, flagsOf<UserFlags>(values), context),
   )
+  addSoftwareRows(add, flagsOf, context)
   addElectionRows(add, flagsOf, context)
   addRoundRows(add, flagsOf, context)
   addPauseRows(add, flagsOf, context)
+}
+
+/** What the cluster spreads to its nodes. */
+function addSoftwareRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add(
+    'artifact [action] [file]',
+    'Large files for roles: add, list',
+    OPTIONS.artifact,
+    async (words, values) =>
+      (await load.artifact()).artifactCommand(
+        words,
+        flagsOf<ArtifactFlags & Flags>(values),
+        context,
+      ),
+  )
 }
 
 /** Who coordinates and who votes. */

@@ -102,6 +102,7 @@ export const CLUSTER_OPTIONS = {
     ...WHOSE,
     SOCKET,
   ],
+  artifact: [JSON_FLAG, SOCKET],
   members: [JSON_FLAG, ['--watch', 'print again on every change'], SOCKET],
   revoke: [
     ...SIGNING,

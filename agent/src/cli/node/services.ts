@@ -43,9 +43,13 @@ export function reasonLines(reasons: readonly NodeReason[]): string[] {
 }
 
 export function serviceRows(service: ServiceStatus): string[][] {
-  const { role, health, failed, pending } = service
+  const { role, health, failed, pending, notes = [], nodes } = service
+  const isCommon =
+    notes.length === nodes && notes.every(({ reason }) => reason === notes[0]?.reason)
+  const said = isCommon ? notes.slice(0, 1).map(({ reason }) => reason) : reasonLines(notes)
   return [
     ['service', `${role}: ${health}, ${serviceLine(service)}`],
+    ...said.map((line) => ['', `  ${line}`]),
     ...reasonLines(failed).map((line) => ['', `  failed on ${line}`]),
     ...reasonLines(pending).map((line) => ['', `  ${line}`]),
   ]

@@ -27,6 +27,7 @@ import { Removals, removeByUnit } from '../rollout/removal.ts'
 import * as summary from '../rollout/summary.ts'
 import { SHARED_FOLDER } from '../services/builtin-roles.ts'
 import type { Network } from './gate-setup.ts'
+import { RoleInputs } from './role-inputs.ts'
 
 export interface ServicesPort {
   readonly clock: Clock
@@ -58,6 +59,7 @@ export class Services {
   readonly #directory: Directory
   readonly #leaders: Leaders
   readonly #removals: Removals
+  readonly #inputs: RoleInputs
   readonly #targets = new Map<string, Targets>()
   readonly #versions = new Map<string, string>()
   #program: string | undefined
@@ -78,7 +80,17 @@ export class Services {
     )
     this.#directory = new Directory({ clock, folder: settings.state, sinceS, isRevoked })
     const file = join(settings.state, 'progress.json')
-    this.progress = new NodeProgress({ clock, file, probe: probeByUnit, onChange })
+    const onRun = (role: string): void => this.#inputs.values.refresh(role)
+    this.progress = new NodeProgress({ clock, file, probe: probeByUnit, onChange, onRun })
+    this.#inputs = new RoleInputs({
+      ...port,
+      self: this.#self,
+      folder: settings.state,
+      progress: this.progress,
+      members: () => this.placement.members,
+      nodes: () => this.#directory.nodes(this.placement.members),
+      onChange,
+    })
     this.#leaders = new Leaders({
       ...port,
       self: this.#self,
@@ -165,7 +177,7 @@ export class Services {
   local(work: RoleWork): Partial<Work> {
     const waiting = this.#obstacle(work)?.message
     return {
-      ...inputs.localData(work, this.#view()),
+      ...inputs.localData(work, this.#view(), this.#inputs.variables(work)),
       isHere: this.progress.of(work.role)?.hasSucceeded === true,
       ...(waiting === undefined ? {} : { waiting }),
     }
@@ -173,8 +185,9 @@ export class Services {
 
   roundInputs(work: RoleWork): unknown {
     const { role, service } = work
-    if (service === undefined && this.#port.desired().groups === undefined) return []
     const { members, leaders } = this.placement
+    const seen = members.filter(isPresent).flatMap((each) => reportOf(each, role)?.inputs ?? [])
+    if (service === undefined && this.#port.desired().groups === undefined) return seen
     // A coordinator that is about to hand the role back to its leader begins no round.
     const leader = leaders.get(role)?.member.id ?? this.#self
     if (leader !== this.#self) return undefined
@@ -185,7 +198,7 @@ export class Services {
       )
     })
     const ids = (service?.after.length ?? 0) > 0 ? waiting.map(({ id }) => id) : []
-    return [inputs.nodeData(work, this.#view()), this.#port.secrets.of(role).without, ids]
+    return [inputs.nodeData(work, this.#view()), this.#port.secrets.of(role).without, ids, seen]
   }
 
   /** What the mesh takes from services: where their addresses are, and the names. */
@@ -254,6 +267,7 @@ export class Services {
     this.#cancelChoices()
     this.#removals.close()
     this.progress.close()
+    this.#inputs.close()
     return isLeading ? stopped : undefined
   }
 
@@ -296,7 +310,7 @@ export class Services {
         return { state: 'failed', message: `needs the role ${name}, which has failed here` }
       return { state: 'waiting', message: `waiting for the role ${name}` }
     }
-    return undefined
+    return this.#inputs.obstacle(work)
   }
 
   #look(): void {
@@ -317,6 +331,7 @@ export class Services {
       if (!this.#isOn(role) && removalOf(role) === undefined) this.progress.forget(role)
     }
     this.progress.watch(works)
+    this.#inputs.look(works)
     this.#leaders.look(works)
     this.#removals.look(this.progress.roles())
     this.#publish(works)
@@ -332,10 +347,12 @@ export class Services {
       const own = obstacle
         ? { version: work.version ?? '', ...obstacle }
         : this.progress.report(role, work)
-      return [role, { ...own, ...this.#leaders.report(role), ...(targets ? { targets } : {}) }]
+      const full = work ? this.#inputs.report(work, own) : own
+      return [role, { ...full, ...this.#leaders.report(role), ...(targets ? { targets } : {}) }]
     })
     const all = {
       ...this.#directory.published(this.placement.members),
+      ...this.#inputs.artifacts.published(),
       ...(roles.length === 0 ? {} : { roles: Object.fromEntries(roles) }),
     }
     const text = JSON.stringify(all)

@@ -31,6 +31,8 @@ export interface DesiredRole {
   readonly failoverAfterMs?: number
   /** Sealed values by name. */
   readonly secrets?: Readonly<Record<string, string>>
+  /** By name, the SHA-256 of each artifact that a node fetches before it applies the role. */
+  readonly artifacts?: Readonly<Record<string, string>>
 }
 
 export interface Desired {
@@ -119,6 +121,10 @@ function readRole(key: ScalarNode, node: YamlNode, groups: Groups): DesiredRole 
       matching(SECRET_NAME, 'lowercase letters, digits and underscores'),
       readSealed,
     ),
+    artifacts: namesOf(
+      matching(SECRET_NAME, 'lowercase letters, digits and underscores'),
+      matching(/^[0-9a-f]{64}$/, 'the SHA-256 that cluster-os artifact add has printed'),
+    ),
   })
   const { state, paused: pausedUntilMs, leader_group, failover_after, ...rest } = said
   const isBuiltIn = builtIn.has(name) || (SERVICES.includes(name) && said.bundle === undefined)
@@ -134,6 +140,8 @@ function readRole(key: ScalarNode, node: YamlNode, groups: Groups): DesiredRole 
   if (builtIn.has(name) && said.group !== undefined) {
     throw bad(key.at, `${name} runs on all members and takes no group`)
   }
+  if (builtIn.has(name) && said.artifacts !== undefined)
+    throw bad(key.at, `${name} takes no artifacts`)
   return makeRole(name, {
     ...rest,
     ...(leader_group === undefined ? {} : { leaderGroup: leader_group }),

@@ -66,10 +66,16 @@ export function detailsOf(machine: Machine): Buffer {
   }
   if (bytes.length <= DETAILS_MOST_BYTES || machine.cluster === undefined) return bytes
   // The largest labels leave no room for the messages and target lists of many roles.
-  const terse = JSON.stringify(machine.cluster, (key, value: unknown) =>
-    key === 'message' || key === 'targets' ? undefined : value,
-  )
-  return spelled({ ...machine, cluster: JSON.parse(terse) as Published }, 0)
+  const without = (...keys: string[]): Buffer => {
+    const terse = JSON.stringify(machine.cluster, (key, value: unknown) =>
+      keys.includes(key) ? undefined : value,
+    )
+    return spelled({ ...machine, cluster: JSON.parse(terse) as Published }, 0)
+  }
+  const terse = without('message', 'status', 'targets')
+  return terse.length <= DETAILS_MOST_BYTES
+    ? terse
+    : without('message', 'status', 'targets', 'values', 'artifacts')
 }
 
 function spelled(machine: Machine, most: number): Buffer {

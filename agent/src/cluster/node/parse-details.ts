@@ -16,6 +16,8 @@ export interface Details {
 /** Characters of a name or a text, and entries of a list: more than any machine has. */
 const TEXT_MOST = 256
 export const ENTRIES_MOST = 256
+/** Of one role's published values. */
+export const VALUES_MOST_BYTES = 8192
 
 type Raw = Readonly<Record<string, unknown>>
 type Take<T> = (value: unknown) => T | undefined
@@ -90,6 +92,10 @@ const ROLE_REPORT = fields<RoleReport>({
   isOverdue: flag,
   message: text,
   hasState: flag,
+  values: (value) =>
+    typeof value === 'string' && value.length <= VALUES_MOST_BYTES ? value : undefined,
+  status: text,
+  inputs: text,
   lead: having(
     ['term', 'phase', 'failoverAfterMs'],
     fields<LeaderClaim>({
@@ -111,6 +117,8 @@ const PUBLISHED = fields<Published>({
   name: text,
   sinceS: number,
   roles: namesOf(ROLE_REPORT),
+  artifacts: listOf(text),
+  fetching: listOf(text),
   choices: having(
     ['term', 'sequence', 'groups'],
     fields<Choices>({ term: number, sequence: number, groups: namesOf(listOf(text)) }),

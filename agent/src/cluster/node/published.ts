@@ -32,6 +32,11 @@ export interface RoleReport {
   readonly message?: string
   /** It holds a snapshot of the service's state. */
   readonly hasState?: boolean
+  /** The JSON object that the role's `publish` program has printed, and apart its `status`. */
+  readonly values?: string
+  readonly status?: string
+  /** Digest of what this node would give the playbook now; a change of it starts a round. */
+  readonly inputs?: string
   readonly lead?: LeaderClaim
   /** From the role's coordinator. */
   readonly targets?: Targets
@@ -52,6 +57,9 @@ export interface Published {
   readonly sinceS?: number
   readonly roles?: Readonly<Record<string, RoleReport>>
   readonly choices?: Choices
+  /** The first digits of the artifacts that it has, and of those that it is fetching. */
+  readonly artifacts?: readonly string[]
+  readonly fetching?: readonly string[]
 }
 
 /** A node id as published lists have it. */

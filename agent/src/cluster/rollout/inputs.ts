@@ -16,10 +16,11 @@ export type Open = (sealed: string) => string | undefined
 /** `program`: digest of the package's playbooks, for a built-in role. */
 export function versionOf(work: RoleWork, desired: Desired, program: string): string {
   const { role, bundle = program, vars, service } = work
-  const { group, leaderGroup, failoverAfterMs, secrets } = desired.roles.get(role) ?? {}
+  const { group, leaderGroup, failoverAfterMs, secrets, artifacts } = desired.roles.get(role) ?? {}
   const users = service?.hasUsers === true ? desired.users : undefined
   const all = [bundle, vars, group, leaderGroup, failoverAfterMs, secrets, desired.groups, users]
-  return createHash('sha256').update(JSON.stringify(all)).digest('hex').slice(0, 16)
+  const text = JSON.stringify(artifacts === undefined ? all : [...all, artifacts])
+  return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
 /** The sealed values of a role that this cluster cannot open, in words. */
@@ -91,6 +92,7 @@ export function nodeData({ service }: RoleWork, view: LocalView): Record<string,
 export function localData(
   work: RoleWork,
   view: LocalView,
+  more: Readonly<Record<string, unknown>> = {},
 ): Pick<Work, 'localData' | 'hidden' | 'without'> {
   const hosts = hostEntries(view)
   if (work.role === MESH)
@@ -99,6 +101,7 @@ export function localData(
   const users = work.service?.hasUsers === true ? usersOf(view) : undefined
   const data = {
     ...nodeData(work, view),
+    ...more,
     ...(Object.keys(values).length === 0 ? {} : { cluster_os_secrets: values }),
     ...(users === undefined ? {} : { cluster_os_users: users }),
   }

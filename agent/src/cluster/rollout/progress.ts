@@ -18,6 +18,8 @@ export interface ProgressPort {
   readonly file: string
   readonly probe: RunProbe
   readonly onChange: () => void
+  /** A run of the role has ended, or its readiness has changed. */
+  readonly onRun: (role: string) => void
 }
 
 export class NodeProgress {
@@ -48,6 +50,14 @@ export class NodeProgress {
     const said = message === undefined ? {} : { message: brief(message) }
     this.#set(role, { ...progress, ...said, hasSucceeded })
     if (progress.state === 'ok') this.#probes.get(role)?.probe.start()
+    if (progress.state !== 'applying') this.#port.onRun(role)
+  }
+
+  /** It is being applied, or is not ready and not overdue. */
+  isConverging(role: string): boolean {
+    const readiness = this.#probes.get(role)?.probe.readiness
+    if (readiness === undefined) return this.of(role)?.state === 'applying'
+    return readiness.isReady !== true && readiness.isOverdue !== true
   }
 
   forget(role: string): void {
@@ -73,7 +83,7 @@ export class NodeProgress {
 
   /** Probes the roles that are applied here and have a `ready` program, and no others. */
   watch(works: readonly RoleWork[]): void {
-    const { clock, probe: run, onChange } = this.#port
+    const { clock, probe: run, onChange, onRun } = this.#port
     const applied = works.filter(({ role, version }) => {
       const entry = this.of(role)
       return entry?.state === 'ok' && entry.version === version
@@ -85,7 +95,13 @@ export class NodeProgress {
     }
     for (const { role, version = '', service: { ready } = {} } of applied) {
       if (ready === undefined || this.#probes.has(role)) continue
-      const probe = new Probe(clock, () => run(role, ready), onChange)
+      let wasReady: boolean | undefined
+      const onResult = (): void => {
+        if (probe.readiness.isReady !== wasReady) onRun(role)
+        wasReady = probe.readiness.isReady
+        onChange()
+      }
+      const probe = new Probe(clock, () => run(role, ready), onResult)
       this.#probes.set(role, { version, probe })
       probe.start()
     }

@@ -6,8 +6,10 @@ import { newUnitName, QUIET } from '../node/transient-unit.ts'
 
 export type Readiness = Pick<RoleReport, 'isReady' | 'isOverdue' | 'message'>
 
-/** Runs the program; resolves to undefined when it succeeds, and else to the reason. */
-export type RunProbe = (role: string, program: string) => Promise<string | undefined>
+/** Undefined when the program succeeds, and else the reason; `working` is never overdue. */
+type Answer = string | { readonly working: string } | undefined
+
+export type RunProbe = (role: string, program: string) => Promise<Answer>
 
 const FIRST_MS = 1000
 const FAILING_MOST_MS = 10_000
@@ -15,10 +17,12 @@ const READY_MS = 60_000
 /** A service may take this long to start, or to follow a new leader. */
 const OVERDUE_MS = 90_000
 const LIMIT_S = 20
+/** EX_TEMPFAIL: long work is under way. */
+const WORKING = '75'
 
 export class Probe {
   readonly #clock: Clock
-  readonly #run: () => Promise<string | undefined>
+  readonly #run: () => Promise<Answer>
   readonly #onChange: () => void
   #readiness: Readiness = {}
   #failingSinceMs: number | undefined
@@ -26,7 +30,7 @@ export class Probe {
   #turn = 0
   #cancel: () => void = () => undefined
 
-  constructor(clock: Clock, run: () => Promise<string | undefined>, onChange: () => void) {
+  constructor(clock: Clock, run: () => Promise<Answer>, onChange: () => void) {
     this.#clock = clock
     this.#run = run
     this.#onChange = onChange
@@ -52,10 +56,11 @@ export class Probe {
   }
 
   async #probe(turn: number): Promise<void> {
-    const failure = await this.#run().catch((error: unknown) => String(error))
+    const answer = await this.#run().catch((error: unknown) => String(error))
     if (turn !== this.#turn) return
     const nowMs = this.#clock.now()
-    this.#failingSinceMs = failure === undefined ? undefined : (this.#failingSinceMs ?? nowMs)
+    const failure = typeof answer === 'object' ? answer.working : answer
+    this.#failingSinceMs = typeof answer === 'string' ? (this.#failingSinceMs ?? nowMs) : undefined
     const isOverdue = nowMs - (this.#failingSinceMs ?? nowMs) >= OVERDUE_MS
     this.#readiness =
       failure === undefined
@@ -81,5 +86,20 @@ export const probeByUnit: RunProbe = async (role, program) => {
   const code = lines.pop()
   if (code === '0') return undefined
   if (code === '124') return `no answer in ${LIMIT_S} s`
+  if (code === WORKING) return { working: lines.at(-1) ?? 'working' }
   return lines.at(-1) ?? (code === undefined ? stderr : `exit code ${code}`)
+}
+
+/** Resolves to the standard output of a role's `publish` program. */
+export async function publishByUnit(role: string, program: string): Promise<string> {
+  const unit = `--unit=${newUnitName(`cluster-os-publish-${role}`)}`
+  const flags = ['--quiet', '--collect', '--wait', '--pipe', unit, ...QUIET]
+  const script = `timeout -k 1 ${LIMIT_S} "$$0"; printf '\\n%s' $$?`
+  const argv = ['systemd-run', ...flags, '/bin/sh', '-c', script, program] as const
+  const { stdout, stderr } = await runProgram(argv, { timeoutMs: 3 * LIMIT_S * 1000 })
+  const end = stdout.lastIndexOf('\n')
+  const code = stdout.slice(end + 1)
+  if (code === '0') return stdout.slice(0, end)
+  if (code === '124') throw new Error(`no answer in ${LIMIT_S} s`)
+  throw new Error(stderr.trim().split('\n').at(-1) || `exit code ${code}`)
 }

@@ -25,6 +25,8 @@ export interface ServiceStatus {
   readonly address?: string
   /** Nodes that hold the service's state. */
   readonly copies?: number
+  /** What the role's `publish` program says under `status`, by node. */
+  readonly notes?: readonly NodeReason[]
   /** It is switched off, and its removal playbook has not run everywhere. */
   readonly isOff?: true
 }
@@ -109,6 +111,10 @@ export function summarize(work: RoleWork, placement: Placement): ServiceStatus {
   const verdicts = isLed ? [...own, leaderVerdict(role, placement, isStarting)] : own
   const [pending, failed] = [reasonsOf(verdicts, 'pending'), reasonsOf(verdicts, 'failed')]
   const [address, copies] = [placement.addresses.get(role), leader?.claim.copies]
+  const notes = targets.flatMap((each) => {
+    const reason = reportOf(each, role)?.status
+    return reason === undefined ? [] : [{ node: each.name, reason }]
+  })
   return {
     role,
     health: work.pausedUntilMs === undefined ? healthOf(pending, failed) : 'paused',
@@ -120,6 +126,7 @@ export function summarize(work: RoleWork, placement: Placement): ServiceStatus {
     ...(isLed ? { leader: leader?.member.name ?? null } : {}),
     ...(address === undefined ? {} : { address }),
     ...(copies === undefined ? {} : { copies }),
+    ...(notes.length === 0 ? {} : { notes }),
   }
 }
 

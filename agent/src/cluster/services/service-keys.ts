@@ -33,6 +33,8 @@ export interface ServiceSpec {
   readonly secrets: Readonly<Record<string, SecretSpec>>
   /** A program that succeeds when this node's part works. */
   readonly ready?: string
+  /** A program that prints this node's published values. */
+  readonly publish?: string
   /** A program that returns when this node has no more work. */
   readonly drain?: string
   /** A playbook that runs when the role is switched off. */
@@ -65,7 +67,9 @@ export function durationMs(text: string): number | undefined {
 
 /** The files of the role that the keys name; `isProgram`: it must be executable. */
 export function filesOfService(spec: ServiceSpec): { path: string; isProgram: boolean }[] {
-  const programs = [spec.ready, spec.drain, spec.leader?.ready].filter((path) => path !== undefined)
+  const programs = [spec.ready, spec.publish, spec.drain, spec.leader?.ready].filter(
+    (path) => path !== undefined,
+  )
   const playbooks = spec.remove === undefined ? [] : [{ path: spec.remove, isProgram: false }]
   return [...programs.map((path) => ({ path, isProgram: true })), ...playbooks]
 }

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import {
   closeSync,
+  constants,
   openSync,
   readdirSync,
   readSync,
@@ -49,6 +50,11 @@ export function openToRead(path: string): Promise<FileHandle> {
 /** What is there stays, and what is written comes after it. */
 export function openToAppend(path: string): Promise<FileHandle> {
   return open(path, 'a+', 0o600)
+}
+
+/** For reads and writes at any position; created where it is missing. */
+export function openToChange(path: string): Promise<FileHandle> {
+  return open(path, constants.O_RDWR | constants.O_CREAT, 0o600)
 }
 
 /** Gives a file that is whole its name, for good. */

@@ -1,0 +1,132 @@
+// What reaches a role from other nodes while it runs: their published values, and artifacts.
+import { createHash } from 'node:crypto'
+import { join } from 'node:path'
+import type { Clock } from '../../shared/sys/clock.ts'
+import { Artifacts, briefOfArtifact } from '../artifacts/artifacts.ts'
+import type { Source } from '../artifacts/download.ts'
+import type { Desired } from '../config/document.ts'
+import type { Gate } from '../gate/gate.ts'
+import { isPresent } from '../node/member-view.ts'
+import { brief, type RoleReport } from '../node/published.ts'
+import type { KnownNode } from '../placement/directory.ts'
+import type { PlacedMember } from '../placement/placement.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
+import type { RoleWork } from '../reconciler/assignment.ts'
+import type { NodeProgress } from '../rollout/progress.ts'
+import { publishByUnit } from '../rollout/readiness.ts'
+import { isTarget } from '../rollout/summary.ts'
+import { PublishedValues } from '../rollout/values.ts'
+
+export interface RoleInputsPort {
+  readonly clock: Clock
+  readonly self: NodeId
+  readonly folder: string
+  readonly gate: Pick<Gate, 'calls' | 'peers'>
+  readonly progress: Pick<NodeProgress, 'of' | 'isConverging'>
+  readonly desired: () => Desired
+  readonly members: () => readonly PlacedMember[]
+  readonly nodes: () => KnownNode[]
+  readonly log: (line: string) => void
+  readonly onChange: () => void
+}
+
+type Obstacle = Required<Pick<RoleReport, 'state' | 'message'>>
+
+export class RoleInputs {
+  readonly artifacts: Artifacts
+  readonly values: PublishedValues
+  readonly #port: RoleInputsPort
+
+  constructor(port: RoleInputsPort) {
+    this.#port = port
+    this.artifacts = new Artifacts({
+      ...port,
+      folder: join(port.folder, 'artifacts'),
+      calls: port.gate.calls,
+      peers: port.gate.peers,
+      sources: (sha256) => this.#sources(briefOfArtifact(sha256)),
+    })
+    this.values = new PublishedValues({
+      ...port,
+      file: join(port.folder, 'published.json'),
+      run: publishByUnit,
+      isConverging: (role) => port.progress.isConverging(role),
+    })
+  }
+
+  #sources(artifact: string): Source[] {
+    return this.#port.members().flatMap((member) => {
+      const { artifacts = [], fetching = [] } = member.details?.cluster ?? {}
+      const isWhole = artifacts.includes(artifact)
+      const isSource =
+        !member.isSelf && isPresent(member) && (isWhole || fetching.includes(artifact))
+      return isSource ? [{ id: member.id, name: member.name, isWhole }] : []
+    })
+  }
+
+  #pinned(role: string): [name: string, sha256: string][] {
+    return Object.entries(this.#port.desired().roles.get(role)?.artifacts ?? {})
+  }
+
+  look(works: readonly RoleWork[]): void {
+    const { desired, members, nodes, progress } = this.#port
+    const on = [...desired().roles.values()].filter(({ isOff }) => !isOff).map(({ name }) => name)
+    this.values.remember(on, members(), nodes())
+    this.values.watch(works.filter(({ role }) => progress.of(role) !== undefined))
+    const self = members().find(({ isSelf }) => isSelf)
+    const own = works.filter((work) => self !== undefined && isTarget(self, work, members()))
+    const wanted = own.flatMap(({ role }) => [
+      ...this.#pinned(role).map(([, sha256]) => sha256),
+      ...this.values.artifacts(role),
+    ])
+    this.artifacts.want([...new Set(wanted)])
+  }
+
+  /** A role waits for the artifacts that the configuration pins. */
+  obstacle({ role }: RoleWork): Obstacle | undefined {
+    const missing = this.#pinned(role).find(([, sha256]) => !this.artifacts.has(sha256))
+    return missing && this.#pending(...missing)
+  }
+
+  #pending(name: string, sha256: string): Obstacle {
+    const { message, isFault } = this.artifacts.pending(sha256)
+    return {
+      state: isFault ? 'failed' : 'waiting',
+      message: brief(`${isFault ? 'cannot fetch' : 'fetching'} the artifact ${name}: ${message}`),
+    }
+  }
+
+  variables({ role, service }: RoleWork): Record<string, unknown> {
+    const { store } = this.artifacts
+    const paths = this.#pinned(role).map(([name, sha256]) => [name, store.path(sha256)])
+    const pinned = paths.length === 0 ? {} : { cluster_os_artifacts: Object.fromEntries(paths) }
+    if (service?.publish === undefined) return pinned
+    return {
+      ...pinned,
+      cluster_os_published: this.values.byName(role, this.#port.nodes()),
+      cluster_os_artifact_folder: join(this.#port.folder, 'artifacts'),
+    }
+  }
+
+  /**
+   * Adds to this node's report. A node may learn of a configuration or a value after the
+   * coordinator has visited it; `inputs` then changes, which starts another round.
+   */
+  report(work: RoleWork, own: RoleReport): RoleReport {
+    const variables = this.variables(work)
+    if (work.service === undefined && Object.keys(variables).length === 0) return own
+    const seen = JSON.stringify([work.version, variables, this.obstacle(work) === undefined])
+    const inputs = createHash('sha256').update(seen).digest('hex').slice(0, 8)
+    const report = { ...own, ...this.values.report(work.role), inputs }
+    const missing = this.values.artifacts(work.role).find((each) => !this.artifacts.has(each))
+    if (missing === undefined || own.state !== 'ok') return report
+    const { state, message } = this.#pending(missing.slice(0, 12), missing)
+    const isOverdue = state === 'failed' || own.isOverdue === true
+    return { ...report, isReady: false, isOverdue, message }
+  }
+
+  close(): void {
+    this.values.watch([])
+    this.artifacts.close()
+  }
+}

@@ -1,0 +1,124 @@
+// The artifacts of this node: large files named by their SHA-256. Beside each lies its chunk list,
+// the SHA-256 of every chunk, by which other nodes check what they fetch from here.
+import { createHash } from 'node:crypto'
+import { join } from 'node:path'
+import type { Clock } from '../../shared/sys/clock.ts'
+import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
+import * as files from '../../shared/sys/large-files.ts'
+
+export const SHA256 = /^[0-9a-f]{64}$/
+export const CHUNK_BYTES = 4 * 2 ** 20
+/** Its chunk map must fit into the head of an answer. */
+export const ARTIFACT_MOST_BYTES = 128 * 2 ** 30
+export const DIGEST_BYTES = 32
+/** Left free for the agent's state and the journal. */
+const RESERVE_BYTES = 256 * 2 ** 20
+/** An artifact that no role needs is kept this long, or the shorter time when the disk is full. */
+const UNUSED_MS = 24 * 3_600_000
+const UNUSED_WHEN_FULL_MS = 10 * 60_000
+
+export const chunkCount = (bytes: number): number => Math.ceil(bytes / CHUNK_BYTES)
+export const chunkLength = (bytes: number, index: number): number =>
+  Math.min(CHUNK_BYTES, bytes - index * CHUNK_BYTES)
+export const digestOf = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest()
+
+export function sizeText(bytes: number): string {
+  if (bytes >= 2 ** 30) return `${(bytes / 2 ** 30).toFixed(1)} GiB`
+  return bytes >= 2 ** 20 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`
+}
+
+/** A fault of this node's disk, which no other holder can help with. */
+export class DiskError extends Error {}
+
+export type OpenFile = Awaited<ReturnType<typeof files.openToRead>>
+
+/** Reads one chunk into `buffer`; shorter where the file ends early. */
+export async function readChunk(file: OpenFile, index: number, buffer: Buffer): Promise<Buffer> {
+  const { bytesRead } = await file.read(buffer, 0, CHUNK_BYTES, index * CHUNK_BYTES)
+  return buffer.subarray(0, bytesRead)
+}
+
+export interface StoreOptions {
+  readonly folder: string
+  readonly clock: Clock
+  readonly isWanted: (sha256: string) => boolean
+  readonly freeBytes?: (folder: string) => number
+}
+
+export class ArtifactStore {
+  readonly #options: StoreOptions
+
+  constructor(options: StoreOptions) {
+    this.#options = options
+  }
+
+  path(sha256: string): string {
+    return join(this.#options.folder, sha256)
+  }
+
+  partPath(sha256: string): string {
+    return `${this.path(sha256)}.part`
+  }
+
+  /** The chunk list is written last, so an artifact that has one is whole. */
+  chunkList(sha256: string): Buffer | undefined {
+    const list = readIfThere(`${this.path(sha256)}.chunks`)
+    return list && Buffer.from(list)
+  }
+
+  /** The size of each artifact that is whole. */
+  sizes(): Map<string, number> {
+    const found = new Map(files.filesBelow(this.#options.folder).map((f) => [f.path, f.bytes]))
+    const whole = [...found].filter(([path]) => found.has(`${path}.chunks`))
+    return new Map(whole.map(([path, bytes]) => [path.slice(-64), bytes]))
+  }
+
+  openPart(sha256: string): Promise<OpenFile> {
+    makePrivateFolder(this.#options.folder)
+    return files.openToChange(this.partPath(sha256))
+  }
+
+  /** Throws DiskError unless so many more bytes fit. */
+  makeRoom(bytes: number): void {
+    const { folder, freeBytes = files.freeBytes } = this.#options
+    const needed = bytes + Math.min(bytes, RESERVE_BYTES)
+    if (freeBytes(folder) < needed) this.collect(UNUSED_WHEN_FULL_MS)
+    const free = freeBytes(folder)
+    if (free >= needed) return
+    throw new DiskError(`the disk is full: ${sizeText(needed)} needed, ${sizeText(free)} free`)
+  }
+
+  /** Gives the part its name if it has this SHA-256, and else removes it. */
+  async finish(sha256: string, part: OpenFile, bytes: number): Promise<boolean> {
+    await part.truncate(bytes)
+    const [whole, buffer] = [createHash('sha256'), Buffer.allocUnsafe(CHUNK_BYTES)]
+    const digests: Buffer[] = []
+    for (let index = 0; index < chunkCount(bytes); index++) {
+      const chunk = await readChunk(part, index, buffer)
+      whole.update(chunk)
+      digests.push(digestOf(chunk))
+    }
+    if (whole.digest('hex') !== sha256) {
+      files.removeFile(this.partPath(sha256))
+      return false
+    }
+    await files.settle(part, this.partPath(sha256), this.path(sha256))
+    writeDurable(`${this.path(sha256)}.chunks`, Buffer.concat(digests), 0o600)
+    return true
+  }
+
+  /** Removes what has been unwanted for so long. A file's time says when it was last wanted. */
+  collect(unusedMs = UNUSED_MS): void {
+    const { folder, clock, isWanted } = this.#options
+    const nowMs = clock.wall()
+    const nameOf = ({ path }: files.FoundFile): string => path.slice(folder.length + 1).slice(0, 64)
+    for (const [sha256, own] of Map.groupBy(files.filesBelow(folder), nameOf)) {
+      const usedMs = Math.max(...own.map((file) => file.usedMs))
+      for (const { path } of own) {
+        // The artifact's own time stays, as playbooks may watch it.
+        if (isWanted(sha256) && path.endsWith('.chunks')) files.markUsed(path, nowMs)
+        else if (!isWanted(sha256) && nowMs - usedMs > unusedMs) files.removeFile(path)
+      }
+    }
+  }
+}

@@ -1,0 +1,163 @@
+// Published values: what a role's `publish` program prints on each node. This runs the program,
+// keeps its last good answer, and remembers the answers of nodes that are down.
+import type { Clock } from '../../shared/sys/clock.ts'
+import { SHA256 } from '../artifacts/store.ts'
+import { VALUES_MOST_BYTES } from '../node/parse-details.ts'
+import { brief, type RoleReport } from '../node/published.ts'
+import type { KnownNode } from '../placement/directory.ts'
+import { type PlacedMember, reportOf } from '../placement/placement.ts'
+import { Stored } from '../placement/stored.ts'
+import type { RoleWork } from '../reconciler/assignment.ts'
+
+type Values = Readonly<Record<string, unknown>>
+/** By role, then by node id: the JSON of its values. */
+type Remembered = Readonly<Record<string, Readonly<Record<string, string>>>>
+
+export interface ValuesPort {
+  readonly clock: Clock
+  readonly file: string
+  readonly self: string
+  /** Resolves to what the program has printed, and rejects where it fails. */
+  readonly run: (role: string, program: string) => Promise<string>
+  /** The role is on its way to being ready, so its values are read often. */
+  readonly isConverging: (role: string) => boolean
+  readonly onChange: () => void
+}
+
+interface Reader {
+  readonly program: string
+  cancel: () => void
+  isRunning: boolean
+  isDue: boolean
+  status?: string | undefined
+  failure?: string | undefined
+}
+
+const CONVERGING_MS = 2000
+const SETTLED_MS = 60_000
+
+/** Undefined for anything but a JSON object. */
+export function parseValues(text: string | undefined): Values | undefined {
+  try {
+    const value: unknown = JSON.parse(text ?? '')
+    const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
+    return isObject ? (value as Values) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+export class PublishedValues {
+  readonly #port: ValuesPort
+  readonly #known: Stored<Remembered>
+  readonly #readers = new Map<string, Reader>()
+
+  constructor(port: ValuesPort) {
+    this.#port = port
+    this.#known = new Stored(port.file, {})
+  }
+
+  /** Runs the programs of these roles from now on, and no others. */
+  watch(works: readonly RoleWork[]): void {
+    const programs = new Map(works.map(({ role, service }) => [role, service?.publish]))
+    for (const [role, reader] of this.#readers) {
+      if (programs.get(role) === reader.program) continue
+      reader.cancel()
+      this.#readers.delete(role)
+    }
+    for (const [role, program] of programs) {
+      if (program === undefined || this.#readers.has(role)) continue
+      this.#readers.set(role, { program, cancel: () => undefined, isRunning: false, isDue: false })
+      this.refresh(role)
+    }
+  }
+
+  refresh(role: string): void {
+    const reader = this.#readers.get(role)
+    if (reader === undefined) return
+    reader.isDue = true
+    if (!reader.isRunning) void this.#read(role, reader)
+  }
+
+  async #read(role: string, reader: Reader): Promise<void> {
+    const { run, clock, self, isConverging, onChange } = this.#port
+    reader.cancel()
+    Object.assign(reader, { isRunning: true, isDue: false })
+    const before = JSON.stringify(this.report(role))
+    try {
+      const { status, text } = checked(await run(role, reader.program))
+      this.#known.set({ ...this.#known.value, [role]: { ...this.#of(role), [self]: text } })
+      Object.assign(reader, { status, failure: undefined })
+    } catch (error) {
+      reader.failure = brief(`publish: ${error instanceof Error ? error.message : String(error)}`)
+    }
+    reader.isRunning = false
+    if (this.#readers.get(role) !== reader) return
+    const delayMs = reader.isDue ? 0 : isConverging(role) ? CONVERGING_MS : SETTLED_MS
+    reader.cancel = clock.after(delayMs, () => this.refresh(role))
+    if (JSON.stringify(this.report(role)) !== before) onChange()
+  }
+
+  #of(role: string): Readonly<Record<string, string>> {
+    return Object.hasOwn(this.#known.value, role) ? (this.#known.value[role] ?? {}) : {}
+  }
+
+  /** This node's part of the role's report. A program that fails leaves the last values. */
+  report(role: string): Pick<RoleReport, 'values' | 'status'> {
+    const values = this.#of(role)[this.#port.self]
+    const { failure, status = '' } = this.#readers.get(role) ?? {}
+    const shown = failure ?? status
+    return { ...(values === undefined ? {} : { values }), ...(shown ? { status: shown } : {}) }
+  }
+
+  /** The artifacts that this node's program asks for. */
+  artifacts(role: string): string[] {
+    const listed = parseValues(this.#of(role)[this.#port.self])?.['artifacts']
+    return Array.isArray(listed) ? listed.filter(isSha256) : []
+  }
+
+  /** Takes what the members publish now; forgets departed nodes, and roles that are not named. */
+  remember(roles: readonly string[], members: readonly PlacedMember[], nodes: KnownNode[]): void {
+    const kept = nodes.filter(({ state }) => state === 'up' || state === 'down')
+    const byId = new Map(members.map((member) => [member.id, member]))
+    const all = roles.flatMap((role) => {
+      const entries = kept.flatMap(({ id }) => {
+        const member = id === this.#port.self ? undefined : byId.get(id)
+        const text = (member && reportOf(member, role)?.values) ?? this.#of(role)[id]
+        return text === undefined ? [] : [[id, text] as const]
+      })
+      return entries.length === 0
+        ? []
+        : [[role, Object.fromEntries(entries.toSorted(byKey))] as const]
+    })
+    this.#known.set(Object.fromEntries(all))
+  }
+
+  /** `cluster_os_published`. */
+  byName(role: string, nodes: readonly KnownNode[]): Record<string, Values> {
+    const known = this.#of(role)
+    const entries = nodes.flatMap(({ id, name }) => {
+      const values = parseValues(known[id])
+      return values === undefined ? [] : [[name, values] as const]
+    })
+    return Object.fromEntries(entries.toSorted(byKey))
+  }
+}
+
+type Entry = readonly [string, unknown]
+const byKey = ([a]: Entry, [b]: Entry): number => (a < b ? -1 : 1)
+
+const isSha256 = (value: unknown): value is string =>
+  typeof value === 'string' && SHA256.test(value)
+
+/** `status` is for people; it is kept apart, so that a line of progress starts no round. */
+function checked(printed: string): { status: string | undefined; text: string } {
+  const all = parseValues(printed)
+  if (all === undefined) throw new Error('the program did not print one JSON object')
+  const { status, ...values } = all
+  const text = JSON.stringify(values)
+  if (Buffer.byteLength(text) > VALUES_MOST_BYTES) {
+    throw new Error(`the program printed more than ${VALUES_MOST_BYTES} bytes`)
+  }
+  return { status: typeof status === 'string' ? brief(status) : undefined, text }
+}

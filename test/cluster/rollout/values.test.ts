@@ -1,0 +1,75 @@
+// Published values, and the probe's "still working".
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { KnownNode } from '../../../agent/src/cluster/placement/directory.ts'
+import type { PlacedMember } from '../../../agent/src/cluster/placement/placement.ts'
+import type { RoleWork } from '../../../agent/src/cluster/reconciler/assignment.ts'
+import { Probe } from '../../../agent/src/cluster/rollout/readiness.ts'
+import { PublishedValues } from '../../../agent/src/cluster/rollout/values.ts'
+import { suite } from '../../harness.ts'
+import { handClock } from '../manual-clock.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'cluster-os-values-'))
+process.on('exit', () => rmSync(folder, { recursive: true }))
+const test = suite('cluster/rollout/values')
+
+const WORK = { role: 'web', service: { publish: '/publish' } } as RoleWork
+const node = (name: string, state = 'up') => ({ id: name, name, state }) as KnownNode
+const member = (id: string, values?: string) =>
+  ({ id, details: { cluster: { roles: { web: { values } } } } }) as unknown as PlacedMember
+
+function valuesOf(name: string, printed: string[] = []) {
+  const clock = handClock()
+  const values = new PublishedValues({
+    clock,
+    file: join(folder, name),
+    self: 'a',
+    run: async () => printed.shift() ?? Promise.reject(new Error('exit code 1')),
+    isConverging: () => false,
+    onChange: () => undefined,
+  })
+  return { clock, values }
+}
+
+test('status is shown and not given to playbooks; a program that fails leaves the last values', async () => {
+  const large = JSON.stringify({ text: 'x'.repeat(9000) })
+  const { clock, values } = valuesOf('own', ['{"joined":true,"status":"fine"}', '[]', large])
+  values.watch([WORK])
+  await clock.pass(0)
+  assert.deepEqual(values.report('web'), { values: '{"joined":true}', status: 'fine' })
+  for (const reason of [/one JSON object/, /more than 8192 bytes/, /exit code 1/]) {
+    await clock.pass(60_000)
+    assert.match(values.report('web').status ?? '', reason)
+    assert.deepEqual(values.byName('web', [node('a')]), { a: { joined: true } })
+  }
+})
+
+test('the values of a node that is down outlast a restart, and end when it has left', () => {
+  const members = [member('b', '{"x":1}'), member('c', 'no JSON')]
+  valuesOf('others').values.remember(['web'], members, [node('b'), node('c')])
+  const { values } = valuesOf('others')
+  values.remember(['web'], [], [node('b', 'down')])
+  assert.deepEqual(values.byName('web', [node('b'), node('c')]), { b: { x: 1 } })
+  values.remember(['web'], members, [node('b', 'left')])
+  assert.deepEqual(values.byName('web', [node('b')]), {})
+})
+
+test('long work is never overdue, and a failure is after 90 s', async () => {
+  const clock = handClock()
+  let answer: string | { working: string } = { working: 'building' }
+  const probe = new Probe(
+    clock,
+    async () => answer,
+    () => undefined,
+  )
+  probe.start()
+  await clock.pass(600_000)
+  assert.deepEqual(probe.readiness, { isReady: false, message: 'building' })
+  answer = 'broken'
+  await clock.pass(120_000)
+  assert.deepEqual(probe.readiness, { isReady: false, message: 'broken', isOverdue: true })
+})
+
+test.run()
