@@ -60,6 +60,10 @@ const IMPORTS: Plugin = {
 mkdirSync(resolve(root, 'dist'), { recursive: true })
 for (const [name, entry] of Object.entries(ENTRIES))
   await bundle(entry, resolve(root, 'dist', name))
+// With it an installation by npm builds the package of a node, for `join` and `upgrade`.
+if (process.argv[2] === '--npm') {
+  await bundle('agent/package.ts', resolve(root, 'dist/cluster-os-package.mjs'))
+}
 // By it a controller knows whether a host has the very same program.
 const digest = programDigest(resolve(root, 'dist/cluster-os.mjs')) ?? ''
 writeAtomic(resolve(root, 'dist', DIGEST), Buffer.from(`${digest}\n`), 0o644)

@@ -1,8 +1,9 @@
 // Installs the pinned packages when they are missing or differ from package-lock.json. It runs on
 // the machine's own Node (20 or newer), before the pinned one is there, hence plain JavaScript.
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { runtime } from './runtime.mjs'
 
 const root = resolve(import.meta.dirname, '..')
 
@@ -28,6 +29,22 @@ function isInstalled() {
 if (!isInstalled()) {
   console.log('setup: installing the packages of package-lock.json')
   const args = ['ci', '--ignore-scripts', '--no-fund', '--no-audit', '--loglevel=error']
-  const ended = spawnSync('npm', args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] })
-  process.exitCode = ended.status ?? 1
+  // Under `npm install -g` of a git URL, that command's settings are in the environment.
+  const here = [
+    '--global=false',
+    '--location=project',
+    `--prefix=${root}`,
+    '--include=dev',
+    '--force=false',
+  ]
+  const stdio = ['ignore', 'inherit', 'inherit']
+  const { status } = spawnSync('npm', [...args, ...here], { cwd: root, stdio })
+  if (status !== 0) process.exit(status ?? 1)
+}
+
+// npm has no pinned Node for macOS: there the makefiles get the machine's own.
+const link = resolve(root, 'node_modules/.bin/node')
+if (!existsSync(link)) {
+  rmSync(link, { force: true })
+  symlinkSync(runtime(), link)
 }
