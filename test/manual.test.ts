@@ -2,6 +2,7 @@
 // Commands and flags are read from the program's own help and completion.
 import assert from 'node:assert/strict'
 import { resolve } from 'node:path'
+import { INTERNAL } from '../agent/src/cli/tools/help-topics.ts'
 import { callCli } from './cli/call.ts'
 import { suite } from './harness.ts'
 import { type Command, commandCalls, links, makeCalls } from './tidy/manual.ts'
@@ -10,24 +11,13 @@ import { type Rule, readRepository } from './tidy/source.ts'
 const test = suite('manual')
 const repository = readRepository(resolve(import.meta.dirname, '..'))
 
-/** cac prints help to the console. */
-async function helpOf(words: readonly string[]): Promise<string> {
-  const { info } = console
-  let help = ''
-  console.info = (text: string) => void (help += text)
-  try {
-    await callCli([...words, '--help'])
-  } finally {
-    console.info = info
-  }
-  return help
-}
-
 async function readCommands(): Promise<Map<string, Command>> {
   const commands = new Map<string, Command>()
-  const rows = (await helpOf([])).matchAll(/^ {2}([a-z]+)( [[<]action)?/gm)
-  for (const [, name = '', action] of rows) {
-    const spellings = (await helpOf([name])).match(/^ {2}-[\w-]+(?:, -[\w-]+)*/gm) ?? []
+  const names = (await callCli(['complete', '--', ''])).stdout.trim().split('\n')
+  for (const name of [...names, ...INTERNAL]) {
+    const help = (await callCli(['help', name])).stdout
+    const action = /^Usage: .* [[<]action/m.exec(help)?.[0]
+    const spellings = help.match(/^ {2}-[\w-]+(?:, -[\w-]+)*/gm) ?? []
     const flags = new Set(spellings.flatMap((row) => row.trim().split(', ')))
     const offered = action === undefined ? '' : (await callCli(['complete', '--', name, ''])).stdout
     commands.set(

@@ -29,7 +29,7 @@ writeFileSync(INVENTORY, '[web]\nweb1 level=1\n[data]\ndb1\n[web:vars]\nlead=2\n
 symlinkSync(resolve('agent/cluster-os.mjs'), join(folder, 'cluster-os'))
 
 const CASES: readonly (readonly [string, readonly string[], readonly string[]])[] = [
-  ['commands', ['ex'], ['exec', 'executor', 'explain']],
+  ['commands', ['ex'], ['exec', 'explain']],
   ['no command that only scripts need', ['comple'], ['completion']],
   ['flags', ['run', '--sta'], ['--start-at-task']],
   ['outputs', ['run', '--output', 'js'], ['json', 'jsonl']],

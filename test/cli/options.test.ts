@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { OPTIONS } from '../../agent/src/cli/common/options.ts'
+import { INTERNAL } from '../../agent/src/cli/tools/help-topics.ts'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
@@ -152,16 +153,9 @@ for (const [command, options] of Object.entries(OPTIONS)) {
 }
 
 test('help tells no default for what is switched off', async () => {
-  const said: string[] = []
-  const { info } = console
-  console.info = (text: string) => void said.push(text)
-  try {
-    await callCli(['run', '--help'])
-  } finally {
-    console.info = info
-  }
-  assert.match(said.join('\n'), /--no-lease +let other runs/)
-  assert.doesNotMatch(said.join('\n'), /default: true/)
+  const { stdout } = await callCli(['run', '--help'])
+  assert.match(stdout, /--no-lease +let other runs/)
+  assert.doesNotMatch(stdout, /default: true/)
 })
 
 test('the page of commands names each, and no other', async () => {
@@ -170,7 +164,7 @@ test('the page of commands names each, and no other', async () => {
     cell.split(', ').map((words) => words.replace(/ .*/, '')),
   )
   const { stdout } = await callCli(['complete', '--', ''])
-  const commands = [...stdout.trimEnd().split('\n'), 'complete']
+  const commands = [...stdout.trimEnd().split('\n'), ...INTERNAL]
   assert.deepEqual([...new Set(cells)].toSorted(), commands.toSorted())
 })
 

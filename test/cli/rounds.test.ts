@@ -232,7 +232,7 @@ const [FIRST, SECOND] = [named('motd', 1), named('motd-b', 2)]
 test('logs show the latest round of a role, and run show any', async () => {
   keep(FIRST, begin(FIRST, 'motd'), on('node2', { event: 'lost', message: 'gone' }), END)
   keep(SECOND, begin(SECOND, 'motd-b'), END)
-  assert.match((await callWith('logs motd')).stdout, /^20260101.*\n.* node2 not done: gone\n.*end/)
+  assert.match((await callWith('logs motd')).stdout, /^20260101.*\nnot done on node2: gone\n.*end/)
   assert.match((await callWith('logs')).stdout, /^20260102/)
   assert.match((await callWith(`run show ${FIRST}`)).stdout, /^20260101/)
   assert.match((await callWith('runs')).stdout, /motd {2,}[^]*node2[^]*motd-b/)

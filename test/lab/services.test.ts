@@ -139,7 +139,11 @@ test('a long task shows as started, holds back the role after it, and not the re
       pending.filter(({ reason }) => reason === 'waiting for the role first').length === 3,
   )
   assert.deepEqual([waiting.health, waiting.failed], ['converging', []])
-  await untilThere(cluster.first, CONVERGED_MS, "cluster-os logs first | grep -q ' started$'")
+  await untilThere(
+    cluster.first,
+    CONVERGED_MS,
+    "cluster-os logs first --diff | grep -q ' started$'",
+  )
   await cluster.first.read(
     'ip link delete cos0 && systemctl start cluster-os-mesh && ip link show cos0',
   )

@@ -93,7 +93,7 @@ test('user add makes an account with one uid, a group, a key and a password on e
     'demo',
   )
   assert.doesNotMatch(
-    await keeper.read('cluster-os config show; cluster-os logs users; journalctl'),
+    await keeper.read('cluster-os config show; cluster-os logs users --diff; journalctl'),
     /\$6\$/,
   )
   assert.match(await keeper.read('cluster-os user list'), /^demo +\d{5} +students +1 +yes/m)

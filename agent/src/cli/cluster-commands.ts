@@ -72,15 +72,16 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
     (name: 'statusCommand' | 'membersCommand' | 'eventsCommand' | 'leaveCommand'): Action =>
     async (_words, values) =>
       (await load.members())[name](flagsOf<MembersFlags & Flags>(values), context)
-  add('status', 'Show the state of this node and its cluster', OPTIONS.status, ask('statusCommand'))
+  add('status', 'Show health, nodes and services', OPTIONS.status, ask('statusCommand'))
   add('members', 'List the members of the cluster', OPTIONS.members, ask('membersCommand'))
+  add('nodes', 'List the members of the cluster', OPTIONS.members, ask('membersCommand'))
   add('member [node]', 'Show one member in detail', OPTIONS.member, async (words, values) =>
     (await load.members()).memberCommand(words[0], flagsOf<MembersFlags & Flags>(values), context),
   )
   add('events', 'Follow membership events', OPTIONS.member, ask('eventsCommand'))
   add(
     'statement [action] [...files]',
-    'Submit signed statements to the cluster: add FILE',
+    'Submit signed statements to the cluster',
     OPTIONS.statement,
     async (words, values) =>
       (await load.statement()).statementCommand(
@@ -109,7 +110,7 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
   )
   add(
     'user [action] [name]',
-    'Accounts on every node: add, remove, list',
+    'Manage accounts on every node',
     OPTIONS.user,
     async (words, values) =>
       (await load.user()).userCommand(words, flagsOf<UserFlags>(values), context),
@@ -140,16 +141,12 @@ function addElectionRows(add: Add, flagsOf: FlagsOf, context: CommandContext): v
   add('roles', 'List the roles and their coordinators', OPTIONS.member, async (_words, values) =>
     (await load.roles()).rolesCommand(flagsOf<RolesFlags & Flags>(values), context),
   )
-  add(
-    'role [...words]',
-    'Hand a role to another node: NAME move NODE',
-    OPTIONS.role,
-    async (words, values) =>
-      (await load.roles()).roleCommand(words, flagsOf<RolesFlags & Flags>(values), context),
+  add('role [...words]', 'Hand a role to another node', OPTIONS.role, async (words, values) =>
+    (await load.roles()).roleCommand(words, flagsOf<RolesFlags & Flags>(values), context),
   )
   add(
     'voters [action]',
-    'List the voters, or replace them: reset',
+    'List the voters, or replace them',
     OPTIONS.voters,
     async (words, values) =>
       (await load.voters()).votersCommand(words[0], flagsOf<VotersFlags & Flags>(values), context),
@@ -177,7 +174,7 @@ function addRoundRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void
   )
   add(
     'logs [role]',
-    'Show the log of the latest reconciliation run',
+    'Show what the latest reconciliation run did',
     OPTIONS.logs,
     async (words, values) =>
       (await load.runs()).logsCommand(words[0], flagsOf<RunsFlags & Flags>(values), context),
@@ -198,33 +195,25 @@ function addPauseRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void
 export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
   add(
     'cluster [action]',
-    'Create a cluster, or replace its root key: init, rotate-root',
+    'Create a cluster, or replace its root key',
     OPTIONS.cluster,
     async (words, values) =>
       (await load.cluster()).clusterCommand(words[0], flagsOf<ClusterFlags>(values), context),
   )
-  add(
-    'operator [action] [name]',
-    'Manage operator keys: add, list, revoke',
-    OPTIONS.operator,
-    async (words, values) =>
-      (await load.operator()).operatorCommand(
-        words[0],
-        words[1],
-        flagsOf<OperatorFlags>(values),
-        context,
-      ),
+  add('operator [action] [name]', 'Manage operator keys', OPTIONS.operator, async (words, values) =>
+    (await load.operator()).operatorCommand(
+      words[0],
+      words[1],
+      flagsOf<OperatorFlags>(values),
+      context,
+    ),
   )
-  add(
-    'seed [action] [name]',
-    'Manage seeds (join tokens): create, list, revoke',
-    OPTIONS.seed,
-    async (words, values) =>
-      (await load.seed()).seedCommand(words[0], words[1], flagsOf<SeedFlags>(values), context),
+  add('seed [action] [name]', 'Manage seeds (join tokens)', OPTIONS.seed, async (words, values) =>
+    (await load.seed()).seedCommand(words[0], words[1], flagsOf<SeedFlags>(values), context),
   )
   add(
     'bundle [action] [path]',
-    'Package your own roles as signed files: build, sign, push, list',
+    'Do the steps of deploy one at a time',
     OPTIONS.bundle,
     async (words, values) =>
       (await load.bundle()).bundleCommand(
@@ -235,19 +224,23 @@ export function addOperatorRows(add: Add, flagsOf: FlagsOf, context: CommandCont
       ),
   )
   add(
-    'config [action] [which]',
-    'Manage the cluster configuration: apply, show, history, diff, seal',
+    'config [action] [...words]',
+    'Show or change the cluster configuration',
     OPTIONS.config,
     async (words, values) =>
       (await load.config()).configCommand(
         words[0],
-        words[1],
+        words.slice(1),
         flagsOf<ConfigFlags>(values),
         context,
       ),
   )
-  add('revoke [node]', 'Remove a node permanently', OPTIONS.revoke, async (words, values) =>
-    (await load.revoke()).revokeCommand(words[0], flagsOf<RevokeFlags>(values), context),
+  add(
+    'revoke [node]',
+    'Revoke a node at once, without a handover',
+    OPTIONS.revoke,
+    async (words, values) =>
+      (await load.revoke()).revokeCommand(words[0], flagsOf<RevokeFlags>(values), context),
   )
   add(
     'key [purpose]',

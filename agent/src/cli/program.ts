@@ -17,6 +17,8 @@ import { withClusterAccess } from './common/cluster-access.ts'
 import { OPTIONS, type Option } from './common/options.ts'
 import { withSettings } from './common/settings.ts'
 import type { CommandRow } from './completion/completion.ts'
+import { addOperateRows } from './operate-commands.ts'
+import { runVia, withViaOptions } from './remote/via.ts'
 import type { ApplyFlags } from './run/apply.ts'
 import type { ExecFlags } from './run/exec.ts'
 import type { PlanFlags } from './run/plan.ts'
@@ -40,33 +42,52 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
   let chosen: (() => number | Promise<number>) | undefined
   const add: Add = (usage, about, options, action) => {
     const command = cli.command(usage, about)
-    for (const [flags, description] of options) command.option(flags, description)
+    for (const [flags, description] of withViaOptions(command.name, options)) {
+      command.option(flags, description)
+    }
     // cac says "(default: true)" behind every flag that starts with --no.
     for (const { negated, config } of command.options) if (negated) delete config.default
     command.action((...given: unknown[]) => {
       const flags = unguarded(given.at(-1)) as Values
-      const words = given
-        .slice(0, -1)
-        .flat()
+      const typed = given.slice(0, -1).flat()
+      const words = typed
         .filter((word) => word !== undefined)
-      chosen = () => action((unguarded(words) as unknown[]).map(String), flags)
+        .map((word) => String(unguarded(word)))
+      const call = { command: command.name, words, flags: flagsOf<Flags>(flags), argv }
+      chosen = () => runVia(call, context, () => action(words, flags))
     })
   }
   addCommands(add, context)
+  addOperateRows(add, flagsOf<Flags>, context)
   addAgentRows(add, flagsOf, context)
   addOperatorRows(add, flagsOf, context)
   addAuthoring(add, context, () => cli.commands)
-  cli.help()
+  add('help [command]', 'List the commands, or explain one', [], ([name]) =>
+    help(name, cli, context),
+  )
   cli.version(versionText())
   const words = normalise(argv, cli)
+  if (words.includes('--help') || words.includes('-h')) {
+    return help(words[0]?.startsWith('-') ? undefined : words[0], cli, context)
+  }
   try {
     cli.parse(['node', 'cluster-os', ...words], { run: true })
   } catch (error) {
     throw usageError(error)
   }
   if (chosen !== undefined) return runChosen(chosen, context)
-  if (words.some((word) => ['--help', '-h', '--version'].includes(word))) return 0
-  return unknownCommand(words[0], cli)
+  if (words.includes('--version')) return 0
+  if (words[0] !== undefined) throw unknownCommand(words[0], cli)
+  await help(undefined, cli, context)
+  return 1
+}
+
+async function help(name: string | undefined, cli: CAC, context: CommandContext): Promise<number> {
+  const command = cli.commands.find((each) => each.name === name)
+  if (name !== undefined && command === undefined) throw unknownCommand(name, cli)
+  const { commandHelp, overview } = await import('./tools/help.ts')
+  context.write(command === undefined ? overview(cli.commands) : commandHelp(command))
+  return 0
 }
 
 /** A command's code is read when it is asked for: the start of the others is not slowed by it. */
@@ -111,8 +132,12 @@ function addRuns(add: Add, context: CommandContext): void {
   add('apply [plan]', 'Do what a plan says, or refuse', OPTIONS.apply, async (words, values) =>
     (await load.apply()).applyCommand(words[0], settled<ApplyFlags>(values, context), context),
   )
-  add('resume [run]', 'Go on with a run that was stopped', OPTIONS.resume, async (words, values) =>
-    (await load.resume()).resumeCommand(words[0], flagsOf<ResumeFlags>(values), context),
+  add(
+    'resume [run]',
+    'Continue an interrupted run, or start a round of a role',
+    OPTIONS.resume,
+    async (words, values) =>
+      (await load.resume()).resumeCommand(words[0], flagsOf<ResumeFlags>(values), context),
   )
 }
 
@@ -123,7 +148,7 @@ function addCommands(add: Add, context: CommandContext): void {
   )
   add(
     'facts [pattern] [...names]',
-    'Show what hosts tell about themselves, or the facts of these names',
+    'Show the facts of hosts',
     OPTIONS.facts,
     async (words, values) =>
       (await load.facts()).factsCommand(words, settled<ExecFlags>(values, context), context),
@@ -137,7 +162,7 @@ function addCommands(add: Add, context: CommandContext): void {
   )
   add(
     'vault [action] [...files]',
-    'create, encrypt, decrypt, view, edit, rekey, encrypt-string',
+    'Encrypt, decrypt and edit files',
     OPTIONS.vault,
     async (words, values) =>
       (await load.vault()).vaultCommand(
@@ -155,7 +180,7 @@ function addCommands(add: Add, context: CommandContext): void {
       context,
     ),
   )
-  add('version', 'Say what this is', OPTIONS.version, (_words, values) =>
+  add('version', 'Print the version', OPTIONS.version, (_words, values) =>
     versionCommand({ digest: values['digest'] === true }, process.argv[1] ?? '', context),
   )
 }
@@ -171,7 +196,7 @@ function addAuthoring(
   )
   add(
     'explain [...words]',
-    'Say where the value of a variable comes from: var NAME --host HOST [PLAYBOOK]',
+    'Show where the value of a variable comes from',
     OPTIONS.explain,
     async (words, values) =>
       (await load.explain()).explainCommand(words, settled<ExplainFlags>(values, context), context),
@@ -183,11 +208,17 @@ function addAuthoring(
     async (words, values) =>
       (await load.doc()).docCommand(words[0], { list: values['list'] === true }, context),
   )
-  add('schema [kind]', 'The JSON schema of playbooks or tasks, for editors', [], async (words) =>
-    (await load.schema()).schemaCommand(words[0], context),
+  add(
+    'schema [kind]',
+    'Print the JSON schema of playbooks or tasks, for editors',
+    [],
+    async (words) => (await load.schema()).schemaCommand(words[0], context),
   )
-  add('completion [shell]', 'The script for bash, zsh or fish', [], async (words) =>
-    (await load.completion()).completionCommand(words[0], context),
+  add(
+    'completion [shell]',
+    'Print the completion script for bash, zsh or fish',
+    [],
+    async (words) => (await load.completion()).completionCommand(words[0], context),
   )
   add('complete [...words]', 'What may stand next; completion scripts ask it', [], async (words) =>
     (await load.completion()).completeCommand(words, commands(), context),
@@ -223,6 +254,7 @@ const LISTS = [
   'skipRule',
   'enableRule',
   'hint',
+  'package',
   'to',
 ]
 
@@ -326,17 +358,13 @@ function usageError(error: unknown): unknown {
   })
 }
 
-function unknownCommand(word: string | undefined, cli: CAC): number {
-  if (word === undefined) {
-    cli.outputHelp()
-    return 1
-  }
+function unknownCommand(word: string, cli: CAC): ClusterError {
   const bare = word.replace(GUARD, '')
   const close = nearest(
     bare,
     cli.commands.map(({ name }) => name),
   )
-  throw new ClusterError('USAGE', `there is no command ${bare}`, {
+  return new ClusterError('USAGE', `there is no command ${bare}`, {
     hint: close === undefined ? commandHint(bare) : `did you mean ${close}?`,
   })
 }

@@ -1,8 +1,9 @@
 // How a program that comes from a package asks hosts whether they have the same, and has it start
 // there. Not here: what it does then (cli/run/executor.ts).
 import { dirname, join } from 'node:path'
+import { SHARED_FOLDER } from '../../cluster/services/builtin-roles.ts'
 import type { ExecutorWish } from '../../engine/executor/launch.ts'
-import { readTextIfThere } from '../../shared/sys/files.ts'
+import { fileKind, readTextIfThere } from '../../shared/sys/files.ts'
 
 /** The file beside the programs that holds their digest, so that nobody has to sum them up. */
 export const DIGEST = 'digest'
@@ -12,6 +13,14 @@ const LIB = '/usr/lib/cluster-os'
 const SOCKET = '/run/cluster-os-executor/socket'
 /** There while an executor runs that sessions can join. */
 export const RUNNING = '/run/cluster-os-executor/running'
+
+/** The folder with the shipped playbooks: of a checkout, an installation by npm, or the package. */
+export function installationFolder(): string {
+  // This file is in agent/src/cli/common, or bundled in dist.
+  const up = import.meta.dirname.endsWith('/cli/common') ? '../../../..' : '..'
+  const folder = join(import.meta.dirname, up)
+  return fileKind(join(folder, 'playbooks')) === 'folder' ? folder : SHARED_FOLDER
+}
 
 export function digestBeside(program: string): string | undefined {
   const digest = readTextIfThere(join(dirname(program), DIGEST))?.trim()

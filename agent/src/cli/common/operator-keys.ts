@@ -18,7 +18,7 @@ import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import type { RevocationStatement, Statement } from '../../cluster/protocol/statement.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Flags } from '../../engine/api/run-flags.ts'
-import { escapeLine } from '../../engine/output/escape.ts'
+import { escapeLine, escapeText } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { entryAt } from '../../shared/sys/durable-write.ts'
@@ -48,11 +48,23 @@ export function clustersFolder({ environment }: CommandContext): string {
   return join(environment('HOME') ?? homeFolder(), '.cluster-os')
 }
 
-/** The folder of the cluster that --cluster names, or of the only one. */
-export function operatorFolder(flags: OperatingFlags, context: CommandContext): OperatorFolder {
+/** Where a cluster's folder remembers how members are reached. */
+export const contactsFile = (folder: string): string => join(folder, 'contacts.json')
+
+/** The clusters that this user has keys of. */
+export function clusterNames(context: CommandContext): string[] {
   const home = clustersFolder(context)
   const isThere = (name: string) => entryAt(join(home, name, 'cluster.yml')) !== undefined
-  const names = listFolder(home).filter((name) => isName(name) && isThere(name))
+  return listFolder(home).filter((name) => isName(name) && isThere(name))
+}
+
+/** The folder of the cluster that --cluster names, or of the only one. */
+export function operatorFolder(
+  flags: Pick<OperatingFlags, 'cluster'>,
+  context: CommandContext,
+): OperatorFolder {
+  const home = clustersFolder(context)
+  const names = clusterNames(context)
   const wanted = flags.cluster ?? (names.length === 1 ? names[0] : undefined)
   if (wanted !== undefined && names.includes(wanted)) return new OperatorFolder(join(home, wanted))
   if (names.length === 0) {
@@ -68,6 +80,9 @@ export function operatorFolder(flags: OperatingFlags, context: CommandContext): 
   })
 }
 
+/** By the secrets of the running command, so that it asks for the password once. */
+const opened = new WeakMap<CommandContext['secrets'], Hand & { readonly file: string }>()
+
 /** The operator's own key, opened; what is wrong with its file is told before the password. */
 export async function operatorHand(
   folder: OperatorFolder,
@@ -76,10 +91,13 @@ export async function operatorHand(
   context: CommandContext,
 ): Promise<Hand> {
   const file = folder.operatorKeyFile
+  const before = opened.get(context.secrets)
+  if (before?.file === file) return before
   const text = readKeyFile(file, 'operator', cluster.operator.body.operatorKey)
   const secret = await openWithPassword('operator key', flags.passwordFile, context, (password) =>
     openKey(text, file, 'operator', password),
   )
+  opened.set(context.secrets, { file, clusterId: cluster.clusterId, secret })
   return { clusterId: cluster.clusterId, secret }
 }
 
@@ -190,7 +208,14 @@ export async function tellHandOut(
 ): Promise<void> {
   context.write(`written: ${escapeLine(file)}\n`)
   const cluster = nodeIdOf(operatorFolder(flags, context).cluster().clusterId)
-  const here = await askIfThere<Status>({ ask: 'status' }, flags, context)
+  const here = await askIfThere<Status>({ ask: 'status' }, flags, context).catch(
+    (error: unknown) => {
+      // The file is written; a cluster that cannot be reached gets it later.
+      if (!(error instanceof ClusterError) || error.code !== 'UNREACHABLE') throw error
+      context.writeError(`warning: ${escapeText(error.message)}\n`)
+      return undefined
+    },
+  )
   if (here?.cluster !== cluster) {
     return context.write(
       'Not active yet. Copy it to a member and run there: cluster-os statement add FILE\n',

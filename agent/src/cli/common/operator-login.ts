@@ -30,12 +30,19 @@ export async function waysByGate(
   const folder = operatorFolder(flags, context)
   const { secret } = await operatorHand(folder, folder.cluster(), flags, context)
   const { peers } = await peersHere({}, context)
+  const wayTo = gateWays(peers, secret)
+  return (host) => {
+    const node: NodeId | undefined = nodeIn(inventory, host)
+    return node === undefined ? undefined : wayTo(node, host)
+  }
+}
+
+/** `secret`: of the operator. */
+export function gateWays(peers: Peers, secret: Uint8Array): (node: NodeId, host: string) => SshWay {
   const own = new Uint8Array(randomBuffer(SEED_BYTES))
   const pair = { secret: own, publicKey: publicKeyOf(own) }
   const [privateKey, key] = [privateKeyFile(pair), keyBlob(pair.publicKey)]
-  return (host) => {
-    const node: NodeId | undefined = nodeIn(inventory, host)
-    if (node === undefined) return undefined
+  return (node, host) => {
     const open = (): Promise<Duplex> => login(peers, { node, host, secret }, key)
     return { open, privateKey }
   }

@@ -19,7 +19,16 @@ export const VAULT_ACTIONS = [
 
 /** What those commands can be asked to do. */
 export const CLUSTER_ACTIONS = ['init', 'rotate-root'] as const
-export const CONFIG_ACTIONS = ['apply', 'show', 'history', 'diff', 'seal'] as const
+export const CONFIG_ACTIONS = [
+  'show',
+  'set',
+  'unset',
+  'edit',
+  'apply',
+  'history',
+  'diff',
+  'seal',
+] as const
 export const USER_ACTIONS = ['add', 'remove', 'list'] as const
 export const ARTIFACT_ACTIONS = ['add', 'list'] as const
 export const ENV_ACTIONS = ['add', 'list', 'show', 'remove', 'rollback', 'build'] as const

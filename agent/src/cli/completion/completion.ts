@@ -25,9 +25,11 @@ import {
   OPERATOR_ACTIONS,
   SCHEMAS,
   SEED_ACTIONS,
+  USER_ACTIONS,
   VAULT_ACTIONS,
 } from '../common/options.ts'
 import { withSettings } from '../common/settings.ts'
+import { INTERNAL } from '../tools/help-topics.ts'
 import { namesNearby } from './local-vars.ts'
 import { type Typed, typedWords } from './tokenize.ts'
 
@@ -105,9 +107,6 @@ function typedBy(words: readonly string[], { environment }: CommandContext): Typ
   return { words: own.map((word) => typedWords(word).words.join(' ')), kept: 0 }
 }
 
-/** Commands that people do not type. */
-const HIDDEN = ['complete']
-
 async function candidates(
   before: readonly string[],
   begun: string,
@@ -115,8 +114,10 @@ async function candidates(
   context: CommandContext,
 ): Promise<readonly string[]> {
   const command = commands.find(({ name }) => name === before[0])
-  if (command === undefined) {
-    return commands.map(({ name }) => name).filter((name) => !HIDDEN.includes(name) && name !== '')
+  if (command === undefined || command.name === 'help') {
+    return commands
+      .map(({ name }) => name)
+      .filter((name) => !INTERNAL.includes(name) && name !== '')
   }
   const flag = valuedFlag(command, before.at(-1) ?? '')
   if (flag !== undefined) return flagValues(flag, command.name, before, begun, context)
@@ -201,6 +202,7 @@ const ACTIONS: Readonly<Record<string, readonly string[]>> = {
   seed: SEED_ACTIONS,
   bundle: BUNDLE_ACTIONS,
   config: CONFIG_ACTIONS,
+  user: USER_ACTIONS,
 }
 
 const OF_ROLES = ['pause', 'unpause', 'logs', 'role']

@@ -2,13 +2,23 @@
 // operator, pushed to members that keep it, and listed there. Not here: what a bundle is
 // (reconcile/), and the way to members (bundle-push.ts).
 import { resolve } from 'node:path'
-import { buildBundle, isSignedFor, readBundle, signBundle } from '../../cluster/bundles/bundle.ts'
+import type { Status } from '../../cluster/agent/control/server.ts'
+import {
+  type Bundle,
+  buildBundle,
+  isSignedFor,
+  readBundle,
+  signBundle,
+} from '../../cluster/bundles/bundle.ts'
 import { heldBundles } from '../../cluster/bundles/list.ts'
+import { currentContact } from '../../cluster/client/contact.ts'
+import { askOnce } from '../../cluster/client/control-client.ts'
 import { isOperator } from '../../cluster/gate/operator-auth.ts'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { type Membership, Store } from '../../cluster/identity/files/node-store.ts'
 import { refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
-import { readSettings, SETTINGS_FILE } from '../../cluster/node/settings.ts'
+import { type AgentSettings, readSettings, SETTINGS_FILE } from '../../cluster/node/settings.ts'
+import { keyOf } from '../../cluster/protocol/encoding/node-id.ts'
 import { BUILT_IN } from '../../cluster/services/builtin-roles.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { lintRole } from '../../engine/lint/bundle.ts'
@@ -37,7 +47,7 @@ export interface BundleFlags extends OperatingFlags {
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   output: ['build'],
   force: ['build'],
-  cluster: ['sign'],
+  cluster: ['sign', 'push', 'list'],
   passwordFile: ['sign'],
   settings: ['push', 'list'],
   json: ['list'],
@@ -112,7 +122,7 @@ async function sign(file: string, flags: BundleFlags, context: CommandContext): 
   const { digest } = readBundle(signed)
   context.write(
     `${role.name} ${role.version} is signed: sha256 ${digest}\n` +
-      `Upload it on a member: cluster-os bundle push ${escapeLine(file)}\n` +
+      `Upload it: cluster-os bundle push ${escapeLine(file)}\n` +
       `Then add it to the cluster configuration:\n` +
       `roles:\n  ${role.name}:\n    bundle: ${digest}\n`,
   )
@@ -122,14 +132,26 @@ async function sign(file: string, flags: BundleFlags, context: CommandContext): 
 async function push(file: string, flags: BundleFlags, context: CommandContext): Promise<number> {
   const bundle = readBundle(readFile(file))
   const settings = readSettings(flags.settings ?? SETTINGS_FILE)
-  const { store, membership } = memberOf(settings.identity)
-  const isKnown = (key: Uint8Array, dateS: number) => isOperator(key, store, dateS)
-  if (!isSignedFor(bundle, membership.clusterId, isKnown)) {
+  if (!(await isSignedForUs(bundle, settings, context))) {
     throw new ClusterError('BUNDLE', `${file} is not signed by an operator of this cluster`, {
       hint: `sign it with an operator key: cluster-os bundle sign ${file}`,
     })
   }
   return pushBundle({ file, digest: bundle.digest }, settings, context)
+}
+
+/** Outside the cluster only the signature can be checked; members check who made it. */
+async function isSignedForUs(
+  bundle: Bundle,
+  { identity }: AgentSettings,
+  context: CommandContext,
+): Promise<boolean> {
+  if ((await currentContact()) !== undefined) {
+    const { cluster } = await askOnce<Status>({ ask: 'status' }, {}, context)
+    return isSignedFor(bundle, keyOf(cluster), () => true)
+  }
+  const { store, membership } = memberOf(identity)
+  return isSignedFor(bundle, membership.clusterId, (key, dateS) => isOperator(key, store, dateS))
 }
 
 async function list(flags: BundleFlags, context: CommandContext): Promise<number> {
@@ -156,6 +178,6 @@ function memberOf(folder: string): { store: Store; membership: Membership } {
   const membership = store.membership()
   if (membership !== undefined) return { store, membership }
   throw new ClusterError('ADMISSION', 'this machine is in no cluster', {
-    hint: 'run it on a member; to see why this machine is not one: cluster-os doctor',
+    hint: 'name a member with --via HOST; to see why this machine is not one: cluster-os doctor',
   })
 }

@@ -14,28 +14,44 @@ import { actionOf, refuseStray } from '../common/operator-keys.ts'
 import { CONFIG_ACTIONS } from '../common/options.ts'
 import { table } from '../common/table.ts'
 import { applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
+import { editConfig, setConfig } from './config-edit.ts'
 import { sealCommand } from './seal.ts'
+
+const EDITING = ['set', 'unset', 'edit']
 
 /** Flags that mean something to some actions only. */
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
-  cluster: ['apply', 'seal'],
-  wait: ['apply'],
-  timeout: ['apply'],
-  passwordFile: ['apply'],
+  check: EDITING,
+  wait: ['apply', ...EDITING],
+  timeout: ['apply', ...EDITING],
+  passwordFile: ['apply', ...EDITING],
   force: ['apply'],
   replaces: ['apply'],
   json: ['show', 'history'],
 }
 
-/** `which`: a file, or a version of the history. Answers the exit code. */
+/** `words`: a file, a version of the history, or a key and its value. Answers the exit code. */
 export async function configCommand(
   action: string | undefined,
-  which: string | undefined,
+  words: readonly string[],
   flags: ConfigFlags,
   context: CommandContext,
 ): Promise<number> {
   const act = actionOf('config', action, CONFIG_ACTIONS)
   refuseStray(`config ${act}`, OWN_FLAGS, flags)
+  const [which, value] = words
+  const form = { set: ' KEY VALUE', unset: ' KEY', edit: '' }[act as string]
+  if (form === undefined ? words.length > 1 : words.length !== form.split(' ').length - 1) {
+    throw new ClusterError(
+      'USAGE',
+      `config ${act} takes${form ?? ' at most one word'}`.replace(/takes$/, 'takes no word'),
+      {
+        hint: 'quote a value with spaces; see: cluster-os help config',
+      },
+    )
+  }
+  if (act === 'edit') return editConfig(flags, context)
+  if (form !== undefined) return setConfig(which ?? '', value, flags, context)
   if (act === 'apply') return applyConfig(which, flags, context)
   if (act === 'seal') return sealCommand(which, flags, context)
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)

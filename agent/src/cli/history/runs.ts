@@ -3,6 +3,7 @@
 // here: how reports are found (fetch-reports.ts) and told (format-report.ts).
 
 import type { AskFlags } from '../../cluster/client/control-client.ts'
+import type { ReportLine } from '../../cluster/reconciler/reports/parse.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeText } from '../../engine/output/escape.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
@@ -10,10 +11,13 @@ import { table } from '../common/table.ts'
 import { rolesRun } from '../node/roles.ts'
 import { type Kept, openRounds, type Rounds, unknownRun } from './fetch-reports.ts'
 import { OPEN, sumOf, tellLines } from './format-report.ts'
+import { summaryLines } from './summary.ts'
 
 export interface RunsFlags extends AskFlags {
   readonly json?: boolean
   readonly follow?: boolean
+  /** Of `logs`: every event, with its differences. */
+  readonly diff?: boolean
 }
 
 /** So many of the latest are listed. */
@@ -26,9 +30,10 @@ export async function runsCommand(
   context: CommandContext,
 ): Promise<number> {
   const rounds = await openRounds(flags, context)
+  const showing = new Showing(rounds, { ...flags, diff: true }, context)
   try {
-    if (run !== undefined) await new Showing(rounds, flags, context).one(run)
-    else if (flags.follow === true) await new Showing(rounds, flags, context).latest()
+    if (run !== undefined) await showing.one(run)
+    else if (flags.follow === true) await showing.latest()
     else await list(rounds, flags, context)
     return 0
   } finally {
@@ -127,6 +132,18 @@ class Showing {
     return !this.#context.signal.aborted
   }
 
+  #texts(lines: readonly ReportLine[], from: number): string[] {
+    if (this.#flags.diff === true) return tellLines(lines, from)
+    if (this.#flags.follow === true) {
+      return tellLines(
+        lines.map((line) => ('diff' in line ? { ...line, diff: null } : line)),
+        from,
+      )
+    }
+    const only = (kind: string): string[] => tellLines(lines.filter((line) => line.kind === kind))
+    return [...only('begin'), ...summaryLines(lines), ...only('end')]
+  }
+
   /** What is new of it; true once it has ended. */
   async #show(kept: Kept): Promise<boolean> {
     const { run, copies } = kept
@@ -143,7 +160,7 @@ class Showing {
     const texts = isJson
       ? lines.slice(before.lines).map((line) => escapeJson(JSON.stringify(line)))
       : // No words of a member begin a line of their own.
-        tellLines(lines, before.lines).map((text) => escapeText(text).replaceAll('\n', '\n  '))
+        this.#texts(lines, before.lines).map((text) => escapeText(text).replaceAll('\n', '\n  '))
     for (const text of texts) this.#context.write(`${text}\n`)
     const isOver = lines.some(({ kind }) => kind === 'end')
     if (isOver && !told.isSigned && this.#flags.follow !== true) {

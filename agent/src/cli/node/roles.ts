@@ -1,6 +1,7 @@
 // roles, role: who coordinates what, and how a person hands it to another node. Not here: naming
 // other voters (cli/operator/voters.ts).
 
+import { currentContact } from '../../cluster/client/contact.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
 import { VOTERS } from '../../cluster/election/reconfiguration.ts'
 import { nameOf, type RolesView, type RoleView } from '../../cluster/node/role-view.ts'
@@ -76,6 +77,9 @@ export async function roleCommand(
     })
   }
   const { id } = await memberNamed(node, flags, context)
+  const { roles } = await askOnce<RolesView>({ ask: 'roles' }, flags, context)
+  const holder = roles.find((each) => each.role === role)?.coordinator
+  if (holder !== undefined) await (await currentContact())?.choose((each) => each === holder.id)
   await askOnce({ ask: 'move', role, to: id }, flags, context)
   context.write(`${role} moves to ${node} as soon as its coordinator is idle\n`)
   return 0

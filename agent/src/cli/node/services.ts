@@ -64,6 +64,29 @@ export function waitLimitMs({ wait, timeout }: WaitFlags): number {
   throw new ClusterError('USAGE', message, { hint: 'for instance: --wait --timeout 10m' })
 }
 
+interface Watched {
+  /** The only role that is waited for. */
+  readonly role?: string | undefined
+  /** Prints each change of each node. */
+  readonly isPerNode?: boolean
+}
+
+/** What is new since the last call. `seen`: by `ROLE on NODE`, of those that were not ready. */
+function nodeChanges(services: readonly ServiceStatus[], seen: Map<string, string>): string[] {
+  const now = new Map<string, string>(
+    services.flatMap(({ role, pending, failed }) => [
+      ...pending.map(({ node, reason }) => [`${role} on ${node}`, reason] as const),
+      ...failed.map(({ node, reason }) => [`${role} on ${node}`, `failed: ${reason}`] as const),
+    ]),
+  )
+  return [...new Set([...seen.keys(), ...now.keys()])].flatMap((key) => {
+    const [before, state] = [seen.get(key), now.get(key)]
+    if (state === undefined) seen.delete(key)
+    else seen.set(key, state)
+    return before === state ? [] : [`${key}: ${state ?? 'done'}`]
+  })
+}
+
 /**
  * Prints progress to standard error until every role is ready on every member that is up, and
  * returns the exit code. `version`: of the configuration that has to be active first.
@@ -72,6 +95,7 @@ export async function awaitConverged(
   flags: WaitFlags,
   context: CommandContext,
   version = 0,
+  { role: only, isPerNode = false }: Watched = {},
 ): Promise<number> {
   const startMs = systemClock.now()
   const limitMs = waitLimitMs(flags)
@@ -80,16 +104,15 @@ export async function awaitConverged(
     context.writeError(`${seconds} s  ${escapeLine(line)}\n`)
   }
   const shown = new Map<string, string>()
+  const nodes = new Map<string, string>()
   let failedSinceMs: number | undefined
   for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
-    const { services = [], config = version } = await askOnce<Status>(
-      { ask: 'status' },
-      flags,
-      context,
-    )
-    const isActive = config >= version
+    const status = await askOnce<Status>({ ask: 'status' }, flags, context)
+    const services = (status.services ?? []).filter(({ role }) => role === (only ?? role))
+    const isActive = (status.config ?? version) >= version
+    if (isActive && isPerNode) for (const line of nodeChanges(services, nodes)) say(line)
     for (const service of isActive ? services : []) {
-      const [why] = reasonLines([...service.failed, ...service.pending])
+      const [why] = isPerNode ? [] : reasonLines([...service.failed, ...service.pending])
       const line = `${service.role}: ${serviceLine(service)}${why === undefined ? '' : ` (${why})`}`
       if (shown.get(service.role) !== line)
         say(service.health === 'paused' ? `${line}, paused` : line)

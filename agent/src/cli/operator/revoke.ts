@@ -1,7 +1,9 @@
 // cluster-os revoke: takes a node out of the cluster for good, by the operator key. Not here: how
 // members hear of it (gossip/), and seeds and operators (seed.ts, operator.ts).
 
+import { join } from 'node:path'
 import type { AskFlags } from '../../cluster/client/control-client.ts'
+import { type OperatorFolder, putPrivate } from '../../cluster/identity/files/operator-store.ts'
 import { makeRevocation } from '../../cluster/identity/issue.ts'
 import type { MemberView } from '../../cluster/node/member-view.ts'
 import {
@@ -13,8 +15,9 @@ import {
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { fileKind } from '../../shared/sys/files.ts'
+import { fileKind, readTextIfThere } from '../../shared/sys/files.ts'
 import {
+  clusterNames,
   handOut,
   type OperatingFlags,
   operatorFolder,
@@ -36,8 +39,30 @@ export async function revokeCommand(
   flags: RevokeFlags,
   context: CommandContext,
 ): Promise<number> {
-  const id = await nodeOf(text ?? '', flags, context)
+  const earlier = flags.explain === true ? revokedAs(text ?? '', flags, context) : undefined
+  const [id, name] = earlier === undefined ? await nodeOf(text ?? '', flags, context) : [earlier]
   if (flags.explain === true) return explainRevocation(id, flags, context)
+  await revokeNode(id, name, flags, context)
+  return 0
+}
+
+/** Members forget the name of a revoked node, so the operator's folder keeps it. */
+const nameFile = (folder: OperatorFolder, name: string): string =>
+  join(folder.path, 'revoked-names', encodeURIComponent(name).replace(/^\./, '%2E'))
+
+function revokedAs(name: string, flags: RevokeFlags, context: CommandContext): NodeId | undefined {
+  const names = flags.cluster === undefined ? clusterNames(context) : [flags.cluster]
+  if (name === '' || names.length !== 1) return undefined
+  return parseNodeId(readTextIfThere(nameFile(operatorFolder(flags, context), name))?.trim() ?? '')
+}
+
+/** `isRepeatable`: one that is signed already is no mistake. */
+export async function revokeNode(
+  id: NodeId,
+  name: string | undefined,
+  flags: OperatingFlags & { readonly isRepeatable?: boolean },
+  context: CommandContext,
+): Promise<void> {
   const folder = operatorFolder(flags, context)
   const cluster = folder.cluster()
   const key = keyOf(id)
@@ -47,24 +72,28 @@ export async function revokeCommand(
     })
   }
   const file = folder.revocationFile(`node-${shortOf(id)}`)
-  if (flags.force !== true && fileKind(file) !== undefined) {
+  if (flags.force !== true && flags.isRepeatable !== true && fileKind(file) !== undefined) {
     throw new ClusterError('ADMISSION', `${id} is revoked already: ${file}`, {
       hint: `run cluster-os revoke ${id} --explain to check progress, or add --force to sign again`,
     })
   }
   const date = revocationDate('operator', folder, cluster, flags)
   const hand = await operatorHand(folder, cluster, flags, context)
+  if (name) putPrivate(nameFile(folder, name), Buffer.from(`${id}\n`))
   await handOut(file, makeRevocation(hand, { kind: 'node', key }, date), flags, context)
-  return 0
 }
 
 /** What is signed is for good: a mistyped name, or that of a node that is gone, begins no id. */
-const DIGITS_LEAST = 8
+export const DIGITS_LEAST = 8
 
 /** A name, or the beginning of an id, is one that the agent of this machine knows. */
-async function nodeOf(text: string, flags: RevokeFlags, context: CommandContext): Promise<NodeId> {
+async function nodeOf(
+  text: string,
+  flags: RevokeFlags,
+  context: CommandContext,
+): Promise<[id: NodeId, name?: string]> {
   const id = parseNodeId(text)
-  if (id !== undefined) return id
+  if (id !== undefined) return [id]
   if (text === '') {
     throw new ClusterError('USAGE', 'revoke needs a node', {
       hint: 'give its id, from cluster-os id on that node; on a member its name also works',
@@ -72,7 +101,7 @@ async function nodeOf(text: string, flags: RevokeFlags, context: CommandContext)
   }
   const member = await memberOf(text, flags, context)
   context.write(`${escapeLine(member.hostname)} is ${member.id}\n`)
-  return member.id
+  return [member.id, member.name ?? member.hostname]
 }
 
 async function memberOf(

@@ -1,5 +1,6 @@
-// Asking the agent of this machine, by its socket. Every command about the cluster goes through
-// here, so that a missing agent is told of in one way. Not here: what is asked and how it is shown.
+// Asking the agent of this machine, or the contact's, by its socket. Every command about the cluster
+// goes through here, so that a missing agent is told of in one way. Not here: what is asked and how
+// it is shown.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Draft } from '../../engine/inventory/builder.ts'
@@ -7,6 +8,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { askUnix, SILENCE_MS } from '../../shared/net/unix.ts'
 import { readLive } from '../node/live-inventory.ts'
 import { socketOf } from '../node/settings.ts'
+import { currentContact } from './contact.ts'
 import type { Request } from './requests.ts'
 
 /**
@@ -37,7 +39,11 @@ export function membersReader(
   flags: AskFlags,
   context: CommandContext,
 ): (draft: Draft) => Promise<void> {
-  return (draft) => readLive(draft, agentSocket(flags, context))
+  return async (draft) => {
+    const contact = await currentContact()
+    const askContact = contact && ((ask: 'members' | 'roles') => contact.ask({ ask }, SILENCE_MS))
+    await readLive(draft, agentSocket(flags, context), askContact)
+  }
 }
 
 /**
@@ -51,7 +57,8 @@ export async function* ask<T>(
   const path = agentSocket(flags, context)
   try {
     const options = { signal: context.signal, silenceMs: silenceMs(request) }
-    for await (const line of askUnix(path, JSON.stringify(request), options)) {
+    const remote = (await currentContact())?.ask(request, options.silenceMs)
+    for await (const line of remote ?? askUnix(path, JSON.stringify(request), options)) {
       const answer: unknown = JSON.parse(line)
       const error = (answer as { error?: unknown }).error
       // It says itself why; its journal has no more.
@@ -121,7 +128,7 @@ function unreachable(path: string, cause: unknown): ClusterError {
     })
   }
   return new ClusterError('AGENT', `no agent answers at ${path}`, {
-    hint: 'is this machine a member? Then: systemctl status cluster-os, cluster-os doctor; otherwise run this on a member',
+    hint: 'is this machine a member? Then: systemctl status cluster-os, cluster-os doctor; otherwise name a member: --via HOST',
     cause,
   })
 }

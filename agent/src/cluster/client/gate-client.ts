@@ -8,6 +8,7 @@ import type { ConfigView } from '../config/active-config.ts'
 import { Peers } from '../gate/client.ts'
 import { GATE_ACCOUNT, GATE_FOLDER } from '../gate/sshd-config.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { contactFinder } from './contact.ts'
 import { type AskFlags, askOnce } from './control-client.ts'
 
 /** Which member a host of the inventory is. */
@@ -17,7 +18,9 @@ export function nodeIn(inventory: Inventory, host: string): NodeId {
 
 /** To be closed. `folder`: where the agent has its gate. */
 export function peersOf(self: NodeId, folder = GATE_FOLDER): Peers {
-  return new Peers({ clock: systemClock, self, folder, account: GATE_ACCOUNT })
+  const find = contactFinder()
+  const through = find && (async () => (await find())?.gate())
+  return new Peers({ clock: systemClock, self, folder, account: GATE_ACCOUNT, through })
 }
 
 /** As the agent here says. */

@@ -20,6 +20,27 @@ export interface PeersOptions {
   /** Where the agent keeps keys, lists and its socket. */
   readonly folder: string
   readonly account: string
+  /** The member whose keys and sockets are used, where that is not this machine. */
+  readonly through?: (() => Promise<GateMachine | undefined>) | undefined
+}
+
+/** What reaching gates takes of a member's machine. */
+export interface GateMachine {
+  readonly self: NodeId
+  connect(socket: string): Promise<Wire>
+  read(file: string): string | Promise<string>
+  start(argv: readonly [string, ...string[]]): Started | Promise<Started>
+}
+
+type Started = Wire & { readonly ending: Promise<string> }
+
+function thisMachine(self: NodeId): GateMachine {
+  return {
+    self,
+    connect: (socket) => connectBytes(socket).then((own) => ({ input: own, output: own })),
+    read: (file) => readTextIfThere(file) ?? '',
+    start: streamProgram,
+  }
 }
 
 /** A connection without a question is closed after this: two processes there, one here. */
@@ -114,19 +135,22 @@ export class Peers {
   }
 
   async #connect(id: NodeId): Promise<Link> {
-    const { self, folder } = this.#options
-    if (id === self) {
-      const own = await connectBytes(join(folder, SOCKET))
-      own.write(`gate 1 ${self}\n`)
-      return this.#linkOver({ input: own, output: own }, Promise.resolve(''))
+    const { self, folder, through } = this.#options
+    const machine = (await through?.()) ?? thisMachine(self)
+    if (id === machine.self) {
+      const own = await machine.connect(join(folder, SOCKET))
+      own.output.write(`gate 1 ${id}\n`)
+      return this.#linkOver(own, Promise.resolve(''))
     }
     const reasons: string[] = []
     // Read each time: the agent keeps it, and this may be another program of root's.
-    const known = readTextIfThere(join(folder, KNOWN_HOSTS)) ?? ''
+    const known = await machine.read(join(folder, KNOWN_HOSTS))
     for (const place of placesOf(known, id)) {
-      const { ending, ...wire } = streamProgram(this.#command(id, place))
+      const { ending, ...wire } = await machine.start(this.#command(id, place))
       const link = this.#linkOver(wire, ending)
       try {
+        // It was let go before there was anything to close.
+        if (!this.#links.has(id)) throw new GateRefusal({ refused: 'gone' })
         this.#opening.set(id, link.mux)
         await this.#answer(link.mux.open({ kind: 'hello' }).end(), id, HELLO_MS)
         this.#opening.delete(id)

@@ -56,10 +56,17 @@ export const LOCAL = /^(?:localhost|ip6-localhost|ip6-loopback)[0-9]?(?:\.|$)/
 const LABEL = /^[a-z][a-z0-9_]{0,62}$/
 const LABEL_VALUE = /^[A-Za-z0-9_.-]{1,63}$/
 
-export async function readLive(draft: Draft, socket = AGENT_SOCKET): Promise<void> {
+type AskLines = (ask: 'members' | 'roles') => AsyncIterable<string>
+
+/** `askContact`: asks an agent on another machine instead. */
+export async function readLive(
+  draft: Draft,
+  socket = AGENT_SOCKET,
+  askContact?: AskLines,
+): Promise<void> {
   const at: Position = { file: socket, line: 1, column: 1 }
-  const members = await askAgent<LiveMember>(socket, 'members')
-  const [view] = await askAgent<LiveRoles>(socket, 'roles')
+  const members = await askAgent<LiveMember>(socket, 'members', askContact)
+  const [view] = await askAgent<LiveRoles>(socket, 'roles', askContact)
   for (const name of [...CAPABILITIES, ...(view?.groups ?? [])]) draft.addGroup(name)
   for (const { role } of view?.roles ?? []) if (role !== VOTERS) draft.addGroup(groupName(role))
   for (const { roles } of members) for (const role of roles) draft.addGroup(groupName(role))
@@ -85,8 +92,16 @@ export async function readLive(draft: Draft, socket = AGENT_SOCKET): Promise<voi
 }
 
 /** All lines of an answer; INVENTORY when there is none. */
-async function askAgent<T>(socket: string, ask: 'members' | 'roles'): Promise<T[]> {
+async function askAgent<T>(
+  socket: string,
+  ask: 'members' | 'roles',
+  askContact?: AskLines,
+): Promise<T[]> {
   const lines: T[] = []
+  if (askContact !== undefined) {
+    for await (const line of askContact(ask)) lines.push(JSON.parse(line) as T)
+    return lines
+  }
   try {
     for await (const line of askUnix(socket, JSON.stringify({ ask }), { silenceMs: SILENCE_MS })) {
       lines.push(JSON.parse(line) as T)

@@ -7,7 +7,7 @@ import { systemClock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 import { judgeLease, type LeaseWish, leaseLimitMs, leaseScript } from '../connection/host-lock.ts'
 import { quoteWord } from '../connection/quote.ts'
-import { Shell, type ShellAnswer } from '../connection/shell.ts'
+import { Shell, type ShellAnswer, type ShellStreams } from '../connection/shell.ts'
 import { endSession } from '../connection/shell-preamble.ts'
 import { runTransfer, type Transfer } from '../connection/transfer.ts'
 import type { Become, Transport } from '../connection/transport.ts'
@@ -75,6 +75,11 @@ export class Session implements ShellSource {
     } finally {
       this.#transfers.delete(stop)
     }
+  }
+
+  /** The streams of a new, idle shell, for a program that takes them over. */
+  async streams(): Promise<ShellStreams> {
+    return (await this.#open()).detach()
   }
 
   #refuseWhenOver(): void {

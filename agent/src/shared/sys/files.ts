@@ -214,9 +214,13 @@ export function writeOnce(path: string, content: Buffer): Buffer {
  * A new folder that only this user may enter, in memory where the machine has such a place; gone
  * with all that is in it once `use` has ended.
  */
-export async function withPrivateFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
+export async function withPrivateFolder<T>(
+  use: (folder: string) => Promise<T>,
+  on: 'memory' | 'disk' = 'memory',
+): Promise<T> {
   const memory = '/dev/shm'
-  const folder = mkdtempSync(join(fileKind(memory) === 'folder' ? memory : tmpdir(), 'cluster-os-'))
+  const isInMemory = on === 'memory' && fileKind(memory) === 'folder'
+  const folder = mkdtempSync(join(isInMemory ? memory : tmpdir(), 'cluster-os-'))
   try {
     return await use(folder)
   } finally {

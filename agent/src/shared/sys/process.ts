@@ -139,6 +139,9 @@ export function runOnTerminal(argv: readonly [string, ...string[]]): Promise<num
   return promise
 }
 
+/** The Node that runs this program. */
+export const nodeProgram = (): string => process.execPath
+
 function text(chunks: Buffer[]): string {
   return Buffer.concat(chunks).toString('utf8')
 }

@@ -1,0 +1,171 @@
+// cluster-os config set, unset, edit: changes the active configuration in one step, and follows the
+// rollout. Not here: signing and handing in (config-apply.ts).
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { parseDesired } from '../../cluster/config/document.ts'
+import { withoutKey, withValue } from '../../cluster/config/edit.ts'
+import { putPrivate } from '../../cluster/identity/files/operator-store.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { readText, removeFile } from '../../shared/sys/files.ts'
+import { runOnTerminal } from '../../shared/sys/process.ts'
+import type { YamlNode } from '../../shared/yaml/node.ts'
+import { parseYaml } from '../../shared/yaml/parse.ts'
+import { nowS, operatorFolder } from '../common/operator-keys.ts'
+import { followRollout } from '../history/rollout.ts'
+import { waitLimitMs } from '../node/services.ts'
+import {
+  activeConfig,
+  applyDocument,
+  type ConfigFlags,
+  differenceTo,
+  type NewDocument,
+} from './config-apply.ts'
+import { refuseLosses } from './config-check.ts'
+
+const SOURCE = 'the configuration'
+
+/** `value`: undefined removes the key. */
+export async function setConfig(
+  key: string,
+  value: string | undefined,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  waitLimitMs({ ...flags, wait: flags.wait !== false })
+  const view = await activeConfig(flags, context)
+  const path = key.split('.')
+  const document = withSetting(view.documents.at(-1)?.text ?? '', path, value)
+  const role = path[0] === 'roles' ? path[1] : undefined
+  return changeConfig({ document, name: key, role }, view, flags, context)
+}
+
+/** The draft stays, and is named, unless the cluster has accepted it. */
+export async function editConfig(flags: ConfigFlags, context: CommandContext): Promise<number> {
+  waitLimitMs({ ...flags, wait: flags.wait !== false })
+  const view = await activeConfig(flags, context)
+  const before = view.documents.at(-1)?.text ?? ''
+  const draft = join(operatorFolder(flags, context).path, 'drafts', `${nowS()}.yml`)
+  putPrivate(draft, Buffer.from(before))
+  const editor = [context.environment('VISUAL'), context.environment('EDITOR'), 'vi'].find(Boolean)
+  const code = await runOnTerminal(['/bin/sh', '-c', `${editor} "$@"`, 'editor', draft])
+  const document = readText(draft)
+  let isKept = document !== before
+  try {
+    if (code !== 0) {
+      throw new ClusterError('USAGE', `${editor} ended with ${code}; nothing was changed`, {
+        hint: 'set EDITOR to an editor that is installed and stays in the foreground',
+      })
+    }
+    if (!isKept) {
+      context.write('nothing was changed\n')
+      return 0
+    }
+    parseDesired(document, draft)
+    const exitCode = await changeConfig({ document, name: 'edited' }, view, flags, context)
+    isKept = flags.check === true
+    return exitCode
+  } finally {
+    const shown = escapeLine(draft)
+    if (isKept)
+      context.writeError(`your edits are kept; to apply them: cluster-os config apply ${shown}\n`)
+    else removeFile(draft)
+  }
+}
+
+/**
+ * Shows the difference, applies it, and waits unless told not to. `view`: what the change is based
+ * on. `role`: the only one that is waited for.
+ */
+export async function changeConfig(
+  change: NewDocument & { readonly role?: string | undefined },
+  view: ConfigView,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  const { document, name, role } = change
+  const now = await activeConfig(flags, context)
+  if (now.version !== view.version) {
+    throw new ClusterError('DESIRED', `version ${now.version} has become active meanwhile`, {
+      hint: 'nothing was changed; see cluster-os config diff, and try again',
+    })
+  }
+  await refuseLosses(document, now, flags, context)
+  const inForce = now.documents.at(-1)
+  if (flags.check === true) {
+    context.write(differenceTo(inForce, document, name, context) || 'nothing would change\n')
+    return 0
+  }
+  const { timeout: _, ...rest } = flags
+  await applyDocument(change, now, { ...rest, wait: false }, context)
+  if (flags.wait === false) return 0
+  const isNew = inForce?.text !== document
+  const rollout = { version: (now.version ?? 0) + Number(isNew), isNew, role }
+  return followRollout(rollout, { ...flags, wait: true }, context)
+}
+
+/**
+ * The text with one key set, or removed where `value` is undefined; comments stay. A value is a
+ * number, a boolean, null, a list or a mapping where it reads as one, and otherwise a string.
+ */
+export function withSetting(
+  text: string,
+  path: readonly string[],
+  value: string | undefined,
+): string {
+  if (!path.every((name) => /^\w[\w-]*$/.test(name))) {
+    throw new ClusterError('USAGE', `${JSON.stringify(path.join('.'))} is not a key`, {
+      hint: 'write names with dots between them: roles.motd.vars.greeting',
+    })
+  }
+  const line = value === undefined ? undefined : yamlLine(value)
+  const wanted = plainOf(text) ?? {}
+  let parent = wanted
+  for (const name of path.slice(0, -1)) parent = childOf(parent, name, path)
+  const last = path.at(-1) ?? ''
+  if (line !== undefined) Object.assign(parent, { [last]: plainOf(line) })
+  else if (!Object.hasOwn(parent, last)) {
+    throw new ClusterError('USAGE', `${path.join('.')} is not set`, {
+      hint: 'see: cluster-os config show',
+    })
+  } else Reflect.deleteProperty(parent, last)
+  let changed = line === undefined ? withoutKey(text, path) : withValue(text, path, line)
+  if (line === undefined && path.length > 1 && Object.keys(parent).length === 0) {
+    changed = withValue(text, path.slice(0, -1), '{}')
+  }
+  if (isDeepStrictEqual(plainOf(changed) ?? {}, wanted)) return changed
+  throw new ClusterError('DESIRED', `${path.join('.')} is written in a way that cannot be set`, {
+    hint: 'edit it by hand: cluster-os config edit',
+  })
+}
+
+function childOf(parent: object, name: string, path: readonly string[]): object {
+  const child: unknown = (Object.hasOwn(parent, name) ? Reflect.get(parent, name) : null) ?? {}
+  if (typeof child !== 'object' || Array.isArray(child)) {
+    throw new ClusterError('USAGE', `${name} in ${path.join('.')} is not a mapping`, {
+      hint: 'set it as a whole; see: cluster-os config show',
+    })
+  }
+  Object.assign(parent, { [name]: child })
+  return child as object
+}
+
+function yamlLine(value: string): string {
+  const isNumber = /^-?\d+(?:\.\d+)?$/.test(value) && String(Number(value)) === value
+  if (isNumber || /^(?:true|false|null)$/.test(value)) return value
+  if (!/^(?:\[.*\]|\{(?![{%]).*\}|".*")$/.test(value)) return JSON.stringify(value)
+  parseYaml(value, 'the value')
+  return value
+}
+
+function plainOf(text: string): object | null {
+  const plain = (node: YamlNode): unknown => {
+    if (node.kind === 'scalar') return node.value
+    if (node.kind === 'sequence') return node.items.map(plain)
+    return Object.fromEntries(node.entries.map(({ key, value }) => [key.text, plain(value)]))
+  }
+  const [root] = parseYaml(text, SOURCE)
+  return root === undefined ? null : (plain(root) as object | null)
+}

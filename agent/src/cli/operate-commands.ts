@@ -1,0 +1,65 @@
+// The rows of the commands that do a whole job in one step. Not here: what they do (operate/).
+import type { CommandContext } from '../engine/api/context.ts'
+import type { Flags } from '../engine/api/run-flags.ts'
+import { SOCKET, WHOSE } from './common/cluster-options.ts'
+import { CONNECTION, INVENTORY, type Option, VAULT } from './common/options.ts'
+
+type Values = Record<string, unknown>
+type Action = (words: readonly string[], flags: Values) => Promise<number>
+type Add = (usage: string, about: string, options: readonly Option[], action: Action) => void
+
+const CHECK: Option = ['-C, --check', 'show what would happen, and change nothing']
+const TIMEOUT: Option = ['--timeout <time>', 'stop waiting after this: 90s, 15m, 2h (no limit)']
+const SIGNING = [...WHOSE, SOCKET]
+
+const JOIN: readonly Option[] = [
+  ...INVENTORY,
+  ['-l, --limit <pattern>', 'only these hosts of the inventory'],
+  CHECK,
+  ['--package <file>', 'install this .deb instead of building one; one for each architecture'],
+  ['--no-wait', 'return when they are members, before their services are ready'],
+  TIMEOUT,
+  ...CONNECTION.filter(([flags]) => /--user|--private-key|--ssh-common|-pass$/.test(flags)),
+  ['-f, --forks <count>', 'so many machines are installed at a time (20)'],
+  ...VAULT,
+  ['-v, --verbose', 'show the results of tasks'],
+  ...SIGNING,
+]
+
+const DEPLOY: readonly Option[] = [
+  CHECK,
+  ['-e, --extra-vars <pair>', 'set a variable of the role, NAME=VALUE; may be repeated'],
+  ['--group <name>', 'run the role only on this group'],
+  ['--name <name>', 'the name of the role (that of role.yml, or of the folder)'],
+  ['--force', 'sign and upload a new version although the files are unchanged'],
+  ['--no-wait', 'return when the cluster has accepted the role'],
+  TIMEOUT,
+  ...SIGNING,
+]
+
+const REMOVE: readonly Option[] = [CHECK, ['--no-drain', 'do not wait for its jobs'], ...SIGNING]
+
+const UPGRADE: readonly Option[] = [
+  CHECK,
+  ['--timeout <time>', 'how long each node may take (10m)'],
+  ...SIGNING,
+]
+
+export function addOperateRows(
+  add: Add,
+  flagsOf: (values: Values) => Flags,
+  context: CommandContext,
+): void {
+  add('join [...hosts]', 'Make machines members, over SSH', JOIN, async (words, values) =>
+    (await import('./operate/join.ts')).joinCommand(words, flagsOf(values), context),
+  )
+  add('deploy [folder]', 'Run a role on the cluster, or update it', DEPLOY, async (words, values) =>
+    (await import('./operate/deploy.ts')).deployCommand(words[0], flagsOf(values), context),
+  )
+  add('remove [node]', 'Drain a node and remove it permanently', REMOVE, async (words, values) =>
+    (await import('./operate/remove.ts')).removeCommand(words[0], flagsOf(values), context),
+  )
+  add('upgrade [...packages]', 'Upgrade Cluster-OS node by node', UPGRADE, async (words, values) =>
+    (await import('./operate/upgrade.ts')).upgradeCommand(words, flagsOf(values), context),
+  )
+}

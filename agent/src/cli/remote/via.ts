@@ -1,0 +1,81 @@
+// `--via`: runs a command with a member as its contact. Most commands run here and ask through it;
+// those that inspect the member's own machine run there. Not here: the connection (ssh-contact.ts).
+import { withContact } from '../../cluster/client/contact.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeText } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import type { Option } from '../common/option.ts'
+import type { ViaFlags } from './find-contact.ts'
+import type { SshContact } from './ssh-contact.ts'
+
+const VIA: readonly Option[] = [
+  ['--via <host>', 'work through this member by SSH, [USER@]HOST[:PORT]; it is remembered'],
+  ['--via-options <args>', 'with --via: options of ssh, such as "-i KEY -J JUMP"'],
+  ['--cluster <name>', 'the cluster to use, if ~/.cluster-os has several'],
+]
+
+/** Commands that never involve a cluster, or only the machine that they run on. */
+const LOCAL =
+  /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complet.*|usb)$/
+/** Commands that run on the member. */
+const THERE = /^(?:selftest|doctor|id|leave|reload|bundle list)(?: |$)/
+/** Commands about one machine: a remembered contact could be any. */
+const NAMED_ONLY = ['id', 'leave', 'reload']
+
+/** The options of a command, with those of remote operation. */
+export function withViaOptions(command: string, options: readonly Option[]): readonly Option[] {
+  if (LOCAL.test(command)) return options
+  return [...options, ...VIA.filter(([flags]) => !options.some(([own]) => own === flags))]
+}
+
+export interface Invocation {
+  readonly command: string
+  /** The words that are neither flags nor their values. */
+  readonly words: readonly string[]
+  readonly flags: ViaFlags
+  /** All that was typed. */
+  readonly argv: readonly string[]
+}
+
+/** Returns the exit code. */
+export async function runVia(
+  { command, words, flags, argv }: Invocation,
+  context: CommandContext,
+  run: () => number | Promise<number>,
+): Promise<number> {
+  if (flags.viaOptions !== undefined && flags.via === undefined) {
+    throw new ClusterError('USAGE', '--via-options needs --via', { hint: 'add --via HOST' })
+  }
+  if (LOCAL.test(command) || (NAMED_ONLY.includes(command) && flags.via === undefined)) return run()
+  let finding: Promise<SshContact | undefined> | undefined
+  const find = (): Promise<SshContact | undefined> =>
+    (finding ??= import('./find-contact.ts').then((each) => each.findContact(flags, context)))
+  try {
+    const contact = THERE.test([command, ...words].join(' ')) ? await find() : undefined
+    if (contact !== undefined) return await runThere(argv, contact, context)
+    return await withContact(find, run)
+  } finally {
+    await finding?.then((contact) => contact?.close()).catch(() => undefined)
+  }
+}
+
+async function runThere(
+  argv: readonly string[],
+  contact: SshContact,
+  { write, writeError, signal }: CommandContext,
+): Promise<number> {
+  const own = /^--(?:via|via-options|cluster)$/
+  const words = argv.filter(
+    (word, at) => !own.test(word.replace(/=.*/s, '')) && !own.test(argv[at - 1] ?? ''),
+  )
+  const shell = await contact.shell()
+  const code = await shell.show(['cluster-os', ...words], {
+    write: (text) => write(escapeText(text)),
+    writeError: (text) => writeError(escapeText(text)),
+    signal,
+  })
+  if (code !== undefined || signal.aborted) return code ?? 130
+  throw new ClusterError('UNREACHABLE', `${shell.name}: the connection was lost`, {
+    hint: 'run the command again; another member is used if this one is down',
+  })
+}

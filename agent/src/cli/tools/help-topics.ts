@@ -1,0 +1,135 @@
+// What `cluster-os help` says beyond the table of commands: groups, actions and examples.
+
+/** By job. A command that is in none of them is listed under "Other". */
+export const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  'Set up a cluster': ['cluster', 'join', 'seed', 'usb', 'selftest'],
+  'See how it is doing': [
+    'status',
+    'members',
+    'member',
+    'logs',
+    'runs',
+    'events',
+    'doctor',
+    'metrics',
+  ],
+  'Change what it runs': [
+    'deploy',
+    'config',
+    'user',
+    'env',
+    'artifact',
+    'bundle',
+    'pause',
+    'unpause',
+  ],
+  'Maintain nodes': ['upgrade', 'remove', 'revoke', 'leave', 'reload', 'id'],
+  'Keys and elections': ['operator', 'statement', 'roles', 'role', 'voters'],
+  'Run playbooks': ['run', 'plan', 'apply', 'resume', 'exec', 'facts', 'inventory'],
+  'Write playbooks': ['lint', 'doc', 'explain', 'vault', 'schema'],
+  'This program': ['help', 'version', 'completion'],
+}
+
+/** Units, agents and scripts start these. */
+export const INTERNAL = ['agent', 'act', 'coordinate', 'executor', 'key', 'complete']
+
+/** Second names, with the commands that they stand for. */
+export const ALIASES: Readonly<Record<string, string>> = { nodes: 'members' }
+
+export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  cluster: {
+    init: 'create the keys of a new cluster in ~/.cluster-os',
+    'rotate-root': 'replace the root key',
+  },
+  seed: {
+    'create [NAME]': 'write a file with which machines join',
+    list: 'list the seeds of this operator',
+    'revoke NAME': 'stop a seed from admitting machines',
+  },
+  config: {
+    'show [VERSION]': 'print the active configuration, or an earlier one',
+    'set KEY VALUE': 'change one value, and wait for the nodes',
+    'unset KEY': 'remove one key, and wait for the nodes',
+    edit: 'change it in $EDITOR, and wait for the nodes',
+    'apply FILE': 'replace it by a file',
+    history: 'list the latest versions',
+    'diff [FILE|VERSION]': 'compare it with a file or an earlier version',
+    'seal [FILE]': 'encrypt a secret for use in it',
+  },
+  user: {
+    'add NAME': 'create an account on every node, or change it',
+    'remove NAME': 'remove the account; its files stay',
+    list: 'list the accounts',
+  },
+  bundle: {
+    'build FOLDER': 'pack a role into one file',
+    'sign FILE': 'sign it with the operator key',
+    'push FILE': 'store it on members',
+    list: 'list the bundles that a member holds',
+  },
+  operator: {
+    'add NAME': 'create another operator key, with the root key',
+    list: 'list the operators',
+    'revoke NAME': 'withdraw an operator key',
+  },
+  statement: { 'add FILE...': 'submit statements that were signed without a contact' },
+  role: { 'NAME move NODE': 'make that node the coordinator of the role' },
+  voters: { reset: 'replace the voters by those of --to, when too many are gone' },
+  vault: {
+    'create FILE': 'write a new encrypted file in $EDITOR',
+    'encrypt FILE...': 'encrypt files in place',
+    'decrypt FILE...': 'decrypt files in place',
+    'view FILE...': 'print their content',
+    'edit FILE': 'change it in $EDITOR',
+    'rekey FILE...': 'give them another password',
+    'encrypt-string': 'encrypt one value for a YAML file',
+  },
+}
+
+/** Without `cluster-os COMMAND`. */
+export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
+  cluster: ['init --name lab', 'init --services users'],
+  join: ['root@10.0.0.11 root@10.0.0.12 root@10.0.0.13', '-i hosts.ini --check', 'ubuntu@gpu1 -K'],
+  seed: ['create -o seed.yml --expires 2d'],
+  selftest: ['--wait'],
+  status: ['--via root@10.0.0.11', '--watch', '--wait --timeout 10m'],
+  members: ['--watch'],
+  member: ['node2'],
+  logs: ['slurm', 'motd --diff', '-f'],
+  runs: ['--json'],
+  events: ['--json'],
+  doctor: ['--via root@10.0.0.12'],
+  metrics: ['--via root@10.0.0.12'],
+  deploy: ['roles/motd', 'roles/motd --check', 'roles/nginx --group web -e nginx_port=8080'],
+  config: ['set roles.motd.vars.greeting hello', 'set roles.motd.state off', 'edit'],
+  user: ['add alice --ssh-key alice.pub --wait'],
+  bundle: ['build motd', 'sign motd-1.0.0.bundle', 'push motd-1.0.0.bundle'],
+  pause: ['motd --for 2h'],
+  unpause: ['motd'],
+  upgrade: ['--check', 'cluster-os_0.2.0_amd64.deb'],
+  remove: ['node3'],
+  revoke: ['node3', 'node3 --explain'],
+  leave: ['--drain'],
+  reload: ['--via root@10.0.0.12'],
+  id: ['--via root@10.0.0.12'],
+  operator: ['add admin'],
+  statement: ['add lab-admin/operator.statement'],
+  roles: ['--json'],
+  role: ['slurm move node2'],
+  voters: ['reset --to node1'],
+  run: ['site.yml -i hosts.ini --check --diff', 'site.yml -i cluster --operator'],
+  plan: ['site.yml -i hosts.ini -o site.plan', '--role motd'],
+  apply: ['site.plan'],
+  resume: ['--list', 'motd'],
+  exec: ['all -i cluster --operator -a uptime', 'web -i hosts.ini -m ping'],
+  facts: ['all ansible_memtotal_mb -i hosts.ini'],
+  inventory: ['-i cluster --graph'],
+  lint: ['roles/motd'],
+  doc: ['copy', '--list'],
+  explain: ['var http_port --host web1 -i hosts.ini site.yml'],
+  vault: ['edit secrets.yml'],
+  schema: ['playbook > playbook.json'],
+  help: ['deploy'],
+  version: ['--digest'],
+  completion: ['bash'],
+}
