@@ -11,6 +11,7 @@ import { Shell, type ShellAnswer, type ShellStreams } from '../connection/shell.
 import { endSession } from '../connection/shell-preamble.ts'
 import { runTransfer, type Transfer } from '../connection/transfer.ts'
 import type { Become, Transport } from '../connection/transport.ts'
+import { promptOf, sendPassword, shellAfterPassword, withoutPrompts } from './become-password.ts'
 import type { ShellSource } from './remote-host.ts'
 
 /** sudo may ask a directory service; a shell that is not there after this is not coming. */
@@ -127,11 +128,11 @@ export class Session implements ShellSource {
     const streams = await this.#transport.openShell(shellCommand(this.#become, mark))
     const shell = new Shell(streams)
     const password = this.#become?.password
-    if (password !== undefined) streams.stdin.write(`${password}\n${mark}\n`)
     try {
+      if (password !== undefined) await sendPassword(streams, password, mark, SHELL_START_LIMIT_MS)
       await Promise.all([shell.start(SHELL_START_LIMIT_MS), hold(shell, lease, isFollowing)])
     } catch (error) {
-      const said = shell.lastWords()
+      const said = withoutPrompts(shell.lastWords(), mark)
       shell.close()
       if (this.#become === undefined || isHeld(error)) throw error
       throw new ClusterError(
@@ -173,14 +174,11 @@ async function hold(
   else lease.onNone()
 }
 
-/**
- * Where sudo or su asks for no password, the shell would read it as a command: it is passed over,
- * up to the mark. A user name that starts with a dash is a name all the same.
- */
+/** A user name that starts with a dash is a name all the same. */
 function shellCommand(become: Become | undefined, mark: string): string {
   if (become === undefined) return 'exec /bin/sh'
   const user = quoteWord(become.user)
-  const passOver = `while read -r l && [ "$l" != ${mark} ]; do :; done; exec /bin/sh`
+  const passOver = shellAfterPassword(mark)
   const shell = become.password === undefined ? '/bin/sh' : `/bin/sh -c ${quoteWord(passOver)}`
   const program = quoteWord(become.program ?? become.method)
   const isSudo = become.method === 'sudo'
@@ -190,7 +188,7 @@ function shellCommand(become: Become | undefined, mark: string): string {
     case 'sudo':
       return become.password === undefined
         ? `${start}-n -u ${user} -- ${shell}`
-        : `${start}-S -p '' -u ${user} -- ${shell}`
+        : `${start}-S -p ${promptOf(mark)} -u ${user} -- ${shell}`
     case 'doas':
       return `${start}-n -u ${user} -- ${shell}`
     case 'su':
