@@ -3,6 +3,7 @@
 import { chmodSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { build, type Plugin } from 'esbuild'
+import { componentsOf, THIRD_PARTY } from './licences.ts'
 import { DIGEST } from './src/cli/common/installed-program.ts'
 import { type PROGRAMS, programDigest } from './src/cli/common/program-digest.ts'
 import { writeAtomic } from './src/shared/sys/files.ts'
@@ -58,6 +59,7 @@ const IMPORTS: Plugin = {
 }
 
 mkdirSync(resolve(root, 'dist'), { recursive: true })
+const inputs: string[] = []
 for (const [name, entry] of Object.entries(ENTRIES))
   await bundle(entry, resolve(root, 'dist', name))
 // With it an installation by npm builds the package of a node, for `join` and `upgrade`.
@@ -67,11 +69,14 @@ if (process.argv[2] === '--npm') {
 // By it a controller knows whether a host has the very same program.
 const digest = programDigest(resolve(root, 'dist/cluster-os.mjs')) ?? ''
 writeAtomic(resolve(root, 'dist', DIGEST), Buffer.from(`${digest}\n`), 0o644)
+const components = JSON.stringify(componentsOf(root, inputs), null, 2)
+writeAtomic(resolve(root, 'dist', THIRD_PARTY), Buffer.from(`${components}\n`), 0o644)
 
 /** Whoever reads the file meanwhile, as another build does, has all of it. */
 async function bundle(entry: string, target: string): Promise<void> {
   const outfile = `${target}.${process.pid}.part`
-  await build({
+  const { metafile } = await build({
+    metafile: true,
     absWorkingDir: root,
     entryPoints: [entry],
     outfile,
@@ -101,6 +106,7 @@ async function bundle(entry: string, target: string): Promise<void> {
     legalComments: 'none',
     logLevel: 'warning',
   })
+  inputs.push(...Object.keys(metafile.inputs))
   chmodSync(outfile, 0o755)
   renameSync(outfile, target)
   console.log(`build: ${relative(root, target)} ${Math.round(statSync(target).size / 1024)} KiB`)

@@ -20,6 +20,7 @@ import {
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { $ } from 'zx/core'
 import { writeDeb } from './deb.ts'
+import { componentIn, licenceTexts, readComponents } from './licences.ts'
 import { DIGEST } from './src/cli/common/installed-program.ts'
 import { PROGRAMS } from './src/cli/common/program-digest.ts'
 
@@ -29,6 +30,7 @@ const PARTS = join(ROOT, 'agent/package')
 const IS_INSTALLED = basename(import.meta.dirname) === 'dist'
 const OUT = resolve(process.argv[3] ?? join(ROOT, 'dist'))
 const LIB = 'usr/lib/cluster-os'
+const NEEDRESTART = 'etc/needrestart/conf.d/cluster-os.conf'
 const UNITS = [
   'cluster-os.service',
   'cluster-os.path',
@@ -93,10 +95,13 @@ put(join(PARTS, 'resident'), `${LIB}/resident`, 0o755)
 put(join(PARTS, 'launcher'), 'usr/bin/cluster-os', 0o755)
 put(join(PARTS, 'gate'), `${LIB}/gate`, 0o755)
 for (const unit of UNITS) put(join(PARTS, unit), `usr/lib/systemd/system/${unit}`, 0o644)
+put(join(PARTS, 'ssh.conf'), 'usr/lib/systemd/system/ssh.service.d/cluster-os.conf', 0o644)
+put(join(PARTS, 'needrestart.conf'), NEEDRESTART, 0o644)
 for (const folder of ['playbooks', 'tasks']) putTree(folder, `usr/share/cluster-os/${folder}`)
 // Hints name pages of it.
 putTree('docs', 'usr/share/doc/cluster-os/docs')
 put(join(ROOT, 'LICENSE'), 'usr/share/doc/cluster-os/copyright', 0o644)
+putLicences()
 putControl()
 normalise(stage)
 const env = { ...process.env, SOURCE_DATE_EPOCH: EPOCH }
@@ -157,6 +162,12 @@ function modeOf(source: string): number {
   return (statSync(join(ROOT, source)).mode & 0o100) === 0 ? 0o644 : 0o755
 }
 
+function putLicences(): void {
+  const file = join(stage, 'usr/share/doc/cluster-os/third-party-licences.txt')
+  writeFileSync(file, licenceTexts([componentIn(node), ...readComponents(join(ROOT, 'dist'))]))
+  chmodSync(file, 0o644)
+}
+
 function putControl(): void {
   const control = readFileSync(join(PARTS, 'control'), 'utf8')
     .replace('@VERSION@', manifest.version)
@@ -175,8 +186,9 @@ function putControl(): void {
       return `${sum}  ${path}\n`
     })
   writeFileSync(join(stage, 'DEBIAN/md5sums'), sums.join(''))
-  chmodSync(join(stage, 'DEBIAN/control'), 0o644)
-  chmodSync(join(stage, 'DEBIAN/md5sums'), 0o644)
+  writeFileSync(join(stage, 'DEBIAN/conffiles'), `/${NEEDRESTART}\n`)
+  for (const name of ['control', 'md5sums', 'conffiles'])
+    chmodSync(join(stage, 'DEBIAN', name), 0o644)
 }
 
 /** As Debian counts it, and not as this machine's file system does. */
