@@ -1,6 +1,7 @@
 # The secret key of a host's tunnels, which never leaves it. With an agent it is the one that follows
 # from the node's identity and that its record names, whatever key was there before; without one it
-# is made once. Only public halves are compared.
+# is made once. Only public halves are compared. wg gets keys through pipes, because Ubuntu's
+# AppArmor profile lets it open files in /etc/wireguard only.
 - name: Make the folder for the key
   file:
     path: "{{ mesh_folder }}"
@@ -14,7 +15,7 @@
   shell: | # noqa risky-shell-pipe
     own={{ cluster_os_wireguard_key | default('') | quote }}
     test -n "$own" || own=$(cluster-os id 2>/dev/null | sed -n 's/^wireguard *//p')
-    test -z "$own" || test "$own" = "$(wg pubkey < {{ mesh_folder }}/cos0.key)" || echo "$own"
+    test -z "$own" || test "$own" = "$(cat {{ mesh_folder }}/cos0.key | wg pubkey)" || echo "$own"
   check_mode: false
   changed_when: false
   register: mesh_lacking
@@ -27,13 +28,13 @@
 
 # A running agent has laid it ready, which saves the start of a program.
 - name: Make the private key on the host
-  shell: |
+  shell: | # noqa risky-shell-pipe
     set -e
     umask 077
     own={{ mesh_lacking.stdout | quote }}
     ready={{ mesh_ready_key | quote }}
-    if test -z "$own"; then wg genkey
-    elif test -e "$ready" && test "$own" = "$(wg pubkey < "$ready")"; then cat "$ready"
+    if test -z "$own"; then key=$(wg genkey); echo "$key"
+    elif test -e "$ready" && test "$own" = "$(cat "$ready" | wg pubkey)"; then cat "$ready"
     else cluster-os key wireguard
     fi > {{ mesh_folder }}/cos0.key.new
     mv {{ mesh_folder }}/cos0.key.new {{ mesh_folder }}/cos0.key

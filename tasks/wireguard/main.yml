@@ -29,10 +29,22 @@
       give one of them a cos0_host of its own in the inventory
     quiet: true
 
+# A machine that has all it needs asks no archive. The kernel is tried in a throw-away namespace.
+- name: Find the programs that are missing
+  shell: |
+    command -v wg >/dev/null || echo wireguard-tools
+    command -v wireguard-go >/dev/null || test -d /sys/module/wireguard ||
+      unshare --net ip link add cos0 type wireguard 2>/dev/null || echo wireguard-go
+  check_mode: false
+  changed_when: false
+  register: mesh_missing
+
 - name: Install WireGuard's programs
   package:
-    name: [wireguard-tools, wireguard-go]
+    name: "{{ mesh_missing.stdout_lines }}"
     state: present
+    update_cache: true
+  when: mesh_missing.stdout | length > 0
 
 - import_tasks: key.yml
 
@@ -43,7 +55,7 @@
   shell: | # noqa risky-shell-pipe
     set -e
     if test -e {{ mesh_folder }}/cos0.key; then
-      key=$(wg pubkey < {{ mesh_folder }}/cos0.key)
+      key=$(cat {{ mesh_folder }}/cos0.key | wg pubkey)
       echo "key: $key"
     fi
     for kind in root match; do ip -4 route show $kind 10.{{ mesh_network }}.0.0/16; done |
@@ -67,7 +79,9 @@
     that: mesh_overlaps | length == 0
     fail_msg: >-
       10.{{ mesh_network }}.0.0/16 overlaps what {{ inventory_hostname }} reaches already
-      ({{ mesh_overlaps | to_json }}); set another cos0_network in the inventory
+      ({{ mesh_overlaps | to_json }});
+      {{ 'set another cos0_network in the inventory' if cluster_os_peers is undefined
+         else 'remove that route, or create the cluster with another network: cluster-os cluster init --ipv4' }}
     quiet: true
 
 - name: Write the addresses

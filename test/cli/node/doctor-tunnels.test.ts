@@ -1,7 +1,8 @@
 // Goal: doctor names the members that gossip reaches and WireGuard does not, and no others. Method:
 // what `wg` would say of tunnels. One with a real firewall is in test/lab/tunnels.test.ts.
 import assert from 'node:assert/strict'
-import { silentAmong } from '../../../agent/src/cli/node/doctor-tunnels.ts'
+import { neverUp, silentAmong } from '../../../agent/src/cli/node/doctor-tunnels.ts'
+import type { ServiceStatus } from '../../../agent/src/cluster/rollout/summary.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('cli/node/doctor-tunnels')
@@ -37,6 +38,18 @@ test('of many only some are named', () => {
   const lines = members.map(({ wireguardKey }) => `${wireguardKey}\t0`)
   const [found] = silentAmong(members, ['51820', ...lines].join('\n'), DATE_S)
   assert.match(found?.what ?? '', /: n0, n1, n2, n3, n4 and 4 others$/)
+})
+
+const faultsAt = (nowMs: number, isOff: boolean): readonly unknown[] =>
+  neverUp({ sinceMs: 0, services: [{ role: 'mesh', isOff } as ServiceStatus] }, nowMs)
+
+test('a mesh that has not come up after a minute is a fault, unless it is switched off', () => {
+  assert.match(
+    JSON.stringify(faultsAt(61_000, false)),
+    /never come up.*journalctl -u cluster-os-mesh/,
+  )
+  assert.deepEqual(faultsAt(5000, false), [])
+  assert.deepEqual(faultsAt(61_000, true), [])
 })
 
 test.run()

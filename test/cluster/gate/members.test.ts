@@ -105,7 +105,7 @@ test('addresses follow from cluster and node, and all lie in one network', () =>
 test('the service removes the table that the agent has written, by its name', () => {
   const file = resolve(import.meta.dirname, '../../../agent/package/cluster-os-gate.service')
   assert.ok(readFileSync(file, 'utf8').includes(`nft delete table inet ${FENCE_TABLE}\n`))
-  assert.match(fenceRules(NETWORK, 'cos0'), /ip saddr 10\.77\.0\.0\/16 drop/)
+  assert.match(fenceRules(NETWORK, 'cos0'), /ip saddr 10\.77\.0\.0\/16 counter drop/)
 })
 
 test.run()

@@ -17,14 +17,15 @@ function on(interfaceName: string, host = '10.0.0.7', prefix = 24) {
 const OTHERS =
   'cos0 docker0 br-1f2e veth12 cni0 flannel.1 cali1 cilium_host kube-ipvs0 podman0 lxcbr0'
 const MORE = 'lxdbr0 incusbr0 virbr0 vnet3 vmnet8 vboxnet0 wg0 tailscale0 ztabcd tun0 tap0'
+const RARE = 'docker_gwbridge vxlan.calico nodelocaldns weave mpqemubr0 wg-home wt0 l4tbr0 idrac'
 
 test('addresses of containers, virtual machines, tunnels and VPNs are told to nobody', () => {
-  const found = `${OTHERS} ${MORE}`.split(' ').map((name) => on(name))
+  const found = `${OTHERS} ${MORE} ${RARE}`.split(' ').map((name) => on(name))
   assert.deepEqual(linksOf(found, CHOICE), { addresses: [], links: [] })
 })
 
 test('networks of machines are used, be they bridged, bonded or wireless', () => {
-  for (const name of ['eth0', 'enp3s0', 'eno1', 'wlan0', 'bond0', 'br0', 'vmbr0', 'ib0']) {
+  for (const name of 'eth0 enp3s0 eno1 wlan0 bond0 br0 br-lan br-ex vmbr0 ib0'.split(' ')) {
     const { addresses, links } = linksOf([on(name)], CHOICE)
     assert.deepEqual(addresses.map(addressKey), ['10.0.0.7:4665'], name)
     assert.deepEqual(links[0]?.beacons.map(addressKey), ['10.0.0.255:4665'], name)

@@ -3,8 +3,13 @@
 // interface that is gone or down. Tunnels are told of to root alone, who asks here. Not here: what
 // the agent knows (cluster/agent/control/doctor.ts).
 import type { Diagnosis } from '../../cluster/agent/control/doctor.ts'
-import type { AskFlags } from '../../cluster/client/control-client.ts'
+import type { Status } from '../../cluster/agent/control/server.ts'
+import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
+import { FENCE_TABLE } from '../../cluster/gate/firewall.ts'
 import type { MemberView } from '../../cluster/node/member-view.ts'
+import { readSettings, SETTINGS_FILE } from '../../cluster/node/settings.ts'
+import { MESH } from '../../cluster/services/builtin-roles.ts'
+import { meshUnit } from '../../cluster/services/mesh/mesh.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { fileStamp, readTextIfThere } from '../../shared/sys/files.ts'
@@ -15,6 +20,7 @@ import { askMembers } from './members.ts'
 const TOLD = '/run/cos0.endpoints'
 /** New ones try every five seconds. */
 const SETTLING_MS = 30_000
+const FIRST_MESH_MS = 60_000
 /** A tunnel that works has a new key after two minutes, and none is used for more than three. */
 const RECENT_S = 180
 const LIMIT_MS = 10_000
@@ -38,11 +44,41 @@ export async function silentTunnels(
   const told = fileStamp(TOLD)
   const state = readTextIfThere(FLAGS)
   if ((Number(state ?? 0) & IFF_UP) === 0) {
-    return told === undefined ? [] : [broken(state === undefined ? 'gone' : 'down')]
+    if (told !== undefined) return [broken(state === undefined ? 'gone' : 'down')]
+    if (meshUnit(readSettings(SETTINGS_FILE)) === undefined) return []
+    return neverUp(await askOnce<Status>({ ask: 'status' }, flags, context), nowMs)
   }
   if (nowMs - (told?.modifiedMs ?? 0) < SETTLING_MS) return []
   const { stdout } = await runProgram(['sh', '-c', TUNNELS], { timeoutMs: LIMIT_MS })
   return silentAmong(await askMembers(flags, context), stdout, nowMs / 1000)
+}
+
+/** For a node that makes a mesh, and has had none since it was started. */
+export function neverUp(
+  { sinceMs, services = [] }: Pick<Status, 'sinceMs' | 'services'>,
+  nowMs: number,
+): readonly Diagnosis[] {
+  const isWanted = services.some(({ role, isOff }) => role === MESH && isOff !== true)
+  if (!isWanted || nowMs - sinceMs < FIRST_MESH_MS) return []
+  const mend = 'see why: journalctl -u cluster-os-mesh -u cos0'
+  return [{ what: 'the mesh has never come up on this node, so it can apply no role', mend }]
+}
+
+/** Only root may read the firewall. */
+export async function fencedSenders(): Promise<readonly Diagnosis[]> {
+  const list = ['nft', 'list', 'table', 'inet', FENCE_TABLE] as const
+  const { stdout } = await runProgram(list, { timeoutMs: LIMIT_MS })
+  const [, network, count = '0'] = /ip saddr (\S+) counter packets (\d+)/.exec(stdout) ?? []
+  if (count === '0') return []
+  return [
+    {
+      what: `${count} packets from the mesh's network ${network} arrived outside the mesh and were dropped`,
+      mend:
+        'other machines with such an address cannot reach this one; if the site uses that ' +
+        'network, create the cluster with another: cluster-os cluster init --ipv4',
+      isNote: true,
+    },
+  ]
 }
 
 /** `said`: the port, and then of each tunnel its key and when it last had a handshake. */

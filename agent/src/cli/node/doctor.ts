@@ -10,15 +10,22 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError, formatWhere } from '../../shared/errors.ts'
 import { fileKind } from '../../shared/sys/files.ts'
-import { silentTunnels } from './doctor-tunnels.ts'
+import { fencedSenders, silentTunnels } from './doctor-tunnels.ts'
 
 export interface DoctorFlags extends AskFlags {
   readonly settings?: string
   readonly json?: boolean
 }
 
+export async function diagnoses(
+  flags: DoctorFlags,
+  context: CommandContext,
+): Promise<readonly Diagnosis[]> {
+  return (await ofAgent(flags, context)) ?? withoutAgent(flags)
+}
+
 export async function doctorCommand(flags: DoctorFlags, context: CommandContext): Promise<number> {
-  const found = (await ofAgent(flags, context)) ?? withoutAgent(flags)
+  const found = await diagnoses(flags, context)
   const isWell = found.every(({ isNote }) => isNote === true)
   if (flags.json === true) {
     context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)
@@ -42,10 +49,11 @@ async function ofAgent(
   try {
     const told = await askOnce<{ found: readonly Diagnosis[] }>({ ask: 'doctor' }, flags, context)
     const silent = await silentTunnels(flags, context).catch(() => [])
+    const fenced = await fencedSenders().catch(() => [])
     // Of an agent that was found by its socket alone it is not known where its settings are.
     const isUsual = settings === undefined && agentSocket(flags, context) === socketOf()
     const file = isUsual ? SETTINGS_FILE : settings
-    return [...(file === undefined ? [] : faultsOf(file)), ...told.found, ...silent]
+    return [...(file === undefined ? [] : faultsOf(file)), ...told.found, ...silent, ...fenced]
   } catch (error) {
     if (error instanceof ClusterError && error.code === 'AGENT') return undefined
     throw error

@@ -43,6 +43,7 @@ import {
 } from '../common/operator-keys.ts'
 import { CLUSTER_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
+import { networksInUse } from './networks-in-use.ts'
 
 export interface ClusterFlags extends OperatingFlags {
   readonly here?: boolean
@@ -164,7 +165,7 @@ async function init(flags: ClusterFlags, context: CommandContext): Promise<void>
     name,
     clusterId,
     discoverySecret: newSecret(),
-    ipv4: ipv4 ?? prefixOf(clusterId),
+    ipv4: ipv4 ?? prefixOf(clusterId, networksInUse()),
     operator,
     rotations: [],
     services,
@@ -216,6 +217,9 @@ function joinHere(
 /** The second member has to come within this, as it judges the first one's papers. */
 const HERE_S = 365 * 86_400
 
+const OVERLAP =
+  'warning: this machine already uses that network. Nodes that do so too get no mesh; --ipv4 names another.'
+
 function toldOf(
   { name, clusterId, ipv4, operator, services = [] }: Cluster,
   folder: OperatorFolder,
@@ -226,6 +230,7 @@ function toldOf(
   const lines = [
     `cluster ${name}: ${nodeIdOf(clusterId)}`,
     `mesh network: ${prefixText(ipv4)}`,
+    ...(networksInUse().has(ipv4) ? [OVERLAP] : []),
     `operator key: ${folder.operatorKeyFile}, valid until ${utcText(operator.body.notAfter)}`,
     `root key: ${rootFile}`,
     `services: ${services.join(', ') || 'none'}`,

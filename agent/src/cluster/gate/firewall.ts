@@ -18,7 +18,7 @@ table inet ${FENCE_TABLE} {
     type filter hook prerouting priority raw; policy accept;
     iifname { "lo", "${interfaceName}" } accept
     ip6 saddr ${overlayNetwork(clusterId)} drop
-    ip saddr ${prefixText(ipv4)} drop
+    ip saddr ${prefixText(ipv4)} counter drop
   }
 }
 `

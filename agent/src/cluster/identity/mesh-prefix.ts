@@ -20,8 +20,14 @@ export function prefixText(second: number): string {
   return `10.${second}.0.0/16`
 }
 
-/** The first byte of the digest that may be one; the same on every machine. */
-export function prefixOf(clusterId: Uint8Array): number {
-  const digest = suite.digest(Buffer.concat([Buffer.from('cluster-os/1 ipv4'), clusterId]))
-  return digest.find(isPrefix) ?? 0
+/** Clear of what homes, clouds, VPNs and container runtimes take by default. */
+const FIRST_CHOICE = 100
+const CHOICES = 128
+
+/** From the cluster id, or the next that is not in use; where all are, the id's own. */
+export function prefixOf(clusterId: Uint8Array, inUse: ReadonlySet<number> = new Set()): number {
+  const [drawn = 0] = suite.digest(Buffer.concat([Buffer.from('cluster-os/1 ipv4'), clusterId]))
+  const choiceAt = (step: number): number => FIRST_CHOICE + ((drawn + step) % CHOICES)
+  const choices = Array.from({ length: CHOICES }, (_, step) => choiceAt(step))
+  return choices.find((second) => !inUse.has(second)) ?? choiceAt(0)
 }

@@ -11,8 +11,9 @@ export const GROUP = 'ff02::c05'
 
 /** Interfaces of bridges, containers, tunnels and VPNs, by the names that their programs give. */
 const NOT_OURS = new RegExp(
-  '^(?:lo|cos\\d|docker\\d|br-|veth|cni|flannel|cali|cilium|kube-|podman|lxc|lxdbr|incusbr|' +
-    'virbr|vnet|vmnet|vboxnet|wg\\d|tailscale|zt|tun|tap)',
+  '^(?:lo|cos\\d|docker[\\d_]|br-(?:[0-9a-f]+|int|tun)$|veth|cni|flannel|cali|vxlan\\.calico|' +
+    'cilium|kube-|nodelocaldns|weave|podman|lxc|lxdbr|incusbr|virbr|vnet|vmnet|vboxnet|' +
+    'mpqemubr|wg[\\d_-]|wt\\d|tailscale|zt|tun|tap|l4tbr|idrac)',
 )
 
 /** An interface of a network of machines, as far as its name tells. */

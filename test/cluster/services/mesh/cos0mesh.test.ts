@@ -3,7 +3,7 @@
 // `ip` and `wg` that say what they are to. Not here: real tunnels (test/lab/mesh.test.ts).
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { suite } from '../../../harness.ts'
@@ -25,8 +25,18 @@ program(
   'cos0-mesh',
   readFileSync(SOURCE, 'utf8')
     .replace('/etc/cluster-os/wireguard', folder)
-    .replace('/run/cos0.endpoints', at('told')),
+    .replace('/run/cos0.endpoints', at('told'))
+    .replaceAll('/sys/class/net', at('net')),
 )
+writeFileSync(at('cos0.key'), 'secret\n')
+program('systemd-run', `echo "$*" >${at('timer')}`)
+
+function setInterface(name: string, mtu: number, state = 'up'): void {
+  mkdirSync(at(`net/${name}`), { recursive: true })
+  writeFileSync(at(`net/${name}/mtu`), `${mtu}\n`)
+  writeFileSync(at(`net/${name}/operstate`), `${state}\n`)
+}
+setInterface('lo', 65_536)
 // The tunnels: a heard one, whose addresses are right.
 program(
   'wg',
@@ -35,7 +45,9 @@ program(
   *dump) cat ${at('dump')};;
   *allowed-ips) printf 'A\\t10.77.0.1/32\\nB\\t10.77.0.2/32\\n';;
   *listen-port) echo 51820;;
-  set*) echo "$*" >${at('set')};;
+  *endpoint' 'unknown*) exit 1;;
+  *private-key*) echo "$*" >${at('set')}; cat >${at('piped')};;
+  set*) echo "$*" >>${at('set')};;
 esac`,
 )
 
@@ -44,7 +56,8 @@ function setNetwork(routes: Readonly<Record<string, string>>, neighbours = ''): 
   const cases = Object.entries(routes).map(([host, way]) => `*' ${host}') echo "${host} ${way}";;`)
   const answers = `while read -r asked; do case "$asked" in ${cases.join(' ')} esac; done`
   const others = `*neigh*) printf "${neighbours}";; *address*) cat ${at('addresses')};;`
-  program('ip', `case "$*" in *batch*) ${answers};; ${others} esac`)
+  const link = `link*) echo "$*" >${at('link')};;`
+  program('ip', `case "$*" in *batch*) ${answers};; ${others} ${link} esac`)
   writeFileSync(at('addresses'), '3: cos0 inet 10.77.0.9/32\n3: cos0 inet6 fd00::9/128\n')
 }
 
@@ -129,6 +142,61 @@ test('who was heard stays where it spoke until its place is another', () => {
   assert.match(words, /endpoint node-b:51820/)
 })
 
+test('the key reaches wg through a pipe, as AppArmor on Ubuntu demands', () => {
+  call('reload')
+  assert.match(readFileSync(at('set'), 'utf8'), /private-key \/dev\/stdin /)
+  assert.equal(readFileSync(at('piped'), 'utf8'), 'secret\n')
+})
+
+test('a name that does not resolve costs only its own tunnel, and is tried again', () => {
+  setPeers({ C: ['unknown'], D: ['10.1.0.6'], E: ['node-e'] })
+  setNetwork({})
+  call('reload')
+  const words = readFileSync(at('set'), 'utf8')
+  assert.match(words, /peer C .*allowed-ips.* peer D .*endpoint 10\.1\.0\.6:51820/)
+  assert.match(words, /^set cos0 peer E endpoint node-e:51820$/m)
+  assert.match(readFileSync(at('timer'), 'utf8'), /--on-active=60 .*cos0\.service/)
+})
+
+const second = (state: string): string => `10.2.0.5 dev eth1 lladdr 02:00 ${state}\\n`
+
+test('a near address on the wrong wire gives way to one that answers, which then stays', () => {
+  const routes = { '10.1.0.5': 'dev eth0 src 10.1.0.9', '10.2.0.5': NEAR }
+  const failed = '10.1.0.5 dev eth0 FAILED\\n'
+  setPeers({ A: ['10.1.0.5', '10.2.0.5'] })
+  setNetwork(routes, failed + second('STALE'))
+  assert.deepEqual(placesTold(), ['A 10.1.0.5:51820'])
+  setNetwork(routes, failed + second('REACHABLE'))
+  assert.match(call('differences'), /^A 10\.2\.0\.5:51820$/m)
+  assert.deepEqual(placesTold(), ['A 10.2.0.5:51820'])
+  setNetwork(routes, second('STALE'))
+  assert.deepEqual(placesTold(), ['A 10.2.0.5:51820'])
+  setNetwork(routes, `10.1.0.5 dev eth0 lladdr 02:01 REACHABLE\\n${second('STALE')}`)
+  assert.deepEqual(placesTold(), ['A 10.1.0.5:51820'])
+})
+
+test('an interface without a cable is not near', () => {
+  setInterface('eth2', 1500, 'down')
+  setPeers({ A: ['10.1.0.5', '10.2.0.5'] })
+  setNetwork({ '10.1.0.5': 'dev eth2 src 10.1.0.9', '10.2.0.5': NEAR })
+  assert.deepEqual(placesTold(), ['A 10.2.0.5:51820'])
+})
+
+const mtuWith = (routes: Record<string, string>): string => {
+  setNetwork(routes)
+  call('reload')
+  return readFileSync(at('link'), 'utf8')
+}
+
+test('the MTU follows the narrowest interface that a tunnel leaves by, at each reload', () => {
+  setInterface('eth0', 9000)
+  setInterface('eth1', 1400)
+  setPeers({ A: ['10.1.0.5'], B: ['10.2.0.5'] })
+  assert.equal(mtuWith({ '10.1.0.5': ROUTED, '10.2.0.5': NEAR }), 'link set cos0 mtu 1320\n')
+  assert.equal(mtuWith({ '10.1.0.5': ROUTED, '10.2.0.5': ROUTED }), 'link set cos0 mtu 8920\n')
+  assert.equal(mtuWith({}), 'link set cos0 mtu 1420\n')
+})
+
 test('routes that lack or are too many are told in one go, and the others not at all', () => {
   setPeers({ A: ['10.1.0.5'], B: ['10.1.0.6'] })
   program(
@@ -159,7 +227,7 @@ test('of two whose greetings have crossed the one with the lesser key greets aga
   call('reload')
   rmSync(at('dump'))
   assert.equal(
-    readFileSync(at('set'), 'utf8'),
+    readFileSync(at('set'), 'utf8').replace(/.*\n/, ''),
     'set cos0 peer C remove peer C endpoint 10.1.0.5:7 allowed-ips 10.77.0.1/32,fd00::1/128 ' +
       'persistent-keepalive 25\n',
   )

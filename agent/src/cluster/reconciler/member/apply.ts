@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { sourceOptionsOf } from '../../../engine/api/run-flags.ts'
 import { type Inventory, LIVE, loadInventory } from '../../../engine/inventory/inventory.ts'
+import { escapeLine } from '../../../engine/output/escape.ts'
 import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import { Keyring } from '../../../engine/vault/keyring.ts'
 import { ClusterError } from '../../../shared/errors.ts'
@@ -152,7 +153,10 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   const say = (event: ActEvent): void => {
     const isNews = event.event !== 'settled' || event.did === 'ran'
     if (isNews) report.note(host, event)
-    if (event.event === 'settled' && event.failure !== undefined) exitCode = 2
+    if (event.event !== 'settled' || event.failure === undefined) return
+    exitCode = 2
+    // For the journal of the unit that runs this.
+    context.writeError(`${role} has failed: ${escapeLine(event.failure)}\n`)
   }
   const plays = playsOf(work)
   for (const { index: play } of plays) {
