@@ -53,6 +53,7 @@ node: setup
 clean:
 	@rm -rf dist
 
+-include images/images.mk
 -include lab/lab.mk
 -include test/bench/bench.mk
 -include test/campaign.mk

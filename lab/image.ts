@@ -21,7 +21,7 @@ interface Base {
 }
 
 /** What the built-in roles install: with it in the image, a node needs no archive. */
-const SERVICE_PACKAGES = [
+export const SERVICE_PACKAGES = [
   'chrony',
   'munge',
   'slurmctld',

@@ -102,6 +102,8 @@ function testFiles(path: string, withLab: boolean): string[] {
     if (!entry.isDirectory()) return entry.name.endsWith('.test.ts') ? [full] : []
     if (entry.name === 'fixtures' || entry.name === 'node_modules') return []
     if (entry.name === 'lab' && !withLab) return []
+    // `make test-vm` names that folder itself.
+    if (entry.name === 'vm') return []
     return testFiles(full, withLab)
   })
 }

@@ -12,6 +12,8 @@ import type { ConfigFlags } from './config/config-apply.ts'
 import type { PauseFlags } from './config/pause.ts'
 import type { UserFlags } from './config/user.ts'
 import type { RunsFlags } from './history/runs.ts'
+import type { FirstBootFlags } from './image/first-boot.ts'
+import type { UsbFlags } from './image/usb.ts'
 import type { AgentFlags } from './node/agent.ts'
 import type { DoctorFlags } from './node/doctor.ts'
 import type { IdentityFlags } from './node/id.ts'
@@ -53,6 +55,9 @@ const load = {
   runs: () => import('./history/runs.ts'),
   id: () => import('./node/id.ts'),
   key: () => import('./node/key.ts'),
+  usb: () => import('./image/usb.ts'),
+  firstBoot: () => import('./image/first-boot.ts'),
+  banner: () => import('./image/banner.ts'),
 }
 
 /** The node's own process, and what it knows of its cluster. */
@@ -119,6 +124,24 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
   addElectionRows(add, flagsOf, context)
   addRoundRows(add, flagsOf, context)
   addPauseRows(add, flagsOf, context)
+  addImageRows(add, flagsOf, context)
+}
+
+/** The installer stick, and the two commands that the node image's units call. */
+function addImageRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add('usb [image]', 'Make a USB stick that installs nodes', OPTIONS.usb, async (words, values) =>
+    (await load.usb()).usbCommand(words[0], flagsOf<UsbFlags & Flags>(values), context),
+  )
+  add(
+    'first-boot',
+    "Apply the seed's wifi and SSH keys (internal)",
+    OPTIONS['first-boot'],
+    async (_words, values) =>
+      (await load.firstBoot()).firstBootCommand(flagsOf<FirstBootFlags & Flags>(values), context),
+  )
+  add('banner', "Print the console's summary (internal)", OPTIONS.banner, async (_words, values) =>
+    (await load.banner()).bannerCommand(flagsOf<DoctorFlags & Flags>(values), context),
+  )
 }
 
 /** What the cluster spreads to its nodes. */

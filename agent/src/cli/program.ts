@@ -255,6 +255,8 @@ const LISTS = [
   'enableRule',
   'hint',
   'package',
+  'artifact',
+  'eraseDisk',
   'to',
 ]
 

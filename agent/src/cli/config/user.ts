@@ -137,7 +137,7 @@ async function entryOf(
   return written()
 }
 
-function keysIn(file: string): string[] {
+export function keysIn(file: string): string[] {
   const text = readText(file)
   if (text.includes('PRIVATE KEY')) {
     throw new ClusterError('USAGE', `${file} is a private key`, {

@@ -12,7 +12,9 @@ import {
   EXPECT_MOST,
   HINTS_MOST,
   isPassphrase,
+  isSshKey,
   isSsid,
+  SSH_KEYS_MOST,
   seedText,
   type Wifi,
 } from '../../cluster/identity/files/seed-file.ts'
@@ -42,6 +44,7 @@ import {
 } from '../common/operator-keys.ts'
 import { SEED_ACTIONS } from '../common/options.ts'
 import { secretLine } from '../common/password-prompt.ts'
+import { keysIn } from '../config/user.ts'
 import { newSecret } from './cluster.ts'
 import { revocationDate } from './revocation-date.ts'
 
@@ -56,6 +59,9 @@ export interface SeedFlags extends OperatingFlags {
   readonly hint?: readonly string[]
   readonly wifiSsid?: string
   readonly wifiPasswordFile?: string
+  /** False with --no-wifi. */
+  readonly wifi?: boolean
+  readonly sshKey?: string
   readonly takeAdmitted?: boolean
 }
 
@@ -92,6 +98,8 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   hint: ['create'],
   wifiSsid: ['create'],
   wifiPasswordFile: ['create'],
+  wifi: ['create'],
+  sshKey: ['create'],
   takeAdmitted: ['revoke'],
   force: ['create', 'revoke'],
 }
@@ -119,7 +127,7 @@ async function create(
   }
   const bounds = boundsOf(flags, cluster)
   const hints = hintsOf(flags)
-  const wifi = wifiOf(flags)
+  const forImage = { wifi: wifiOf(flags), sshKeys: sshKeysOf(flags) }
   refuseOverwrite([file], flags.force === true)
   const hand = await operatorHand(folder, cluster, flags, context)
   const admissionSecret = newSecret()
@@ -127,7 +135,8 @@ async function create(
   const delegation = makeDelegation(hand, cluster.operator, { ...bounds, name, admissionKey })
   // It is listed before it is anywhere: what was handed out can always be taken back.
   putPrivate(folder.seedFile(name), delegation.bytes)
-  putPrivate(file, Buffer.from(seedText({ ...cluster, admissionSecret, delegation, hints, wifi })))
+  const seed = { ...cluster, admissionSecret, delegation, hints, ...forImage }
+  putPrivate(file, Buffer.from(seedText(seed)))
   context.write(
     `seed ${name}: ${escapeLine(file)}, valid until ${utcText(delegation.body.notAfter)}\n` +
       'Any machine with this file can join: protect it like a password. Copy it to\n' +
@@ -209,8 +218,24 @@ function hintsOf({ hint = [] }: SeedFlags): Address[] {
   })
 }
 
-function wifiOf({ wifiSsid: ssid, wifiPasswordFile: file }: SeedFlags): Wifi | undefined {
-  if (ssid === undefined && file === undefined) return undefined
+function sshKeysOf({ sshKey: file }: SeedFlags): string[] {
+  if (file === undefined) return []
+  const keys = keysIn(file)
+  if (keys.length > 0 && keys.length <= SSH_KEYS_MOST && keys.every(isSshKey)) return keys
+  throw new ClusterError('USAGE', `${file} does not hold 1 to ${SSH_KEYS_MOST} public SSH keys`, {
+    hint: 'one key a line, as in id_ed25519.pub',
+  })
+}
+
+function wifiOf(flags: SeedFlags): Wifi | 'off' | undefined {
+  const { wifiSsid: ssid, wifiPasswordFile: file } = flags
+  const isOff = flags.wifi === false
+  if (ssid === undefined && file === undefined) return isOff ? 'off' : undefined
+  if (isOff) {
+    throw new ClusterError('USAGE', '--no-wifi and a wireless network exclude each other', {
+      hint: 'leave out one of them',
+    })
+  }
   if (ssid === undefined || file === undefined) {
     throw new ClusterError('USAGE', '--wifi-ssid and --wifi-password-file go together', {
       hint: 'give both, or none',

@@ -1,6 +1,8 @@
 // `users:` of the configuration: the accounts that every node has, with the same ids.
+
 import { createHash } from 'node:crypto'
 import type { MappingEntry } from '../../shared/yaml/node.ts'
+import { SSH_KEY } from '../identity/files/seed-file.ts'
 import { bad, between, entriesOf, listOf, matching, type Reader, readKeys } from './readers.ts'
 import { readSealed } from './sealed.ts'
 
@@ -42,8 +44,6 @@ const readName = matching(
   'a letter, then lowercase letters, digits, dashes and underscores, at most 32',
 )
 
-const KEY = /^(?:sk-)?(?:ssh|ecdsa)-[a-z0-9@.-]+ [A-Za-z0-9+/]+=*(?: \P{Cc}*)?$/u
-
 function readUser({ key, value }: MappingEntry): User {
   const name = readName(key, 'the name of a user')
   const said = readKeys(value, name, {
@@ -51,7 +51,7 @@ function readUser({ key, value }: MappingEntry): User {
     comment: matching(/^[^:\p{Cc}]{0,200}$/u, 'one line without a colon'),
     shell: matching(/^\/[\w./-]{1,100}$/, 'a path such as /bin/bash'),
     groups: listOf(readName),
-    keys: listOf(matching(KEY, 'one public SSH key, as in id_ed25519.pub')),
+    keys: listOf(matching(SSH_KEY, 'one public SSH key, as in id_ed25519.pub')),
     password: readSealed,
   })
   return { name, uid: uidFor(name), comment: '', shell: '/bin/bash', groups: [], keys: [], ...said }

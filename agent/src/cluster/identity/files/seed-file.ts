@@ -44,12 +44,16 @@ export interface Seed extends Papers {
   readonly hints: readonly Address[]
   /** The A of the overlay's 10.A.0.0/16. */
   readonly ipv4: number
-  readonly wifi: Wifi | undefined
+  /** For the node image: undefined keeps its default network. */
+  readonly wifi: Wifi | 'off' | undefined
+  /** For the node image: public keys that may log in as root. Left out where there are none. */
+  readonly sshKeys?: readonly string[]
   /** The built-in services that are on by default; left out where there are none. */
   readonly services?: readonly string[]
 }
 
 export const HINTS_MOST = 16
+export const SSH_KEYS_MOST = 16
 /** More members than any cluster of ours has. */
 export const EXPECT_MOST = 16_384
 
@@ -68,6 +72,7 @@ const KIND: FileKind = {
     'expect',
     'ipv4',
     'wifi',
+    'ssh_keys',
     'services',
   ],
 }
@@ -82,6 +87,7 @@ export function parseSeed(text: string, file: string): Seed {
 }
 
 function seedOf(fields: Fields): Seed {
+  const sshKeys = fields.maybe('ssh_keys', listOf(SSH_KEYS_MOST, sshKey)) ?? []
   const seed: Seed = {
     clusterId: fields.get('cluster', keyText),
     discoverySecret: fields.get('discovery', bytesOf(SEED_BYTES)),
@@ -92,6 +98,7 @@ function seedOf(fields: Fields): Seed {
     hints: fields.maybe('hints', listOf(HINTS_MOST, address)) ?? [],
     ipv4: fields.get('ipv4', prefix),
     wifi: fields.maybe('wifi', wifi),
+    ...(sshKeys.length > 0 && { sshKeys }),
     ...servicesIn(fields),
   }
   checkLeading(fields, seed, { delegation: seed.delegation })
@@ -110,7 +117,20 @@ const address: FieldReader<Address> = (node, fail) => {
   throw fail('contains an invalid address', 'write 10.0.0.1:4665 or "[fd00::1]:4665"')
 }
 
-const wifi: FieldReader<Wifi> = (node) => {
+const sshKey: FieldReader<string> = (node, fail) => {
+  const text = plainText(node, fail)
+  if (isSshKey(text)) return text
+  throw fail('contains an invalid key', 'write one public key a line, as in id_ed25519.pub')
+}
+
+const wifi: FieldReader<Wifi | 'off'> = (node, fail) => {
+  if (node.kind === 'scalar') {
+    if (/^(?:off|no|false)$/i.test(node.text)) return 'off'
+    throw fail(
+      'is off, or a mapping with ssid and password',
+      'write: wifi: {ssid: NAME, password: PASSWORD}',
+    )
+  }
   const fields = new Fields(node, { ...KIND, what: 'wifi', names: ['ssid', 'password'] })
   return { ssid: fields.get('ssid', ssid), password: fields.get('password', passphrase) }
 }
@@ -127,6 +147,11 @@ const passphrase: FieldReader<string> = (node, fail) => {
   throw fail('is 8 to 63 printable ASCII characters, or 64 hexadecimal digits')
 }
 
+/** A line of authorized_keys without options. */
+export const SSH_KEY = /^(?:sk-)?(?:ssh|ecdsa)-[a-z0-9@.-]+ [A-Za-z0-9+/]+=*(?: \P{Cc}*)?$/u
+
+export const isSshKey = (text: string): boolean => SSH_KEY.test(text)
+
 /** IEEE 802.11 allows any 32 bytes; what cannot be shown is left out. */
 export function isSsid(text: string): boolean {
   return text !== '' && Buffer.byteLength(text) <= 32 && isPrintable(text)
@@ -139,7 +164,7 @@ export function isPassphrase(text: string): boolean {
 
 /** The file of a seed, to be written for its owner alone. */
 export function seedText(seed: Seed): string {
-  const { delegation, wifi } = seed
+  const { delegation, wifi, sshKeys = [] } = seed
   const { name, expectedMembers } = delegation.body
   const entries: [string, Value][] = [
     ['version', 1],
@@ -154,7 +179,9 @@ export function seedText(seed: Seed): string {
     ['ipv4', prefixText(seed.ipv4)],
     ...servicesEntry(seed),
   ]
-  if (wifi !== undefined) entries.push(['wifi', new Map(Object.entries(wifi))])
+  if (wifi !== undefined)
+    entries.push(['wifi', wifi === 'off' ? wifi : new Map(Object.entries(wifi))])
+  if (sshKeys.length > 0) entries.push(['ssh_keys', [...sshKeys]])
   const yaml = dumpYaml(new Map(entries), { sortKeys: false, width: 2000 })
   return `# The seed ${name}: any machine with this file can join the cluster. Keep it secret.\n${yaml}`
 }

@@ -1,0 +1,67 @@
+// Writes an installer stick: the bootable installer, then a FAT partition with the node image, the
+// seed and the site's files. images/installer/install reads that partition.
+import { basename, join } from 'node:path'
+import { withPrivateFolder, writeAtomic } from '../../shared/sys/files.ts'
+import { fileBytes } from '../../shared/sys/large-files.ts'
+import { runTool } from './tools.ts'
+
+export interface Stick {
+  readonly installer: string
+  readonly image: string
+  readonly artifacts: readonly string[]
+  /** Small files by name, which people may edit on any system. */
+  readonly texts: Readonly<Record<string, string>>
+}
+
+const MIB = 2 ** 20
+/** For the FAT itself, and for files that are added later. */
+const SPARE_BYTES = 128 * MIB
+/** Microsoft basic data: Windows mounts no other type. */
+const DATA_PARTITION = 'EBD0A0A2-B9E5-4433-87C0-68B6B72699C7'
+
+const mebibytes = (bytes: number): number => Math.ceil(bytes / MIB)
+
+export function stickBytes({ installer, image, artifacts }: Stick): number {
+  const files = [installer, image, ...artifacts].reduce((sum, file) => sum + fileBytes(file), 0)
+  return mebibytes(files * 1.01 + SPARE_BYTES) * MIB
+}
+
+/** `target` is a file or a device of `bytes` bytes. */
+export async function writeStick(
+  stick: Stick,
+  target: string,
+  bytes: number,
+  progress: (line: string) => void,
+): Promise<void> {
+  const startMib = mebibytes(fileBytes(stick.installer))
+  const sizeMib = Math.floor(bytes / MIB) - startMib - 1
+  const start = String(startMib * 2048)
+  progress('writing the installer')
+  await runTool(['dd', `if=${stick.installer}`, `of=${target}`, 'bs=4M', 'conv=notrunc,fsync'])
+  const sfdisk = ['sfdisk', '--quiet', '--no-reread', '--no-tell-kernel'] as const
+  await runTool([...sfdisk, '--relocate', 'gpt-bak-std', target])
+  await runTool(
+    [...sfdisk, '--wipe-partitions=always', '-N', '1', target],
+    `start=${start}, size=${sizeMib * 2048}, type=${DATA_PARTITION}, name=CLUSTER-OS\n`,
+  )
+  const format = ['-I', '--mbr=n', '-F', '32', '-n', 'CLUSTER-OS', '-h', start, '--offset', start]
+  // Clusters of 1 KiB on a small file, because FAT32 needs 65,525 of them.
+  const cluster = sizeMib < 512 ? '2' : '8'
+  await runTool(['mkfs.vfat', ...format, '-s', cluster, target, String(sizeMib * 1024)])
+  const volume = ['-i', `${target}@@${startMib * MIB}`]
+  const copy = async (file: string, to: string): Promise<void> => {
+    progress(`writing ${to} (${mebibytes(fileBytes(file))} MiB)`)
+    await runTool(['mcopy', ...volume, file, `::${to}`])
+  }
+  await runTool(['mmd', ...volume, '::artifacts'])
+  await copy(stick.image, 'node.img.zst')
+  for (const file of stick.artifacts) await copy(file, `artifacts/${basename(file)}`)
+  await withPrivateFolder(async (folder) => {
+    for (const [name, text] of Object.entries(stick.texts)) {
+      writeAtomic(join(folder, name), Buffer.from(text), 0o600)
+      await runTool(['mcopy', ...volume, join(folder, name), `::${name}`])
+    }
+  })
+  progress('flushing')
+  await runTool(['sync', target])
+}

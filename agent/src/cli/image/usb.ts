@@ -1,0 +1,161 @@
+// cluster-os usb: checks a node image, a seed and a target, and makes the installer stick of them.
+import { basename, dirname, join, resolve } from 'node:path'
+import { utcText } from '../../cluster/identity/dates.ts'
+import { refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
+import { readSeed } from '../../cluster/identity/files/seed-file.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import {
+  fileKind,
+  readText,
+  readTextIfThere,
+  removeFile,
+  writeAtomic,
+} from '../../shared/sys/files.ts'
+import { fileBytes, LargeFile, renameFile } from '../../shared/sys/large-files.ts'
+import { nowS, placeOf } from '../common/operator-keys.ts'
+import { checkDevice, confirmErase, readDevice } from './device.ts'
+import { type Stick, stickBytes, writeStick } from './stick.ts'
+import { checkTools, runTool } from './tools.ts'
+
+export interface UsbFlags {
+  readonly seed?: string
+  readonly out?: string
+  readonly artifact?: readonly string[]
+  readonly eraseDisk?: readonly string[]
+  readonly userData?: string
+  readonly force?: boolean
+}
+
+const USAGE = 'cluster-os usb cluster-os-VERSION-BASE-amd64.img.zst --seed seed.yml -o /dev/sdX'
+const FAT_MOST_BYTES = 2 ** 32 - 1
+const ERASE_HEAD = `# The installer uses a machine's only blank disk, and asks in every other case.
+# A disk whose serial number is listed below is ERASED without a question. One number a line.
+`
+
+export async function usbCommand(
+  image: string | undefined,
+  flags: UsbFlags,
+  context: CommandContext,
+): Promise<number> {
+  const { seed, out } = flags
+  if (image === undefined || seed === undefined || out === undefined) {
+    throw new ClusterError('USAGE', 'usb needs an image, --seed and -o', { hint: USAGE })
+  }
+  const progress = (line: string): void => context.write(`${escapeLine(line)}\n`)
+  const target = placeOf(out)
+  const stick = stickOf(resolve(image), seed, flags)
+  const validUntil = checkSeed(seed)
+  checkTools()
+  const bytes = stickBytes(stick)
+  const device = fileKind(target) === 'other' ? await readDevice(target) : undefined
+  if (device === undefined) checkFile(target, flags)
+  else checkDevice(device, bytes)
+  progress('verifying the image')
+  for (const file of [stick.installer, stick.image]) verify(file)
+  if (device === undefined) await writeFile(stick, target, bytes, progress)
+  else {
+    if (flags.force !== true) await confirmErase(device, context)
+    await writeStick(stick, device.path, device.size, progress)
+  }
+  progress(`${target} is ready. It admits machines until ${validUntil}: keep it like a password.`)
+  return 0
+}
+
+const forWindows = (text: string): string => text.replaceAll(/\r?\n/g, '\r\n')
+
+function stickOf(image: string, seed: string, flags: UsbFlags): Stick {
+  if (!image.endsWith('.img.zst')) {
+    throw new ClusterError('USAGE', `${image} is not a node image`, { hint: USAGE })
+  }
+  const installer = image.replace(/\.img\.zst$/, '-installer.img')
+  const artifacts = (flags.artifact ?? []).map((file) => resolve(file))
+  for (const file of [image, installer, ...artifacts]) checkSource(file)
+  checkNames(artifacts.map((file) => basename(file)))
+  const serials = flags.eraseDisk ?? []
+  const bad = serials.find((serial) => !/^[!-"$-~][ -~]*$/.test(serial))
+  if (bad !== undefined) {
+    throw new ClusterError('USAGE', `--erase-disk ${bad} is not a serial number`, {
+      hint: 'the installer lists them, and so does: lsblk -d -o PATH,SERIAL',
+    })
+  }
+  const texts = {
+    'seed.yml': forWindows(readText(seed)),
+    'erase-disks.txt': forWindows(ERASE_HEAD + serials.map((serial) => `${serial}\n`).join('')),
+    ...(flags.userData !== undefined && { 'user-data': readText(flags.userData) }),
+  }
+  return { installer, image, artifacts, texts }
+}
+
+function checkSource(file: string): void {
+  if (fileKind(file) !== 'file') {
+    throw new ClusterError('FILE_UNREADABLE', `there is no file ${file}`, {
+      hint: 'check the name; an image needs its installer and SHA256SUMS beside it',
+    })
+  }
+  if (fileBytes(file) <= FAT_MOST_BYTES) return
+  throw new ClusterError('USAGE', `${file} has 4 GiB or more, which FAT cannot hold`, {
+    hint: 'copy it to one node later; the others fetch it from there',
+  })
+}
+
+/** FAT ignores case, and mtools reads brackets and asterisks as patterns. */
+function checkNames(names: readonly string[]): void {
+  const lower = names.map((name) => name.toLowerCase())
+  const bad = lower.findIndex((name, at) => !/^\w[\w.+-]*$/.test(name) || lower.indexOf(name) < at)
+  if (bad < 0) return
+  throw new ClusterError('USAGE', `an artifact on the stick cannot be named ${names[bad]}`, {
+    hint: 'give each a name of its own, of letters, digits and . _ + -',
+  })
+}
+
+/** Returns the end of its validity. */
+function checkSeed(file: string): string {
+  const { notAfter } = readSeed(file).delegation.body
+  if (notAfter > nowS()) return utcText(notAfter)
+  throw new ClusterError('SEED', `the seed ${file} expired on ${utcText(notAfter)}`, {
+    hint: 'make a new one with: cluster-os seed create -o FILE',
+  })
+}
+
+function checkFile(target: string, { force }: UsbFlags): void {
+  // A mistyped device would otherwise become a file in memory.
+  if (dirname(target) === '/dev' || fileKind(target) === 'folder') {
+    throw new ClusterError('USAGE', `${target} is neither a device nor a place for a file`, {
+      hint: 'list the devices: lsblk -d -o PATH,SIZE,TRAN,MODEL',
+    })
+  }
+  refuseOverwrite([target], force === true)
+}
+
+function verify(file: string): void {
+  const sums = join(dirname(file), 'SHA256SUMS')
+  const listed = (readTextIfThere(sums) ?? '')
+    .split(/\r?\n/)
+    .find((line) => line.slice(66) === basename(file))
+  if (listed?.slice(0, 64) === new LargeFile(file).digest('sha256')) return
+  const what = listed === undefined ? 'is not listed in' : 'is damaged: it does not match'
+  throw new ClusterError('FILE_UNREADABLE', `${file} ${what} ${sums}`, {
+    hint: 'copy the image, its installer and SHA256SUMS again, or build them with make image',
+  })
+}
+
+/** The file gets its name only when it is complete. */
+async function writeFile(
+  stick: Stick,
+  target: string,
+  bytes: number,
+  progress: (line: string) => void,
+): Promise<void> {
+  const part = `${target}.part`
+  writeAtomic(part, Buffer.alloc(0), 0o600)
+  try {
+    await runTool(['truncate', `--size=${bytes}`, part])
+    await writeStick(stick, part, bytes, progress)
+    renameFile(part, target)
+  } catch (error) {
+    removeFile(part)
+    throw error
+  }
+}

@@ -1,0 +1,12 @@
+// make image: node images/build.ts BASE [MANIFEST]
+import { relative } from 'node:path'
+import { ROOT } from '../lab/site.ts'
+import { baseNamed, ensureNodeImage } from './image.ts'
+import { main, say } from './step.ts'
+
+await main(async () => {
+  const [base = '', pinFile] = process.argv.slice(2)
+  const files = await ensureNodeImage(baseNamed(base), pinFile)
+  say(`the image and its installer are in ${relative(ROOT, files.folder)}. To make a stick:`)
+  console.log(`    cluster-os usb ${relative(ROOT, files.image)} --seed seed.yml -o /dev/sdX`)
+})

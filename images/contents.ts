@@ -1,0 +1,63 @@
+// Reads a finished image without mounting it: its files, its packages, and whether it holds
+// anything that two machines must not share.
+import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { $ } from '../lab/command.ts'
+import { run } from './step.ts'
+
+export interface InstalledPackage {
+  readonly name: string
+  readonly version: string
+  readonly architecture: string
+}
+
+/** Ubuntu has /boot on a partition of its own. */
+const PARTITIONS = { '1': '.', '16': 'boot' }
+
+const PRIVATE = [
+  'etc/cluster-os/*',
+  'var/lib/cluster-os/*',
+  'etc/ssh/ssh_host_*',
+  'etc/munge/munge.key',
+  'etc/sudoers.d/90-cloud-init-users',
+  'home/*',
+  'root/.ssh',
+  'var/lib/cloud/instance*',
+  'var/lib/dbus/machine-id',
+  'var/lib/glusterd/glusterd.info',
+  'var/lib/systemd/random-seed',
+  'var/log/journal/*',
+]
+
+export async function extractFiles(disk: string, root: string): Promise<void> {
+  const table = (await $`partx --noheadings --raw --output NR,START ${disk}`).stdout
+  for (const [number, folder] of Object.entries(PARTITIONS)) {
+    const start = new RegExp(`^${number} (\\d+)$`, 'm').exec(table)?.[1]
+    if (start === undefined) continue
+    mkdirSync(join(root, folder), { recursive: true })
+    const volume = `${disk}?offset=${Number(start) * 512}`
+    await run(['debugfs', '-R', `rdump / "${join(root, folder)}"`, volume])
+  }
+}
+
+/** Paths below `root` that belong to the build or to one machine. */
+export function privateFiles(root: string): string[] {
+  const has = (path: string, pattern: RegExp): string[] =>
+    existsSync(join(root, path)) && pattern.test(readFileSync(join(root, path), 'utf8'))
+      ? [path]
+      : []
+  return [
+    ...globSync(PRIVATE, { cwd: root }),
+    ...has('etc/machine-id', /./),
+    ...has('etc/passwd', /^packer:/m),
+  ].toSorted()
+}
+
+export async function installedPackages(root: string): Promise<InstalledPackage[]> {
+  const format = '${db:Status-Status} ${Package} ${Version} ${Architecture}\\n'
+  const listed = await $`dpkg-query --admindir ${join(root, 'var/lib/dpkg')} -W -f ${format}`
+  return listed.stdout.split('\n').flatMap((line) => {
+    const [status, name = '', version = '', architecture = ''] = line.split(' ')
+    return status === 'installed' ? [{ name, version, architecture }] : []
+  })
+}

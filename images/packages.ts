@@ -1,0 +1,36 @@
+// The packages of the node image. Those of the services are the lab's own list.
+import { SERVICE_PACKAGES } from '../lab/image.ts'
+
+export const BASES = ['ubuntu2404', 'debian13'] as const
+export type Base = (typeof BASES)[number]
+
+/** Roles start these after configuring them. By default chrony would query a public pool. */
+export const SERVICE_UNITS = ['chrony', 'munge', 'slurmctld', 'slurmd', 'glusterd']
+
+const NETWORK = ['nftables', 'wireguard-tools', 'wpasupplicant', 'wireless-regdb', 'iw', 'iproute2']
+const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus', 'less', 'nano']
+const MICROCODE = ['intel-microcode', 'amd64-microcode']
+/** The installer is assembled from the image's own kernel, loaders and programs. */
+const INSTALLER = [
+  'initramfs-tools',
+  'zstd',
+  'fdisk',
+  'grub-pc-bin',
+  'grub-efi-amd64-signed',
+  'shim-signed',
+]
+
+/** The kernel, and firmware for common wired and wireless adapters. */
+const HARDWARE: Readonly<Record<Base, readonly string[]>> = {
+  ubuntu2404: ['linux-image-generic', 'linux-firmware'],
+  debian13: [
+    'linux-image-amd64',
+    ...['iwlwifi', 'realtek', 'atheros', 'mediatek', 'brcm80211', 'bnx2', 'bnx2x'].map(
+      (vendor) => `firmware-${vendor}`,
+    ),
+  ],
+}
+
+export function packagesOf(base: Base): string[] {
+  return [...HARDWARE[base], ...MICROCODE, ...INSTALLER, ...NETWORK, ...SYSTEM, ...SERVICE_PACKAGES]
+}

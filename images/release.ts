@@ -1,0 +1,48 @@
+// make release: node images/release.ts BASE [MANIFEST] [GNUPG_KEY]
+import { copyFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, join, relative } from 'node:path'
+import { readComponents } from '../agent/licences.ts'
+import { $ } from '../lab/command.ts'
+import { ensurePrograms } from '../lab/programs.ts'
+import { ROOT } from '../lab/site.ts'
+import { baseNamed, ensureNodeImage } from './image.ts'
+import { readManifest } from './manifest.ts'
+import { billOfMaterials } from './sbom.ts'
+import { DIST, filesIn, main, run, say, VERSION, writeSums } from './step.ts'
+
+const LICENCES = './usr/share/doc/cluster-os/third-party-licences.txt'
+
+await main(async () => {
+  const [baseName = '', pinFile = '', key = ''] = process.argv.slice(2)
+  const base = baseNamed(baseName)
+  if (key !== '') {
+    await ensurePrograms({ gpg: 'gpg' })
+    await run(['gpg', '--list-secret-keys', '--', key], { hint: `GnuPG has no secret key ${key}` })
+  }
+  const files = await ensureNodeImage(base, pinFile)
+  const [folder, part] = [join(DIST, 'release'), join(DIST, 'release.part')]
+  rmSync(part, { recursive: true, force: true })
+  mkdirSync(part)
+  say('building the package for arm64')
+  await run([process.execPath, 'agent/package.ts', 'arm64'])
+  say('packing the command line for npm')
+  await run(['npm', 'pack', '--pack-destination', part])
+  const { image, installer, manifest, licences, deb } = files
+  const arm = join(DIST, `cluster-os_${VERSION}_arm64.deb`)
+  for (const file of [image, installer, manifest, licences, deb, arm, join(ROOT, 'LICENSE')]) {
+    copyFileSync(file, join(part, basename(file)))
+  }
+  const texts = await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ${LICENCES}`
+  writeFileSync(join(part, basename(LICENCES)), texts.stdout)
+  const bill = billOfMaterials(readManifest(manifest), readComponents(DIST), process.versions.node)
+  writeFileSync(join(part, `${files.name}.cdx.json`), `${JSON.stringify(bill, null, 2)}\n`)
+  await writeSums(part)
+  if (key !== '') {
+    const signing = ['--armor', '--detach-sign', '--local-user', key, join(part, 'SHA256SUMS')]
+    await run(['gpg', ...signing])
+  }
+  rmSync(folder, { recursive: true, force: true })
+  renameSync(part, folder)
+  say(`${relative(ROOT, folder)} is ready, ${key === '' ? 'unsigned (KEY= signs it)' : 'signed'}:`)
+  for (const name of filesIn(folder)) console.log(`    ${name}`)
+})

@@ -1,0 +1,50 @@
+// The software bill of materials of a release, in CycloneDX 1.5: the packages of the image, with
+// Node and the bundled npm packages as parts of the package cluster-os.
+import type { Component } from '../agent/licences.ts'
+import type { Manifest } from './manifest.ts'
+import { VERSION } from './step.ts'
+
+export function billOfMaterials(
+  manifest: Manifest,
+  bundled: readonly Component[],
+  nodeVersion: string,
+): object {
+  const vendor = manifest.base.name.replace(/\d+$/, '')
+  const encode = encodeURIComponent
+  const parts = [
+    {
+      type: 'platform',
+      name: 'node',
+      version: nodeVersion,
+      purl: `pkg:generic/node@${nodeVersion}`,
+    },
+    ...bundled.map(({ name, version, licence }) => ({
+      type: 'library',
+      name,
+      version,
+      purl: `pkg:npm/${name.replace('@', '%40')}@${encode(version)}`,
+      ...(licence !== undefined && { licenses: [{ expression: licence }] }),
+    })),
+  ]
+  const own = {
+    licenses: [{ expression: 'Apache-2.0' }],
+    hashes: [{ alg: 'SHA-256', content: manifest.agent.sha256 }],
+    components: parts,
+  }
+  return {
+    bomFormat: 'CycloneDX',
+    specVersion: '1.5',
+    version: 1,
+    metadata: { component: { type: 'operating-system', name: manifest.name, version: VERSION } },
+    components: manifest.packages.map(({ name, version, architecture }) =>
+      name === 'cluster-os'
+        ? { type: 'application', name, version, ...own }
+        : {
+            type: 'library',
+            name,
+            version,
+            purl: `pkg:deb/${vendor}/${encode(name)}@${encode(version)}?arch=${architecture}`,
+          },
+    ),
+  }
+}

@@ -1,0 +1,112 @@
+// Goal: `usb` makes a stick that other systems can read, and refuses bad input with nothing changed.
+// Method: a small stand-in for a release, and mtools. test/lab/vm boots a real stick.
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { checkDevice, confirmErase, type Device } from '../../../agent/src/cli/image/device.ts'
+import { parseSeed, readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
+import { ensurePrograms } from '../../../lab/programs.ts'
+import { suite } from '../../harness.ts'
+import { surround } from '../call.ts'
+import { at, done, failed, withHome } from '../operator.ts'
+
+const test = suite('cli/image/usb')
+withHome(test)
+
+const USB = 'usb HOME/release/n.img.zst --seed HOME/first.yml -o HOME/stick'
+const sh = (script: string): string =>
+  execFileSync('sh', ['-c', script], { cwd: at(), encoding: 'utf8' })
+
+test.before(() => ensurePrograms({ sfdisk: 'fdisk', 'mkfs.vfat': 'dosfstools', mcopy: 'mtools' }))
+test.before.each(() => {
+  mkdirSync(at('release'))
+  sh(`cd release; echo image > n.img.zst; truncate -s 3M n-installer.img
+    printf 'label: gpt\\nn-installer.img15: start=1MiB, size=1MiB, type=uefi\\n' | sfdisk -q n-installer.img
+    sha256sum n* > SHA256SUMS`)
+})
+
+test('the stick has the image, the seed and the other files on a FAT partition', async () => {
+  writeFileSync(at('env.squashfs'), 'large')
+  writeFileSync(at('cloud'), '#cloud-config\n')
+  await done(
+    `${USB} --artifact HOME/env.squashfs --erase-disk 007 --erase-disk B --user-data HOME/cloud`,
+  )
+  assert.equal(statSync(at('stick')).mode & 0o777, 0o600)
+  assert.match(sh('sfdisk --verify stick'), /No errors detected/)
+  assert.match(sh('sfdisk --dump stick'), /stick1 : start= +6144, .*type=EBD0A0A2-.*\n.*stick15 /)
+  const read = (name: string): string => sh(`mtype -i stick@@3M ::${name}`)
+  assert.equal(read('node.img.zst'), 'image\n')
+  assert.equal(read('artifacts/env.squashfs'), 'large')
+  assert.equal(read('user-data'), '#cloud-config\n')
+  assert.match(read('erase-disks.txt'), /\r\n007\r\nB\r\n$/)
+  assert.deepEqual(parseSeed(read('seed.yml'), 'seed.yml'), readSeed(at('first.yml')))
+  assert.match(sh('dd if=stick of=fat bs=1M skip=3 conv=sparse 2>&-; fsck.vfat -n fat'), /files/)
+})
+
+test('a damaged or incomplete release is refused', async () => {
+  writeFileSync(at('release/n.img.zst'), 'imago\n')
+  assert.match((await failed(USB)).message, /n\.img\.zst is damaged/)
+  rmSync(at('release/SHA256SUMS'))
+  assert.match((await failed(USB)).message, /is not listed in .*SHA256SUMS/)
+  rmSync(at('release/n-installer.img'))
+  assert.match((await failed(USB)).message, /there is no file .*n-installer\.img/)
+})
+
+test('bad arguments are refused, and an existing file is kept', async () => {
+  writeFileSync(at('stick'), 'mine')
+  const refusals: [string, RegExp][] = [
+    [USB, /already exists/],
+    ['usb', /needs an image, --seed and -o/],
+    [USB.replace('n.img.zst', 'SHA256SUMS'), /is not a node image/],
+    [USB.replace('first.yml', 'pw'), /a seed must be a mapping/],
+    [USB.replace('HOME/stick', 'HOME/release'), /neither a device nor/],
+    [`${USB} --artifact HOME/pw --artifact HOME/pw`, /cannot be named pw/],
+    [`${USB} --erase-disk a\nb`, /is not a serial number/],
+  ]
+  for (const [words, message] of refusals) assert.match((await failed(words)).message, message)
+  assert.equal(readFileSync(at('stick'), 'utf8'), 'mine')
+})
+
+test('an artifact that FAT cannot hold is refused', async () => {
+  writeFileSync(at('huge'), '')
+  truncateSync(at('huge'), 2 ** 32)
+  await assert.rejects(done(`${USB} --artifact HOME/huge`), /FAT cannot hold/)
+  rmSync(at('huge'))
+})
+
+const STICK: Device = {
+  path: '/dev/sdb',
+  type: 'disk',
+  size: 2 ** 33,
+  rm: true,
+  ro: false,
+  tran: 'usb',
+  model: 'Flash',
+  mountpoint: null,
+  'log-sec': 512,
+}
+
+test('a device must be a whole, removable, unmounted disk with room', () => {
+  checkDevice(STICK, 2 ** 30)
+  const refusals: [Partial<Device>, RegExp][] = [
+    [{ rm: false, tran: 'nvme' }, /not a removable device/],
+    [{ type: 'part' }, /is a partition/],
+    [{ children: [{ ...STICK, mountpoint: '/media/photos' }] }, /mounted at \/media\/photos/],
+    [{ ro: true }, /read-only/],
+    [{ size: 2 ** 29 }, /has only 0\.5 GiB/],
+  ]
+  for (const [other, message] of refusals) {
+    assert.throws(() => checkDevice({ ...STICK, ...other }, 2 ** 30), message)
+  }
+})
+
+const typing = (answer: string) => surround({ ask: () => Promise.resolve(answer) }).context
+
+test("erasing is confirmed by the device's path and by nothing else", async () => {
+  await confirmErase(STICK, typing('/dev/sdb'))
+  for (const context of [typing('y'), typing(''), surround().context]) {
+    await assert.rejects(confirmErase(STICK, context), /\(Flash, 8\.0 GiB\) was not confirmed/)
+  }
+})
+
+test.run()

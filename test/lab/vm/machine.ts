@@ -1,0 +1,166 @@
+// A QEMU guest with its serial console. It has no network unless the test gives it a tap.
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { appendFileSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
+import { join } from 'node:path'
+import { accelerator, processor } from '../../../images/packer.ts'
+import { CACHE } from '../../../images/step.ts'
+import { until } from '../agents.ts'
+
+/** Only ends a test that hangs: without KVM on a busy machine, a boot takes many minutes. */
+export const VM_LIMIT_MS = 2_400_000
+/** The consoles stay there after a test. */
+const LOGS = join(CACHE, 'consoles')
+const OVMF = '/usr/share/OVMF'
+
+export const VM_TOOLS = {
+  'qemu-system-x86_64': 'qemu-system-x86',
+  'qemu-img': 'qemu-utils',
+  'qemu-io': 'qemu-utils',
+  [`${OVMF}/OVMF_CODE_4M.secboot.fd`]: 'ovmf',
+  xorriso: 'xorriso',
+  dnsmasq: 'dnsmasq-base',
+}
+
+export type Firmware = 'bios' | 'uefi' | 'secure'
+
+const drive = (id: string, file: string, more = ''): string[] => {
+  const format = file.endsWith('.qcow2') ? 'qcow2' : 'raw'
+  return ['-drive', `if=none,id=${id},format=${format},cache=unsafe,file=${file}${more}`]
+}
+
+/** The options of devices. A stick boots first. */
+export const device = {
+  stick: (file: string): string[] => [
+    ...drive('stick', file, ',snapshot=on'),
+    '-device',
+    'qemu-xhci',
+    '-device',
+    'usb-storage,id=usb-stick,drive=stick,removable=on,bootindex=0',
+  ],
+  nvme: (file: string): string[] => [
+    ...drive('nvme', file),
+    '-device',
+    'nvme,drive=nvme,serial=NVME-1,bootindex=1',
+  ],
+  sata: (file: string, serial: string): string[] => [
+    ...drive('sata', file),
+    '-device',
+    `ide-hd,drive=sata,bus=ide.0,serial=${serial},bootindex=2`,
+  ],
+  volume: (id: string, file: string): string[] => [
+    ...drive(id, file, ',readonly=on'),
+    '-device',
+    `virtio-blk-pci,drive=${id}`,
+  ],
+  cable: (tap: string, mac: string): string[] => [
+    '-netdev',
+    `tap,id=cable,ifname=${tap},script=no,downscript=no`,
+    '-device',
+    `virtio-net-pci,netdev=cable,mac=${mac},romfile=`,
+  ],
+  /** A port whose hub leads nowhere. */
+  deadPort: (): string[] => [
+    '-netdev',
+    'hubport,id=dead,hubid=0',
+    '-device',
+    'e1000,netdev=dead,romfile=',
+  ],
+}
+
+function firmwareOptions(firmware: Firmware, vars: string): string[] {
+  if (firmware === 'bios') return ['-machine', 'q35']
+  const isSecure = firmware === 'secure'
+  copyFileSync(`${OVMF}/OVMF_VARS_4M${isSecure ? '.ms' : ''}.fd`, vars)
+  const code = `${OVMF}/OVMF_CODE_4M${isSecure ? '.secboot' : ''}.fd`
+  return [
+    '-machine',
+    `q35${isSecure ? ',smm=on' : ''}`,
+    ...(isSecure ? ['-global', 'driver=cfi.pflash01,property=secure,value=on'] : []),
+    '-drive',
+    `if=pflash,format=raw,readonly=on,file=${code}`,
+    '-drive',
+    `if=pflash,format=raw,file=${vars}`,
+  ]
+}
+
+const running = new Set<Machine>()
+
+export async function stopMachines(): Promise<void> {
+  for (const machine of running) await machine.stop()
+}
+
+export class Machine {
+  readonly #child: ChildProcessWithoutNullStreams
+  readonly #monitor: string
+  readonly #ended: Promise<unknown>
+  #console = ''
+  /** How far `expect` has read. */
+  #read = 0
+
+  constructor(name: string, folder: string, firmware: Firmware, devices: readonly string[][]) {
+    const log = join(LOGS, `${name}.log`)
+    mkdirSync(LOGS, { recursive: true })
+    writeFileSync(log, '')
+    this.#monitor = join(folder, `${name}.monitor`)
+    this.#child = spawn('qemu-system-x86_64', [
+      '-nodefaults',
+      '-no-reboot',
+      '-display',
+      'none',
+      '-m',
+      '2048',
+      '-accel',
+      accelerator(),
+      '-cpu',
+      processor(),
+      '-device',
+      'virtio-rng-pci',
+      '-serial',
+      'stdio',
+      '-monitor',
+      `unix:${this.#monitor},server=on,wait=off`,
+      ...firmwareOptions(firmware, join(folder, `${name}.vars`)),
+      ...devices.flat(),
+    ])
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream.on('data', (chunk: Buffer) => {
+        this.#console += chunk.toString('latin1')
+        appendFileSync(log, chunk)
+      })
+    }
+    running.add(this)
+    this.#ended = once(this.#child, 'close').then(() => running.delete(this))
+  }
+
+  /** Waits for a match in the output that follows the last one. Returns the text up to its end. */
+  async expect(pattern: RegExp): Promise<string> {
+    const find = (): RegExpExecArray | null => pattern.exec(this.#console.slice(this.#read))
+    const end = async (): Promise<string> => this.#console.slice(-2000)
+    const isOver = async (): Promise<boolean> => find() !== null || !running.has(this)
+    await until(`the console shows ${pattern}`, VM_LIMIT_MS, isOver, end)
+    const found = find()
+    if (found === null) throw new Error(`QEMU has ended before ${pattern}: ${await end()}`)
+    const from = this.#read
+    this.#read += found.index + found[0].length
+    return this.#console.slice(from, this.#read)
+  }
+
+  type(line: string): void {
+    this.#child.stdin.write(`${line}\n`)
+  }
+
+  /** Returns when the guest has restarted, which ends QEMU. */
+  async pullStick(): Promise<void> {
+    const monitor = connect(this.#monitor).on('error', () => undefined)
+    monitor.resume().write('device_del usb-stick\n')
+    await this.#ended
+    monitor.destroy()
+  }
+
+  async stop(): Promise<void> {
+    this.#child.kill()
+    await this.#ended
+  }
+}

@@ -1,0 +1,83 @@
+// The network of the guests: taps on the bridge of a lab with one member, and a DHCP server that
+// names no router and no name server, so that guests reach only each other and the lab.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { installAgent } from '../../../lab/agents.ts'
+import { $ } from '../../../lab/command.ts'
+import { SERVICES_BASE } from '../../../lab/image.ts'
+import { type Started, startNodes, type TestNode } from '../nodes.ts'
+import { device } from './machine.ts'
+import { IMAGE, type Workshop } from './workshop.ts'
+
+const NAME = `vm${process.pid}`
+
+export class Room {
+  readonly member: TestNode
+  readonly #lab: Started
+  readonly #links: string[] = []
+  #bridge = ''
+  #dhcp: ChildProcess | undefined
+
+  private constructor(lab: Started) {
+    this.#lab = lab
+    this.member = lab.nodes[0] as TestNode
+  }
+
+  static async open(shop: Workshop): Promise<Room> {
+    const room = new Room(await startNodes(1, { base: SERVICES_BASE }))
+    try {
+      await installAgent(room.member.container, IMAGE.deb, shop.operator.seed('lab'), true)
+      await room.#serveDhcp(shop.at('leases'))
+    } catch (error) {
+      await room.close()
+      throw error
+    }
+    return room
+  }
+
+  /** In a namespace of its own, where it can answer nobody else. */
+  async #serveDhcp(leases: string): Promise<void> {
+    const { stdout } = await $`docker network inspect --format ${'{{.Id}}'} ${this.#lab.lab.name}`
+    this.#bridge = `br-${stdout.slice(0, 12)}`
+    const prefix = this.member.ipv4.replace(/\.\d+$/, '')
+    await $`ip netns add ${NAME}`
+    await $`ip link add ${NAME} type veth peer name eth0 netns ${NAME}`
+    await this.#plug(NAME)
+    await $`ip -n ${NAME} address add ${prefix}.199/24 dev eth0 && ip -n ${NAME} link set eth0 up`
+    const options = [
+      '--keep-in-foreground',
+      '--conf-file=/dev/null',
+      '--pid-file=',
+      '--user=root',
+      '--port=0',
+      '--no-resolv',
+      '--no-ping',
+      '--dhcp-option=3',
+      '--dhcp-option=6',
+      `--dhcp-range=${prefix}.200,${prefix}.250`,
+      `--dhcp-leasefile=${leases}`,
+    ]
+    this.#dhcp = spawn('ip', ['netns', 'exec', NAME, 'dnsmasq', ...options], { stdio: 'inherit' })
+  }
+
+  async #plug(link: string): Promise<void> {
+    this.#links.push(link)
+    await $`ip link set ${link} master ${this.#bridge} up`
+  }
+
+  /** The QEMU options of a NIC in this room. */
+  async cable(): Promise<string[]> {
+    const number = this.#links.length
+    const tap = `${NAME}t${number}`
+    await $`ip tuntap add ${tap} mode tap`
+    await this.#plug(tap)
+    return device.cable(tap, `52:54:00:00:00:${String(number).padStart(2, '0')}`)
+  }
+
+  async close(): Promise<void> {
+    if (this.#dhcp?.kill() === true) await once(this.#dhcp, 'close')
+    for (const link of this.#links) await $({ nothrow: true })`ip link del ${link}`
+    await $({ nothrow: true })`ip netns del ${NAME}`
+    await this.#lab.remove()
+  }
+}

@@ -1,0 +1,75 @@
+// A folder with a cluster's keys, in which the VM tests make sticks, disks and volumes.
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { imageFiles } from '../../../images/image.ts'
+import { Operator } from '../../../lab/agents.ts'
+import { $ } from '../../../lab/command.ts'
+import { ensurePrograms } from '../../../lab/programs.ts'
+import { currentRun, makeLab, ROOT } from '../../../lab/site.ts'
+import { stopMachines, VM_TOOLS } from './machine.ts'
+
+export const IMAGE = imageFiles('debian13')
+export const DISK_BYTES = 6 * 2 ** 30
+
+export class Workshop {
+  readonly folder = mkdtempSync(join(tmpdir(), 'cluster-os-vm-'))
+  readonly operator: Operator
+
+  private constructor(services: string) {
+    const lab = { ...makeLab(currentRun()), folder: this.folder }
+    this.operator = new Operator(lab, 'operator', services)
+  }
+
+  static async open(services: string): Promise<Workshop> {
+    await ensurePrograms(VM_TOOLS)
+    return new Workshop(services)
+  }
+
+  at(name: string): string {
+    return join(this.folder, name)
+  }
+
+  put(name: string, content: string | Buffer): string {
+    writeFileSync(this.at(name), content, { mode: 0o600 })
+    return this.at(name)
+  }
+
+  async stick(seed: string, options: readonly string[] = []): Promise<string> {
+    const words = [IMAGE.image, '--seed', this.put('seed.yml', seed), '-o', this.at('stick.img')]
+    await $`${process.execPath} ${join(ROOT, 'agent/src/bin/cli.ts')} usb ${words} ${options}`
+    return this.at('stick.img')
+  }
+
+  async blankDisk(name: string): Promise<string> {
+    await $`truncate --size ${DISK_BYTES} ${this.at(name)}`
+    return this.at(name)
+  }
+
+  /** With a file system that holds one file. */
+  async dataDisk(name: string): Promise<string> {
+    mkdirSync(this.at(`${name}.files`))
+    this.put(`${name}.files/thesis`, randomBytes(2 ** 20))
+    await $`mke2fs -q -t ext4 -d ${this.at(`${name}.files`)} ${await this.blankDisk(name)}`
+    return this.at(name)
+  }
+
+  async volume(
+    name: string,
+    label: string,
+    files: Record<string, string | Buffer>,
+  ): Promise<string> {
+    mkdirSync(this.at(name))
+    for (const [file, content] of Object.entries(files)) {
+      writeFileSync(join(this.at(name), file), content, { mode: 0o755 })
+    }
+    await $`xorriso -as mkisofs -quiet -J -r -V ${label} -o ${this.at(`${name}.iso`)} ${this.at(name)}`
+    return this.at(`${name}.iso`)
+  }
+
+  async close(): Promise<void> {
+    await stopMachines()
+    rmSync(this.folder, { recursive: true, force: true })
+  }
+}
