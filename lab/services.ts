@@ -7,6 +7,7 @@ import { withValue } from '../agent/src/cluster/config/edit.ts'
 import { SERVICES } from '../agent/src/cluster/services/builtin-roles.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from './command.ts'
+import { LAB_ENVIRONMENT } from './environment.ts'
 import type { NodeDescription } from './node.ts'
 import { say } from './say.ts'
 
@@ -64,7 +65,8 @@ export function runSelftest(
   if (status !== 0) return status ?? 1
   const user = services.includes('users') ? [`su - ${LAB_USER}`] : []
   const jobs = services.includes('slurm') ? ['sinfo', `srun -N${count} hostname`] : []
-  const next = ['make shell', 'cluster-os status', ...user, ...jobs]
+  const modules = services.includes('environments') ? [`module load ${LAB_ENVIRONMENT}`] : []
+  const next = ['make shell', 'cluster-os status', ...user, ...jobs, ...modules]
   console.log(`\nTry next:\n${next.map((line) => `    ${line}`).join('\n')}`)
   return 0
 }

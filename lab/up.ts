@@ -24,6 +24,7 @@ import {
   startNew,
 } from './containers.ts'
 import { ensureDaemon } from './daemon.ts'
+import { addLabEnvironment } from './environment.ts'
 import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from './image.ts'
 import { writeInventory } from './inventory.ts'
 import { ensureClientKey, hasIdentity, removeIdentity, writeKnownHosts } from './keys.ts'
@@ -145,6 +146,7 @@ async function runByAgent(
   if (first === undefined) return 0
   const password = await operator.moveTo(first.container)
   await configureServices(first, services, password)
+  if (services.includes('environments')) await addLabEnvironment(nodes, password)
   if (services.length > 0) return runSelftest(first, services, nodes.length)
   const playbook = '/usr/share/cluster-os/playbooks/site.yml'
   const command = ['cluster-os', 'run', '-i', 'cluster', '--operator', ...password, playbook]

@@ -65,6 +65,13 @@ const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
     'cli/node/services',
     'cluster/client/control-client',
   ],
+  env: [
+    'cli/environments/env',
+    'cli/environments/show',
+    'cli/node/services',
+    'cli/common/operator-keys',
+    'cluster/client/control-client',
+  ],
   artifact: ['cli/config/artifact', 'cluster/client/control-client'],
   user: [
     'cli/config/user',

@@ -11,6 +11,7 @@ import type { BundleFlags } from './config/bundle.ts'
 import type { ConfigFlags } from './config/config-apply.ts'
 import type { PauseFlags } from './config/pause.ts'
 import type { UserFlags } from './config/user.ts'
+import type { EnvFlags } from './environments/env.ts'
 import type { RunsFlags } from './history/runs.ts'
 import type { FirstBootFlags } from './image/first-boot.ts'
 import type { UsbFlags } from './image/usb.ts'
@@ -46,6 +47,7 @@ const load = {
   pause: () => import('./config/pause.ts'),
   user: () => import('./config/user.ts'),
   artifact: () => import('./config/artifact.ts'),
+  env: () => import('./environments/env.ts'),
   selftest: () => import('./selftest/selftest.ts'),
   revoke: () => import('./operator/revoke.ts'),
   roles: () => import('./node/roles.ts'),
@@ -146,6 +148,13 @@ function addImageRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void
 
 /** What the cluster spreads to its nodes. */
 function addSoftwareRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
+  add(
+    'env [action] [name] [file]',
+    'Conda environments on every node: add, list, show, remove, rollback, build',
+    OPTIONS.env,
+    async (words, values) =>
+      (await load.env()).envCommand(words, flagsOf<EnvFlags & Flags>(values), context),
+  )
   add(
     'artifact [action] [file]',
     'Large files for roles: add, list',

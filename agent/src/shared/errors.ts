@@ -61,6 +61,7 @@ export const ERROR_CODES = {
   SEED: 65,
   ADMISSION: 65,
   BUNDLE: 65,
+  ENVIRONMENT: 65,
   LAB: 1,
 } as const satisfies Record<string, number>
 

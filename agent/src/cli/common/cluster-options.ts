@@ -114,6 +114,18 @@ export const CLUSTER_OPTIONS = {
     SOCKET,
   ],
   artifact: [JSON_FLAG, SOCKET],
+  env: [
+    ['--channel <old=new>', 'add, build: replace a channel; may be repeated'],
+    ['--cuda <version>', "add, build: the CUDA version of the nodes' drivers"],
+    ['--rebuild', 'add: solve again, though the file is the same'],
+    ['--lock', 'show: print the lock of the version in use'],
+    ['--out <file>', 'build: the file to write (NAME-VERSION.env)'],
+    ['--id <version>', 'build: the version, to match the build for another architecture'],
+    ['--json', 'list, show: print JSON'],
+    ...WAITING,
+    ...WHOSE,
+    SOCKET,
+  ],
   members: [JSON_FLAG, ['--watch', 'print again on every change'], SOCKET],
   revoke: [
     ...SIGNING,

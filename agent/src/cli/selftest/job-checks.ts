@@ -10,7 +10,7 @@ import { type Check, counted, failed, ok, type Subject, skipped, type Verdict } 
 /** A busy cluster gets this long to make room for a job. */
 const QUEUE_S = 120
 const JOB_LIMIT_MS = (QUEUE_S + 200) * 1000
-const NODES_MOST = 16
+export const NODES_MOST = 16
 const CPUS_MOST = 4
 const PYTHON = '/usr/bin/python3'
 
@@ -45,7 +45,7 @@ interface Slurm {
   readonly idle: readonly number[]
 }
 
-async function output(argv: readonly [string, ...string[]]): Promise<string> {
+export async function output(argv: readonly [string, ...string[]]): Promise<string> {
   const { code, stdout, stderr } = await runProgram(argv, {
     timeoutMs: JOB_LIMIT_MS,
     folder: '/tmp',
@@ -54,8 +54,15 @@ async function output(argv: readonly [string, ...string[]]): Promise<string> {
   throw new Error(stderr.trim().split('\n').slice(-3).join('; ') || `exit code ${code}`)
 }
 
-function job({ user }: Slurm, options: readonly string[], program: string): Promise<string> {
-  const srun = [
+const job = (slurm: Slurm, options: readonly string[], program: string): Promise<string> =>
+  srun(slurm, options, [PYTHON, '-c', program])
+
+export function srun(
+  { user }: Slurm,
+  options: readonly string[],
+  command: readonly string[],
+): Promise<string> {
+  const start = [
     'srun',
     '--job-name=selftest',
     '--time=3',
@@ -63,11 +70,11 @@ function job({ user }: Slurm, options: readonly string[], program: string): Prom
     `--immediate=${QUEUE_S}`,
     '--mem-per-cpu=200',
   ]
-  return output(['runuser', '-u', user, '--', ...srun, ...options, PYTHON, '-c', program])
+  return output(['runuser', '-u', user, '--', ...start, ...options, ...command])
 }
 
 /** Runs the check where the built-in role slurm is on. */
-function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run'] {
+export function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run'] {
   return async ({ status, flags, context }: Subject) => {
     const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
     const { users = [], roles } = parseDesired(documents.at(-1)?.text ?? '', 'the configuration')

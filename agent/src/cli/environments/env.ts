@@ -1,0 +1,232 @@
+// cluster-os env: the conda environments of the cluster. `add`, `remove` and `rollback` edit the
+// configuration; the role `environments` does the rest.
+import { createHash } from 'node:crypto'
+import { dirname, resolve } from 'node:path'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { parseDesired, withServices } from '../../cluster/config/document.ts'
+import { withoutKey, withValue } from '../../cluster/config/edit.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { fileKind } from '../../shared/sys/files.ts'
+import { randomToken } from '../../shared/sys/random.ts'
+import { actionOf, refuseStray } from '../common/operator-keys.ts'
+import { ENV_ACTIONS } from '../common/options.ts'
+import { addArtifact, addFile } from '../config/artifact.ts'
+import { activeConfig, applyDocument, type ConfigFlags } from '../config/config-apply.ts'
+import { askMembers } from '../node/members.ts'
+import { waitLimitMs } from '../node/services.ts'
+import { buildPacked, readPacked } from './packed.ts'
+import { hasCredentials, type Recipe, readRecipe } from './recipe.ts'
+import { listEnvironments, showEnvironment } from './show.ts'
+import { type Entry, environmentsIn, ROLE, type VersionState, versionStates } from './state.ts'
+
+export interface EnvFlags extends ConfigFlags {
+  readonly channel?: string | readonly string[]
+  readonly cuda?: string
+  readonly rebuild?: boolean
+  readonly lock?: boolean
+  readonly out?: string
+  readonly id?: string
+}
+
+const CHANGES = ['add', 'remove', 'rollback']
+const OWN_FLAGS = {
+  channel: ['add', 'build'],
+  cuda: ['add', 'build'],
+  rebuild: ['add'],
+  lock: ['show'],
+  out: ['build'],
+  id: ['build'],
+  json: ['list', 'show'],
+  wait: CHANGES,
+  timeout: CHANGES,
+}
+const NAME = /^[a-z][a-z0-9_-]{0,31}$/
+/** What a node can publish about them is limited. */
+const ENVIRONMENTS_MOST = 12
+
+const usage = (message: string, hint: string): ClusterError =>
+  new ClusterError('USAGE', message, { hint })
+
+export async function envCommand(
+  [action, name, file]: readonly string[],
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<number> {
+  const act = actionOf('env', action, ENV_ACTIONS)
+  refuseStray(`env ${act}`, OWN_FLAGS, flags)
+  waitLimitMs(flags)
+  const takesFile = act === 'add' || act === 'build'
+  const example = `cluster-os env ${act} science${takesFile ? ' environment.yml' : ''}`
+  if (act !== 'list' && (name === undefined || (takesFile && file === undefined))) {
+    throw usage(`env ${act} needs a name${takesFile ? ' and a file' : ''}`, example)
+  }
+  if (name !== undefined && !NAME.test(name)) {
+    throw usage(`"${name}" is no name of an environment`, 'lowercase letters, digits, - and _')
+  }
+  if (file !== undefined && fileKind(file) !== 'file') throw usage(`${file} is no file`, example)
+  if (act === 'build') return build(name ?? '', file ?? '', flags, context)
+  const view = await activeConfig(flags, context)
+  const all = environmentsIn(view.documents.at(-1)?.text ?? '')
+  const members = await askMembers(flags, context)
+  if (act === 'list' || name === undefined) {
+    listEnvironments(all, members, flags.json === true, context)
+    return 0
+  }
+  const entries = all.get(name) ?? []
+  if (act !== 'add' && !all.has(name)) {
+    throw usage(`there is no environment ${name}`, 'see: cluster-os env list')
+  }
+  if (!all.has(name) && all.size >= ENVIRONMENTS_MOST) {
+    throw usage(`a cluster has at most ${ENVIRONMENTS_MOST} environments`, 'remove one first')
+  }
+  const versions = versionStates(name, entries, members)
+  if (act === 'show') {
+    showEnvironment(name, versions, flags, context)
+    return 0
+  }
+  const before = { name, entries, versions }
+  const after =
+    act === 'add'
+      ? await added(before, file ?? '', flags, context)
+      : act === 'rollback'
+        ? rolledBack(before)
+        : []
+  const document = withEnvironment(view, name, after)
+  const code = await applyDocument({ document, name: `env ${name}` }, view, flags, context)
+  if (act !== 'remove' && (flags.wait !== true || code !== 0)) {
+    context.write(`for its state on each node: cluster-os env show ${name}\n`)
+  }
+  return code
+}
+
+interface Before {
+  readonly name: string
+  readonly entries: readonly Entry[]
+  readonly versions: readonly VersionState[]
+}
+
+function recipeOf(file: string, { channel = [], cuda = '' }: EnvFlags, context: CommandContext) {
+  const replacements = [channel].flat().map((word): [string, string] => {
+    const [, from, to] = /^([^=]+)=(.+)$/.exec(word) ?? []
+    if (from !== undefined && to !== undefined) return [from, to]
+    throw usage(`--channel ${word} is not OLD=NEW`, 'for instance: --channel defaults=conda-forge')
+  })
+  if (!/^(?:\d+(?:\.\d+)*)?$/.test(cuda)) throw usage(`--cuda ${cuda} is no version`, '--cuda 12.4')
+  const notes = new Set<string>()
+  const recipe = readRecipe(file, { replacements, cuda, note: (line) => notes.add(line) })
+  for (const line of notes) context.writeError(`${escapeLine(line)}\n`)
+  return recipe
+}
+
+/** The new version, and the one in use: a version that fails never pushes that one out. */
+async function added(
+  { name, entries, versions }: Before,
+  file: string,
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<readonly Entry[]> {
+  const [newest] = entries
+  const packed = await readPacked(file)
+  let entry: Entry
+  if (packed === undefined) {
+    const source = await addRecipe(recipeOf(file, flags, context), flags, context)
+    const isKept = flags.rebuild !== true && versions[0]?.state !== 'failed'
+    if (newest?.source === source && isKept) return entries
+    entry = { version: newVersion(), source }
+  } else {
+    if (packed.name !== name) {
+      const hint = `its paths hold that name: cluster-os env add ${packed.name} FILE`
+      throw usage(`${file} was built as ${packed.name}`, hint)
+    }
+    const { version, platform } = packed
+    const { images = {} } = entries.find((each) => each.version === version) ?? {}
+    const image = await addFile(file, flags, context)
+    if ((images[platform] ?? image) !== image) {
+      throw usage(`${name}/${version} has another image for ${platform}`, 'build it without --id')
+    }
+    entry = { version, images: { ...images, [platform]: image } }
+  }
+  const others = entries.filter(({ version }) => version !== entry.version)
+  const isInUse = ({ version }: Entry): boolean =>
+    versions.some((each) => each.version === version && each.state === 'in use')
+  const previous = others.find(isInUse) ?? others.at(-1)
+  const hasNeverWorked = entries.length === 1 && versions[0]?.state === 'failed'
+  return previous === undefined || hasNeverWorked ? [entry] : [entry, previous]
+}
+
+const newVersion = (): string => randomToken(5)
+
+function addRecipe(recipe: Recipe, flags: EnvFlags, context: CommandContext): Promise<string> {
+  if (hasCredentials(recipe)) {
+    throw new ClusterError('ENVIRONMENT', 'an address in the file holds a password or a token', {
+      hint: 'every member would get it; build here, and add the result: cluster-os env build',
+    })
+  }
+  const bytes = Buffer.from(JSON.stringify(recipe))
+  const sha256 = createHash('sha256').update(bytes).digest('hex')
+  return addArtifact({ sha256, bytes: bytes.length, pieces: [bytes] }, flags, context)
+}
+
+function rolledBack({ name, entries: [newest, previous], versions }: Before): readonly Entry[] {
+  if (newest === undefined || previous === undefined) {
+    throw usage(`${name} has no earlier version`, `to take it off: cluster-os env remove ${name}`)
+  }
+  return versions[0]?.state === 'failed' ? [previous] : [previous, newest]
+}
+
+/** No entries remove the environment. Adding the first one switches the role on. */
+function withEnvironment(view: ConfigView, name: string, entries: readonly Entry[]): string {
+  const text = view.documents.at(-1)?.text ?? ''
+  const desired = withServices(parseDesired(text, 'the configuration'), view.services ?? [])
+  const role = desired.roles.get(ROLE)
+  if (entries.length > 0 && (role?.isOff === true || role?.bundle !== undefined)) {
+    const what = role.isOff ? 'is switched off' : 'is a role of your own'
+    throw new ClusterError('DESIRED', `no node would install it: the role ${ROLE} ${what}`, {
+      hint: `change roles.${ROLE} in the configuration first`,
+    })
+  }
+  const expected = environmentsIn(text)
+  if (JSON.stringify(expected.get(name)) === JSON.stringify(entries)) return text
+  const path = ['roles', ROLE, 'vars', ROLE, name]
+  const value = JSON.stringify(entries)
+    .replaceAll(/"([\w-]+)":/g, '$1: ')
+    .replaceAll(',', ', ')
+  const changed = entries.length === 0 ? withoutKey(text, path) : withValue(text, path, value)
+  if (entries.length === 0) expected.delete(name)
+  else expected.set(name, entries)
+  const found = environmentsIn(changed)
+  const isSame = ([key, each]: [string, unknown]): boolean =>
+    JSON.stringify(found.get(key)) === JSON.stringify(each)
+  if (found.size === expected.size && [...expected].every(isSame)) return changed
+  throw new ClusterError(
+    'DESIRED',
+    `roles.${ROLE} is written in a way that cannot be edited here`,
+    {
+      hint: 'write it without anchors: cluster-os config show > cluster.yml',
+    },
+  )
+}
+
+async function build(
+  name: string,
+  file: string,
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<number> {
+  const { id: version = newVersion(), out = `${name}-${version}.env` } = flags
+  if (!/^[0-9a-f]{10}$/.test(version)) {
+    throw usage(`--id ${version} is no version`, "take it from the other architecture's file")
+  }
+  if (fileKind(out) !== undefined) throw usage(`${out} exists`, 'name another file with --out')
+  if (fileKind(dirname(resolve(out))) !== 'folder') {
+    throw usage(`there is no folder ${dirname(out)}`, 'name another file with --out')
+  }
+  const recipe = recipeOf(file, flags, context)
+  if (!(await buildPacked({ name, version, recipe }, out))) return 1
+  context.write(
+    `written: ${escapeLine(out)}\nadd it: cluster-os env add ${name} ${escapeLine(out)}\n`,
+  )
+  return 0
+}

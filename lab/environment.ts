@@ -1,0 +1,37 @@
+// The environment `demo` of the lab. A node builds it from conda-forge, as in a real cluster.
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { $ } from './command.ts'
+import type { NodeDescription } from './node.ts'
+import { say } from './say.ts'
+import { ROOT } from './site.ts'
+
+export const LAB_ENVIRONMENT = 'demo'
+const AUTHORITIES = '/etc/ssl/certs/ca-certificates.crt'
+
+/** Nodes reach the internet through this machine, and so through its proxy, if it has one. */
+export async function trustLikeThisMachine(nodes: readonly NodeDescription[]): Promise<void> {
+  if (!existsSync(AUTHORITIES)) return
+  const input = readFileSync(AUTHORITIES, 'utf8')
+  for (const { container } of nodes) {
+    await $({ input })`docker exec -i ${container} sh -c ${`cat > ${AUTHORITIES}`}`
+  }
+}
+
+/** Unless the cluster has it. `signing`: the flags for the operator's key. */
+export async function addLabEnvironment(
+  nodes: readonly NodeDescription[],
+  signing: readonly string[],
+): Promise<void> {
+  await trustLikeThisMachine(nodes)
+  const container = nodes[0]?.container ?? ''
+  const listed = await $`docker exec ${container} cluster-os env list --json`
+  const known = JSON.parse(listed.stdout) as { name: string; versions: { state: string }[] }[]
+  const [newest] = known.find(({ name }) => name === LAB_ENVIRONMENT)?.versions ?? []
+  if (newest !== undefined && newest.state !== 'failed') return
+  say(`adding the environment ${LAB_ENVIRONMENT}, which a node builds in about two minutes`)
+  const input = readFileSync(join(ROOT, 'examples/environments/demo.yml'), 'utf8')
+  await $({ input })`docker exec -i ${container} sh -c ${'cat > /root/demo.yml'}`
+  const words = ['env', 'add', LAB_ENVIRONMENT, '/root/demo.yml', ...signing]
+  await $`docker exec ${container} cluster-os ${words}`
+}

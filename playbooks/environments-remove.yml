@@ -1,0 +1,26 @@
+# Takes the environments off a node. Running jobs keep the files that they have open.
+- name: Remove the environments
+  hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Find the service
+      stat: {path: /etc/systemd/system/cluster-os-environments.service}
+      register: environments_unit
+
+    - name: Stop the service
+      systemd: {name: cluster-os-environments.service, state: stopped, enabled: false}
+      when: environments_unit.stat.exists
+
+    - name: Unmount the environments, and remove their modules and kernels
+      command: "{{ playbook_dir }}/../tasks/environments/cluster-os-env remove"
+      when: environments_unit.stat.exists
+
+    - name: Remove the service and its files
+      file: {path: "{{ item }}", state: absent}
+      loop:
+        - /etc/systemd/system/cluster-os-environments.service
+        - /etc/profile.d/cluster-os-environments.sh
+        - /opt/cluster-os/modules.sh
+        - /var/lib/cluster-os-environments
+        - /var/cache/cluster-os-environments

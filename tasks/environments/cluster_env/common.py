@@ -1,0 +1,65 @@
+"""Paths, the recipe's format, and errors."""
+
+import hashlib
+import os
+import platform
+from pathlib import Path
+from typing import TypedDict
+
+ROOT = Path("/opt/cluster-os")
+ENVS = ROOT / "envs"
+# Inside an image.
+INFO = ".cluster-os"
+TOOL = Path(__file__).resolve().parent.parent
+PLATFORM = {"x86_64": "linux-64"}.get(platform.machine(), f"linux-{platform.machine()}")
+
+
+class Recipe(TypedDict):
+    """What `cluster-os env` makes of the user's file. `explicit` replaces channels and specs."""
+
+    channels: list[str]
+    specs: list[str]
+    explicit: list[str]
+    pip: list[str]
+    variables: dict[str, str]
+    cuda: str
+
+
+class Job(TypedDict):
+    name: str
+    version: str
+    recipe: Recipe
+
+
+class BuildError(Exception):
+    """`is_final`: the recipe is at fault, so neither time nor another node will help."""
+
+    def __init__(self, message: str, is_final: bool = False) -> None:
+        super().__init__(message)
+        self.is_final = is_final
+
+
+def say(line: str) -> None:
+    print(line, flush=True)
+
+
+def sha256_of(path: Path) -> str:
+    digest = hashlib.sha256()
+    with path.open("rb") as file:
+        while block := file.read(2**20):
+            digest.update(block)
+    return digest.hexdigest()
+
+
+def write_file(path: Path, text: str) -> bool:
+    """Replaces the file at once. False where it already has this text."""
+    if path.is_file() and path.read_text() == text:
+        return False
+    path.parent.mkdir(parents=True, exist_ok=True)
+    new = path.with_name(f".{path.name}.new")
+    with new.open("w") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    new.replace(path)
+    return True
