@@ -258,6 +258,7 @@ const LISTS = [
   'artifact',
   'eraseDisk',
   'to',
+  'channel',
 ]
 
 /** cac gives one text, or a list when a flag was repeated; a single-valued flag takes the last. */

@@ -24,7 +24,7 @@ RETRY_S = 600
 REPLACED_S = 7 * 86400
 ERROR_MOST = 400
 # Exit codes of the probe.
-READY, FAILED, WORKING = 0, 1, 75
+READY, FAILED, WORKING = 0, 78, 75
 
 
 @dataclass
@@ -214,7 +214,10 @@ def verdict(
     found = [(FAILED, mistake) for mistake in cluster.mistakes]
     for name, (newest, *_) in cluster.environments.items():
         standing = standings[newest.key]
-        if standing.state in ("failed", "blocked"):
+        is_retried = any(peer.state(newest.key) in ("building", "waiting") for peer in cluster.peers)
+        if standing.state == "failed" and is_retried and not standing.final:
+            found.append((WORKING, f"{name}: another node tries, as here {standing.note}"))
+        elif standing.state in ("failed", "blocked"):
             found.append((FAILED, f"{name}: {standing.note}"))
         elif standing.state == "waiting":
             found.append((WORKING, f"{name}: {standing.note}"))

@@ -58,7 +58,7 @@ test('the values of a node that is down outlast a restart, and end when it has l
 
 test('long work is never overdue, and a failure is after 90 s', async () => {
   const clock = handClock()
-  let answer: string | { working: string } = { working: 'building' }
+  let answer: string | { reason: string; isFault: boolean } = { reason: 'building', isFault: false }
   const probe = new Probe(
     clock,
     async () => answer,

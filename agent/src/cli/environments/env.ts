@@ -22,7 +22,7 @@ import { listEnvironments, showEnvironment } from './show.ts'
 import { type Entry, environmentsIn, ROLE, type VersionState, versionStates } from './state.ts'
 
 export interface EnvFlags extends ConfigFlags {
-  readonly channel?: string | readonly string[]
+  readonly channel?: readonly string[]
   readonly cuda?: string
   readonly rebuild?: boolean
   readonly lock?: boolean
@@ -108,7 +108,7 @@ interface Before {
 }
 
 function recipeOf(file: string, { channel = [], cuda = '' }: EnvFlags, context: CommandContext) {
-  const replacements = [channel].flat().map((word): [string, string] => {
+  const replacements = channel.map((word): [string, string] => {
     const [, from, to] = /^([^=]+)=(.+)$/.exec(word) ?? []
     if (from !== undefined && to !== undefined) return [from, to]
     throw usage(`--channel ${word} is not OLD=NEW`, 'for instance: --channel defaults=conda-forge')

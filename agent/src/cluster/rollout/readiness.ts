@@ -6,8 +6,8 @@ import { newUnitName, QUIET } from '../node/transient-unit.ts'
 
 export type Readiness = Pick<RoleReport, 'isReady' | 'isOverdue' | 'message'>
 
-/** Undefined when the program succeeds, and else the reason; `working` is never overdue. */
-type Answer = string | { readonly working: string } | undefined
+/** Undefined when the program succeeds, and else the reason; it may itself say if that is a fault. */
+type Answer = string | { readonly reason: string; readonly isFault: boolean } | undefined
 
 export type RunProbe = (role: string, program: string) => Promise<Answer>
 
@@ -17,8 +17,9 @@ const READY_MS = 60_000
 /** A service may take this long to start, or to follow a new leader. */
 const OVERDUE_MS = 90_000
 const LIMIT_S = 20
-/** EX_TEMPFAIL: long work is under way. */
+/** Exit codes of sysexits.h: long work is under way; waiting will not help. */
 const WORKING = '75'
+const FAULT = '78'
 
 export class Probe {
   readonly #clock: Clock
@@ -59,9 +60,10 @@ export class Probe {
     const answer = await this.#run().catch((error: unknown) => String(error))
     if (turn !== this.#turn) return
     const nowMs = this.#clock.now()
-    const failure = typeof answer === 'object' ? answer.working : answer
+    const failure = typeof answer === 'object' ? answer.reason : answer
     this.#failingSinceMs = typeof answer === 'string' ? (this.#failingSinceMs ?? nowMs) : undefined
-    const isOverdue = nowMs - (this.#failingSinceMs ?? nowMs) >= OVERDUE_MS
+    const isLate = nowMs - (this.#failingSinceMs ?? nowMs) >= OVERDUE_MS
+    const isOverdue = typeof answer === 'object' ? answer.isFault : isLate
     this.#readiness =
       failure === undefined
         ? { isReady: true }
@@ -86,8 +88,8 @@ export const probeByUnit: RunProbe = async (role, program) => {
   const code = lines.pop()
   if (code === '0') return undefined
   if (code === '124') return `no answer in ${LIMIT_S} s`
-  if (code === WORKING) return { working: lines.at(-1) ?? 'working' }
-  return lines.at(-1) ?? (code === undefined ? stderr : `exit code ${code}`)
+  const reason = lines.at(-1) ?? (code === undefined ? stderr : `exit code ${code}`)
+  return code === WORKING || code === FAULT ? { reason, isFault: code === FAULT } : reason
 }
 
 /** Resolves to the standard output of a role's `publish` program. */

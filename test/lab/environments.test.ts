@@ -1,0 +1,179 @@
+// Environments and artifacts on four nodes: the lab's `demo` from conda-forge, and tiny packages
+// from a channel in a folder for versions and failures.
+import assert from 'node:assert/strict'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { trustLikeThisMachine } from '../../lab/environment.ts'
+import { labSuite } from '../harness.ts'
+import { untilThere } from './agents.ts'
+import { makeChannel } from './channel.ts'
+import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { batch, Environments, example, outputOf } from './environments.ts'
+import { heldBy, release } from './jobs.ts'
+import { nodesAt, type TestNode } from './nodes.ts'
+
+const test = labSuite('lab/environments', { costSeconds: 270, timeoutMs: 1_200_000 })
+
+const CHANNEL = 'file:///mnt/shared/channel'
+const greet = (version: string, channel = CHANNEL): string =>
+  `channels: [${channel}]\ndependencies: [greet=${version}]\n`
+
+const ALLREDUCE = `#!/bin/bash
+#SBATCH --nodes=3 --ntasks-per-node=1 --constraint=env_demo
+module load demo
+srun python -c '
+import numpy, mpi4py
+from mpi4py import MPI
+world, total = MPI.COMM_WORLD, numpy.zeros(1)
+world.Allreduce(numpy.array([world.rank + 1.0]), total)
+names = world.gather(MPI.Get_processor_name())
+if world.rank == 0: print(total[0], *sorted(names), numpy.__file__, mpi4py.__file__)'
+`
+
+let shared: string
+let cluster: Cluster
+let operator: Environments
+
+const loaded = (node: TestNode, script: string): Promise<string> =>
+  node.read(`su - demo -c 'module load my-tools && ${script}'`)
+
+test.before(async () => {
+  shared = mkdtempSync(join(tmpdir(), 'cluster-os-channel-'))
+  chmodSync(shared, 0o755)
+  const versions = ['1', '2', '3'].map((version) => ({ name: 'greet', version }))
+  makeChannel(join(shared, 'channel'), versions)
+  cluster = await Cluster.start(4, 'users,slurm,environments', { shared })
+  await trustLikeThisMachine(cluster.started.nodes)
+  await cluster.join(...nodesAt(cluster.started, 3, 1, 2))
+  operator = await Environments.on(cluster.first, cluster)
+  await cluster.ready('environments')
+  assert.equal((await operator.operate('user add demo')).exitCode, 0)
+})
+
+test.after(async () => {
+  await cluster.started.remove()
+  rmSync(shared, { recursive: true })
+})
+
+test('a batch script loads demo, and runs its numpy and mpi4py on three nodes', async () => {
+  await operator.operated(`env add demo ${await operator.write(example('demo.yml'))}`)
+  const [{ prefix = '', nodes = [] } = {}] = await operator.versions('demo')
+  assert.deepEqual(
+    nodes.map(({ state, image }) => `${state} ${image}`),
+    Array(3).fill(`mounted ${nodes[0]?.image}`),
+  )
+  const output = await outputOf(cluster, await batch(operator.node, ALLREDUCE))
+  assert.match(output, new RegExp(`^6.0 node1 node2 node3 ${prefix}/\\S+ ${prefix}/\\S+$`))
+  assert.notEqual((await operator.node.sh(`touch ${prefix}/new`)).exitCode, 0)
+})
+
+test('Jupyter finds its kernel, its lock can be read, and selftest has its row', async () => {
+  const { node } = operator
+  const cell = `from jupyter_client.manager import start_new_kernel
+manager, client = start_new_kernel(kernel_name="cluster-os-demo", startup_timeout=200)
+client.execute_interactive("import os; print(os.environ['CONDA_DEFAULT_ENV'])", timeout=200)
+manager.shutdown_kernel(now=True)`
+  const script = `#!/bin/bash\n/opt/cluster-os/envs/demo/*/bin/python - 2>/dev/null <<'END'\n${cell}\nEND\n`
+  assert.equal(await outputOf(cluster, await batch(node, script)), 'demo')
+  const lock = await node.read('cluster-os env show demo --lock')
+  assert.match(lock, /^@EXPLICIT$[^]*\/numpy-\S+#[0-9a-f]{64}$/m)
+  const { stdout } = await node.sh('cluster-os selftest')
+  assert.match(stdout, /^ok +environments +demo is on 3 nodes and loads in a job on 3$/m)
+})
+
+test("the file of Open-CE's builder works with its channels replaced, and is activated", async () => {
+  const file = await operator.write(`#open-ce-variant:py3.11-cpu-openmpi
+channels:
+- file:/home/builder/condabuild
+- defaults
+dependencies:
+- greet 1.*
+name: opence-conda-env-py3.11-cpu-openmpi
+variables:
+  NOTE: 'it''s $(not) "run"'
+`)
+  const add = `env add my-tools ${file} --channel file:=${CHANNEL} --channel defaults=${CHANNEL}`
+  await operator.operated(add)
+  const [{ prefix = '' } = {}] = await operator.versions('my-tools')
+  assert.equal(await loaded(operator.node, 'greet'), `greet 1 activated ${prefix}`)
+  assert.equal(await loaded(operator.node, 'printenv NOTE'), `it's $(not) "run"`)
+  assert.match((await operator.operate(add)).stdout, /already active/)
+})
+
+test('a job on the old version finishes while a new one is rolled out, and rollback returns', async () => {
+  const script = `#!/bin/bash\nmodule load my-tools\ntouch /tmp/loaded\n${heldBy('rolled')}\nsrun greet\n`
+  const options = `--constraint=env_my-tools --nodelist ${operator.node.name}`
+  const id = await batch(operator.node, script, options)
+  await untilThere(operator.node, CONVERGED_MS, 'test -e /tmp/loaded')
+  await operator.operated(`env add my-tools ${await operator.write(greet('2'))}`)
+  for (const node of cluster.up) assert.match(await loaded(node, 'greet'), /^greet 2 /)
+  await release(cluster.up, 'rolled')
+  assert.match(await outputOf(cluster, id), /^greet 1 /)
+  await operator.operated('env rollback my-tools')
+  assert.match(await loaded(operator.node, 'greet'), /^greet 1 /)
+})
+
+test('each failure names its cause, and the version in use stays', async () => {
+  const lock = `@EXPLICIT\n${CHANNEL}/noarch/greet-3-0.tar.bz2#${'0'.repeat(64)}\n`
+  const causes = [
+    [greet('99'), /the packages cannot be solved: .*greet/],
+    [greet('3', 'http://127.0.0.1:9/channel'), /a channel cannot be reached .*127.0.0.1:9/],
+    [lock, /wrong hash: greet-3-0.tar.bz2/],
+  ] as const
+  for (const [text, cause] of causes) assert.match(await operator.failing('my-tools', text), cause)
+  const cache = '/var/cache/cluster-os-environments'
+  for (const node of cluster.up) {
+    await node.read(`mkdir -p ${cache} && mount -t tmpfs -o size=1m,mode=755 full ${cache}`)
+  }
+  assert.match(await operator.failing('my-tools', greet('3')), /the disk is full/)
+  await cluster.untilService('environments', ({ failed }) =>
+    /disk is full/.test(`${failed[0]?.reason}`),
+  )
+  for (const node of cluster.up) {
+    await node.read(`umount ${cache}`)
+    assert.match(await loaded(node, 'greet'), /^greet 1 /)
+  }
+  await operator.operated('env rollback my-tools')
+})
+
+test('a late node gets them from its peers, without builder, channel or loop devices', async () => {
+  const [builder, late] = nodesAt(cluster.started, 1, 4) as [TestNode, TestNode]
+  assert.match(await builder.read('journalctl -u cluster-os-environments'), /demo\/\w+: packing/)
+  await cluster.kill(builder)
+  rmSync(join(shared, 'channel'), { recursive: true })
+  await late.read('rm /dev/loop*')
+  await cluster.join(late)
+  await cluster.ready('environments')
+  assert.match(await loaded(late, 'greet'), /^greet 1 /)
+  await late.read(`su - demo -c 'module load demo && python -c "import numpy"'`)
+  await late.read('test ! -e /var/cache/cluster-os-environments')
+  const shown = await operator.node.read('cluster-os env show demo')
+  assert.match(shown, /node4: unpacked to the disk, as loop mounts do not work there/)
+  await untilThere(late, CONVERGED_MS, 'scontrol show node node4 | grep -q "Features=.*env_demo"')
+  await cluster.restart(builder)
+  assert.match(await loaded(builder, 'greet'), /^greet 1 /)
+})
+
+test('a site role gets a pinned artifact, and a removed environment is gone', async () => {
+  const { node } = operator
+  await node.read('head -c 9000000 /dev/urandom >/root/data')
+  const sha256 = await node.read('cluster-os artifact add /root/data')
+  const role = `roles: {dataset: {bundle: ${await cluster.desired.push('dataset', node)}, artifacts: {data: ${sha256}}}, `
+  assert.equal((await operator.operate('env remove my-tools')).exitCode, 0)
+  const before = await node.read('cluster-os config show')
+  const file = await operator.write(before.replace('roles: {', role))
+  await operator.operated(`config apply ${file}`)
+  for (const each of cluster.up) {
+    assert.equal(await each.read('sha256sum </srv/dataset | cut -c 1-64'), sha256)
+    await each.read(
+      'test ! -e /opt/cluster-os/envs/my-tools -a ! -e /opt/cluster-os/modules/my-tools',
+    )
+  }
+  assert.match(
+    await node.read('cluster-os artifact list'),
+    new RegExp(`${sha256} +9 MiB +4 +in use`),
+  )
+})
+
+test.run()

@@ -1,0 +1,76 @@
+// What the tests of environments do as an operator, on a node that has the operator's key.
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { VersionState } from '../../agent/src/cli/environments/state.ts'
+import { ROOT } from '../../lab/site.ts'
+import { put } from './agents.ts'
+import { type Cluster, untilSlowly } from './cluster.ts'
+import { asDemo } from './jobs.ts'
+import type { Ran, TestNode } from './nodes.ts'
+
+export const example = (name: string): string =>
+  readFileSync(join(ROOT, 'examples/environments', name), 'utf8')
+
+export class Environments {
+  readonly node: TestNode
+  readonly #signing: string
+
+  private constructor(node: TestNode, signing: string) {
+    this.node = node
+    this.#signing = signing
+  }
+
+  static async on(node: TestNode, { desired }: Cluster): Promise<Environments> {
+    return new Environments(node, (await desired.operator.moveTo(node.container)).join(' '))
+  }
+
+  operate(words: string): Promise<Ran> {
+    return this.node.sh(`cluster-os ${words} ${this.#signing}`)
+  }
+
+  async operated(words: string): Promise<void> {
+    const { exitCode, stderr } = await this.operate(`${words} --wait --timeout 15m`)
+    assert.equal(exitCode, 0, stderr)
+  }
+
+  async write(text: string): Promise<string> {
+    await put(this.node, Buffer.from(text), '/root/environment.yml')
+    return '/root/environment.yml'
+  }
+
+  async versions(name: string): Promise<VersionState[]> {
+    const shown = await this.node.read(`cluster-os env show ${name} --json`)
+    return (JSON.parse(shown) as { versions: VersionState[] }).versions
+  }
+
+  /** Adds a version that fails, and gives what `env show` then prints. */
+  async failing(name: string, text: string): Promise<string> {
+    const { exitCode, stderr } = await this.operate(`env add ${name} ${await this.write(text)}`)
+    assert.equal(exitCode, 0, stderr)
+    const show = () => this.node.read(`cluster-os env show ${name}`)
+    await untilSlowly('it fails', async () => /^\S+: failed/.test(await show()), show)
+    return show()
+  }
+}
+
+/** Submits a bash script as the user demo, not from a login shell. Gives the job's id. */
+export async function batch(node: TestNode, script: string, options = ''): Promise<string> {
+  await put(node, Buffer.from(script), '/tmp/job.sh')
+  await node.read('chmod 644 /tmp/job.sh')
+  return asDemo(node, `sbatch --parsable --output /tmp/job-%j.out ${options} /tmp/job.sh`)
+}
+
+/** Waits for its end, and reads its output from whichever node it has run on. */
+export async function outputOf(cluster: Cluster, id: string): Promise<string> {
+  const read = async (): Promise<string> => {
+    const all = await Promise.all(cluster.up.map((node) => node.sh(`cat /tmp/job-${id}.out`)))
+    return all.map(({ stdout }) => stdout).join('')
+  }
+  const isOver = async () =>
+    (await cluster.first.sh(`squeue --noheader --jobs ${id}`)).stdout === ''
+  await untilSlowly(`the job ${id} ends`, isOver, read)
+  const state = await cluster.first.read(`squeue --noheader --states all --jobs ${id} --format %T`)
+  assert.equal(state, 'COMPLETED', await read())
+  return (await read()).trim()
+}
