@@ -10,6 +10,7 @@ const STEPS: [name: string, command: string[]][] = [
   ['format', [`${bin}/biome`, 'check', '--error-on-warnings', '.']],
   ['lint', [`${bin}/oxlint`, '--type-aware', '--deny-warnings']],
   ['types', [`${bin}/tsc`]],
+  ['scripts', [process.execPath, 'test/check-scripts.ts']],
   ['tidy', [process.execPath, 'test/run.ts', 'test/tidy.test.ts']],
 ]
 

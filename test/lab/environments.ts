@@ -1,16 +1,37 @@
 // What the tests of environments do as an operator, on a node that has the operator's key.
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { VersionState } from '../../agent/src/cli/environments/state.ts'
+import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
 import { put } from './agents.ts'
 import { type Cluster, untilSlowly } from './cluster.ts'
 import { asDemo } from './jobs.ts'
 import type { Ran, TestNode } from './nodes.ts'
 
+const MAIN = join(ROOT, 'agent/src/bin/cli.ts')
+
 export const example = (name: string): string =>
   readFileSync(join(ROOT, 'examples/environments', name), 'utf8')
+
+/** `env build` on this machine, into a folder. Gives the packed file's path. */
+export async function buildHere(
+  folder: string,
+  name: string,
+  text: string,
+  version: string,
+): Promise<string> {
+  await ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
+  const [file, out] = [join(folder, `${name}.yml`), join(folder, `${name}.env`)]
+  writeFileSync(file, text)
+  const words = [MAIN, 'env', 'build', name, file, '--out', out, '--id', version]
+  const env = { ...process.env, XDG_CACHE_HOME: join(ROOT, '.cache') }
+  execFileSync(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'inherit'] })
+  chmodSync(out, 0o644)
+  return out
+}
 
 export class Environments {
   readonly node: TestNode

@@ -114,7 +114,9 @@ def install_pip(lines: list[str], prefix: Path, work: Path) -> list[str]:
             digest = source.get("archive_info", {}).get("hashes", {}).get("sha256")
             if digest is None:
                 raise BuildError(f"pip: {name} is not a file with a SHA-256", True)
-            which = f" @ {source['url']}" if item["is_direct"] else f"=={item['metadata']['version']}"
+            which = (
+                f" @ {source['url']}" if item["is_direct"] else f"=={item['metadata']['version']}"
+            )
             pinned.append(f"{name}{which} --hash=sha256:{digest}")
     if pinned:
         wanted.write_text("\n".join(options + pinned) + "\n")

@@ -49,7 +49,11 @@ class Builder(threading.Thread):
             each.mkdir(parents=True, exist_ok=True)
             shutil.chown(each, ACCOUNT)
         name, version = self.key.split("/")
-        job: Job = {"name": name, "version": version, "recipe": json.loads(self._source.read_text())}
+        job: Job = {
+            "name": name,
+            "version": version,
+            "recipe": json.loads(self._source.read_text()),
+        }
         (folder / "job.json").write_text(json.dumps(job))
         settings = folder / "variables"
         settings.touch(0o600)

@@ -108,7 +108,12 @@ def fetch(url: str, path: Path) -> None:
                 if file.tell() < int(answer.headers.get("Content-Length", 0)):
                     raise http.client.IncompleteRead(b"")
             return
-        except (urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError) as error:
+        except (
+            urllib.error.URLError,
+            http.client.HTTPException,
+            ConnectionError,
+            TimeoutError,
+        ) as error:
             is_refused = isinstance(error, urllib.error.HTTPError) and error.code < 500
             if is_refused or attempt == ATTEMPTS:
                 raise BuildError(f"a channel cannot be reached: {url}: {error}") from error

@@ -157,7 +157,11 @@ class Service:
             return Standing("waiting", f"{name} builds it")
         listened = time.monotonic() - self.first_seen.setdefault(key, time.monotonic())
         source = cluster.artifacts / version.source
-        if self.builder or not source.exists() or not (cluster.has_heard_all or listened > LISTEN_S):
+        if (
+            self.builder
+            or not source.exists()
+            or not (cluster.has_heard_all or listened > LISTEN_S)
+        ):
             return Standing("waiting", "about to build")
         self.builder = Builder(key, source, cluster.variables)
         self.builder.start()
@@ -214,7 +218,9 @@ def verdict(
     found = [(FAILED, mistake) for mistake in cluster.mistakes]
     for name, (newest, *_) in cluster.environments.items():
         standing = standings[newest.key]
-        is_retried = any(peer.state(newest.key) in ("building", "waiting") for peer in cluster.peers)
+        is_retried = any(
+            peer.state(newest.key) in ("building", "waiting") for peer in cluster.peers
+        )
         if standing.state == "failed" and is_retried and not standing.final:
             found.append((WORKING, f"{name}: another node tries, as here {standing.note}"))
         elif standing.state in ("failed", "blocked"):

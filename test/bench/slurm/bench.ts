@@ -1,40 +1,20 @@
 // `make bench SUITE=slurm`: SLURM and MPI on three lab nodes, each row in turns with its peer.
 //
 //   node test/bench/slurm/bench.ts ROUNDS ROWS [--write]
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { overlayOf, untilThere } from '../../lab/agents.ts'
 import { Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
 import type { TestNode } from '../../lab/nodes.ts'
-import { machine, median, PAGE, replaceSection } from '../report.ts'
+import { type Pair, type Row, runRows, timed } from '../ratios.ts'
 import { PEER, startPeer } from './peer.ts'
 
-type Pair = readonly [ours: number, peer: number]
-
-interface Row {
-  readonly id: string
-  readonly title: string
-  readonly peer: string
-  readonly unit: 's' | 'MB/s'
-  /** Of ours to the peer's: at most this for times, at least this for rates. */
-  readonly target: number
-  readonly prepare?: () => Promise<void>
-  readonly measure: () => Promise<Pair>
-}
-
 const HEADING = '## SLURM and MPI'
-const [rounds = '5', chosen = ''] = process.argv.slice(2)
 const shared = mkdtempSync(join(tmpdir(), 'cluster-os-bench-'))
 chmodSync(shared, 0o755)
 const cluster = await Cluster.start(3, 'users,slurm', { shared })
-
-/** Seconds that a script takes on the node itself. */
-async function timed(node: TestNode, script: string): Promise<number> {
-  const wrapped = `cd /tmp; start=$(date +%s%N); { ${script}; } >/dev/null && echo $(($(date +%s%N) - start))`
-  return Number(await node.read(wrapped)) / 1e9
-}
 
 async function both(script: (slurm: string) => string, times = 1): Promise<Pair> {
   const ours = await timed(cluster.first, script('env'))
@@ -156,44 +136,11 @@ const ROWS: readonly Row[] = [
   },
 ]
 
-function lineOf({ id, title, peer, unit, target }: Row, pairs: readonly Pair[]): string {
-  const [ours, theirs] = [
-    median(pairs.map(([own]) => own)),
-    median(pairs.map(([, other]) => other)),
-  ]
-  const isMet = unit === 's' ? ours / theirs <= target : ours / theirs >= target
-  const shown = (value: number): string => `${Number(value.toPrecision(3))} ${unit}`
-  const goal = `${unit === 's' ? 'at most' : 'at least'} ${target.toFixed(2)}: ${isMet ? 'met' : 'missed'}`
-  return `| ${[id, title, shown(ours), peer, shown(theirs), (ours / theirs).toFixed(2), goal, pairs.length].join(' | ')} |`
-}
-
-/** Rows that were not measured keep their line. */
-function write(lines: ReadonlyMap<string, string>): void {
-  const page = readFileSync(PAGE, 'utf8')
-  const before = page.slice(page.indexOf(HEADING)).split('\n## ')[0] ?? ''
-  const kept = (id: string) => before.split('\n').find((line) => line.startsWith(`| ${id} |`))
-  const rows = ROWS.flatMap(({ id }) => lines.get(id) ?? kept(id) ?? [])
-  const head = `${new Date().toISOString().slice(0, 10)}, ${machine()}\n\n| row | what | ours | peer | its figure | ratio | target | runs |\n${'|---'.repeat(8)}|`
-  const text = before.replace(
-    /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m,
-    `${[head, ...rows].join('\n')}\n`,
-  )
-  writeFileSync(PAGE, replaceSection(page, HEADING, text))
-}
-
 try {
   await cluster.join(...cluster.started.nodes)
   await startPeer(await inOrder())
   await both((slurm) => `${slurm} srun -N3 hostname`)
-  const lines = new Map<string, string>()
-  for (const row of ROWS.filter(({ id }) => chosen === '' || chosen.split(' ').includes(id))) {
-    await row.prepare?.()
-    const pairs: Pair[] = []
-    for (let round = 0; round < Number(rounds); round++) pairs.push(await row.measure())
-    lines.set(row.id, lineOf(row, pairs))
-    console.log(lines.get(row.id))
-  }
-  if (process.argv.includes('--write')) write(lines)
+  await runRows(HEADING, ROWS)
 } finally {
   await cluster.started.remove()
   rmSync(shared, { recursive: true, force: true })

@@ -1,0 +1,62 @@
+// Rows of the services' benchmarks: ours in turns with a peer, and their table in the manual.
+import { readFileSync, writeFileSync } from 'node:fs'
+import type { TestNode } from '../lab/nodes.ts'
+import { machine, median, PAGE, replaceSection } from './report.ts'
+
+export type Pair = readonly [ours: number, peer: number]
+
+export interface Row {
+  readonly id: string
+  readonly title: string
+  readonly peer: string
+  readonly unit: 's' | 'MB/s' | 'MiB'
+  /** Of ours to the peer's: at most this for times and sizes, at least this for rates. */
+  readonly target: number
+  readonly prepare?: () => Promise<void>
+  readonly measure: () => Promise<Pair>
+}
+
+/** Seconds that a script takes on the node itself. */
+export async function timed(node: TestNode, script: string): Promise<number> {
+  const wrapped = `cd /tmp; start=$(date +%s%N); { ${script}; } >/dev/null && echo $(($(date +%s%N) - start))`
+  return Number(await node.read(wrapped)) / 1e9
+}
+
+function lineOf({ id, title, peer, unit, target }: Row, pairs: readonly Pair[]): string {
+  const [ours, theirs] = [
+    median(pairs.map(([own]) => own)),
+    median(pairs.map(([, other]) => other)),
+  ]
+  const isMet = unit !== 'MB/s' ? ours / theirs <= target : ours / theirs >= target
+  const shown = (value: number): string => `${Number(value.toPrecision(3))} ${unit}`
+  const goal = `${unit !== 'MB/s' ? 'at most' : 'at least'} ${target.toFixed(2)}: ${isMet ? 'met' : 'missed'}`
+  return `| ${[id, title, shown(ours), peer, shown(theirs), (ours / theirs).toFixed(2), goal, pairs.length].join(' | ')} |`
+}
+
+/** Rows that were not measured keep their line. */
+function write(heading: string, all: readonly Row[], lines: ReadonlyMap<string, string>): void {
+  const page = readFileSync(PAGE, 'utf8')
+  const before = page.slice(page.indexOf(heading)).split('\n## ')[0] ?? ''
+  const kept = (id: string) => before.split('\n').find((line) => line.startsWith(`| ${id} |`))
+  const rows = all.flatMap(({ id }) => lines.get(id) ?? kept(id) ?? [])
+  const head = `${new Date().toISOString().slice(0, 10)}, ${machine()}\n\n| row | what | ours | peer | its figure | ratio | target | runs |\n${'|---'.repeat(8)}|`
+  const text = before.replace(
+    /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m,
+    `${[head, ...rows].join('\n')}\n`,
+  )
+  writeFileSync(PAGE, replaceSection(page, heading, text))
+}
+
+/** The command line is `ROUNDS ROWS [--write]`. */
+export async function runRows(heading: string, all: readonly Row[]): Promise<void> {
+  const [rounds = '5', chosen = ''] = process.argv.slice(2)
+  const lines = new Map<string, string>()
+  for (const row of all.filter(({ id }) => chosen === '' || chosen.split(' ').includes(id))) {
+    await row.prepare?.()
+    const pairs: Pair[] = []
+    for (let round = 0; round < Number(rounds); round++) pairs.push(await row.measure())
+    lines.set(row.id, lineOf(row, pairs))
+    console.log(lines.get(row.id))
+  }
+  if (process.argv.includes('--write')) write(heading, all, lines)
+}

@@ -1,0 +1,119 @@
+// The files that people give to `cluster-os env`.
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { readPacked } from '../../../agent/src/cli/environments/packed.ts'
+import { hasCredentials, readRecipe } from '../../../agent/src/cli/environments/recipe.ts'
+import type { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { suite } from '../../harness.ts'
+
+const test = suite('cli/environments/recipe')
+
+const EXAMPLES = join(import.meta.dirname, '../../../examples/environments')
+const HASH = 'ab'.repeat(32)
+const folder = mkdtempSync(join(tmpdir(), 'cluster-os-recipe-'))
+process.on('exit', () => rmSync(folder, { recursive: true }))
+
+function written(text: string, name = 'environment.yml'): string {
+  writeFileSync(join(folder, name), text)
+  return join(folder, name)
+}
+
+const read = (file: string, ...replacements: [string, string][]) =>
+  readRecipe(file, { replacements, cuda: '', note: () => undefined })
+
+test('an exported file is read with its pins, selectors, variables and requirements', () => {
+  written('# tools\r\nrich==13.7.0 \\\r\n  --hash=sha256:00  # why\r\n', 'requirements.txt')
+  const text = `\uFEFFname: science
+channels: [defaults, conda-forge, nodefaults]
+dependencies:
+  - python=3.10
+  - numpy >=1.26  # a comment
+  - defaults::mkl
+  - sel(win): pywin32
+  - sel(linux): gxx
+  - pip:
+      - --extra-index-url https://example.org/simple
+      - -r requirements.txt
+variables: {THREADS: 1.10}
+prefix: /home/someone/envs/science
+`
+  assert.deepEqual(read(written(text)), {
+    channels: ['conda-forge'],
+    specs: ['python=3.10', 'numpy >=1.26', 'conda-forge::mkl', 'gxx'],
+    explicit: [],
+    pip: ['--extra-index-url https://example.org/simple', 'rich==13.7.0    --hash=sha256:00'],
+    variables: { THREADS: '1.10' },
+    cuda: '',
+  })
+})
+
+test("the Open-CE example keeps its channel, or takes a mirror's", () => {
+  const file = join(EXAMPLES, 'open-ce.yml')
+  assert.match(read(file).channels.join(), /^https:.*\/open-ce\/1.11.0,conda-forge$/)
+  const local = `file://${folder}`
+  assert.deepEqual(read(file, ['https:', local], ['defaults', local]).channels, [local])
+})
+
+test('a lock is taken as it is, with its pip lines', () => {
+  const line = `conda-forge/linux-64/zlib-1.3.1-h1_2.conda#${HASH}`
+  const text = `# platform: linux-64\r\n@EXPLICIT\r\n${line}\r\n# pip a @ https://x/a.whl#sha256=${HASH}\n`
+  const { explicit, pip } = read(written(text))
+  assert.deepEqual([explicit, pip], [[line], [`a @ https://x/a.whl --hash=sha256:${HASH}`]])
+})
+
+const MISTAKES: readonly (readonly [text: string, line: number, message: RegExp])[] = [
+  [
+    'builder_version: ">=9"\nimported_envs:\n{% if x %}\n',
+    2,
+    /what Open-CE builds.*open-ce build env/,
+  ],
+  ['packages:\n  - feedstock : pytorch  #[ppc64le]\n', 2, /what Open-CE builds/],
+  [
+    'channels: [file:/nowhere/condabuild]\ndependencies: [a]\n',
+    1,
+    /not on this machine.*--channel/,
+  ],
+  ['name: a\ndependencie: [a]\n', 2, /did you mean dependencies/],
+  ['dependencies:\n  - pip: [a]\n', 2, /no conda packages/],
+  ['dependencies:\n  - python\n  - pip:\n    - -e .\n', 4, /cannot be locked/],
+  ['dependencies:\n  - python\n  - pip: ["a @ git+https://x/a"]\n', 3, /cannot be locked/],
+  ['dependencies:\n  - python\n  - pip: [-r missing.txt]\n', 3, /missing.txt is not there/],
+  ['dependencies:\n  - python: 3.12\n', 2, /is no dependency/],
+  ['dependencies: [a]\nvariables: {"A;B": c}\n', 2, /no variable name/],
+  ['@EXPLICIT\nhttps://x/noarch/a-1-0.conda\n', 2, /has no hash/],
+  ['numpy==2.0\nscipy\n', 1, /no conda environment/],
+  ['', 1, /no conda environment/],
+]
+
+for (const [text, line, message] of MISTAKES) {
+  test(`is refused at its line: ${JSON.stringify(text)}`, () => {
+    assert.throws(
+      () => read(written(text)),
+      (error: ClusterError) => {
+        assert.match(`${error.message} ${error.hint}`, message)
+        assert.deepEqual(
+          [error.code, (error.where as { line: number }).line],
+          ['ENVIRONMENT', line],
+        )
+        return true
+      },
+    )
+  })
+}
+
+const isSecret = (channel: string): boolean =>
+  hasCredentials(read(written(`channels: ["${channel}"]\ndependencies: [a]\n`)))
+
+test('passwords and tokens in addresses are noticed', () => {
+  const channels = ['https://me:word@x/c', 'https://x/t/token/c', 'https://x/c']
+  assert.deepEqual(channels.map(isSecret), [true, true, false])
+})
+
+test('a packed file that is cut off is refused', async () => {
+  await assert.rejects(readPacked(written('hsqs....')), /is cut off/)
+  assert.equal(await readPacked(written('name: a')), undefined)
+})
+
+test.run()
