@@ -1,4 +1,4 @@
-// Lints and type-checks the Python and shell scripts. Those of the first release are left as they are.
+// Lints and type-checks the Python and shell scripts, but for those of the first release.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -58,7 +58,7 @@ test.after(async () => {
 
 test('a batch script loads demo, and runs its numpy and mpi4py on three nodes', async () => {
   await operator.operated(`env add demo ${await operator.write(example('demo.yml'))}`)
-  const [{ prefix = '', nodes = [] } = {}] = await operator.versions('demo')
+  const { prefix, nodes } = await operator.newest('demo')
   assert.deepEqual(
     nodes.map(({ state, image }) => `${state} ${image}`),
     Array(3).fill(`mounted ${nodes[0]?.image}`),
@@ -85,7 +85,7 @@ manager.shutdown_kernel(now=True)`
 test("the file of Open-CE's builder works with its channels replaced, and is activated", async () => {
   const file = await operator.write(`#open-ce-variant:py3.11-cpu-openmpi
 channels:
-- file:/home/builder/condabuild
+- file:/srv/open-ce/condabuild
 - defaults
 dependencies:
 - greet 1.*
@@ -95,7 +95,7 @@ variables:
 `)
   const add = `env add my-tools ${file} --channel file:=${CHANNEL} --channel defaults=${CHANNEL}`
   await operator.operated(add)
-  const [{ prefix = '' } = {}] = await operator.versions('my-tools')
+  const { prefix } = await operator.newest('my-tools')
   assert.equal(await loaded(operator.node, 'greet'), `greet 1 activated ${prefix}`)
   assert.equal(await loaded(operator.node, 'printenv NOTE'), `it's $(not) "run"`)
   assert.match((await operator.operate(add)).stdout, /already active/)

@@ -60,9 +60,9 @@ export class Environments {
     return '/root/environment.yml'
   }
 
-  async versions(name: string): Promise<VersionState[]> {
+  async newest(name: string): Promise<VersionState> {
     const shown = await this.node.read(`cluster-os env show ${name} --json`)
-    return (JSON.parse(shown) as { versions: VersionState[] }).versions
+    return (JSON.parse(shown) as { versions: [VersionState] }).versions[0]
   }
 
   /** Adds a version that fails, and gives what `env show` then prints. */

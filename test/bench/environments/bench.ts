@@ -36,6 +36,8 @@ async function seconds(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - startMs) / 1000
 }
 
+const counter = async () => Number(await first.read('cat /sys/class/net/cos0/statistics/tx_bytes'))
+
 /** Padding makes it another artifact each time, so that no node has it. */
 async function spread(): Promise<number> {
   if (spreads++ > 0) await operator.operated('env remove demo')
@@ -44,8 +46,6 @@ async function spread(): Promise<number> {
     join(shared, 'next.env'),
     Buffer.concat([...parts, packed.subarray(-TRAILER_BYTES)]),
   )
-  const counter = async () =>
-    Number(await first.read('cat /sys/class/net/cos0/statistics/tx_bytes'))
   const before = await counter()
   const took = await seconds(() => operator.operated('env add demo /mnt/shared/next.env'))
   sent.push([((await counter()) - before) / MIB, packed.length / MIB])

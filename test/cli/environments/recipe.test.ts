@@ -37,7 +37,7 @@ dependencies:
       - --extra-index-url https://example.org/simple
       - -r requirements.txt
 variables: {THREADS: 1.10}
-prefix: /home/someone/envs/science
+prefix: /opt/conda/envs/science
 `
   assert.deepEqual(read(written(text)), {
     channels: ['conda-forge'],

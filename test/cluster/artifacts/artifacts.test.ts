@@ -10,7 +10,7 @@ import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../harness.ts'
 import { openRoom, type TestGate } from '../gate/gates.ts'
 
-const test = suite('cluster/artifacts')
+const test = suite('cluster/artifacts/artifacts')
 
 const CHUNKS = 6
 const CONTENT = randomBytes((CHUNKS - 1) * CHUNK_BYTES + 1234)
