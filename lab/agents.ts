@@ -80,7 +80,9 @@ export class Operator {
     if (existsSync(this.#password)) return
     mkdirSync(this.#home, { recursive: true, mode: 0o700 })
     writeFileSync(this.#password, `${randomBytes(16).toString('hex')}\n`, { mode: 0o600 })
-    this.#call(['cluster', 'init', '--name', 'lab', '--services', services])
+    const kubernetes = ['--kubernetes', process.env['KUBERNETES'] || 'upstream']
+    const own = /all|kubernetes/.test(services) ? kubernetes : []
+    this.#call(['cluster', 'init', '--name', 'lab', '--services', services, ...own])
   }
 
   /** The text of a new seed. */

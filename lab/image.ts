@@ -32,8 +32,13 @@ export const SERVICE_PACKAGES = [
   'glusterfs-server',
   'lmod',
   'python3-pip',
-  'python3-yaml',
   'squashfs-tools',
+  'busybox-static',
+  'containerd',
+  'containernetworking-plugins',
+  'etcd-client',
+  'etcd-server',
+  'runc',
 ]
 
 /** The values of LAB_BASE. */
@@ -95,7 +100,7 @@ const CUSTOMIZE = [
   'chroot "$1" systemctl mask sshd-keygen.service apt-daily.timer apt-daily-upgrade.timer',
   // The roles start these once they have configured them. By default chrony would ask a public
   // pool.
-  'for unit in chrony munge slurmctld slurmd glusterd; do chroot "$1" systemctl -q disable $unit 2>&- || :; done',
+  'for unit in chrony munge slurmctld slurmd glusterd etcd containerd; do chroot "$1" systemctl -q disable $unit 2>&- || :; done',
   'rm -f "$1"/etc/munge/munge.key',
   'rm -f "$1"/etc/ssh/ssh_host_* "$1"/etc/hostname "$1"/etc/resolv.conf',
   ': > "$1"/etc/machine-id',

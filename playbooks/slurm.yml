@@ -6,6 +6,7 @@
   become: true
   gather_facts: false
   vars_files:
+    - ../tasks/kubernetes/share.yml
     - ../tasks/slurm/vars.yml
   tasks:
     - import_tasks: ../tasks/slurm/install.yml

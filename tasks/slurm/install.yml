@@ -25,8 +25,9 @@
     container=false cgroups=false
     if systemd-detect-virt --quiet --container; then container=true
     elif grep -qsw memory /sys/fs/cgroup/cgroup.controllers; then cgroups=true; fi
-    printf '{"hostname": "%s", "cpus": "%s", "memory_mb": "%s", "gpus": [%s], "container": %s, "cgroups": %s}' \
+    printf '{"hostname": "%s", "cpus": "%s", "cores": "%s", "memory_mb": "%s", "gpus": [%s], "container": %s, "cgroups": %s}' \
       "$(hostname -s | tr -c 'A-Za-z0-9\n-' '?')" "$(nproc --all)" \
+      "$(lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l)" \
       "$(awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo)" "${gpus%,}" $container $cgroups
   register: slurm_probe
   check_mode: false

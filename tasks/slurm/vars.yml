@@ -33,11 +33,14 @@ slurm_release: "{{ slurm_releases | selectattr('since', 'version', slurm_version
 
 # What the host says about itself: tasks/slurm/install.yml checks each value before it is used.
 slurm_host: "{{ slurm_probe.stdout | from_json }}"
-slurm_memory_mb: "{{ slurm_host.memory_mb | int - slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
+share_cpus: "{{ slurm_host.cores | default(1) }}"
+share_memory_mb: "{{ slurm_host.memory_mb }}"
+slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
 slurm_groups: "{{ cluster_os_groups | list | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
 slurm_features: "{{ (group_names | select('in', slurm_groups) | list + group_names | select('match', 'label_') | list) | unique | sort }}"
 slurm_node_conf: >-
   RealMemory={{ slurm_memory_mb }}{{ ' Gres=gpu:' ~ slurm_host.gpus | length if slurm_host.gpus else ''
+  }}{{ ' CoreSpecCount=' ~ share_kubernetes_cpus if share_kubernetes_cpus | int > 0 else ''
   }}{{ ' Feature=' ~ slurm_features | join(',') if slurm_features else '' }}
 
 # `\Z`, because `$` also matches before a last newline.

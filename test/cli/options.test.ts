@@ -72,6 +72,9 @@ const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
     'cli/common/operator-keys',
     'cluster/client/control-client',
   ],
+  kubeconfig: ['cli/kubernetes/kubernetes'],
+  kubernetes: ['cli/kubernetes/kubernetes'],
+  image: ['cli/node/services', 'cli/common/operator-keys', 'cluster/client/control-client'],
   artifact: ['cli/config/artifact', 'cluster/client/control-client'],
   user: [
     'cli/config/user',

@@ -15,6 +15,7 @@ import type { EnvFlags } from './environments/env.ts'
 import type { RunsFlags } from './history/runs.ts'
 import type { FirstBootFlags } from './image/first-boot.ts'
 import type { UsbFlags } from './image/usb.ts'
+import type { KubeconfigFlags, KubernetesFlags } from './kubernetes/kubernetes.ts'
 import type { AgentFlags } from './node/agent.ts'
 import type { DoctorFlags } from './node/doctor.ts'
 import type { IdentityFlags } from './node/id.ts'
@@ -48,6 +49,7 @@ const load = {
   user: () => import('./config/user.ts'),
   artifact: () => import('./config/artifact.ts'),
   env: () => import('./environments/env.ts'),
+  kubernetes: () => import('./kubernetes/kubernetes.ts'),
   selftest: () => import('./selftest/selftest.ts'),
   revoke: () => import('./operator/revoke.ts'),
   roles: () => import('./node/roles.ts'),
@@ -154,6 +156,23 @@ function addSoftwareRows(add: Add, flagsOf: FlagsOf, context: CommandContext): v
     OPTIONS.env,
     async (words, values) =>
       (await load.env()).envCommand(words, flagsOf<EnvFlags & Flags>(values), context),
+  )
+  add('kubeconfig', "Print this node's kubeconfig", OPTIONS.kubeconfig, async (_words, values) =>
+    (await load.kubernetes()).kubeconfigCommand(flagsOf<KubeconfigFlags & Flags>(values), context),
+  )
+  add(
+    'kubernetes [action]',
+    "This node's Kubernetes data: snapshot, recover, purge",
+    OPTIONS.kubernetes,
+    async ([action], values) =>
+      (await load.kubernetes()).kubernetesCommand(action, flagsOf<KubernetesFlags & Flags>(values)),
+  )
+  add(
+    'image [action] [file]',
+    'Container images for Kubernetes: import',
+    OPTIONS.image,
+    async (words, values) =>
+      (await load.kubernetes()).imageCommand(words, flagsOf<ConfigFlags & Flags>(values), context),
   )
   add(
     'artifact [action] [file]',

@@ -1,5 +1,6 @@
 """What the configuration wants, what other nodes publish, and the decisions that follow from both."""
 
+import hashlib
 import re
 from collections import Counter
 from dataclasses import dataclass
@@ -11,6 +12,10 @@ from .common import PLATFORM
 NAME = re.compile(r"[a-z][a-z0-9_-]{0,31}")
 VERSION = re.compile(r"[0-9a-f]{10}")
 SHA256 = re.compile(r"[0-9a-f]{64}")
+# Other roles put the recipes of their own environments here, as NAME.json.
+RECIPES = Path("/var/lib/cluster-os-environments/roles")
+# No user's environment has a dot in its name.
+OF_ROLE = "role."
 INSTALLED = ("mounted", "unpacked")
 # So many nodes try a build that fails for a reason that may be their own.
 BUILDERS_MOST = 2
@@ -20,7 +25,7 @@ BUILDERS_MOST = 2
 class Version:
     name: str
     id: str
-    # The artifact with the recipe, or the image for this platform that the operator has supplied.
+    # The artifact or the path of the recipe, or the image for this platform that the operator has supplied.
     source: str | None
     image: str | None
 
@@ -90,6 +95,9 @@ class Cluster:
                 )
                 for version, each in zip(ids, listed, strict=True)
             ]
+        for path in sorted(RECIPES.glob("*.json")):
+            name, version = OF_ROLE + path.stem, hashlib.sha256(path.read_bytes()).hexdigest()[:10]
+            self.environments[name] = [Version(name, version, str(path), None)]
 
     def _alike(self) -> list[Peer]:
         return [peer for peer in self.peers if peer.platform == PLATFORM]
@@ -111,11 +119,12 @@ class Cluster:
             return first.name, str(first.version(version.key).get("error"))
         return None
 
-    def builder_of(self, version: Version, is_building_here: bool) -> str:
+    def builder_of(self, version: Version, is_building_here: bool, is_patient: bool) -> str:
         """A node that has begun goes on; else the first by name that has not failed."""
         states = {peer.name: peer.state(version.key) for peer in self._alike()}
-        states[self.node] = "building" if is_building_here else None
-        able = [name for name, state in states.items() if state != "failed"]
+        states[self.node] = "building" if is_building_here else "waiting"
+        # A node that has not heard of the version in time may not want it at all.
+        able = [n for n, state in states.items() if state != "failed" and (state or is_patient)]
         return min(able, key=lambda name: (states[name] != "building", name))
 
     def default_of(self, name: str, installed: set[str], current: str | None) -> str | None:

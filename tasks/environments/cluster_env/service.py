@@ -1,5 +1,6 @@
 """cluster-os-environments.service: brings this node to what the playbook has written down."""
 
+import contextlib
 import hashlib
 import json
 import os
@@ -11,7 +12,7 @@ from pathlib import Path
 
 from . import install
 from .builder import Builder
-from .cluster import INSTALLED, Cluster, Version
+from .cluster import INSTALLED, OF_ROLE, Cluster, Version
 from .common import ENVS, PLATFORM, BuildError, write_file
 
 STATE = Path("/var/lib/cluster-os-environments")
@@ -76,9 +77,14 @@ class Service:
         except OSError as error:
             cluster.mistakes.append(f"the modules cannot be written: {error.strerror}")
         code, message = verdict(cluster, standings, self.defaults)
-        write_file(RUN / "published.json", json.dumps(self.published(cluster, standings)))
-        write_file(RUN / "ready", f"{code} {' '.join(message.split())}\n")
+        write_file(RUN / "roles.json", json.dumps(self.of_roles(cluster, standings)))
+        changed = [
+            write_file(RUN / "published.json", json.dumps(self.published(cluster, standings))),
+            write_file(RUN / "ready", f"{code} {' '.join(message.split())}\n"),
+        ]
         write_file(RUN / "seen", hashlib.sha256(wanted).hexdigest())
+        if any(changed):
+            refresh()
         states = {standing.state for standing in standings.values()}
         return self.builder is not None or bool(states & {"waiting", "fetching"})
 
@@ -91,7 +97,7 @@ class Service:
         is_needed = (
             version is not None
             and cluster.image_of(version, None) is None
-            and cluster.builder_of(version, True) == cluster.node
+            and cluster.builder_of(version, True, False) == cluster.node
         )
         if builder.is_alive():
             if not is_needed:
@@ -152,10 +158,10 @@ class Service:
             peer = next(each for each in cluster.peers if each.name == failure[0])
             if key not in self.failures or peer.version(key).get("final") is True:
                 return Standing("blocked", f"{failure[1]} (on {failure[0]})")
-        name = cluster.builder_of(version, False)
+        listened = time.monotonic() - self.first_seen.setdefault(key, time.monotonic())
+        name = cluster.builder_of(version, False, is_patient=listened < LISTEN_S)
         if name != cluster.node:
             return Standing("waiting", f"{name} builds it")
-        listened = time.monotonic() - self.first_seen.setdefault(key, time.monotonic())
         source = cluster.artifacts / version.source
         if (
             self.builder
@@ -175,8 +181,9 @@ class Service:
         }
         self.defaults = {name: version for name, version in defaults.items() if version}
         kept = set(standings) | {f"{name}/{version}" for name, version in self.defaults.items()}
-        install.offer(installed & kept, self.defaults)
-        install.set_features([n for n in self.defaults if cluster.has_all_defaults(n, installed)])
+        offered = {n: version for n, version in self.defaults.items() if not n.startswith(OF_ROLE)}
+        install.offer(installed & kept, offered)
+        install.set_features([n for n in offered if cluster.has_all_defaults(n, installed)])
         self.dropped = {k: self.dropped.get(k, time.time()) for k in self.images if k not in kept}
         for key, since in list(self.dropped.items()):
             is_removed = key.split("/")[0] not in cluster.environments
@@ -186,10 +193,23 @@ class Service:
         state = {"images": self.images, "dropped": self.dropped, "defaults": self.defaults}
         write_file(STATE / "installed.json", json.dumps(state))
 
+    def of_roles(self, cluster: Cluster, standings: dict[str, Standing]) -> dict[str, object]:
+        """For each role's environment, where it is mounted or why it is not."""
+        said: dict[str, object] = {}
+        for name, (newest, *_) in cluster.environments.items():
+            code, note = judged(cluster, newest, standings[newest.key], self.defaults)
+            default = self.defaults.get(name)
+            if name.startswith(OF_ROLE):
+                where = {"prefix": f"{ENVS}/{name}/{default}"} if default else {}
+                said[name.removeprefix(OF_ROLE)] = {"note": note, "failed": code == FAILED, **where}
+        return said
+
     def published(self, cluster: Cluster, standings: dict[str, Standing]) -> dict[str, object]:
         sources = [each.source for listed in cluster.environments.values() for each in listed]
         images = [standing.image for standing in standings.values()]
-        artifacts = list(dict.fromkeys(each for each in sources + images if each))
+        artifacts = list(
+            dict.fromkeys(each for each in sources + images if each and each[0] != "/")
+        )
         versions: dict[str, dict[str, object]] = {}
         room = 4 * ERROR_MOST
         for key, standing in standings.items():
@@ -212,26 +232,40 @@ class Service:
         }
 
 
+def judged(
+    cluster: Cluster, newest: Version, standing: Standing, defaults: dict[str, str]
+) -> tuple[int, str]:
+    is_retried = any(peer.state(newest.key) in ("building", "waiting") for peer in cluster.peers)
+    if standing.state == "failed" and is_retried and not standing.final:
+        return WORKING, f"another node tries, as here {standing.note}"
+    if standing.state in ("failed", "blocked"):
+        return FAILED, standing.note
+    if standing.state not in INSTALLED:
+        return WORKING, standing.note if standing.state == "waiting" else standing.state
+    if defaults.get(newest.name) != newest.id:
+        return WORKING, "waiting until all nodes have the new version"
+    return READY, ""
+
+
 def verdict(
     cluster: Cluster, standings: dict[str, Standing], defaults: dict[str, str]
 ) -> tuple[int, str]:
     found = [(FAILED, mistake) for mistake in cluster.mistakes]
     for name, (newest, *_) in cluster.environments.items():
-        standing = standings[newest.key]
-        is_retried = any(
-            peer.state(newest.key) in ("building", "waiting") for peer in cluster.peers
-        )
-        if standing.state == "failed" and is_retried and not standing.final:
-            found.append((WORKING, f"{name}: another node tries, as here {standing.note}"))
-        elif standing.state in ("failed", "blocked"):
-            found.append((FAILED, f"{name}: {standing.note}"))
-        elif standing.state == "waiting":
-            found.append((WORKING, f"{name}: {standing.note}"))
-        elif standing.state not in INSTALLED:
-            found.append((WORKING, f"{name}: {standing.state}"))
-        elif defaults.get(name) != newest.id:
-            found.append((WORKING, f"{name}: waiting until all nodes have the new version"))
+        code, note = judged(cluster, newest, standings[newest.key], defaults)
+        # A role reports on its own environment.
+        if code != READY and not name.startswith(OF_ROLE):
+            found.append((code, f"{name}: {note}"))
     return max(found, key=lambda each: each[0], default=(READY, ""))
+
+
+def refresh() -> None:
+    """What `cluster-os role environments refresh` does, without starting Node."""
+    with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as agent:
+        agent.settimeout(10)
+        agent.connect("/run/cluster-os/agent.sock")
+        agent.sendall(b'{"ask":"refresh","role":"environments"}\n')
+        agent.recv(4096)
 
 
 def remove_all() -> None:

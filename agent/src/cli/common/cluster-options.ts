@@ -30,6 +30,7 @@ const OPERATING = {
     ['--name <name>', 'init: the name of the cluster (cluster)'],
     ['--here', 'init: make this machine the first member; needs --root-key'],
     ['--ipv4 <network>', 'init: the mesh network, 10.A.0.0/16'],
+    ['--kubernetes <distribution>', 'init: k3s (the default) or upstream'],
     ['--services <names>', 'init: the built-in services that are on: all, none or a list (all)'],
     ...saying([EXPIRES], { '--expires': 'init: validity of the operator key (365d)' }),
     ...saying(ROOT_KEY, {
@@ -114,6 +115,9 @@ export const CLUSTER_OPTIONS = {
     SOCKET,
   ],
   artifact: [JSON_FLAG, SOCKET],
+  kubeconfig: [['--server <url>', "the API's address in it (https://127.0.0.1:6445)"]],
+  kubernetes: [['--snapshot <file>', 'recover: go back to this snapshot of etcd']],
+  image: [...WAITING, ...WHOSE, SOCKET],
   env: [
     ['--channel <old=new>', 'add, build: replace a channel; may be repeated'],
     ['--cuda <version>', "add, build: the CUDA version of the nodes' drivers"],

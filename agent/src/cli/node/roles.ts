@@ -65,12 +65,16 @@ function rowOf(view: RoleView): string[] {
   ]
 }
 
-/** `role NAME move NODE`, where the coordinator is. */
+/** `role NAME move NODE`, where the coordinator is, and `role NAME refresh`. */
 export async function roleCommand(
   [role, action, node]: readonly string[],
   flags: RolesFlags,
   context: CommandContext,
 ): Promise<number> {
+  if (role !== undefined && action === 'refresh') {
+    await askOnce({ ask: 'refresh', role }, flags, context)
+    return 0
+  }
   if (role === undefined || action !== 'move' || node === undefined) {
     throw new ClusterError('USAGE', 'role takes a name, "move" and a node', {
       hint: 'cluster-os role voters move node2; list the roles: cluster-os roles',

@@ -23,7 +23,7 @@ import { publicKeyOf, SEED_BYTES } from '../../cluster/identity/keys.ts'
 import { parsePrefix, prefixOf, prefixText } from '../../cluster/identity/mesh-prefix.ts'
 import { readSettings } from '../../cluster/node/settings.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
-import { SERVICES } from '../../cluster/services/builtin-roles.ts'
+import { SERVICES, UPSTREAM_KUBERNETES } from '../../cluster/services/builtin-roles.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -50,6 +50,7 @@ export interface ClusterFlags extends OperatingFlags {
   readonly name?: string
   readonly ipv4?: string
   readonly services?: string
+  readonly kubernetes?: string
   readonly identity?: string
   readonly newRootKey?: string
 }
@@ -59,6 +60,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   name: ['init'],
   ipv4: ['init'],
   services: ['init'],
+  kubernetes: ['init'],
   expires: ['init'],
   identity: ['init', 'rotate-root'],
   cluster: ['rotate-root'],
@@ -117,6 +119,14 @@ function wishesOf(flags: ClusterFlags, context: CommandContext): Wishes {
   return { name, folder, rootFile, ipv4, lastsS, store }
 }
 
+function distributionOf({ kubernetes = 'k3s' }: ClusterFlags): string[] {
+  if (kubernetes === 'k3s') return []
+  if (kubernetes === 'upstream') return [UPSTREAM_KUBERNETES]
+  throw new ClusterError('USAGE', `there is no distribution ${JSON.stringify(kubernetes)}`, {
+    hint: '--kubernetes takes k3s or upstream',
+  })
+}
+
 /** `all`, `none`, or names with commas. */
 function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
   if (text === 'all' || text === 'none') return text === 'all' ? SERVICES : []
@@ -141,7 +151,7 @@ function freshStore(folder: string): Store {
 
 async function init(flags: ClusterFlags, context: CommandContext): Promise<void> {
   const { name, folder, rootFile, ipv4, lastsS, store } = wishesOf(flags, context)
-  const services = servicesOf(flags)
+  const services = [...servicesOf(flags), ...distributionOf(flags)]
   const password = await newPasswordOf(
     `keys of ${name}`,
     flags.passwordFile,

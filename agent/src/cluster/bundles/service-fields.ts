@@ -37,6 +37,7 @@ export const SERVICE_KEYS = [
   'drain',
   'remove',
   'node_role',
+  'published_roles',
   'strict_serial',
   'users',
 ]
@@ -97,6 +98,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     ...some('drain', fields.maybe('drain', path)),
     ...some('remove', fields.maybe('remove', path)),
     ...some('nodeRole', fields.maybe('node_role', role)),
+    ...some('publishedRoles', fields.maybe('published_roles', listOf(ITEMS_MOST, role))),
     ...some('isSerialStrict', fields.maybe('strict_serial', yesOrNo)),
   }
 }

@@ -1,7 +1,7 @@
 // The requests of the agent's control socket, shared by its server and its clients.
 
 /** What is asked about one role. */
-export const ROLE_QUESTIONS = ['work', 'turn', 'drifted', 'resume', 'removal'] as const
+export const ROLE_QUESTIONS = ['work', 'turn', 'drifted', 'resume', 'removal', 'refresh'] as const
 type RoleQuestion = (typeof ROLE_QUESTIONS)[number]
 
 /** How far this node has come with a version of a role. */

@@ -16,6 +16,9 @@ const NOT_OURS = new RegExp(
     'mpqemubr|wg[\\d_-]|wt\\d|tailscale|zt|tun|tap|l4tbr|idrac)',
 )
 
+/** Kubernetes' networks. As endpoints they would put the mesh inside itself. */
+const PODS_AND_SERVICES = /^10\.4[23]\./
+
 /** An interface of a network of machines, as far as its name tells. */
 export const isOurs = (interfaceName: string): boolean => !NOT_OURS.test(interfaceName)
 
@@ -45,11 +48,16 @@ export function linksBy(
 
 export function linksOf(found: readonly InterfaceAddress[], choice: LinkChoice): Links {
   const { port, interfaces, advertise } = choice
-  const used = found.filter(({ interfaceName, isInternal }) =>
+  const named = found.filter(({ interfaceName, isInternal }) =>
     interfaces.length > 0
       ? interfaces.includes(interfaceName)
       : !isInternal && isOurs(interfaceName),
   )
+  // A machine whose only network has such addresses is on a LAN that uses them.
+  const hasLan = named.some(({ family, host }) => family === 4 && !PODS_AND_SERVICES.test(host))
+  const isLeftOut = (host: string): boolean =>
+    hasLan && interfaces.length === 0 && PODS_AND_SERVICES.test(host)
+  const used = named.filter(({ host }) => !isLeftOut(host))
   const addresses = used
     .toSorted((a, b) => rank(a) - rank(b))
     .flatMap(({ host }) => makeAddress(host, port) ?? [])

@@ -95,6 +95,7 @@ const ROLE_REPORT = fields<RoleReport>({
   values: (value) =>
     typeof value === 'string' && value.length <= VALUES_MOST_BYTES ? value : undefined,
   status: text,
+  nodeRoles: listOf(text),
   inputs: text,
   lead: having(
     ['term', 'phase', 'failoverAfterMs'],

@@ -35,6 +35,8 @@ export interface RoleReport {
   /** The JSON object that the role's `publish` program has printed, and apart its `status`. */
   readonly values?: string
   readonly status?: string
+  /** Its `node_roles`; only those that role.yml allows count. */
+  readonly nodeRoles?: readonly string[]
   /** Digest of what this node would give the playbook now; a change of it starts a round. */
   readonly inputs?: string
   readonly lead?: LeaderClaim

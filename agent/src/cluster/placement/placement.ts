@@ -54,7 +54,11 @@ const leaderGroup = (role: string): string => `${groupName(role)}_leader`
 export function place(input: PlacementInput): Placement {
   const { works, choices } = input
   const led = works.filter(({ service }) => service?.leader !== undefined)
-  const nodeRoles = works.flatMap(({ service }) => [service?.nodeRole, service?.leader?.nodeRole])
+  const nodeRoles = works.flatMap(({ service }) => [
+    service?.nodeRole,
+    service?.leader?.nodeRole,
+    ...(service?.publishedRoles ?? []),
+  ])
   const groups = [
     ...Object.keys(input.groups),
     ...led.map(({ role }) => leaderGroup(role)),
@@ -75,6 +79,11 @@ export function place(input: PlacementInput): Placement {
       ...works
         .filter(({ group }) => isInGroup(member, group))
         .map((work) => work.service?.nodeRole),
+      ...works.flatMap(({ role, service }) =>
+        service?.publishedRoles?.filter((name) =>
+          reportOf(member, role)?.nodeRoles?.includes(name),
+        ),
+      ),
       ...(isPresent(member) ? leads.map(({ service }) => service?.leader?.nodeRole) : []),
     ].filter((name) => name !== undefined)
     // A leader that is held dead keeps the address until another claims it: it may only be slow.

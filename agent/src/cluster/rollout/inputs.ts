@@ -102,6 +102,7 @@ export function localData(
   const data = {
     ...nodeData(work, view),
     ...more,
+    ...(work.service === undefined ? {} : ownData(view)),
     ...(Object.keys(values).length === 0 ? {} : { cluster_os_secrets: values }),
     ...(users === undefined ? {} : { cluster_os_users: users }),
   }
@@ -112,6 +113,13 @@ export function localData(
     ...(users ?? []).map((each) => each.password),
   ]
   return { localData: data, hidden, without: view.secrets.of(work.role).without }
+}
+
+function ownData({ self, desired }: LocalView): Record<string, unknown> {
+  const on = [...desired.roles.values()].filter(
+    (role) => !role.isOff && isInGroup(self, role.group),
+  )
+  return { cluster_os_node_id: self.id, cluster_os_roles: on.map(({ name }) => name).toSorted() }
 }
 
 function secretsOf({ role, service }: RoleWork, { self, desired, secrets, open }: LocalView) {

@@ -53,6 +53,11 @@ export class NodeProgress {
     if (progress.state !== 'applying') this.#port.onRun(role)
   }
 
+  refresh(role: string): void {
+    this.#probes.get(role)?.probe.start()
+    this.#port.onRun(role)
+  }
+
   /** It is being applied, or is not ready and not overdue. */
   isConverging(role: string): boolean {
     const readiness = this.#probes.get(role)?.probe.readiness

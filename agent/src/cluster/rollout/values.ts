@@ -103,11 +103,16 @@ export class PublishedValues {
   }
 
   /** This node's part of the role's report. A program that fails leaves the last values. */
-  report(role: string): Pick<RoleReport, 'values' | 'status'> {
+  report(role: string): Pick<RoleReport, 'values' | 'status' | 'nodeRoles'> {
     const values = this.#of(role)[this.#port.self]
     const { failure, status = '' } = this.#readers.get(role) ?? {}
     const shown = failure ?? status
-    return { ...(values === undefined ? {} : { values }), ...(shown ? { status: shown } : {}) }
+    const listed = parseValues(values)?.['node_roles']
+    return {
+      ...(values === undefined ? {} : { values }),
+      ...(shown ? { status: shown } : {}),
+      ...(Array.isArray(listed) ? { nodeRoles: listed.map(String) } : {}),
+    }
   }
 
   /** The artifacts that this node's program asks for. */

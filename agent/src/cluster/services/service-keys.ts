@@ -43,6 +43,8 @@ export interface ServiceSpec {
   readonly nodeRole?: string
   /** A play with `serial` stops at a host that is down, has failed or is not ready. */
   readonly isSerialStrict?: boolean
+  /** Node roles that a member may list under `node_roles` in its published values. */
+  readonly publishedRoles?: readonly string[]
   /** The playbook gets the users of the configuration. */
   readonly hasUsers: boolean
 }

@@ -53,7 +53,11 @@ export interface ControlPort {
     tell(kind: 'resume', role: string): Promise<string | undefined>
   }
   readonly services: {
-    readonly progress: { take(role: string, progress: Progress): void }
+    readonly progress: {
+      take(role: string, progress: Progress): void
+      /** Runs the role's `ready` and `publish` now. */
+      refresh(role: string): void
+    }
     setTargets(role: string, version: string, nodes: readonly string[]): void
     /** The removal playbook of a role that is switched off. */
     removal(role: string): Work | undefined
@@ -128,6 +132,7 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
       break
     case 'work':
     case 'removal':
+    case 'refresh':
     case 'turn':
     case 'resume':
     case 'drifted':
@@ -168,6 +173,10 @@ async function answerRole(
       return port.coordinating.work(role) ?? { error: `there is no role ${role}` }
     case 'removal':
       return port.services.removal(role) ?? { error: `${role} has nothing to remove` }
+    case 'refresh':
+      if (port.coordinating.work(role) === undefined) return { error: `there is no role ${role}` }
+      port.services.progress.refresh(role)
+      return { taken: true }
     case 'turn':
       return { isOurs: await port.coordinating.turn(role) }
     case 'resume':

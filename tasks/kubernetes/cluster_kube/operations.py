@@ -1,0 +1,118 @@
+"""What an operator, or the role's removal, asks of this node."""
+
+import os
+import shutil
+import signal
+import subprocess
+import time
+from dataclasses import replace
+from pathlib import Path
+
+from .common import LEADER_PLAN, STATE, Failure, read_settings, say, systemctl
+from .member import LEAVING, Member, distribution_of, keep_plan, kept_plan
+from .view import ask, read_view
+
+SERVICE = "cluster-os-kubernetes.service"
+LINKS = ("cni0", "kube-vxlan", "flannel.1")
+MOUNTS = ("/var/lib/kubelet/", "/run/kube-containerd/", "/run/k3s/", "/run/netns/cni-")
+LEAVE_S = 300
+
+
+def quietly(*argv: str) -> str:
+    if not shutil.which(argv[0]):
+        return ""
+    return subprocess.run(argv, capture_output=True, text=True, check=False).stdout
+
+
+def stop() -> None:
+    """Ends Kubernetes and its pods here, and frees its ports. The data stays."""
+    distribution = distribution_of(Member.load().distribution or read_settings()["distribution"])
+    for unit in (*distribution.units, "kube-api-proxy.socket", "kube-api-proxy.service"):
+        quietly("systemctl", "stop", unit)
+    # Pods and their shims outlive their runtime on purpose.
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            words = (process / "cmdline").read_bytes()
+            is_shim = b"containerd-shim" in words and b"\0k8s.io\0" in words
+            if is_shim or "kubepods" in (process / "cgroup").read_text():
+                os.kill(int(process.name), signal.SIGKILL)
+        except OSError:
+            continue
+    mounted = [line.split()[1] for line in Path("/proc/mounts").read_text().splitlines()]
+    for path in sorted((each for each in mounted if each.startswith(MOUNTS)), reverse=True):
+        quietly("umount", "--lazy", path)
+    for name in LINKS:
+        quietly("ip", "link", "delete", name)
+    for family, table in (("ip", "kube-proxy"), ("ip6", "kube-proxy"), ("ip", "cluster_os_pods")):
+        quietly("nft", "delete", "table", family, table)
+    rules = quietly("iptables-save").splitlines(keepends=True)
+    others = [line for line in rules if not any(w in line for w in ("KUBE-", "CNI-", "FLANNEL"))]
+    if others != rules:
+        subprocess.run(["iptables-restore"], input="".join(others), text=True, check=False)
+    shutil.rmtree("/run/cni-ipam", ignore_errors=True)
+    (STATE / "cni/10-cluster-os.conflist").unlink(missing_ok=True)
+
+
+def leave() -> None:
+    """Evicts the pods, and hands the server's place on."""
+    member = Member.load()
+    if not member.cluster:
+        return
+    LEAVING.touch()
+    try:
+        systemctl("reload", SERVICE)
+        view = read_view()
+        if member.is_server:
+            options = ["--ignore-daemonsets", "--delete-emptydir-data", "--force", "--timeout=120s"]
+            say(quietly("kubectl", "drain", view.me.name, *options).strip())
+        has_heir = any(n.is_up and n.may_serve and n.id != view.me.id for n in view.nodes.values())
+        deadline = time.monotonic() + LEAVE_S
+        while has_heir and Member.load().is_server:
+            if time.monotonic() > deadline:
+                raise Failure("this node is still a server: see cluster-os status")
+            time.sleep(1)
+    except BaseException:
+        LEAVING.unlink()
+        raise
+
+
+def purge() -> None:
+    if "error" not in next(ask({"ask": "work", "role": "kubernetes"})):
+        raise Failure("the role kubernetes is on: set `state: off` for it first")
+    if not STATE.exists():
+        return say("this node has no data of Kubernetes")
+    stop()
+    distribution = distribution_of(Member.load().distribution or read_settings()["distribution"])
+    for folder in (*distribution.data, Path("/var/lib/kubelet"), LEADER_PLAN.parent, STATE):
+        shutil.rmtree(folder, ignore_errors=True)
+    say("the data of Kubernetes on this node is deleted")
+
+
+def server() -> Member:
+    member = Member.load()
+    if not member.is_server:
+        raise Failure("this node is no server; cluster-os status names the servers")
+    return member
+
+
+def snapshot() -> Path:
+    return distribution_of(server().distribution).snapshot()
+
+
+def recover(file: Path | None) -> None:
+    """Makes this server the only one. Former servers that return start afresh."""
+    member, plan, view = server(), kept_plan(), read_view()
+    if plan is None or (file is not None and not file.is_file()):
+        raise Failure(f"{file} is no file")
+    if file is None and 2 * len(view.serving(plan)) > len(plan.servers):
+        raise Failure("most servers work, so there is nothing to recover")
+    distribution = distribution_of(member.distribution)
+    systemctl("stop", SERVICE, *distribution.units)
+    try:
+        distribution.reset(view.me, file)
+        member.epoch, member.stamp = plan.epoch + 1, ""
+        keep_plan(replace(plan, epoch=member.epoch, serial=0, servers=(view.me.id,)))
+        member.save()
+    finally:
+        systemctl("start", SERVICE)
+    say(f"{view.me.name} is now the only server; others are added as nodes are available")

@@ -1,0 +1,17 @@
+- name: Install kubectl
+  copy: {src: kubectl, dest: /usr/local/bin/kubectl, mode: '0755'}
+  when: not kubernetes_left_out
+
+- name: Write the settings
+  copy:
+    content: "{{ kubernetes_settings | to_json }}\n"
+    dest: /var/lib/cluster-os-kubernetes/settings.json
+    mode: '0600'
+  no_log: true
+  notify: Wake the service
+
+- name: Apply the changes
+  meta: flush_handlers
+
+- name: Run the service
+  systemd: {name: cluster-os-kubernetes.service, state: started, enabled: true}
