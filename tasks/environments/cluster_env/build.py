@@ -49,7 +49,8 @@ def build(job: Job, cache: Path) -> None:
     load_rattler(cache)
     from . import conda
 
-    lines = recipe["explicit"]
+    # A role's recipe may have a lock for one platform, and requirements for the others.
+    lines = recipe["explicit"] if dict(recipe).get("platform", PLATFORM) == PLATFORM else []
     if not lines:
         say("solving")
         lines = conda.solve(recipe, cache)

@@ -36,6 +36,7 @@ class Chores:
             bind(
                 api, "admin", "cluster-admin", names if settings["worker_access"] == "admin" else []
             )
+            allow_selftest(api, names)
             self._distribution.install_addons(settings)
             self._done = wanted
         return any(is_pending)
@@ -73,14 +74,23 @@ class Chores:
         return not node.is_up and not is_down
 
 
-def bind(api: Api, suffix: str, role: str, names: list[str]) -> None:
+def bind(api: Api, suffix: str, role: str, names: list[str], namespace: str = "") -> None:
     """By name, so that a node's certificate is worth nothing once the node has departed."""
     name = f"cluster-os:nodes:{suffix}"
     manifest = {
         "apiVersion": f"{RBAC}/v1",
-        "kind": "ClusterRoleBinding",
+        "kind": "RoleBinding" if namespace else "ClusterRoleBinding",
         "metadata": {"name": name},
         "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": role},
         "subjects": [{"apiGroup": RBAC, "kind": "User", "name": user_of(each)} for each in names],
     }
-    api.apply(f"/apis/{RBAC}/v1/clusterrolebindings/{name}", manifest)
+    kind = f"namespaces/{namespace}/rolebindings" if namespace else "clusterrolebindings"
+    api.apply(f"/apis/{RBAC}/v1/{kind}/{name}", manifest)
+
+
+def allow_selftest(api: Api, names: list[str]) -> None:
+    """Root on any node may run pods there, but none with privileges."""
+    name = "cluster-os-selftest"
+    metadata = {"name": name, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}
+    api.apply(f"/api/v1/namespaces/{name}", {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+    bind(api, "selftest", "edit", names, name)

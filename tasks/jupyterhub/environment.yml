@@ -1,0 +1,14 @@
+# The hub and the notebook servers. jupyter-linux-64.lock is its lock, without the channel's host:
+# add this file with `cluster-os env add`, and take `cluster-os env show --lock`.
+channels: [conda-forge]
+dependencies:
+  - python=3.12
+  - jupyterhub=5.4.3
+  - configurable-http-proxy=5.2.0
+  - jupyterlab
+  - ipykernel
+  - pip
+  - pip:
+      - jupyterhub-kubespawner==7.1.0
+      - batchspawner==1.3.0
+      - wrapspawner==1.0.1

@@ -1,0 +1,94 @@
+"""Runs the hub, and keeps its sqlite database in the Secret hub-state, which etcd replicates.
+
+The newest pod claims the Secret. A pod that has lost the claim writes nothing and stops its hub.
+"""
+
+import base64
+import gzip
+import json
+import os
+import signal
+import sqlite3
+import ssl
+import subprocess
+import sys
+import time
+import urllib.error
+import urllib.request
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
+URL = f"https://{os.environ['KUBERNETES_SERVICE_HOST']}/api/v1/namespaces/jupyter/secrets/hub-state"
+TLS = ssl.create_default_context(cafile=ACCOUNT / "ca.crt")
+DATABASE, ME = Path("/state/jupyterhub.sqlite"), os.environ["HOSTNAME"]
+SAVE_S, ATTEMPTS = 2, 15
+
+
+def ask(secret: dict[str, Any] | None = None) -> dict[str, Any]:
+    """GET, or PUT under the resourceVersion that was read."""
+    token = (ACCOUNT / "token").read_text()
+    headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
+    body = json.dumps(secret).encode() if secret else None
+    request = urllib.request.Request(URL, body, headers, method="PUT" if secret else "GET")
+    # The API's Service leads to a dead server for some seconds, just when the hub moves.
+    for _ in range(ATTEMPTS):
+        try:
+            with urllib.request.urlopen(request, context=TLS, timeout=4) as answer:
+                return dict(json.load(answer))
+        except urllib.error.HTTPError:
+            raise
+        except OSError:
+            time.sleep(0.5)
+    raise OSError("the API server does not answer")
+
+
+def own() -> dict[str, Any]:
+    secret = ask()
+    if secret["metadata"].get("annotations", {}).get("owner") != ME:
+        sys.exit("keeper: another hub has taken over")
+    return secret
+
+
+def save(saved: bytes) -> bytes:
+    with closing(sqlite3.connect(DATABASE)) as live, closing(sqlite3.connect(":memory:")) as copy:
+        live.backup(copy)
+        now = copy.serialize()
+    if now != saved:
+        ask(own() | {"data": {"db": base64.b64encode(gzip.compress(now)).decode()}})
+    return now
+
+
+def restore() -> None:
+    secret = ask()
+    secret["metadata"].setdefault("annotations", {})["owner"] = ME
+    kept = ask(secret).get("data", {}).get("db")
+    DATABASE.write_bytes(gzip.decompress(base64.b64decode(kept)) if kept else b"")
+
+
+def main() -> int:
+    if DATABASE.exists():
+        own()
+    else:
+        restore()
+    for stale in DATABASE.parent.glob("*.pid"):
+        stale.unlink()
+    hub = subprocess.Popen(["jupyterhub", "-f", "/config/jupyterhub_config.py"], cwd="/state")
+    signal.signal(signal.SIGTERM, lambda *_: hub.terminate())
+    saved, is_running = b"", True
+    try:
+        while is_running:
+            time.sleep(SAVE_S)
+            is_running = hub.poll() is None
+            try:
+                if DATABASE.stat().st_size > 0:
+                    saved = save(saved)
+            except (OSError, sqlite3.Error) as error:
+                print("keeper: the database is not saved:", error, flush=True)
+    finally:
+        hub.terminate()
+    return hub.returncode
+
+
+sys.exit(main())
