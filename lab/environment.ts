@@ -23,7 +23,6 @@ export async function addLabEnvironment(
   nodes: readonly NodeDescription[],
   signing: readonly string[],
 ): Promise<void> {
-  await trustLikeThisMachine(nodes)
   const container = nodes[0]?.container ?? ''
   const listed = await $`docker exec ${container} cluster-os env list --json`
   const known = JSON.parse(listed.stdout) as { name: string; versions: { state: string }[] }[]

@@ -1,6 +1,7 @@
 // The services of `make up`: which are on, the lab's user, and the selftest that ends it. All of it
 // goes through the commands that an operator uses.
 import { spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import type { Status } from '../agent/src/cluster/agent/control/server.ts'
 import { parseDesired } from '../agent/src/cluster/config/document.ts'
 import { withValue } from '../agent/src/cluster/config/edit.ts'
@@ -12,7 +13,8 @@ import type { NodeDescription } from './node.ts'
 import { say } from './say.ts'
 
 export const LAB_USER = 'demo'
-const CONVERGED_WITHIN = '20m'
+const PASSWORD_FILE = '/root/demo-password'
+const CONVERGED_WITHIN = '30m'
 
 /** The value of SERVICES. */
 export function servicesOf(text: string): readonly string[] {
@@ -44,13 +46,15 @@ export async function configureServices(
     text = withValue(text, ['roles', name, 'state'], isOn ? 'off' : 'on')
   }
   const hasUser = parseDesired(text, 'the lab').users?.some(({ name }) => name === LAB_USER)
-  if (services.includes('users') && hasUser !== true) {
-    say(`adding the user ${LAB_USER}`)
-    text = withValue(text, ['users', LAB_USER], '{}')
+  if (text !== before) {
+    await $({ input: text })`docker exec -i ${container} sh -c ${'cat > /root/cluster.yml'}`
+    await call(['config', 'apply', '/root/cluster.yml', ...signing])
   }
-  if (text === before) return
-  await $({ input: text })`docker exec -i ${container} sh -c ${'cat > /root/cluster.yml'}`
-  await call(['config', 'apply', '/root/cluster.yml', ...signing])
+  if (!services.includes('users') || hasUser === true) return
+  say(`adding the user ${LAB_USER}`)
+  const input = randomBytes(8).toString('hex')
+  await $({ input })`docker exec -i ${container} sh -c ${`umask 077; cat > ${PASSWORD_FILE}`}`
+  await call(['user', 'add', LAB_USER, '--user-password-file', PASSWORD_FILE, ...signing])
 }
 
 /** Returns its exit code. */
@@ -66,7 +70,14 @@ export function runSelftest(
   const user = services.includes('users') ? [`su - ${LAB_USER}`] : []
   const jobs = services.includes('slurm') ? ['sinfo', `srun -N${count} hostname`] : []
   const modules = services.includes('environments') ? [`module load ${LAB_ENVIRONMENT}`] : []
-  const next = ['make shell', 'cluster-os status', ...user, ...jobs, ...modules]
+  if (services.includes('jupyterhub')) {
+    const { stdout } = spawnSync('docker', ['exec', node.container, 'cat', PASSWORD_FILE])
+    const password =
+      String(stdout) || `none yet: cluster-os user add ${LAB_USER} --ask-user-password`
+    console.log(`\nJupyterHub: https://${node.ipv4}:30443, user ${LAB_USER}, password ${password}`)
+  }
+  const pods = services.includes('kubernetes') ? ['kubectl get nodes'] : []
+  const next = ['make shell', 'cluster-os status', ...pods, ...user, ...jobs, ...modules]
   console.log(`\nTry next:\n${next.map((line) => `    ${line}`).join('\n')}`)
   return 0
 }

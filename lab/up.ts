@@ -24,7 +24,7 @@ import {
   startNew,
 } from './containers.ts'
 import { ensureDaemon } from './daemon.ts'
-import { addLabEnvironment } from './environment.ts'
+import { addLabEnvironment, trustLikeThisMachine } from './environment.ts'
 import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from './image.ts'
 import { writeInventory } from './inventory.ts'
 import { ensureClientKey, hasIdentity, removeIdentity, writeKnownHosts } from './keys.ts'
@@ -131,6 +131,7 @@ async function runByAgent(
   const deb = await ensurePackage()
   const operator = new Operator(lab, 'operator', services.join() || 'none')
   const lacking = await nodesWithout(deb, nodes)
+  if (services.includes('environments')) await trustLikeThisMachine(lacking)
   if (lacking.length > 0) {
     say(`installing the agent on ${lacking.map(({ name }) => name).join(', ')}`)
     // What was made for nodes that are gone has its name for good.

@@ -43,7 +43,12 @@ const shell = files.filter((file) => file.endsWith('.sh') || startsWith(file, /^
 const source = python.filter((file) => !/^(?:examples|test)\//.test(file))
 
 const RUFF = ['--no-cache', '--line-length=100', '--target-version=py310']
-const MYPY = ['--strict', '--scripts-are-modules', '--config-file=test/mypy.ini', '--cache-dir=.cache/mypy']
+const MYPY = [
+  '--strict',
+  '--scripts-are-modules',
+  '--config-file=test/mypy.ini',
+  '--cache-dir=.cache/mypy',
+]
 const COMMANDS = [
   [join(TOOLS, 'bin/ruff'), 'format', '--check', ...RUFF, ...python],
   [join(TOOLS, 'bin/ruff'), 'check', '--select=E4,E7,E9,F,B,I,UP', ...RUFF, ...python],

@@ -38,7 +38,11 @@ def apply(manifest: str) -> None:
 def certificate(settings: dict[str, Any], kept: dict[str, str]) -> dict[str, str]:
     """A new one restarts the hub, so it is made only for a new name, or in time."""
     if settings["certificate"]:
-        return {"tls.pem": f"{settings['certificate']}\n{settings['key']}\n", "names": "", "issued": "0"}
+        return {
+            "tls.pem": f"{settings['certificate']}\n{settings['key']}\n",
+            "names": "",
+            "issued": "0",
+        }
     names = {name for name in settings["names"] if re.fullmatch(r"[A-Za-z0-9*][\w.-]*", str(name))}
     before = set(kept.get("names", "").split())
     is_fresh = abs(time.time() - int(kept.get("issued", 0))) < RENEW_S
@@ -64,7 +68,9 @@ def deploy(settings: dict[str, Any]) -> None:
     data |= {"selftest": settings["token"], "settings.json": json.dumps(settings["hub"])}
     if data != kept:
         secret.setdefault("metadata", {"name": "hub"})
-        secret["data"] = {name: base64.b64encode(text.encode()).decode() for name, text in data.items()}
+        secret["data"] = {
+            name: base64.b64encode(text.encode()).decode() for name, text in data.items()
+        }
         # Either fails if another server has been faster, and the unit tries again.
         kubectl("replace" if found else "create", "-f", "-", stdin=json.dumps(secret))
     program = [path.read_text() for path in sorted((HERE / "hub").glob("*.py"))]
@@ -75,7 +81,9 @@ def deploy(settings: dict[str, Any]) -> None:
 
 def remove() -> None:
     """With Kubernetes switched off too, its pods have ended already."""
-    is_on = subprocess.run(["systemctl", "-q", "is-active", "cluster-os-kubernetes"]).returncode == 0
+    is_on = (
+        subprocess.run(["systemctl", "-q", "is-active", "cluster-os-kubernetes"]).returncode == 0
+    )
     if is_on and Member.load().is_server:
         kubectl("delete", "deployments,services,pods", "--all", "--wait=false")
 

@@ -66,7 +66,11 @@ class ClusterAuthenticator(Authenticator):
 
 class JobSpawner(SlurmSpawner):
     exec_prefix = ""
-    batch_submit_cmd, batch_query_cmd, batch_cancel_cmd = "submit", "query {job_id}", "cancel {job_id}"
+    batch_submit_cmd, batch_query_cmd, batch_cancel_cmd = (
+        "submit",
+        "query {job_id}",
+        "cancel {job_id}",
+    )
     # Any other failure of the query means that the job is gone.
     state_unknown_re = "does not answer|Unable to contact slurm|timed out|Zero Bytes|configuration"
     options: dict[str, Any]
@@ -114,7 +118,11 @@ def checked(asked: dict[str, Any]) -> dict[str, Any]:
 
 def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, object]:
     home = account["home"]
-    readable = {ENVS: ENVS, KERNELS: KERNELS, "/var/lib/cluster-os-jupyterhub/accounts": "/etc/accounts"}
+    readable = {
+        ENVS: ENVS,
+        KERNELS: KERNELS,
+        "/var/lib/cluster-os-jupyterhub/accounts": "/etc/accounts",
+    }
     # The home itself keeps the pod waiting while /shared is not mounted on its node.
     writable = {path: path for path in ["/shared"] * home.startswith("/shared/") + [home]}
     paths = list(enumerate((readable | writable).items()))
@@ -126,7 +134,12 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
         "cmd": [f"{sys.prefix}/bin/jupyterhub-singleuser"],
         "ip": "0.0.0.0",
         "port": 8888,
-        "environment": {"PATH": PATH, "HOME": home, "SHELL": "/bin/bash", "JUPYTER_RUNTIME_DIR": "/tmp/jupyter"},
+        "environment": {
+            "PATH": PATH,
+            "HOME": home,
+            "SHELL": "/bin/bash",
+            "JUPYTER_RUNTIME_DIR": "/tmp/jupyter",
+        },
         "uid": account["uid"],
         "gid": account["gid"],
         "supplemental_gids": account["groups"],
@@ -136,7 +149,10 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
         "mem_guarantee": memory,
         "mem_limit": memory,
         "extra_resource_limits": gpus,
-        "extra_pod_config": {"activeDeadlineSeconds": int(options["hours"] * 3600), "enableServiceLinks": False},
+        "extra_pod_config": {
+            "activeDeadlineSeconds": int(options["hours"] * 3600),
+            "enableServiceLinks": False,
+        },
         "automount_service_account_token": False,
         "volumes": [
             {"name": f"v{at}", "hostPath": {"path": source, "type": "Directory"}}
@@ -182,7 +198,11 @@ class ClusterSpawner(WrapSpawner):
             return self.child_spawner
         options, account = self.chosen["options"], self.chosen["account"]
         # The wrapper overwrites what both have, unless it is named here.
-        own: dict[str, object] = {"user_options": {}, "options_form": "", "orm_spawner": self.orm_spawner}
+        own: dict[str, object] = {
+            "user_options": {},
+            "options_form": "",
+            "orm_spawner": self.orm_spawner,
+        }
         if options["where"] == "slurm":
             self.child_class = JobSpawner
             self.child_config = own | {"environment": {"PATH": PATH, "SHELL": "/bin/bash"}}

@@ -97,4 +97,8 @@ async def main(user: str, where: str, code: str, keep: str = "") -> None:
 try:
     asyncio.run(main(*sys.argv[1:]))
 except HTTPClientError as failure:
-    sys.exit(f"the hub answers {failure}: {failure.response.body[:200]!r}" if failure.response else str(failure))
+    sys.exit(
+        f"the hub answers {failure}: {failure.response.body[:200]!r}"
+        if failure.response
+        else str(failure)
+    )

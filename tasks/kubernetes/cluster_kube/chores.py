@@ -92,5 +92,8 @@ def allow_selftest(api: Api, names: list[str]) -> None:
     """Root on any node may run pods there, but none with privileges."""
     name = "cluster-os-selftest"
     metadata = {"name": name, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}
-    api.apply(f"/api/v1/namespaces/{name}", {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+    api.apply(
+        f"/api/v1/namespaces/{name}",
+        {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata},
+    )
     bind(api, "selftest", "edit", names, name)

@@ -10,10 +10,15 @@ import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import type { Check, SelftestFlags, Verdict } from './check.ts'
 import { CLUSTER_CHECKS } from './cluster-checks.ts'
 import { ENVIRONMENT_CHECK } from './environment-check.ts'
-import { KUBERNETES_CHECKS } from './kubernetes-checks.ts'
 import { JOB_CHECKS } from './job-checks.ts'
+import { KUBERNETES_CHECKS } from './kubernetes-checks.ts'
 
-const CHECKS: readonly Check[] = [...CLUSTER_CHECKS, ...JOB_CHECKS, ENVIRONMENT_CHECK, ...KUBERNETES_CHECKS]
+const CHECKS: readonly Check[] = [
+  ...CLUSTER_CHECKS,
+  ...JOB_CHECKS,
+  ENVIRONMENT_CHECK,
+  ...KUBERNETES_CHECKS,
+]
 const NAME_WIDTH = Math.max(...CHECKS.map(({ name }) => name.length))
 
 /** Exit code 0: no check has failed; 1: one has. */

@@ -34,7 +34,13 @@ export const SHARED_FOLDER = '/usr/share/cluster-os'
  * Built-in roles that a cluster may switch on. Each is described by tasks/NAME/role.yml, as a
  * site's own role is. A site role with a bundle may have one of these names, and then replaces it.
  */
-export const SERVICES: readonly string[] = ['users', 'slurm', 'environments', 'kubernetes', 'jupyterhub']
+export const SERVICES: readonly string[] = [
+  'users',
+  'slurm',
+  'environments',
+  'kubernetes',
+  'jupyterhub',
+]
 
 /** Among the services that a cluster was created with: its Kubernetes is upstream, not k3s. */
 export const UPSTREAM_KUBERNETES = 'kubernetes-upstream'

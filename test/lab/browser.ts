@@ -1,0 +1,62 @@
+// A user of the hub in headless Chromium, which can resolve no name and so calls nobody.
+import { join } from 'node:path'
+import { type Browser, chromium, type Page } from 'playwright-core'
+import { ensurePrograms } from '../../lab/programs.ts'
+import { ROOT } from '../../lab/site.ts'
+import { CONVERGED_MS } from './cluster.ts'
+
+export async function openBrowser(): Promise<Browser> {
+  await ensurePrograms({
+    chromium: 'chromium',
+    '/usr/share/fonts/truetype/dejavu': 'fonts-dejavu-core',
+  })
+  return chromium.launch({
+    executablePath: '/usr/bin/chromium',
+    args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 172.29.*', '--no-proxy-server'],
+    timeout: CONVERGED_MS,
+  })
+}
+
+export async function logIn(browser: Browser, url: string, user: string, password: string) {
+  const viewport = { width: 1100, height: 560 }
+  const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport, baseURL: url })
+  page.setDefaultTimeout(CONVERGED_MS)
+  await page.goto('/hub/login')
+  await page.fill('#username_input', user)
+  await page.fill('#password_input', password)
+  await page.click('#login_submit')
+  await page.locator('.login_error, #where').waitFor()
+  return page
+}
+
+/** From the spawn page to an empty notebook on the environment's kernel. */
+export async function startNotebook(page: Page, place: string, kernel: string): Promise<void> {
+  await page.selectOption('#where', { label: place })
+  await page.getByRole('button', { name: 'Start' }).click()
+  await page.locator(`.jp-LauncherCard[data-category=Notebook][title="${kernel}"]`).click()
+  await page.getByText(`${kernel} | Idle`).waitFor()
+}
+
+/** Types one line into the last cell, runs it, and gives its output. */
+export async function runCell(page: Page, line: string): Promise<string> {
+  const notebook = page.locator('.jp-NotebookPanel:not(.lm-mod-hidden)')
+  const at = (await notebook.locator('.jp-CodeCell').count()) - 1
+  const cell = notebook.locator('.jp-CodeCell').nth(at)
+  await cell.locator('.cm-content').fill(line)
+  await page.keyboard.press('Shift+Enter')
+  return (await cell.locator('.jp-OutputArea-output').first().innerText()).trim()
+}
+
+/** SCREENSHOTS=1 renews the manual's picture. */
+export async function screenshot(page: Page, name: string): Promise<void> {
+  if (process.env['SCREENSHOTS'] === '1') {
+    await page.screenshot({ path: join(ROOT, 'docs/cluster', name) })
+  }
+}
+
+export async function stopNotebook(page: Page): Promise<void> {
+  await page.goto('/hub/home')
+  await page.click('#stop')
+  await page.locator('#stop').waitFor({ state: 'hidden' })
+  await page.goto('/hub/spawn')
+}
