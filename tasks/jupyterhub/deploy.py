@@ -62,7 +62,7 @@ def deploy(settings: dict[str, Any]) -> None:
         time.sleep(1)
     apply(json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "jupyter"}}))
     found = kubectl("get", "secret", "hub", "--ignore-not-found", "--output=json")
-    secret = json.loads(found) if found else {"apiVersion": "v1", "kind": "Secret"}
+    secret: dict[str, Any] = json.loads(found) if found else {"apiVersion": "v1", "kind": "Secret"}
     kept = {name: base64.b64decode(text).decode() for name, text in secret.get("data", {}).items()}
     data = {"cookie": secrets.token_hex(32)} | kept | certificate(settings, kept)
     data |= {"selftest": settings["token"], "settings.json": json.dumps(settings["hub"])}
