@@ -9,7 +9,7 @@ export interface Row {
   readonly id: string
   readonly title: string
   readonly peer: string
-  readonly unit: 's' | 'MB/s' | 'MiB'
+  readonly unit: 's' | 'MB/s' | 'MiB' | 'ms/s'
   /** Of ours to the peer's: at most this for times and sizes, at least this for rates. */
   readonly target: number
   readonly prepare?: () => Promise<void>

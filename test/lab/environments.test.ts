@@ -138,8 +138,10 @@ test('each failure names its cause, and the version in use stays', async () => {
 })
 
 test('a late node gets them from its peers, without builder, channel or loop devices', async () => {
-  const [builder, late] = nodesAt(cluster.started, 1, 4) as [TestNode, TestNode]
-  assert.match(await builder.read('journalctl -u cluster-os-environments'), /demo\/\w+: packing/)
+  const [late] = nodesAt(cluster.started, 4) as [TestNode]
+  const built = `journalctl -u cluster-os-environments | grep '${(await operator.newest('my-tools')).version}: packing'`
+  const asked = await Promise.all(cluster.up.map((node) => node.sh(built)))
+  const builder = cluster.up.find((_, at) => asked[at]?.exitCode === 0) ?? assert.fail('no builder')
   await cluster.kill(builder)
   rmSync(join(shared, 'channel'), { recursive: true })
   await late.read('rm /dev/loop*')
@@ -148,7 +150,7 @@ test('a late node gets them from its peers, without builder, channel or loop dev
   assert.match(await loaded(late, 'greet'), /^greet 1 /)
   await late.read(`su - demo -c 'module load demo && python -c "import numpy"'`)
   await late.read('test ! -e /var/cache/cluster-os-environments')
-  const shown = await operator.node.read('cluster-os env show demo')
+  const shown = await late.read('cluster-os env show demo')
   assert.match(shown, /node4: unpacked to the disk, as loop mounts do not work there/)
   await untilThere(late, CONVERGED_MS, 'scontrol show node node4 | grep -q "Features=.*env_demo"')
   await cluster.restart(builder)

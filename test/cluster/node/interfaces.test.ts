@@ -32,6 +32,13 @@ test('networks of machines are used, be they bridged, bonded or wireless', () =>
   }
 })
 
+test("addresses of Kubernetes' networks are left out on any interface, unless they are the LAN", () => {
+  const [pod, service] = [on('vx0', '10.42.1.0', 32), on('dummy0', '10.43.0.1', 32)]
+  const { addresses, links } = linksOf([pod, on('eth0'), service], CHOICE)
+  assert.deepEqual([addresses.map(addressKey), links.length], [['10.0.0.7:4665'], 1])
+  assert.equal(linksOf([on('eth0', '10.42.0.7')], CHOICE).addresses.length, 1)
+})
+
 test('an interface that is named is used whatever it is', () => {
   const { links } = linksOf([on('eth0'), on('wg0')], { ...CHOICE, interfaces: ['wg0'] })
   assert.deepEqual(

@@ -79,6 +79,15 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'NAME move NODE': 'make that node the coordinator of the role',
     'NAME refresh': "run the role's ready and publish programs on this node now",
   },
+  env: {
+    'add NAME FILE': 'add a version from an environment.yml, a lock or a packed file',
+    list: 'list the environments and their versions',
+    'show NAME': 'its state on each node',
+    'rollback NAME': 'return to the version before',
+    'remove NAME': 'take it off the nodes',
+    'build NAME FILE': 'build a packed file on this machine',
+  },
+  artifact: { 'add FILE': 'store a file, and print its SHA-256', list: 'list those of a node' },
   image: { 'import FILE': 'give an OCI or Docker archive to every node of Kubernetes' },
   kubernetes: {
     snapshot: "save this server's etcd now",

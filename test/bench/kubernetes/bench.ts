@@ -1,0 +1,126 @@
+// `make bench SUITE=kubernetes`: notebooks, the idle agent and a server's death, with all services on.
+//
+//   node test/bench/kubernetes/bench.ts ROUNDS ROWS [--write]
+import { setTimeout as sleep } from 'node:timers/promises'
+import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { until } from '../../lab/agents.ts'
+import { Cluster } from '../../lab/cluster.ts'
+import { Environments } from '../../lab/environments.ts'
+import { converge, podNodes } from '../../lab/kubernetes.ts'
+import type { TestNode } from '../../lab/nodes.ts'
+import { type Pair, type Row, runRows, timed } from '../ratios.ts'
+
+const BIN = '$(echo /opt/cluster-os/envs/role.jupyter/*/bin)'
+const IDLE_S = 120
+const MOVED_MS = 900_000
+
+const cluster = await Cluster.start(3, 'all')
+const [first, , last] = cluster.started.nodes as [TestNode, TestNode, TestNode]
+let operator: Environments
+
+async function notebook(where: string): Promise<Pair> {
+  const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
+  const { stderr } = await last.sh(`${BIN}/python -IB ${script} demo ${where} pass`)
+  const lab = `${BIN}/jupyter-lab --no-browser --port 8899 --LabApp.news_url=None --LabApp.extension_manager=readonly`
+  const start = `systemd-run --quiet --collect --unit by-hand --uid demo --working-directory '~' ${lab}`
+  const peer = await timed(last, `${start}; until busybox wget -qO- http://127.0.0.1:8899/api 2>&-; do sleep 0.1; done`)
+  await last.read('systemctl stop by-hand')
+  return [Number(stderr), peer]
+}
+
+/** The peer's pod tolerates our taint, so only Kubernetes' own defaults move it. */
+async function death(): Promise<Pair> {
+  const others = 'node2 node3'
+  await last.read(`kubectl delete deployment ours peer --ignore-not-found; kubectl cordon ${others}`)
+  for (const name of ['ours', 'peer']) {
+    await last.read(`kubectl create deployment ${name} --image localhost/base:1 -- sleep inf`)
+  }
+  const tolerant = '{"spec":{"template":{"spec":{"tolerations":[{"key":"cluster-os/down","operator":"Exists"}]}}}}'
+  await last.read(`kubectl patch deployment peer -p '${tolerant}'`)
+  await last.read(`kubectl rollout status deployment/ours deployment/peer; kubectl uncordon ${others}`)
+  await cluster.kill(first)
+  const startMs = performance.now()
+  const moved = async (name: string): Promise<number> => {
+    const hasMoved = async (): Promise<boolean> => {
+      await sleep(1000)
+      return (await podNodes(last, `app=${name}`)).some((node) => node !== first.name)
+    }
+    await until(`${name} moves`, MOVED_MS, hasMoved)
+    return (performance.now() - startMs) / 1000
+  }
+  const pair = [await moved('ours'), await moved('peer')] as const
+  await cluster.restart(first)
+  await cluster.ready('kubernetes')
+  return pair
+}
+
+/** Of the agent's own process: milliseconds of CPU a second, and resident MiB. */
+async function idle(): Promise<Pair> {
+  const pid = '$(systemctl show -P MainPID cluster-os)'
+  const used = async () => Number(await last.read(`awk '{ print 10 * ($14 + $15) }' /proc/${pid}/stat`))
+  await last.read('systemctl restart cluster-os')
+  await converge(last)
+  await sleep(60_000)
+  const before = await used()
+  await sleep(IDLE_S * 1000)
+  const resident = await last.read(`awk '/^VmRSS/ { print $2 / 1024 }' /proc/${pid}/status`)
+  return [((await used()) - before) / IDLE_S, Number(resident)]
+}
+
+let idled: Promise<readonly [Pair, Pair]> | undefined
+
+/** Once, and last: it switches the services off. */
+function idleBoth(): Promise<readonly [Pair, Pair]> {
+  const roles = ['users', 'slurm', 'shared', 'environments', 'kubernetes', 'jupyterhub']
+  const off = `roles: {${roles.map((role) => `${role}: {state: off}`).join(', ')}}\n`
+  idled ??= (async () => {
+    const on = await idle()
+    await operator.operated(`config apply ${await operator.write(off)}`)
+    return [on, await idle()] as const
+  })()
+  return idled
+}
+
+const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 3 } as const
+const ALONE = { peer: 'the mesh alone', prepare: async () => void (await idleBoth()) } as const
+
+const ROWS: readonly Row[] = [
+  { id: 'pod', title: 'a notebook starts in a pod', measure: () => notebook('kubernetes'), ...BY_HAND },
+  { id: 'job', title: 'a notebook starts in a job', measure: () => notebook('slurm'), ...BY_HAND },
+  {
+    id: 'death',
+    title: 'a server dies, until its pod runs elsewhere',
+    peer: "Kubernetes' defaults",
+    unit: 's',
+    target: 0.2,
+    measure: death,
+  },
+  {
+    id: 'cpu',
+    title: "the idle agent's CPU, all services on",
+    unit: 'ms/s',
+    target: 2,
+    measure: () => idleBoth().then(([[on], [off]]) => [on, off]),
+    ...ALONE,
+  },
+  {
+    id: 'rss',
+    title: 'its memory',
+    unit: 'MiB',
+    target: 1.3,
+    measure: () => idleBoth().then(([[, on], [, off]]) => [on, off]),
+    ...ALONE,
+  },
+]
+
+try {
+  await trustLikeThisMachine(cluster.started.nodes)
+  await cluster.join(...cluster.started.nodes)
+  operator = await Environments.on(last, cluster)
+  await cluster.ready('users')
+  await operator.operate('user add demo')
+  await converge(last)
+  await runRows('## Kubernetes and notebooks', ROWS)
+} finally {
+  await cluster.started.remove()
+}
