@@ -211,6 +211,7 @@ esac`,
   call('reload')
   const told = ['del 10.77.0.9', 'del fd00::9', 'replace 10.77.0.2']
   const lines = told.map((words) => `route ${words} dev cos0 proto static\n`)
+  lines.push('route replace unreachable 10.77.0.2 metric 4665000\n')
   assert.equal(readFileSync(at('routed'), 'utf8'), lines.join(''))
 })
 
