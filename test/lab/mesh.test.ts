@@ -102,6 +102,13 @@ test('a peer is where it was heard, as behind a router, until the file says anew
   assert.equal(await node(1).read(back), listed)
 })
 
+test('while cos0 is down, packets for the mesh are refused', async () => {
+  const way = `ip route get ${await overlayOf(node(2))}`
+  const { stderr } = await node(1).sh(`systemctl stop cos0; ${way}; systemctl start cos0`)
+  assert.match(stderr, /No route to host/)
+  assert.match(await node(1).read(way), /dev cos0/)
+})
+
 test('the tunnels of a restarted node come back by themselves', async () => {
   await node(2).restart()
   await assertMesh(lab.nodes)
