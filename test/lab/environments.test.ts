@@ -1,5 +1,5 @@
-// Environments and artifacts on four nodes: the lab's `demo` from conda-forge, and tiny packages
-// from a channel in a folder for versions and failures.
+// Versions and failures of environments, with tiny packages from a channel in a folder, and
+// artifacts. The lab's `demo` is in kubernetes.test.ts, which has all services.
 import assert from 'node:assert/strict'
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,27 +9,15 @@ import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
 import { makeChannel } from './channel.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { batch, Environments, example, outputOf } from './environments.ts'
+import { batch, Environments, outputOf } from './environments.ts'
 import { heldBy, release } from './jobs.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/environments', { costSeconds: 270, timeoutMs: 1_200_000 })
+const test = labSuite('lab/environments', { costSeconds: 150, timeoutMs: 1_200_000 })
 
 const CHANNEL = 'file:///mnt/shared/channel'
 const greet = (version: string, channel = CHANNEL): string =>
   `channels: [${channel}]\ndependencies: [greet=${version}]\n`
-
-const ALLREDUCE = `#!/bin/bash
-#SBATCH --nodes=3 --ntasks-per-node=1 --constraint=env_demo
-module load demo
-srun python -c '
-import numpy, mpi4py
-from mpi4py import MPI
-world, total = MPI.COMM_WORLD, numpy.zeros(1)
-world.Allreduce(numpy.array([world.rank + 1.0]), total)
-names = world.gather(MPI.Get_processor_name())
-if world.rank == 0: print(total[0], *sorted(names), numpy.__file__, mpi4py.__file__)'
-`
 
 let shared: string
 let cluster: Cluster
@@ -54,32 +42,6 @@ test.before(async () => {
 test.after(async () => {
   await cluster.started.remove()
   rmSync(shared, { recursive: true })
-})
-
-test('a batch script loads demo, and runs its numpy and mpi4py on three nodes', async () => {
-  await operator.operated(`env add demo ${await operator.write(example('demo.yml'))}`)
-  const { prefix, nodes } = await operator.newest('demo')
-  assert.deepEqual(
-    nodes.map(({ state, image }) => `${state} ${image}`),
-    Array(3).fill(`mounted ${nodes[0]?.image}`),
-  )
-  const output = await outputOf(cluster, await batch(operator.node, ALLREDUCE))
-  assert.match(output, new RegExp(`^6.0 node1 node2 node3 ${prefix}/\\S+ ${prefix}/\\S+$`))
-  assert.notEqual((await operator.node.sh(`touch ${prefix}/new`)).exitCode, 0)
-})
-
-test('Jupyter finds its kernel, its lock can be read, and selftest has its row', async () => {
-  const { node } = operator
-  const cell = `from jupyter_client.manager import start_new_kernel
-manager, client = start_new_kernel(kernel_name="cluster-os-demo", startup_timeout=200)
-client.execute_interactive("import os; print(os.environ['CONDA_DEFAULT_ENV'])", timeout=200)
-manager.shutdown_kernel(now=True)`
-  const script = `#!/bin/bash\n/opt/cluster-os/envs/demo/*/bin/python - 2>/dev/null <<'END'\n${cell}\nEND\n`
-  assert.equal(await outputOf(cluster, await batch(node, script)), 'demo')
-  const lock = await node.read('cluster-os env show demo --lock')
-  assert.match(lock, /^@EXPLICIT$[^]*\/numpy-\S+#[0-9a-f]{64}$/m)
-  const { stdout } = await node.sh('cluster-os selftest')
-  assert.match(stdout, /^ok +environments +demo is on 3 nodes and loads in a job on 3$/m)
 })
 
 test("the file of Open-CE's builder works with its channels replaced, and is activated", async () => {
@@ -148,11 +110,14 @@ test('a late node gets them from its peers, without builder, channel or loop dev
   await cluster.join(late)
   await cluster.ready('environments')
   assert.match(await loaded(late, 'greet'), /^greet 1 /)
-  await late.read(`su - demo -c 'module load demo && python -c "import numpy"'`)
   await late.read('test ! -e /var/cache/cluster-os-environments')
-  const shown = await late.read('cluster-os env show demo')
+  const shown = await late.read('cluster-os env show my-tools')
   assert.match(shown, /node4: unpacked to the disk, as loop mounts do not work there/)
-  await untilThere(late, CONVERGED_MS, 'scontrol show node node4 | grep -q "Features=.*env_demo"')
+  await untilThere(
+    late,
+    CONVERGED_MS,
+    'scontrol show node node4 | grep -q "Features=.*env_my-tools"',
+  )
   await cluster.restart(builder)
   assert.match(await loaded(builder, 'greet'), /^greet 1 /)
 })

@@ -6,13 +6,26 @@ import { labSuite } from '../harness.ts'
 import { overlayOf, put, untilThere } from './agents.ts'
 import { logIn, openBrowser, runCell, screenshot, startNotebook, stopNotebook } from './browser.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { Environments, example } from './environments.ts'
+import { batch, Environments, example, outputOf } from './environments.ts'
+import { asDemo, untilState } from './jobs.ts'
 import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/kubernetes', { costSeconds: 600, timeoutMs: 1_700_000 })
 
 const PASSWORD = 'correct horse'
+
+const ALLREDUCE = `#!/bin/bash
+#SBATCH --nodes=3 --ntasks-per-node=1 --constraint=env_demo
+module load demo
+srun python -c '
+import numpy, mpi4py
+from mpi4py import MPI
+world, total = MPI.COMM_WORLD, numpy.zeros(1)
+world.Allreduce(numpy.array([world.rank + 1.0]), total)
+names = world.gather(MPI.Get_processor_name())
+if world.rank == 0: print(total[0], *sorted(names), numpy.__file__, mpi4py.__file__)'
+`
 
 let cluster: Cluster
 let operator: Environments
@@ -43,6 +56,34 @@ test('three servers are Ready, and the whole selftest passes', async () => {
   assert.equal(exitCode, 0, stdout)
   assert.doesNotMatch(stdout, /^skipped/m)
   assert.match(await node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
+})
+
+test('a batch script loads demo, and runs its numpy and mpi4py on three nodes, and all read its output', async () => {
+  const { prefix, nodes } = await operator.newest('demo')
+  assert.deepEqual(
+    nodes.map(({ state, image }) => `${state} ${image}`),
+    Array(3).fill(`mounted ${nodes[0]?.image}`),
+  )
+  const id = await batch(operator.node, ALLREDUCE, '--chdir /shared/home/demo --output sum.out')
+  await untilState(operator.node, id, 'COMPLETED')
+  const [output = '', ...others] = await Promise.all(
+    cluster.up.map((node) => asDemo(node, 'cat /shared/home/demo/sum.out')),
+  )
+  assert.deepEqual(others, [output, output])
+  assert.match(output, new RegExp(`^6.0 node1 node2 node3 ${prefix}/\\S+ ${prefix}/\\S+$`))
+  assert.notEqual((await operator.node.sh(`touch ${prefix}/new`)).exitCode, 0)
+})
+
+test('Jupyter finds its kernel and its lock can be read', async () => {
+  const { node } = operator
+  const cell = `from jupyter_client.manager import start_new_kernel
+manager, client = start_new_kernel(kernel_name="cluster-os-demo", startup_timeout=200)
+client.execute_interactive("import os; print(os.environ['CONDA_DEFAULT_ENV'])", timeout=200)
+manager.shutdown_kernel(now=True)`
+  const script = `#!/bin/bash\n/opt/cluster-os/envs/demo/*/bin/python - 2>/dev/null <<'END'\n${cell}\nEND\n`
+  assert.equal(await outputOf(cluster, await batch(node, script)), 'demo')
+  const lock = await node.read('cluster-os env show demo --lock')
+  assert.match(lock, /^@EXPLICIT$[^]*\/numpy-\S+#[0-9a-f]{64}$/m)
 })
 
 test('SLURM and Kubernetes do not promise the same cores or memory', async () => {

@@ -23,7 +23,10 @@ async function notebook(where: string): Promise<Pair> {
   const { stderr } = await last.sh(`${BIN}/python -IB ${script} demo ${where} pass`)
   const lab = `${BIN}/jupyter-lab --no-browser --port 8899 --LabApp.news_url=None --LabApp.extension_manager=readonly`
   const start = `systemd-run --quiet --collect --unit by-hand --uid demo --working-directory '~' ${lab}`
-  const peer = await timed(last, `${start}; until busybox wget -qO- http://127.0.0.1:8899/api 2>&-; do sleep 0.1; done`)
+  const peer = await timed(
+    last,
+    `${start}; until busybox wget -qO- http://127.0.0.1:8899/api 2>&-; do sleep 0.1; done`,
+  )
   await last.read('systemctl stop by-hand')
   return [Number(stderr), peer]
 }
@@ -31,13 +34,18 @@ async function notebook(where: string): Promise<Pair> {
 /** The peer's pod tolerates our taint, so only Kubernetes' own defaults move it. */
 async function death(): Promise<Pair> {
   const others = 'node2 node3'
-  await last.read(`kubectl delete deployment ours peer --ignore-not-found; kubectl cordon ${others}`)
+  await last.read(
+    `kubectl delete deployment ours peer --ignore-not-found; kubectl cordon ${others}`,
+  )
   for (const name of ['ours', 'peer']) {
     await last.read(`kubectl create deployment ${name} --image localhost/base:1 -- sleep inf`)
   }
-  const tolerant = '{"spec":{"template":{"spec":{"tolerations":[{"key":"cluster-os/down","operator":"Exists"}]}}}}'
+  const tolerant =
+    '{"spec":{"template":{"spec":{"tolerations":[{"key":"cluster-os/down","operator":"Exists"}]}}}}'
   await last.read(`kubectl patch deployment peer -p '${tolerant}'`)
-  await last.read(`kubectl rollout status deployment/ours deployment/peer; kubectl uncordon ${others}`)
+  await last.read(
+    `kubectl rollout status deployment/ours deployment/peer; kubectl uncordon ${others}`,
+  )
   await cluster.kill(first)
   const startMs = performance.now()
   const moved = async (name: string): Promise<number> => {
@@ -57,7 +65,8 @@ async function death(): Promise<Pair> {
 /** Of the agent's own process: milliseconds of CPU a second, and resident MiB. */
 async function idle(): Promise<Pair> {
   const pid = '$(systemctl show -P MainPID cluster-os)'
-  const used = async () => Number(await last.read(`awk '{ print 10 * ($14 + $15) }' /proc/${pid}/stat`))
+  const used = async () =>
+    Number(await last.read(`awk '{ print 10 * ($14 + $15) }' /proc/${pid}/stat`))
   await last.read('systemctl restart cluster-os')
   await converge(last)
   await sleep(60_000)
@@ -85,7 +94,12 @@ const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 3 } as const
 const ALONE = { peer: 'the mesh alone', prepare: async () => void (await idleBoth()) } as const
 
 const ROWS: readonly Row[] = [
-  { id: 'pod', title: 'a notebook starts in a pod', measure: () => notebook('kubernetes'), ...BY_HAND },
+  {
+    id: 'pod',
+    title: 'a notebook starts in a pod',
+    measure: () => notebook('kubernetes'),
+    ...BY_HAND,
+  },
   { id: 'job', title: 'a notebook starts in a job', measure: () => notebook('slurm'), ...BY_HAND },
   {
     id: 'death',
