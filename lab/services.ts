@@ -52,11 +52,12 @@ export async function configureServices(
   await call(['config', 'apply', '/root/cluster.yml', ...signing])
 }
 
-/** Returns its exit code. */
+/** Returns its exit code. `setUp`: the line after which this machine operates the cluster. */
 export function runSelftest(
   node: NodeDescription,
   services: readonly string[],
   count: number,
+  setUp: string,
 ): number {
   const command = ['cluster-os', 'selftest', '--wait', '--timeout', CONVERGED_WITHIN]
   console.log(`\n${node.name}# ${command.join(' ')}`)
@@ -64,7 +65,16 @@ export function runSelftest(
   if (status !== 0) return status ?? 1
   const user = services.includes('users') ? [`su - ${LAB_USER}`] : []
   const jobs = services.includes('slurm') ? ['sinfo', `srun -N${count} hostname`] : []
-  const next = ['make shell', 'cluster-os status', ...user, ...jobs]
-  console.log(`\nTry next:\n${next.map((line) => `    ${line}`).join('\n')}`)
+  const tries = {
+    'From this machine': [
+      setUp,
+      'cluster-os status',
+      'cluster-os deploy test/fixtures/bundles/motd',
+    ],
+    'On a node': ['make shell', ...user, ...jobs],
+  }
+  for (const [where, lines] of Object.entries(tries)) {
+    console.log(`\n${where}, try:\n${lines.map((line) => `    ${line}`).join('\n')}`)
+  }
   return 0
 }

@@ -30,6 +30,7 @@ import { ensureClientKey, hasIdentity, removeIdentity, writeKnownHosts } from '.
 import { ensureNetwork } from './network.ts'
 import { describeNode, type NodeDescription, optionsDigest } from './node.ts'
 import { awaitPings, pingAll } from './pings.ts'
+import { setUpRemote } from './remote.ts'
 import { say } from './say.ts'
 import { configureServices, runSelftest } from './services.ts'
 import { type Lab, makeLab, ROOT, RUN_UP } from './site.ts'
@@ -145,7 +146,9 @@ async function runByAgent(
   if (first === undefined) return 0
   const password = await operator.moveTo(first.container)
   await configureServices(first, services, password)
-  if (services.length > 0) return runSelftest(first, services, nodes.length)
+  const setUp = await setUpRemote(lab, first)
+  if (services.length > 0) return runSelftest(first, services, nodes.length, setUp)
+  say(`to operate the cluster from this machine: ${setUp}; cluster-os status`)
   const playbook = '/usr/share/cluster-os/playbooks/site.yml'
   const command = ['cluster-os', 'run', '-i', 'cluster', '--operator', ...password, playbook]
   console.log(`\n${first.name}# ${command.join(' ')}`)

@@ -179,7 +179,7 @@ test('status warns as long as the root key lies on the member', async () => {
 })
 
 test('status tells who coordinates each role, and in which term', async () => {
-  const said = await withAgent((socket) => done(`status --socket ${socket}`))
+  const said = await withAgent((socket) => done(`status -v --socket ${socket}`))
   assert.match(said, /^role +mesh: coordinator node-b, term 3\nrole +slurm: no coordinator$/m)
   assert.match(said, /^role +web: coordinator c \(gone\), term 1$/m)
 })

@@ -97,7 +97,7 @@ async function begin(word: string, by: TestNode, seconds: number | string = 0.4)
 }
 
 test('status tells the same members, roles, coordinators and terms on each', async () => {
-  const status = "cluster-os status | grep -E '^(members|role) '"
+  const status = "cluster-os status -v | grep -E '^(members|role) '"
   await until('all tell the same', DEADLINE_MS, async () => {
     const [told = '', ...others] = new Set(
       await Promise.all(lab.nodes.map((one) => one.read(status))),
@@ -383,7 +383,7 @@ test.campaign('after a coordinator was revoked no member has anything of it', as
   const [first] = without(last)
   assert.ok(first !== undefined && last !== undefined)
   const known = await untilShared(lab.nodes)
-  const id = /^node +(\S+)/m.exec(await last.read('cluster-os status'))?.[1] ?? ''
+  const id = /^node +(\S+)/m.exec(await last.read('cluster-os status -v'))?.[1] ?? ''
   await put(first, desired.operator.revoke(['revoke', id]), '/root/last.statement')
   await first.read('cluster-os statement add /root/last.statement')
   const { stdout, exitCode } = await first.sh(`cluster-os revoke ${id} --explain`)

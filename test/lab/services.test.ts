@@ -204,7 +204,7 @@ test('a task that fails on one node shows there with its exit code and output, i
   assert.match(doctor.stdout, /the role first has failed on node2: The command: exit code 7/)
   assert.match(
     await other.read('cluster-os logs first'),
-    /node2 failed: The command: exit code 7\n +stderr: the error\n +stdout: the output/,
+    /failed on node2: The command: exit code 7\n +stderr: the error\n +stdout: the output/,
   )
   assert.equal((await other.sh('cluster-os selftest')).exitCode, 1)
   assert.equal((await apply({ first: both('true').first }, GROUPS)).exitCode, 0)

@@ -35,6 +35,7 @@ type FlagsOf = <T extends { verbosity: number }>(values: Values) => T
 /** A command's code is read when it is asked for. */
 const load = {
   agent: () => import('./node/agent.ts'),
+  status: () => import('./node/status.ts'),
   members: () => import('./node/members.ts'),
   statement: () => import('./node/statement.ts'),
   doctor: () => import('./node/doctor.ts'),
@@ -74,10 +75,12 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
       ),
   )
   const ask =
-    (name: 'statusCommand' | 'membersCommand' | 'eventsCommand' | 'leaveCommand'): Action =>
+    (name: 'membersCommand' | 'eventsCommand' | 'leaveCommand'): Action =>
     async (_words, values) =>
       (await load.members())[name](flagsOf<MembersFlags & Flags>(values), context)
-  add('status', 'Show health, nodes and services', OPTIONS.status, ask('statusCommand'))
+  add('status', 'Show health, nodes and services', OPTIONS.status, async (_words, values) =>
+    (await load.status()).statusCommand(flagsOf<Flags>(values), context),
+  )
   add('members', 'List the members of the cluster', OPTIONS.members, ask('membersCommand'))
   add('nodes', 'List the members of the cluster', OPTIONS.members, ask('membersCommand'))
   add('member [node]', 'Show one member in detail', OPTIONS.member, async (words, values) =>

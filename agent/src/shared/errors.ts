@@ -114,9 +114,20 @@ export function withWhere(error: unknown, where: Where): unknown {
   })
 }
 
-/** Turns the errors of an exhausted stack or an oversized string into LIMIT; others pass. */
+/** Whether the error, or one that caused it, is that of a full disk or an exceeded quota. */
+export function isDiskFull(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  const { code } = error as { code?: unknown }
+  return code === 'ENOSPC' || code === 'EDQUOT' || isDiskFull(error.cause)
+}
+
+/** Names an exhausted stack, an oversized string and a full disk; other errors pass. */
 export function asLimitError(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof ClusterError) return error
+  if (isDiskFull(error)) {
+    const message = `the disk is full: ${error.message}`
+    return new ClusterError('FILE_UNREADABLE', message, { hint: 'free space there', cause: error })
+  }
   const details = { hint: 'the limits are listed in docs/reference/limits.md', cause: error }
   if (error.message.startsWith('Maximum call stack')) {
     return new ClusterError('LIMIT', 'the input is nested too deeply', details)

@@ -92,7 +92,13 @@ const WAITING: readonly Option[] = [
 
 export const CLUSTER_OPTIONS = {
   agent: [['--settings <file>', 'settings file (/etc/cluster-os/agent.yml)']],
-  status: [JSON_FLAG, ...WAITING, SOCKET],
+  status: [
+    JSON_FLAG,
+    ['-w, --watch', 'keep it up to date'],
+    ['-v, --verbose', 'also show ids, coordinators and their terms'],
+    ...WAITING,
+    SOCKET,
+  ],
   member: [JSON_FLAG, SOCKET],
   selftest: [
     JSON_FLAG,

@@ -45,7 +45,7 @@ export function nowS(): number {
 
 /** Where the folders of clusters lie. */
 export function clustersFolder({ environment }: CommandContext): string {
-  return join(environment('HOME') ?? homeFolder(), '.cluster-os')
+  return environment('CLUSTER_OS_HOME') || join(environment('HOME') ?? homeFolder(), '.cluster-os')
 }
 
 /** Where a cluster's folder remembers how members are reached. */
@@ -93,8 +93,10 @@ export async function operatorHand(
   const file = folder.operatorKeyFile
   const before = opened.get(context.secrets)
   if (before?.file === file) return before
+  const passwordFile =
+    flags.passwordFile ?? (context.environment('CLUSTER_OS_PASSWORD_FILE') || undefined)
   const text = readKeyFile(file, 'operator', cluster.operator.body.operatorKey)
-  const secret = await openWithPassword('operator key', flags.passwordFile, context, (password) =>
+  const secret = await openWithPassword('operator key', passwordFile, context, (password) =>
     openKey(text, file, 'operator', password),
   )
   opened.set(context.secrets, { file, clusterId: cluster.clusterId, secret })

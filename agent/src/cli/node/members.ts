@@ -1,62 +1,20 @@
-// status, members, member, events, leave: what the agent of this machine knows of its cluster.
+// members, member, events, leave: what the agent of this machine knows of its cluster.
 // Names and texts of other nodes are escaped before they are shown. Not here: the asking.
 
-import type { Status, TimedEvent } from '../../cluster/agent/control/server.ts'
+import type { TimedEvent } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, ask, askOnce } from '../../cluster/client/control-client.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
-import { nameOf, type RoleView } from '../../cluster/node/role-view.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
-import { fileKind } from '../../shared/sys/files.ts'
 import { table } from '../common/table.ts'
 import { drainHere } from './drain.ts'
-import { awaitConverged, serviceRows, type WaitFlags, waitLimitMs } from './services.ts'
 
-export interface MembersFlags extends WaitFlags {
+export interface MembersFlags extends AskFlags {
   readonly drain?: boolean
   readonly json?: boolean
   readonly watch?: boolean
-}
-
-export async function statusCommand(flags: MembersFlags, context: CommandContext): Promise<number> {
-  waitLimitMs(flags)
-  const code = flags.wait === true ? await awaitConverged(flags, context) : 0
-  const told = await askOnce<Status>({ ask: 'status' }, flags, context)
-  const status = { ...told, warnings: [...told.warnings, ...rootKeyWarnings(told)] }
-  if (flags.json === true) {
-    context.write(json(status))
-    return code
-  }
-  const counts = Object.entries(status.members).map(([state, count]) => `${count} ${state}`)
-  const rows = [
-    ['node', status.id],
-    ['cluster', status.cluster],
-    ['stage', status.stage === 'serve' ? 'serve (ready)' : status.stage],
-    ['members', counts.join(', ')],
-    ['view', `${status.view} (membership hash)`],
-    ['addresses', status.addresses.join(' ')],
-    ...status.roles.map((role) => ['role', inShort(role)]),
-    ...(status.services ?? []).flatMap(serviceRows),
-    ['since', new Date(status.sinceMs).toISOString()],
-    ...status.warnings.map((warning) => ['warning', warning]),
-  ]
-  context.write(`${table(rows)}\n`)
-  return code
-}
-
-/** `mesh: node2, term 3`. */
-function inShort({ role, coordinator, term, isGone }: RoleView): string {
-  if (coordinator === undefined) return `${role}: no coordinator`
-  return `${role}: coordinator ${nameOf(coordinator)}${isGone === true ? ' (gone)' : ''}, term ${term}`
-}
-
-/** Looked for here, as the agent sees no folder of a person. */
-function rootKeyWarnings({ rootKeyPlaces }: Status): string[] {
-  return rootKeyPlaces
-    .filter((place) => fileKind(place) !== undefined)
-    .map((place) => `the root key is on this member, at ${place}: move it off the cluster`)
 }
 
 const WATCH_MS = 1000

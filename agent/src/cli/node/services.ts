@@ -3,6 +3,7 @@
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
 import { parseDuration } from '../../cluster/identity/dates.ts'
+import { serviceName } from '../../cluster/placement/placement.ts'
 import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
@@ -44,11 +45,12 @@ export function reasonLines(reasons: readonly NodeReason[]): string[] {
 
 export function serviceRows(service: ServiceStatus): string[][] {
   const { role, health, failed, pending, notes = [], nodes } = service
+  const at = service.address === undefined ? '' : `, at ${serviceName(role)} (${service.address})`
   const isCommon =
     notes.length === nodes && notes.every(({ reason }) => reason === notes[0]?.reason)
   const said = isCommon ? notes.slice(0, 1).map(({ reason }) => reason) : reasonLines(notes)
   return [
-    ['service', `${role}: ${health}, ${serviceLine(service)}`],
+    ['service', `${role}: ${health}, ${serviceLine(service)}${at}`],
     ...said.map((line) => ['', `  ${line}`]),
     ...reasonLines(failed).map((line) => ['', `  failed on ${line}`]),
     ...reasonLines(pending).map((line) => ['', `  ${line}`]),

@@ -1,5 +1,6 @@
 // cluster-os remove: takes a node out in order. It finishes its jobs, hands over its roles and its
 // vote, and is revoked; then every member is asked whether it has dropped it.
+
 import { currentContact } from '../../cluster/client/contact.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -7,10 +8,11 @@ import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
+import { memberName } from '../node/health.ts'
 import { askMembers, memberNamed } from '../node/members.ts'
 import { DIGITS_LEAST, revokeNode } from '../operator/revoke.ts'
 import { explainRevocation } from '../operator/revoke-explain.ts'
-import { nodeName, withMemberShell } from './member-shell.ts'
+import { withMemberShell } from './member-shell.ts'
 
 export interface RemoveFlags extends OperatingFlags {
   /** False with --no-drain. */
@@ -30,7 +32,7 @@ export async function removeCommand(
     throw new ClusterError('USAGE', 'remove needs a node', { hint: 'list them: cluster-os nodes' })
   }
   const member = await memberNamed(word, flags, context, DIGITS_LEAST)
-  const name = escapeLine(nodeName(member))
+  const name = escapeLine(memberName(member))
   await askAnother(member, flags, context)
   const steps = isPresent(member)
     ? `${flags.drain === false ? '' : 'drain it, '}hand over its roles, and revoke it`
@@ -44,7 +46,7 @@ export async function removeCommand(
   if (isPresent(member)) await leave(member, secret, flags, context)
   if (context.signal.aborted) return 130
   // A removal that was interrupted may have signed already.
-  await revokeNode(member.id, nodeName(member), { ...flags, isRepeatable: true }, context)
+  await revokeNode(member.id, memberName(member), { ...flags, isRepeatable: true }, context)
   if ((await explainRevocation(member.id, flags, context)) !== 0) {
     context.write(`not every member has confirmed it; later: cluster-os revoke ${name} --explain\n`)
   }
@@ -60,7 +62,7 @@ async function askAnother(
 ): Promise<void> {
   const others = (await askMembers(flags, context)).filter(({ id }) => id !== member.id)
   if (!others.some(isPresent)) {
-    throw new ClusterError('USAGE', `${nodeName(member)} is the only member that is up`, {
+    throw new ClusterError('USAGE', `${memberName(member)} is the only member that is up`, {
       hint: 'to end the cluster, run there: apt purge cluster-os',
     })
   }
@@ -80,7 +82,7 @@ async function leave(
 ): Promise<void> {
   // The first release has no services, and no --drain.
   const drain = flags.drain !== false && member.details?.cluster !== undefined ? ['--drain'] : []
-  const name = nodeName(member)
+  const name = memberName(member)
   const say = (text: string): void => {
     const lines = text.split('\n').filter((line) => line !== '' && !line.includes('to rejoin'))
     for (const line of lines) context.write(`${escapeLine(`${name}: ${line}`)}\n`)
@@ -92,7 +94,8 @@ async function leave(
   const untilMs = systemClock.now() + (ending === 1 ? 0 : GONE_WITHIN_MS)
   while (!context.signal.aborted) {
     const now = (await askMembers(flags, context)).find(({ id }) => id === member.id)
-    if (now === undefined || !isPresent(now)) return say(`is ${now?.state ?? 'gone'}`)
+    if (now === undefined || !isPresent(now))
+      return say(now?.state === 'dead' ? 'is down' : 'has left')
     if (systemClock.now() > untilMs) {
       const why = ending instanceof Error ? `: ${ending.message}` : ''
       throw new ClusterError('HOST_STATE', `${name} has not left, and is not revoked${why}`, {

@@ -1,5 +1,6 @@
 // cluster-os upgrade: installs a package on one node after the other, leaders last, and stops at
 // the first node that does not come back ready.
+
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
@@ -10,10 +11,11 @@ import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { withPrivateFolder } from '../../shared/sys/files.ts'
 import { type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
+import { memberName } from '../node/health.ts'
 import { askMembers } from '../node/members.ts'
 import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import type { RootShell } from '../remote/root-shell.ts'
-import { nodeName, withMemberShell } from './member-shell.ts'
+import { withMemberShell } from './member-shell.ts'
 import { NodePackages } from './node-package.ts'
 
 const DEB = '/var/cache/cluster-os-upgrade.deb'
@@ -57,8 +59,8 @@ export async function upgradeCommand(
   const packages = new NodePackages(files, context)
   const members = await askMembers(flags, context)
   const order = upgradeOrder(members, await askOnce<Status>({ ask: 'status' }, flags, context))
-  const down = members.filter(({ state }) => state === 'dead').map(nodeName)
-  context.write(`order: ${escapeLine(order.map(nodeName).join(', '))}\n`)
+  const down = members.filter(({ state }) => state === 'dead').map(memberName)
+  context.write(`order: ${escapeLine(order.map(memberName).join(', '))}\n`)
   if (down.length > 0) context.write(`down, and left out: ${escapeLine(down.join(', '))}\n`)
   if (flags.check === true) return 0
   const keys = operatorFolder(flags, context)
@@ -69,7 +71,7 @@ export async function upgradeCommand(
       if (context.signal.aborted) return
       await upgradeNode(member, { secret, flags, context, limitMs, packageFor }).catch(
         (error: unknown) => {
-          const rest = order.slice(at + 1).map(nodeName)
+          const rest = order.slice(at + 1).map(memberName)
           context.writeError(`stopped; not touched: ${escapeLine(rest.join(', ') || 'none')}\n`)
           throw error
         },
@@ -88,14 +90,14 @@ export function upgradeOrder(
   { roles, services = [] }: Pick<Status, 'roles' | 'services'>,
 ): MemberView[] {
   const rank = (member: MemberView): number =>
-    100 * services.filter(({ leader }) => leader === nodeName(member)).length +
+    100 * services.filter(({ leader }) => leader === memberName(member)).length +
     roles.filter(({ coordinator }) => coordinator?.id === member.id).length
   return members.filter(isPresent).toSorted((a, b) => rank(a) - rank(b))
 }
 
 async function upgradeNode(member: MemberView, upgrading: Upgrading): Promise<void> {
   const { context, packageFor } = upgrading
-  const name = nodeName(member)
+  const name = memberName(member)
   const say = (text: string): void => context.write(`${escapeLine(name)}: ${text}\n`)
   const onNode = <T>(use: (shell: RootShell) => Promise<T>): Promise<T> =>
     withMemberShell(member, upgrading, context, use)

@@ -244,9 +244,11 @@ function toldOf(
   lines.push(
     '',
     nodeId === undefined ? 'To add nodes:' : 'To add a second node:',
+    ...(nodeId === undefined
+      ? [`  ${sudo}cluster-os join --cluster ${name} root@HOST...`, 'or, without SSH:']
+      : []),
     `  ${sudo}cluster-os seed create --cluster ${name} -o seed.yml`,
-    'copy seed.yml to /etc/cluster-os/seed.yml on the new node,',
-    'and start its agent.',
+    'and copy seed.yml to /etc/cluster-os/seed.yml on the new node.',
   )
   return lines.map((line) => `${escapeLine(line)}\n`).join('')
 }

@@ -49,6 +49,9 @@ export function judgeBy(elections: () => Pick<Elections, 'judge'> | undefined): 
     const isSame = body.role === role && body.term === term && body.coordinator === coordinator
     const verdict = isSame ? elections()?.judge(mandate, coordinator) : undefined
     if (verdict?.kind === 'accepted') return undefined
+    if (verdict?.kind === 'unproven' && verdict.isDiskFull) {
+      return { ...UNPROVEN, message: 'the disk is full, so this node cannot record the election' }
+    }
     if (verdict?.kind !== 'fenced') return UNPROVEN
     return fencedBy(verdict.term)
   }

@@ -3,6 +3,7 @@
 // nothing counts any more, what was in force stays so. Not here: who may sign one (identity/), how
 // blobs travel (gate/), and what is done about it.
 import { createHash } from 'node:crypto'
+import { isDiskFull } from '../../shared/errors.ts'
 import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import { utcText } from '../identity/dates.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
@@ -202,8 +203,10 @@ export class DesiredState {
       try {
         await withLimit(clock, fetchFrom(id, document, bytes), FETCH_MS, isSlow)
         return await read(document)
-      } catch {
+      } catch (error) {
         // The next one may have it.
+        const isFull = isDiskFull(error) || (error as { reason?: unknown }).reason === 'full'
+        if (isFull) this.#fail(version, 'the disk is full')
       }
     }
     this.#failure ??= `could not fetch configuration version ${version} from any member`

@@ -83,7 +83,7 @@ export type Judgement =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'fenced'; readonly term: number }
   /** Its mandate is not good in our eyes, or not known to be. */
-  | { readonly kind: 'unproven' }
+  | { readonly kind: 'unproven'; readonly isDiskFull?: true }
 
 /** What a node must not forget, whatever happens to it. */
 export interface Promises {

@@ -52,7 +52,7 @@ export function isTarget(
 const isReporting = (member: MemberView): boolean =>
   isPresent(member) && (member.details === undefined || member.details.cluster !== undefined)
 
-const OTHER_PACKAGE = 'has another version of Cluster-OS'
+export const OTHER_PACKAGE = 'has another version of Cluster-OS'
 
 type Verdict = readonly [kind: 'ready' | 'pending' | 'failed', reason: string]
 

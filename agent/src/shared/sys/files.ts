@@ -22,7 +22,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, isAbsolute, join, relative } from 'node:path'
-import { ClusterError } from '../errors.ts'
+import { ClusterError, isDiskFull } from '../errors.ts'
 import { decodeText } from '../text/encoding.ts'
 
 /** Reads a file; FILE_UNREADABLE names it and says why. */
@@ -179,7 +179,7 @@ export function writeAtomic(path: string, content: Buffer, mode: number): void {
     renameSync(draft, target)
   } catch (error) {
     throw new ClusterError('FILE_UNREADABLE', `cannot write ${path}: ${reasonOf(error)}`, {
-      hint: 'check the folder and its permissions',
+      hint: isDiskFull(error) ? 'free space there' : 'check the folder and its permissions',
       cause: error,
     })
   } finally {
@@ -202,7 +202,7 @@ export function writeOnce(path: string, content: Buffer): Buffer {
   } catch (error) {
     if ((error as { code?: string }).code === 'EEXIST') return readFile(path)
     throw new ClusterError('FILE_UNREADABLE', `cannot write ${path}: ${reasonOf(error)}`, {
-      hint: 'check the folder and its permissions',
+      hint: isDiskFull(error) ? 'free space there' : 'check the folder and its permissions',
       cause: error,
     })
   } finally {
@@ -243,6 +243,7 @@ function reasonOf(error: unknown): string {
   if (code === 'ENOENT') return 'no such file'
   if (code === 'EISDIR') return 'it is a folder'
   if (code === 'EACCES') return 'permission denied'
+  if (isDiskFull(error)) return 'the disk is full'
   return error instanceof Error ? error.message : String(error)
 }
 

@@ -1,6 +1,7 @@
 // Elections on a real machine: what they say goes with gossip's datagrams, what they promise to the
 // disk, and their time is that of a clock which counts sleep too. Not here: the rules (election/).
 
+import { isDiskFull } from '../../../shared/errors.ts'
 import { type Clock, sinceBoot } from '../../../shared/sys/clock.ts'
 import { randomBuffer } from '../../../shared/sys/random.ts'
 import { Alarm } from '../../../shared/sys/timer.ts'
@@ -64,7 +65,8 @@ export class Elections {
   /** Once it may leave. */
   #released: Promise<void> | undefined
   #release: () => void = () => undefined
-  #isFailing = false
+  /** Why the vote log cannot be written. */
+  #failure: unknown
   #isClosed = false
 
   constructor(port: ElectionsPort) {
@@ -152,7 +154,8 @@ export class Elections {
   judge(mandate: MandateStatement, from: NodeId): Judgement {
     this.#verdict = UNPROVEN
     this.input({ kind: 'act', mandate, from })
-    return this.#isKept() ? this.#verdict : UNPROVEN
+    if (this.#isKept()) return this.#verdict
+    return isDiskFull(this.#failure) ? { kind: 'unproven', isDiskFull: true } : UNPROVEN
   }
 
   /** Others take its roles and its voice, and it votes until they have. */
@@ -276,12 +279,13 @@ export class Elections {
     try {
       if (this.#unkept !== undefined) keepPromises(folder, this.#unkept)
     } catch (error) {
-      if (!this.#isFailing) log(`election: cannot write the vote log error=${String(error)}`)
-      this.#isFailing = true
+      if (this.#failure === undefined)
+        log(`election: cannot write the vote log error=${String(error)}`)
+      this.#failure = error
       return false
     }
     this.#unkept = undefined
-    this.#isFailing = false
+    this.#failure = undefined
     for (const effect of this.#withheld.splice(0)) tell(effect)
     return true
   }

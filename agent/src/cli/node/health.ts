@@ -1,0 +1,81 @@
+// What `status` concludes from the agent's answers: the cluster's health, and what to do about each
+// problem. Not here: how it is printed (status.ts).
+import type { Status } from '../../cluster/agent/control/server.ts'
+import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
+import { OTHER_PACKAGE, type ServiceStatus } from '../../cluster/rollout/summary.ts'
+
+export interface Problem {
+  readonly what: string
+  readonly fix: string
+}
+
+export interface Health {
+  readonly health: 'healthy' | 'converging' | 'degraded'
+  readonly problems: readonly Problem[]
+}
+
+const NAMES_SHOWN = 5
+const FULL_DISK = /disk is full|no space (?:is )?left/i
+
+export const memberName = ({ name, hostname, id }: MemberView): string =>
+  name ?? (hostname || id.slice(0, 20))
+
+export function healthOf(status: Status, members: readonly MemberView[]): Health {
+  const { services = [], warnings } = status
+  const problems = [...nodeProblems(members, services), ...services.flatMap(roleProblems)]
+  if (services.some(({ pending }) => pending.some(({ reason }) => reason === OTHER_PACKAGE))) {
+    problems.push({
+      what: 'the nodes have different packages, so no role is applied',
+      fix: 'cluster-os upgrade',
+    })
+  }
+  if (problems.length > 0 || warnings.length > 0) return { health: 'degraded', problems }
+  const isBusy = status.stage !== 'serve' || services.some(({ health }) => health === 'converging')
+  return { health: isBusy ? 'converging' : 'healthy', problems }
+}
+
+function nodeProblems(
+  members: readonly MemberView[],
+  services: readonly ServiceStatus[],
+): Problem[] {
+  const full = services.flatMap(({ failed }) =>
+    failed.filter(({ reason }) => FULL_DISK.test(reason)).map(({ node }) => node),
+  )
+  const isFull = (member: MemberView): boolean => full.includes(memberName(member))
+  const has = (word: string) => (member: MemberView) =>
+    isPresent(member) && member.health.includes(word)
+  const rules: [applies: (member: MemberView) => boolean, what: string, fix: string][] = [
+    [({ state }) => state === 'dead', 'down', 'switch it on, or: cluster-os remove NODE'],
+    [
+      ({ state }) => !['alive', 'suspect', 'dead', 'left'].includes(state),
+      'shut out',
+      'cluster-os member NODE, and cluster-os doctor on that node',
+    ],
+    [isFull, 'the disk is full', 'free space there; its roles are then retried'],
+    [
+      (member) => has('short of disk')(member) && !isFull(member),
+      'the disk is full, or nearly',
+      'free space in /var there; a node that cannot write applies no role',
+    ],
+    [has('short of memory'), 'short of memory', 'end the jobs or programs that use it'],
+  ]
+  return rules.flatMap(([applies, what, fix]) => {
+    const names = members.filter(applies).map(memberName)
+    const [first] = names
+    if (first === undefined) return []
+    return [{ what: `${listed(names)}: ${what}`, fix: fix.replace('NODE', () => first) }]
+  })
+}
+
+function roleProblems({ role, health, failed }: ServiceStatus): Problem[] {
+  if (health !== 'failed') return []
+  const what = `${role} has failed on ${listed([...new Set(failed.map(({ node }) => node))])}`
+  return [
+    { what, fix: `read cluster-os logs ${role}, fix the cause, then: cluster-os resume ${role}` },
+  ]
+}
+
+function listed(names: readonly string[]): string {
+  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : ''
+  return `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`
+}

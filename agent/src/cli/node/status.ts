@@ -1,0 +1,174 @@
+// cluster-os status: the cluster on one screen. Health in a line, the nodes, the services, and what
+// to do next. Not here: what counts as a problem (health.ts).
+import type { Status } from '../../cluster/agent/control/server.ts'
+import { currentContact } from '../../cluster/client/contact.ts'
+import { askOnce } from '../../cluster/client/control-client.ts'
+import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
+import { nameOf, type RoleView } from '../../cluster/node/role-view.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { fileKind } from '../../shared/sys/files.ts'
+import { table } from '../common/table.ts'
+import { type Health, healthOf, memberName } from './health.ts'
+import { askMembers } from './members.ts'
+import { awaitConverged, serviceRows, type WaitFlags, waitLimitMs } from './services.ts'
+
+export interface StatusFlags extends WaitFlags {
+  readonly json?: boolean
+  readonly watch?: boolean
+  readonly verbosity: number
+}
+
+interface NodeRow {
+  readonly name: string
+  readonly id: string
+  readonly state: string
+  readonly address: string | null
+  readonly cpus: number | null
+  readonly memoryBytes: number | null
+  /** Their models. */
+  readonly gpus: readonly string[]
+  readonly notes: readonly string[]
+}
+
+type Screen = Status & Health & { readonly nodes: readonly NodeRow[] }
+
+const WATCH_MS = 1000
+/** In a larger cluster, nodes with nothing to report are only counted. */
+const NODES_SHOWN = 30
+const CLEAR = '\u001b[H\u001b[2J'
+const COLOURS = { healthy: 'green', converging: 'yellow', degraded: 'red' } as const
+
+export async function statusCommand(flags: StatusFlags, context: CommandContext): Promise<number> {
+  waitLimitMs(flags)
+  const code = flags.wait === true ? await awaitConverged(flags, context) : 0
+  const look = async (): Promise<string> => {
+    const screen = await askScreen(flags, context)
+    if (flags.json !== true) return screenText(screen, flags.verbosity > 0, context)
+    const text = JSON.stringify(screen, (key, value: unknown) => steady(key, value, flags), 2)
+    return `${escapeJson(text)}\n`
+  }
+  let shown = await look()
+  const start = flags.watch === true && flags.json !== true && context.isTerminal ? CLEAR : ''
+  context.write(`${start}${shown}`)
+  while (flags.watch === true && !context.signal.aborted) {
+    await pause(systemClock, WATCH_MS)
+    const now = await look().catch((error: unknown) => {
+      if (!(error instanceof ClusterError) || flags.json === true) throw error
+      return `no answer; trying again: ${escapeLine(error.message)}\n`
+    })
+    if (now !== shown && !context.signal.aborted) context.write(`${start || '\n'}${now}`)
+    shown = now
+  }
+  return code
+}
+
+/** These two differ at every look, which --watch would print as a change. */
+function steady(key: string, value: unknown, { watch }: StatusFlags): unknown {
+  return watch === true && (key === 'leaseMs' || key === 'sinceMs') ? undefined : value
+}
+
+async function askScreen(flags: StatusFlags, context: CommandContext): Promise<Screen> {
+  const told = await askOnce<Status>({ ask: 'status' }, flags, context)
+  const members = await askMembers(flags, context)
+  const isHere = (await currentContact()) === undefined
+  const status = { ...told, warnings: [...told.warnings, ...(isHere ? rootKeyWarnings(told) : [])] }
+  return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow) }
+}
+
+/** Looked for here, as the agent sees no folder of a person. */
+function rootKeyWarnings({ rootKeyPlaces }: Status): string[] {
+  return rootKeyPlaces
+    .filter((place) => fileKind(place) !== undefined)
+    .map((place) => `the root key is on this member, at ${place}: move it off the cluster`)
+}
+
+function nodeRow(member: MemberView): NodeRow {
+  const { id, state, addresses, details } = member
+  return {
+    name: memberName(member),
+    id,
+    state,
+    address: addresses[0]?.replaceAll(/^\[|\]?:\d+$/g, '') ?? null,
+    cpus: details?.cpu?.cores ?? null,
+    memoryBytes: details?.memory?.bytes ?? null,
+    gpus: details?.gpus?.map(({ model = 'unknown' }) => model) ?? [],
+    notes: isPresent(member) ? member.health : [],
+  }
+}
+
+function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContext): string {
+  const { health, nodes, services = [], warnings, problems } = screen
+  const next = problems.map(({ what, fix }) => `${what}; ${fix}`)
+  if (health === 'converging') next.push('follow it: cluster-os status --wait')
+  if (warnings.length > 0) next.push('for the warnings, see also: cluster-os doctor')
+  const sections = [
+    `${paint(COLOURS[health], health)}: ${headline(screen)}`,
+    nodesText(nodes, isVerbose),
+    table(services.flatMap(serviceRows)),
+    table(isVerbose ? detailRows(screen) : []),
+    table([...warnings.map((text) => ['warning', text]), ...next.map((text) => ['next', text])]),
+  ]
+  return `${sections.filter((text) => text !== '').join('\n\n')}\n`
+}
+
+function headline({ nodes, services }: Screen): string {
+  const staying = nodes.filter(({ state }) => state !== 'left')
+  const up = staying.filter(({ state }) => state === 'alive' || state === 'suspect')
+  const sum = (of: (node: NodeRow) => number | null): number =>
+    up.reduce((all, node) => all + (of(node) ?? 0), 0)
+  const gpus = sum((node) => node.gpus.length)
+  const ready = services?.filter(({ health }) => health === 'ok').length
+  return [
+    `${up.length} of ${staying.length} nodes up`,
+    ...(services === undefined ? [] : [`${ready} of ${services.length} services ready`]),
+    `${sum((node) => node.cpus)} CPUs`,
+    size(sum((node) => node.memoryBytes)),
+    ...(gpus === 0 ? [] : [`${gpus} ${gpus === 1 ? 'GPU' : 'GPUs'}`]),
+  ].join(', ')
+}
+
+function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
+  const isAll = isVerbose || nodes.length <= NODES_SHOWN
+  const shown = nodes.filter(
+    ({ state, notes }) => isAll || state !== 'alive' || notes.some((note) => note !== 'loaded'),
+  )
+  const rows = shown.map(({ name, state, address, cpus, memoryBytes, gpus, notes }) => [
+    name,
+    state,
+    address ?? '-',
+    String(cpus ?? '?'),
+    memoryBytes === null ? '?' : size(memoryBytes),
+    [...Map.groupBy(gpus, String)].map(([model, own]) => `${own.length} x ${model}`).join(', ') ||
+      '-',
+    notes.join(', '),
+  ])
+  const head = ['NODE', 'STATE', 'ADDRESS', 'CPUS', 'MEMORY', 'GPUS', 'NOTES']
+  const rest = `${nodes.length - shown.length} nodes are up with nothing to report; -v lists them`
+  return [...(rows.length > 0 ? [table([head, ...rows])] : []), ...(isAll ? [] : [rest])].join('\n')
+}
+
+const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`
+
+/** Of the member that was asked. */
+function detailRows(status: Status): string[][] {
+  const counts = Object.entries(status.members).map(([state, count]) => `${count} ${state}`)
+  return [
+    ['node', status.id],
+    ['cluster', status.cluster],
+    ['stage', status.stage === 'serve' ? 'serve (ready)' : status.stage],
+    ['members', counts.join(', ')],
+    ['view', `${status.view} (membership hash)`],
+    ['addresses', status.addresses.join(' ')],
+    ...status.roles.map((role) => ['role', inShort(role)]),
+    ['since', new Date(Math.round(status.sinceMs / 1000) * 1000).toISOString()],
+  ]
+}
+
+/** `mesh: coordinator node2, term 3`. */
+function inShort({ role, coordinator, term, isGone }: RoleView): string {
+  if (coordinator === undefined) return `${role}: no coordinator`
+  return `${role}: coordinator ${nameOf(coordinator)}${isGone === true ? ' (gone)' : ''}, term ${term}`
+}
