@@ -1,5 +1,5 @@
 // Goal: deploy and config set, unset and edit change the configuration in one step, and change
-// nothing on bad input. Method: a real agent on loopback; rollouts are followed in test/lab/operate.
+// nothing on bad input. Method: a real agent on loopback; rollouts are in test/lab/operate.
 import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -55,8 +55,9 @@ test('a plain role is named after its folder, takes its dependencies, and asks f
   assert.deepEqual(role?.vars, { port: 80, tag: '1.10' })
 })
 
+const deploy = (): Promise<string> => done(there(`deploy HOME/web ${WITH}`))
+
 test('changed files get the next version, unchanged ones none, and a higher role.yml counts', async () => {
-  const deploy = (): Promise<string> => done(there(`deploy HOME/web ${WITH}`))
   write('web/role.yml', 'name: web\nversion: 2.0.0\n')
   write('web/site.yml', '- hosts: all\n')
   assert.match(await deploy(), /^web 2\.0\.0: new/)

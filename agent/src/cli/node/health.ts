@@ -34,6 +34,11 @@ export function healthOf(status: Status, members: readonly MemberView[]): Health
   return { health: isBusy ? 'converging' : 'healthy', problems }
 }
 
+const has =
+  (word: string) =>
+  (member: MemberView): boolean =>
+    isPresent(member) && member.health.includes(word)
+
 function nodeProblems(
   members: readonly MemberView[],
   services: readonly ServiceStatus[],
@@ -42,8 +47,6 @@ function nodeProblems(
     failed.filter(({ reason }) => FULL_DISK.test(reason)).map(({ node }) => node),
   )
   const isFull = (member: MemberView): boolean => full.includes(memberName(member))
-  const has = (word: string) => (member: MemberView) =>
-    isPresent(member) && member.health.includes(word)
   const rules: [applies: (member: MemberView) => boolean, what: string, fix: string][] = [
     [({ state }) => state === 'dead', 'down', 'switch it on, or: cluster-os remove NODE'],
     [
