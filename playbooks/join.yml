@@ -55,7 +55,7 @@
             if ! apt-get -s --no-install-recommends install {{ join_deb }} >/dev/null 2>&1 || ! command -v wg; then
               apt-get -q update
             fi
-            apt-get -qy -o DPkg::Lock::Timeout=300 --no-remove install {{ join_deb }}
+            apt-get -qy -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold --no-remove install {{ join_deb }}
 
         - name: Copy the seed
           copy: { src: "{{ join_seed }}", dest: /etc/cluster-os/seed.yml, mode: "0600" }

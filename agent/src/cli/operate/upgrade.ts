@@ -30,7 +30,7 @@ const COMPARE = `[ "$(dpkg-deb -f ${DEB} Package)" = cluster-os ] ||
 if dpkg-deb -I ${DEB} md5sums | cmp -s - /var/lib/dpkg/info/cluster-os.md5sums &&
   [ "$(dpkg-query -Wf '\${db:Status-Status}' cluster-os)" = installed ]; then rm ${DEB}; echo same; fi`
 
-const APT = `apt-get -qy -o DPkg::Lock::Timeout=300 --no-remove --no-install-recommends --reinstall --allow-downgrades install ${DEB}`
+const APT = `apt-get -qy -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold --no-remove --no-install-recommends --reinstall --allow-downgrades install ${DEB}`
 const INSTALL = `export DEBIAN_FRONTEND=noninteractive
 { ${APT} -s >/dev/null 2>&1 || apt-get -q update; ${APT}; } >${LOG} 2>&1
 echo $? >${RESULT}; rm -f ${DEB}`

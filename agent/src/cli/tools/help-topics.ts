@@ -91,6 +91,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   cluster: ['init --name lab', 'init --services users'],
   join: ['root@10.0.0.11 root@10.0.0.12 root@10.0.0.13', '-i hosts.ini --check', 'ubuntu@gpu1 -K'],
   seed: ['create -o seed.yml --expires 2d'],
+  usb: ['cluster-os.img.zst --seed seed.yml -o /dev/sdX'],
   selftest: ['--wait'],
   status: ['--via root@10.0.0.11', '--watch', '--wait --timeout 10m'],
   members: ['--watch'],
