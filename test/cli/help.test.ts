@@ -12,7 +12,7 @@ const offered = async (...words: string[]): Promise<string[]> =>
 
 test('each command is listed once, and no alias or internal command', async () => {
   const help = await said('help')
-  const listed = [...help.matchAll(/^ {2}([a-z]+) {2}/gm)].map(([, name = '']) => name)
+  const listed = [...help.matchAll(/^ {2}([a-z-]+) {2}/gm)].map(([, name = '']) => name)
   assert.deepEqual(
     listed.toSorted(),
     (await offered()).filter((name) => name !== 'nodes'),

@@ -37,7 +37,12 @@ const DEPLOY: readonly Option[] = [
   ...SIGNING,
 ]
 
-const REMOVE: readonly Option[] = [CHECK, ['--no-drain', 'do not wait for its jobs'], ...SIGNING]
+const REMOVE: readonly Option[] = [
+  CHECK,
+  ['--no-drain', 'do not wait for its jobs'],
+  ['--no-wait', 'do not wait for the services of the other nodes'],
+  ...SIGNING,
+]
 
 const UPGRADE: readonly Option[] = [
   CHECK,

@@ -10,6 +10,7 @@ import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { memberName } from '../node/health.ts'
 import { askMembers, memberNamed } from '../node/members.ts'
+import { awaitConverged } from '../node/services.ts'
 import { DIGITS_LEAST, revokeNode } from '../operator/revoke.ts'
 import { explainRevocation } from '../operator/revoke-explain.ts'
 import { withMemberShell } from './member-shell.ts'
@@ -17,11 +18,16 @@ import { withMemberShell } from './member-shell.ts'
 export interface RemoveFlags extends OperatingFlags {
   /** False with --no-drain. */
   readonly drain?: boolean
+  /** False with --no-wait. */
+  readonly wait?: boolean
 }
 
 /** Members notice within this that a node has left or died. */
 const GONE_WITHIN_MS = 60_000
 const POLL_MS = 500
+const RETRIES = 2
+const RETRY_MS = 5000
+const SETTLED_WITHIN = '5m'
 
 export async function removeCommand(
   word: string | undefined,
@@ -49,6 +55,10 @@ export async function removeCommand(
   await revokeNode(member.id, memberName(member), { ...flags, isRepeatable: true }, context)
   if ((await explainRevocation(member.id, flags, context)) !== 0) {
     context.write(`not every member has confirmed it; later: cluster-os revoke ${name} --explain\n`)
+  }
+  // Secrets that the node knew are replaced now. The removal stands, whatever comes of that.
+  if (flags.wait !== false) {
+    await awaitConverged({ ...flags, wait: true, timeout: SETTLED_WITHIN }, context)
   }
   context.write(`${name} is removed. To clean the machine, run there: apt purge cluster-os\n`)
   return 0
@@ -87,9 +97,18 @@ async function leave(
     const lines = text.split('\n').filter((line) => line !== '' && !line.includes('to rejoin'))
     for (const line of lines) context.write(`${escapeLine(`${name}: ${line}`)}\n`)
   }
-  const ending = await withMemberShell(member, { secret, flags }, context, (shell) =>
-    shell.show(['cluster-os', 'leave', ...drain], { ...context, write: say, writeError: say }),
-  ).catch((error: unknown) => error as Error)
+  const attempt = (): Promise<number | Error | undefined> =>
+    withMemberShell(member, { secret, flags }, context, (shell) =>
+      shell.show(['cluster-os', 'leave', ...drain], { ...context, write: say, writeError: say }),
+    ).catch((error: unknown) => error as Error)
+  let ending = await attempt()
+  // A service that is being reconfigured, as after another removal, may refuse for a moment.
+  for (let left = RETRIES; ending === 1 && left > 0 && !context.signal.aborted; left--) {
+    say('trying again when the services are ready')
+    await pause(systemClock, RETRY_MS)
+    await awaitConverged({ ...flags, wait: true, timeout: SETTLED_WITHIN }, context)
+    ending = await attempt()
+  }
   // The connection ends with the agent, or the node has just died: the cluster knows which.
   const untilMs = systemClock.now() + (ending === 1 ? 0 : GONE_WITHIN_MS)
   while (!context.signal.aborted) {

@@ -31,7 +31,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Units, agents and scripts start these. */
-export const INTERNAL = ['agent', 'act', 'coordinate', 'executor', 'key', 'complete']
+export const INTERNAL = ['agent', 'act', 'coordinate', 'executor', 'key', 'complete', 'first-boot']
 
 /** Second names, with the commands that they stand for. */
 export const ALIASES: Readonly<Record<string, string>> = { nodes: 'members' }
