@@ -57,11 +57,12 @@ export async function configureServices(
   await call(['user', 'add', LAB_USER, '--user-password-file', PASSWORD_FILE, ...signing])
 }
 
-/** Returns its exit code. */
+/** Returns its exit code. `setUp`: the line after which this machine operates the cluster. */
 export function runSelftest(
   node: NodeDescription,
   services: readonly string[],
   count: number,
+  setUp: string,
 ): number {
   const command = ['cluster-os', 'selftest', '--wait', '--timeout', CONVERGED_WITHIN]
   console.log(`\n${node.name}# ${command.join(' ')}`)
@@ -77,7 +78,16 @@ export function runSelftest(
     console.log(`\nJupyterHub: https://${node.ipv4}:30443, user ${LAB_USER}, password ${password}`)
   }
   const pods = services.includes('kubernetes') ? ['kubectl get nodes'] : []
-  const next = ['make shell', 'cluster-os status', ...pods, ...user, ...jobs, ...modules]
-  console.log(`\nTry next:\n${next.map((line) => `    ${line}`).join('\n')}`)
+  const tries = {
+    'From this machine': [
+      setUp,
+      'cluster-os status',
+      'cluster-os deploy test/fixtures/bundles/motd',
+    ],
+    'On a node': ['make shell', ...pods, ...user, ...jobs, ...modules],
+  }
+  for (const [where, lines] of Object.entries(tries)) {
+    console.log(`\n${where}, try:\n${lines.map((line) => `    ${line}`).join('\n')}`)
+  }
   return 0
 }

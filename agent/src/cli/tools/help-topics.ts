@@ -33,7 +33,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Units, agents and scripts start these. */
-export const INTERNAL = ['agent', 'act', 'coordinate', 'executor', 'key', 'complete']
+export const INTERNAL = ['agent', 'act', 'coordinate', 'executor', 'key', 'complete', 'first-boot']
 
 /** Second names, with the commands that they stand for. */
 export const ALIASES: Readonly<Record<string, string>> = { nodes: 'members' }
@@ -111,6 +111,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   cluster: ['init --name lab', 'init --services users'],
   join: ['root@10.0.0.11 root@10.0.0.12 root@10.0.0.13', '-i hosts.ini --check', 'ubuntu@gpu1 -K'],
   seed: ['create -o seed.yml --expires 2d'],
+  usb: ['cluster-os.img.zst --seed seed.yml -o /dev/sdX'],
   selftest: ['--wait'],
   image: ['import app.tar --wait'],
   kubeconfig: ['--via root@10.0.0.11 > ~/.kube/config'],
