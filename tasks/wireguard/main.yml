@@ -59,7 +59,7 @@
       echo "key: $key"
     fi
     for kind in root match; do ip -4 route show $kind 10.{{ mesh_network }}.0.0/16; done |
-      sed '/^default/d; / dev cos0 /d; s/^/route: /'
+      sed '/^default/d; / dev cos0 /d; /^unreachable/d; s/^/route: /'
     if test -e /etc/systemd/system/cos0.service; then
       case $(ip -o address show dev cos0 up scope global 2>/dev/null) in
         *' inet '*' inet6 '*) ;;

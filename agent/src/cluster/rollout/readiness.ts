@@ -75,33 +75,34 @@ export class Probe {
   }
 }
 
-/** As a unit of its own, since the agent has no privileges. */
-export const probeByUnit: RunProbe = async (role, program) => {
-  const unit = `--unit=${newUnitName(`cluster-os-ready-${role}`)}`
+/** As a unit of its own, since the agent has no privileges. `code`: empty where it has not run. */
+async function runAsRoot(name: string, program: string, redirect = '') {
+  const unit = `--unit=${newUnitName(`cluster-os-${name}`)}`
   const flags = ['--quiet', '--collect', '--wait', '--pipe', unit, ...QUIET]
-  // A probe that fails is an answer, not a failed unit for the journal.
-  // systemd makes $ of $$.
-  const script = `timeout -k 1 ${LIMIT_S} "$$0" 2>&1; printf '\\n%s' $$?`
-  const argv = ['systemd-run', ...flags, '/bin/sh', '-c', script, program] as const
-  const { stdout, stderr } = await runProgram(argv, { timeoutMs: 3 * LIMIT_S * 1000 })
-  const lines = stdout.split('\n').filter((line) => line.trim() !== '')
-  const code = lines.pop()
+  // A program that fails is an answer, not a failed unit for the journal. The script is no
+  // argument, as systemd escapes a $ once more when it is reloaded before the unit starts.
+  const input = `timeout -k 1 ${LIMIT_S} "$1" </dev/null ${redirect}; printf '\\n%s' $?\n`
+  const argv = ['systemd-run', ...flags, '/bin/sh', '-s', program] as const
+  const { stdout, stderr } = await runProgram(argv, { input, timeoutMs: 3 * LIMIT_S * 1000 })
+  const end = stdout.lastIndexOf('\n')
+  const code = stdout.slice(end + 1)
+  const reason = (text: string): string =>
+    code === '124'
+      ? `no answer in ${LIMIT_S} s`
+      : text.trim().split('\n').at(-1) || stderr.trim() || `exit code ${code}`
+  return { code, printed: stdout.slice(0, Math.max(end, 0)), stderr, reason }
+}
+
+export const probeByUnit: RunProbe = async (role, program) => {
+  const { code, printed, reason } = await runAsRoot(`ready-${role}`, program, '2>&1')
   if (code === '0') return undefined
-  if (code === '124') return `no answer in ${LIMIT_S} s`
-  const reason = lines.at(-1) ?? (code === undefined ? stderr : `exit code ${code}`)
-  return code === WORKING || code === FAULT ? { reason, isFault: code === FAULT } : reason
+  const isSaid = code === WORKING || code === FAULT
+  return isSaid ? { reason: reason(printed), isFault: code === FAULT } : reason(printed)
 }
 
 /** Resolves to the standard output of a role's `publish` program. */
 export async function publishByUnit(role: string, program: string): Promise<string> {
-  const unit = `--unit=${newUnitName(`cluster-os-publish-${role}`)}`
-  const flags = ['--quiet', '--collect', '--wait', '--pipe', unit, ...QUIET]
-  const script = `timeout -k 1 ${LIMIT_S} "$$0"; printf '\\n%s' $$?`
-  const argv = ['systemd-run', ...flags, '/bin/sh', '-c', script, program] as const
-  const { stdout, stderr } = await runProgram(argv, { timeoutMs: 3 * LIMIT_S * 1000 })
-  const end = stdout.lastIndexOf('\n')
-  const code = stdout.slice(end + 1)
-  if (code === '0') return stdout.slice(0, end)
-  if (code === '124') throw new Error(`no answer in ${LIMIT_S} s`)
-  throw new Error(stderr.trim().split('\n').at(-1) || `exit code ${code}`)
+  const { code, printed, stderr, reason } = await runAsRoot(`publish-${role}`, program)
+  if (code === '0') return printed
+  throw new Error(reason(stderr))
 }
