@@ -116,7 +116,8 @@ export class RoleInputs {
     const variables = this.variables(work)
     if (work.service === undefined && Object.keys(variables).length === 0) return own
     const on = [...this.#port.desired().roles.values()].map((each) => [each.isOff, each.group])
-    const seen = JSON.stringify([work.version, on, variables, this.obstacle(work) === undefined])
+    const watched = work.service?.isRerunOnPublish === false ? {} : variables
+    const seen = JSON.stringify([work.version, on, watched, this.obstacle(work) === undefined])
     const inputs = createHash('sha256').update(seen).digest('hex').slice(0, 8)
     const report = { ...own, ...this.values.report(work.role), inputs }
     const missing = this.values.artifacts(work.role).find((each) => !this.artifacts.has(each))

@@ -35,6 +35,8 @@ export interface ServiceSpec {
   readonly ready?: string
   /** A program that prints this node's published values. */
   readonly publish?: string
+  /** False: a change of published values starts no round. */
+  readonly isRerunOnPublish?: boolean
   /** A program that returns when this node has no more work. */
   readonly drain?: string
   /** A playbook that runs when the role is switched off. */
