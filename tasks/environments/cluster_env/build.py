@@ -17,6 +17,7 @@ from .common import ENVS, INFO, PLATFORM, ROOT, TOOL, BuildError, Job, say
 
 # With less than this free, a failure is put down to the disk.
 FULL_BYTES = 32 * 2**20
+AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 PIP = ["-m", "pip", "--disable-pip-version-check", "--no-input", "--no-cache-dir", "install"]
 NETWORK = re.compile(r"Retrying \(Retry|ConnectionError|Could not fetch URL|ProxyError|timed out")
 
@@ -46,6 +47,9 @@ def build(job: Job, cache: Path) -> None:
     os.umask(0o022)
     work.mkdir(exist_ok=True)
     os.environ.update(HOME=str(work), TMPDIR=str(work))
+    # An environment's own pip would not trust the site's proxy or mirror.
+    if os.path.exists(AUTHORITIES):
+        os.environ.setdefault("PIP_CERT", AUTHORITIES)
     load_rattler(cache)
     from . import conda
 

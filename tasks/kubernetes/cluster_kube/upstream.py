@@ -72,7 +72,8 @@ class Upstream(Distribution):
         for name in ("ca", "etcd", "proxy"):
             pki.make_authority(SERVER / name)
         if not (SERVER / "accounts.key").exists():
-            write_file(SERVER / "accounts.key", pki.make_key())
+            # The API server derives the public key only from this older form.
+            write_file(SERVER / "accounts.key", run("openssl", "ec", stdin=pki.make_key()))
         write_file(SERVER / "etcd.env", f"MEMBERS={me.name}={peer_url(me)}\nSTATE=new\n")
 
     def grant(self, node: Node, as_server: bool, is_new: bool) -> Grant:
