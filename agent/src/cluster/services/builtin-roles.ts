@@ -34,4 +34,4 @@ export const SHARED_FOLDER = '/usr/share/cluster-os'
  * Built-in roles that a cluster may switch on. Each is described by tasks/NAME/role.yml, as a
  * site's own role is. A site role with a bundle may have one of these names, and then replaces it.
  */
-export const SERVICES: readonly string[] = ['users', 'slurm']
+export const SERVICES: readonly string[] = ['users', 'shared', 'slurm']
