@@ -10,7 +10,7 @@ import { type Check, counted, failed, ok, type Subject, skipped, type Verdict } 
 /** A busy cluster gets this long to make room for a job. */
 const QUEUE_S = 120
 const JOB_LIMIT_MS = (QUEUE_S + 200) * 1000
-const NODES_MOST = 16
+export const NODES_MOST = 16
 const CPUS_MOST = 4
 const PYTHON = '/usr/bin/python3'
 
@@ -54,7 +54,7 @@ async function output(argv: readonly [string, ...string[]]): Promise<string> {
   throw new Error(stderr.trim().split('\n').slice(-3).join('; ') || `exit code ${code}`)
 }
 
-function job({ user }: Slurm, options: readonly string[], program: string): Promise<string> {
+export function job({ user }: Slurm, options: readonly string[], program: string): Promise<string> {
   const srun = [
     'srun',
     '--job-name=selftest',
@@ -66,14 +66,24 @@ function job({ user }: Slurm, options: readonly string[], program: string): Prom
   return output(['runuser', '-u', user, '--', ...srun, ...options, PYTHON, '-c', program])
 }
 
+/** Which built-in roles are on, and the account that checks run as. */
+export async function configured({ status: { services = [] }, flags, context }: Subject) {
+  const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
+  const { users = [], roles } = parseDesired(documents.at(-1)?.text ?? '', 'the configuration')
+  const hasAccounts = services.some(({ role, health }) => role === 'users' && health === 'ok')
+  return {
+    isBuiltIn: (name: string): boolean =>
+      services.some(({ role, isOff }) => role === name && isOff !== true) &&
+      roles.get(name)?.bundle === undefined,
+    user: flags.user ?? (hasAccounts ? users[0]?.name : undefined) ?? 'nobody',
+  }
+}
+
 /** Runs the check where the built-in role slurm is on. */
-function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run'] {
-  return async ({ status, flags, context }: Subject) => {
-    const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
-    const { users = [], roles } = parseDesired(documents.at(-1)?.text ?? '', 'the configuration')
-    const isOn = status.services?.some(({ role, isOff }) => role === 'slurm' && isOff !== true)
-    if (isOn !== true || roles.get('slurm')?.bundle !== undefined)
-      return skipped('the built-in role slurm is off')
+export function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run'] {
+  return async (subject) => {
+    const { isBuiltIn, user } = await configured(subject)
+    if (!isBuiltIn('slurm')) return skipped('the built-in role slurm is off')
     if (fileKind('/etc/slurm/slurm.conf') === undefined) {
       return failed('SLURM is not set up on this node; run the test on one of its nodes')
     }
@@ -89,13 +99,7 @@ function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run'] {
       ([, cpus]) => Number(cpus),
     )
     if (idle.length === 0) return failed('no node takes jobs; see: sinfo -R')
-    const hasAccounts = status.services?.some(
-      ({ role, health }) => role === 'users' && health === 'ok',
-    )
-    return check({
-      user: flags.user ?? (hasAccounts ? users[0]?.name : undefined) ?? 'nobody',
-      idle,
-    })
+    return check({ user, idle })
   }
 }
 

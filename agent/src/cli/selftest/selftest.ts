@@ -10,8 +10,9 @@ import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import type { Check, SelftestFlags, Verdict } from './check.ts'
 import { CLUSTER_CHECKS } from './cluster-checks.ts'
 import { JOB_CHECKS } from './job-checks.ts'
+import { SHARED_CHECK } from './shared-check.ts'
 
-const CHECKS: readonly Check[] = [...CLUSTER_CHECKS, ...JOB_CHECKS]
+const CHECKS: readonly Check[] = [...CLUSTER_CHECKS, ...JOB_CHECKS, SHARED_CHECK]
 const NAME_WIDTH = Math.max(...CHECKS.map(({ name }) => name.length))
 
 /** Exit code 0: no check has failed; 1: one has. */
