@@ -308,7 +308,7 @@ function normalise(argv: readonly string[], cli: CAC): string[] {
       // cac knows a switch by its camel-case name only; `--syntax-check site.yml` would lose the file.
       words.push(word.replaceAll(/(?<=\w)-(\w)/g, (_, letter: string) => letter.toUpperCase()))
     } else {
-      words.push(word.startsWith('-') || words.length === 0 ? word : guard(word))
+      words.push(/^-(?!\d)/.test(word) || words.length === 0 ? word : guard(word))
     }
   }
   return words

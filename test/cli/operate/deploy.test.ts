@@ -114,6 +114,11 @@ test('config set and unset change one key, and --check only shows it', async () 
   assert.deepEqual(parseDesired(await active(2), 'active').vars, {})
 })
 
+test('a value may begin with a dash', async () => {
+  assert.match(await done(there('config set vars.a -5 --check')), /\{a: -5\}/)
+  assert.match(await done(`${there('config set --check')} -- vars.a --fast`), /\{a: "--fast"\}/)
+})
+
 test('a value stays text unless it is plainly something else, and comments stay', () => {
   const texts = [
     '1.10',

@@ -17,7 +17,13 @@ import { applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
 import { editConfig, setConfig } from './config-edit.ts'
 import { sealCommand } from './seal.ts'
 
-const EDITING = ['set', 'unset', 'edit']
+/** The words that the editing actions take, and their number. */
+const FORMS: Readonly<Record<string, readonly [string, number]>> = {
+  set: ['KEY VALUE', 2],
+  unset: ['KEY', 1],
+  edit: ['no word', 0],
+}
+const EDITING = Object.keys(FORMS)
 
 /** Flags that mean something to some actions only. */
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
@@ -30,28 +36,26 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   json: ['show', 'history'],
 }
 
-/** `words`: a file, a version of the history, or a key and its value. Answers the exit code. */
+/** `given`: a file, a version of the history, or a key and its value. Answers the exit code. */
 export async function configCommand(
   action: string | undefined,
-  words: readonly string[],
+  given: readonly string[],
   flags: ConfigFlags,
   context: CommandContext,
 ): Promise<number> {
   const act = actionOf('config', action, CONFIG_ACTIONS)
   refuseStray(`config ${act}`, OWN_FLAGS, flags)
+  // After `--`, a value may begin with a dash.
+  const words = given.filter((_, at) => at !== given.indexOf('--'))
   const [which, value] = words
-  const form = { set: ' KEY VALUE', unset: ' KEY', edit: '' }[act as string]
-  if (form === undefined ? words.length > 1 : words.length !== form.split(' ').length - 1) {
-    throw new ClusterError(
-      'USAGE',
-      `config ${act} takes${form ?? ' at most one word'}`.replace(/takes$/, 'takes no word'),
-      {
-        hint: 'quote a value with spaces; see: cluster-os help config',
-      },
-    )
+  const [form, count] = FORMS[act] ?? ['at most one word', Math.min(words.length, 1)]
+  if (words.length !== count) {
+    throw new ClusterError('USAGE', `config ${act} takes ${form}`, {
+      hint: 'quote a value with spaces; see: cluster-os help config',
+    })
   }
   if (act === 'edit') return editConfig(flags, context)
-  if (form !== undefined) return setConfig(which ?? '', value, flags, context)
+  if (act === 'set' || act === 'unset') return setConfig(which ?? '', value, flags, context)
   if (act === 'apply') return applyConfig(which, flags, context)
   if (act === 'seal') return sealCommand(which, flags, context)
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)

@@ -20,7 +20,7 @@ import { str } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { installationFolder } from '../common/installed-program.ts'
 import { type Login, parseLogin } from '../remote/logins.ts'
-import type { Passwords } from '../remote/ssh-contact.ts'
+import { passwordsOf } from '../remote/ssh-contact.ts'
 
 export interface Machine {
   /** In the inventory. */
@@ -37,7 +37,6 @@ export interface Played {
 }
 
 export interface JoinPlays {
-  readonly passwords: Passwords
   /** Changes nothing, and shows only failures. */
   inspect(): Promise<Played>
   install(hosts: readonly string[], vars: Readonly<Record<string, Plain>>): Promise<Played>
@@ -86,8 +85,8 @@ export async function joinPlays(
     return { machines: reported.map((name) => machineOf(name, stats.get(name), flags)), exitCode }
   }
   const { password: ssh, becomePassword: sudo } = options.connection
+  Object.assign(passwordsOf(context), { ssh, sudo })
   return {
-    passwords: { ssh, sudo },
     inspect: () => play(0, names, {}),
     install: (on, vars) => play(1, on, vars),
   }

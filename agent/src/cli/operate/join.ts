@@ -161,10 +161,10 @@ async function writeSeed(
 }
 
 async function awaitJoined(joined: readonly Machine[], joining: Joining): Promise<number> {
-  const { plays, known, flags, context } = joining
+  const { known, flags, context } = joining
   if (known.length > 0) return awaitMembers(joined, joining)
   const logins = joined.map(({ login }) => login)
-  const contact = await contactOf({ logins, passwords: plays.passwords }, flags, context)
+  const contact = await contactOf(logins, flags, context)
   return withContact(
     () => Promise.resolve(contact),
     () => awaitMembers(joined, joining),

@@ -37,17 +37,17 @@ export async function findContact(
   if (via === undefined && folder === undefined) return undefined
   const { parseLogin, readLogins } = await import('./logins.ts')
   const logins = folder === undefined ? [parseLogin(via ?? '', viaOptions)] : readLogins(folder)
-  return logins.length === 0 ? undefined : contactOf({ logins }, flags, context)
+  return logins.length === 0 ? undefined : contactOf(logins, flags, context)
 }
 
 export async function contactOf(
-  options: Pick<ContactOptions, 'logins' | 'passwords'>,
+  logins: ContactOptions['logins'],
   flags: ViaFlags,
   context: CommandContext,
 ): Promise<SshContact> {
   const { SshContact } = await import('./ssh-contact.ts')
   const folderOf = (cluster: string): string => folderFor(cluster, flags, context)
-  return new SshContact({ ...options, socket: flags.socket ?? AGENT_SOCKET, folderOf }, context)
+  return new SshContact({ logins, socket: flags.socket ?? AGENT_SOCKET, folderOf }, context)
 }
 
 /** The folder whose contacts are to be used. */

@@ -24,12 +24,20 @@ export interface ContactOptions {
   readonly socket: string
   /** Where the logins of a cluster are kept. Throws for a cluster that is not the one meant. */
   readonly folderOf: (cluster: string) => string
-  readonly passwords?: Passwords
 }
 
 export interface Passwords {
   ssh?: string | undefined
   sudo?: string | undefined
+}
+
+const typed = new WeakMap<CommandContext['secrets'], Passwords>()
+
+/** Those that were typed during this command, so that none is asked for twice. */
+export function passwordsOf({ secrets }: CommandContext): Passwords {
+  const passwords = typed.get(secrets) ?? {}
+  typed.set(secrets, passwords)
+  return passwords
 }
 
 interface Link {
@@ -58,7 +66,7 @@ export class SshContact implements Contact {
     this.#options = options
     this.#context = context
     this.#logins = options.logins
-    this.#passwords = { ...options.passwords }
+    this.#passwords = passwordsOf(context)
   }
 
   async *ask(request: Request, silenceMs: number): AsyncGenerator<string> {

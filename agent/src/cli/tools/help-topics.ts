@@ -31,7 +31,16 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Units, agents and scripts start these. */
-export const INTERNAL = ['agent', 'act', 'coordinate', 'executor', 'key', 'complete', 'first-boot']
+export const INTERNAL = [
+  'agent',
+  'act',
+  'coordinate',
+  'executor',
+  'key',
+  'complete',
+  'first-boot',
+  'banner',
+]
 
 /** Second names, with the commands that they stand for. */
 export const ALIASES: Readonly<Record<string, string>> = { nodes: 'members' }
