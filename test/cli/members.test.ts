@@ -178,6 +178,15 @@ test('status warns as long as the root key lies on the member', async () => {
   })
 })
 
+test('status shows health and the hardware of nodes, as text and as JSON', async () => {
+  const said = await withAgent((socket) => done(`status --socket ${socket}`))
+  assert.match(said, /^degraded: \d+ of \d+ nodes up, 8 CPUs, 64\.0 GiB, 2 GPUs\n/)
+  assert.match(said, /^node-f +alive +10\.0\.0\.6 +8 +64\.0 GiB +1 x H200, 1 x MI300X$/m)
+  const text = await withAgent((socket) => done(`status --json --socket ${socket}`))
+  const { id, health, nodes } = JSON.parse(text) as { id: string; health: string; nodes: unknown[] }
+  assert.deepEqual([id, health, nodes.length], ['me', 'degraded', MEMBERS.length])
+})
+
 test('status tells who coordinates each role, and in which term', async () => {
   const said = await withAgent((socket) => done(`status -v --socket ${socket}`))
   assert.match(said, /^role +mesh: coordinator node-b, term 3\nrole +slurm: no coordinator$/m)

@@ -205,13 +205,15 @@ test('no password is taken from arguments or the environment', async () => {
     /no flag --password/,
   )
   const asked: string[] = []
-  await callCli(['revoke', NODE], {
+  const { error } = await callCli(['revoke', NODE], {
     environment: (name) => {
       asked.push(name)
-      return name === 'HOME' ? home : PASSWORD
+      return name === 'CLUSTER_OS_HOME' ? `${home}/.cluster-os` : PASSWORD
     },
   })
-  assert.deepEqual([...new Set(asked)], ['HOME'])
+  // Both are paths: the password itself, in the second, opens nothing.
+  assert.deepEqual([...new Set(asked)], ['CLUSTER_OS_HOME', 'CLUSTER_OS_PASSWORD_FILE'])
+  assert.equal((error as { code?: string }).code, 'FILE_UNREADABLE')
 })
 
 test.run()

@@ -229,6 +229,16 @@ const begin = (run: string, role: string) => ({
 const named = (role: string, day: number): string => runName(role, SELF, Date.UTC(2026, 0, day))
 const [FIRST, SECOND] = [named('motd', 1), named('motd-b', 2)]
 
+test('logs show differences only with --diff', async () => {
+  const diff = [{ before: 'old\n', after: 'new\n' }]
+  const changed = { event: 'task', task: 'Greet', status: 'changed', diff } as const
+  keep(FIRST, begin(FIRST, 'motd'), on('node2', changed), END)
+  const { stdout } = await callWith('logs motd')
+  assert.match(stdout, /^changed on node2: Greet$/m)
+  assert.doesNotMatch(stdout, /\+new/)
+  assert.match((await callWith('logs motd --diff')).stdout, /^ +\+new$/m)
+})
+
 test('logs show the latest round of a role, and run show any', async () => {
   keep(FIRST, begin(FIRST, 'motd'), on('node2', { event: 'lost', message: 'gone' }), END)
   keep(SECOND, begin(SECOND, 'motd-b'), END)
