@@ -54,7 +54,7 @@ export async function output(argv: readonly [string, ...string[]]): Promise<stri
   throw new Error(stderr.trim().split('\n').slice(-3).join('; ') || `exit code ${code}`)
 }
 
-const job = (slurm: Slurm, options: readonly string[], program: string): Promise<string> =>
+export const job = (slurm: Slurm, options: readonly string[], program: string): Promise<string> =>
   srun(slurm, options, [PYTHON, '-c', program])
 
 export function srun(
@@ -73,14 +73,24 @@ export function srun(
   return output(['runuser', '-u', user, '--', ...start, ...options, ...command])
 }
 
+/** Which built-in roles are on, and the account that checks run as. */
+export async function configured({ status: { services = [] }, flags, context }: Subject) {
+  const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
+  const { users = [], roles } = parseDesired(documents.at(-1)?.text ?? '', 'the configuration')
+  const hasAccounts = services.some(({ role, health }) => role === 'users' && health === 'ok')
+  return {
+    isBuiltIn: (name: string): boolean =>
+      services.some(({ role, isOff }) => role === name && isOff !== true) &&
+      roles.get(name)?.bundle === undefined,
+    user: flags.user ?? (hasAccounts ? users[0]?.name : undefined) ?? 'nobody',
+  }
+}
+
 /** Runs the check where the built-in role slurm is on. */
 export function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run'] {
-  return async ({ status, flags, context }: Subject) => {
-    const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
-    const { users = [], roles } = parseDesired(documents.at(-1)?.text ?? '', 'the configuration')
-    const isOn = status.services?.some(({ role, isOff }) => role === 'slurm' && isOff !== true)
-    if (isOn !== true || roles.get('slurm')?.bundle !== undefined)
-      return skipped('the built-in role slurm is off')
+  return async (subject) => {
+    const { isBuiltIn, user } = await configured(subject)
+    if (!isBuiltIn('slurm')) return skipped('the built-in role slurm is off')
     if (fileKind('/etc/slurm/slurm.conf') === undefined) {
       return failed('SLURM is not set up on this node; run the test on one of its nodes')
     }
@@ -96,13 +106,7 @@ export function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run
       ([, cpus]) => Number(cpus),
     )
     if (idle.length === 0) return failed('no node takes jobs; see: sinfo -R')
-    const hasAccounts = status.services?.some(
-      ({ role, health }) => role === 'users' && health === 'ok',
-    )
-    return check({
-      user: flags.user ?? (hasAccounts ? users[0]?.name : undefined) ?? 'nobody',
-      idle,
-    })
+    return check({ user, idle })
   }
 }
 

@@ -12,10 +12,12 @@ import { CLUSTER_CHECKS } from './cluster-checks.ts'
 import { ENVIRONMENT_CHECK } from './environment-check.ts'
 import { JOB_CHECKS } from './job-checks.ts'
 import { KUBERNETES_CHECKS } from './kubernetes-checks.ts'
+import { SHARED_CHECK } from './shared-check.ts'
 
 const CHECKS: readonly Check[] = [
   ...CLUSTER_CHECKS,
   ...JOB_CHECKS,
+  SHARED_CHECK,
   ENVIRONMENT_CHECK,
   ...KUBERNETES_CHECKS,
 ]

@@ -36,6 +36,7 @@ export const SHARED_FOLDER = '/usr/share/cluster-os'
  */
 export const SERVICES: readonly string[] = [
   'users',
+  'shared',
   'slurm',
   'environments',
   'kubernetes',
