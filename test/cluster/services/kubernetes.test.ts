@@ -78,7 +78,8 @@ const CONFIG = `
 from cluster_kube.k3s import config_of
 from cluster_kube.view import Node
 me, other = Node("", "node2", "10.77.0.2", True), Node("", "node1", "10.77.0.1", True)
-print(json.dumps([config_of(me, *each, given) for each in ((True, None), (True, other), (False, other))]))
+kinds = (True, None), (True, other), (False, other)
+print(json.dumps([config_of(me, *each, given) for each in kinds]))
 `
 
 test("k3s' first server, further server and agent get their configuration, and no token is in it", async () => {

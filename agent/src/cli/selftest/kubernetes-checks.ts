@@ -1,5 +1,5 @@
-// The checks of Kubernetes and of notebooks: a pod on each node, a Service by its name, and a cell by
-// each spawner.
+// The checks of Kubernetes and of notebooks: a pod on each node, a Service by its name, and a cell
+// by each spawner.
 import { join } from 'node:path'
 import { isPresent } from '../../cluster/node/member-view.ts'
 import { SHARED_FOLDER } from '../../cluster/services/builtin-roles.ts'
