@@ -154,7 +154,9 @@ def pack(prefix: Path, image: Path) -> None:
         options = ["-qq", "-f", "-j0", "--invalidation-mode=unchecked-hash", "-x", "/tests?/"]
         # Packages hold templates and Python 2 files, which do not compile.
         if libraries:
-            subprocess.run([python, "-B", "-m", "compileall", *options, *libraries], check=False)
+            subprocess.run(
+                [python, "-BWignore", "-m", "compileall", *options, *libraries], check=False
+            )
     say("packing")
     run(["chmod", "-R", "a+rX,go-w,ug-s", prefix], "chmod")
     fixed = ["-no-xattrs", "-all-root", "-mkfs-time", "0", "-all-time", "0", "-mem", "256M"]

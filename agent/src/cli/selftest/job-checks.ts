@@ -94,17 +94,11 @@ export function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run
     if (fileKind('/etc/slurm/slurm.conf') === undefined) {
       return failed('SLURM is not set up on this node; run the test on one of its nodes')
     }
-    const listed = await output([
-      'sinfo',
-      '--noheader',
-      '--Node',
-      '--responding',
-      '--partition=all',
-      '--format=%t %C',
-    ])
-    const idle = [...listed.matchAll(/^(?:idle|mix|alloc|comp|plnd)\S* \d+\/(\d+)\//gm)].map(
-      ([, cpus]) => Number(cpus),
-    )
+    // sinfo counts the cores that are kept for Kubernetes as idle.
+    const listed = await output(['scontrol', '--oneliner', 'show', 'nodes'])
+    const idle = [...listed.matchAll(/ CPUAlloc=(\d+) CPUEfctv=(\d+) .*? State=(\S+)/g)]
+      .filter(([, , , state = '']) => !/DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN|FUTURE/.test(state))
+      .map(([, used, usable]) => Number(usable) - Number(used))
     if (idle.length === 0) return failed('no node takes jobs; see: sinfo -R')
     return check({ user, idle })
   }
