@@ -1,4 +1,5 @@
-# For deploy.py, which fills in the @NAMES@ and makes the Secret hub. The Secret hub-state is the database.
+# For deploy.py, which fills in the names between at signs, and makes the Secret hub.
+# The Secret hub-state is the database.
 apiVersion: v1
 kind: List
 items:
@@ -79,7 +80,7 @@ items:
                 - {name: PATH, value: "@PREFIX@/bin:/usr/bin"}
                 - {name: PYTHONPATH, value: /config}
                 - {name: POD_NAMESPACE, value: jupyter}
-              readinessProbe: {httpGet: {path: /hub/health, port: 8443, scheme: HTTPS}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 10}
+              readinessProbe: {httpGet: {path: /hub/health, port: 8081}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 10}
               volumeMounts:
                 - {name: envs, mountPath: /opt/cluster-os/envs, readOnly: true, mountPropagation: HostToContainer}
                 - {name: config, mountPath: /config, readOnly: true}
