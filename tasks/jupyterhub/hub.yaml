@@ -60,7 +60,7 @@ items:
       strategy: {type: Recreate}
       selector: {matchLabels: {app: hub}}
       template:
-        metadata: {labels: {app: hub}, annotations: {cluster-os/digest: "@DIGEST@"}}
+        metadata: {labels: {app: hub, cluster-os/delete-when-down: "true"}, annotations: {cluster-os/digest: "@DIGEST@"}}
         spec:
           serviceAccountName: hub
           enableServiceLinks: false

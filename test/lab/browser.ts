@@ -50,6 +50,7 @@ export async function runCell(page: Page, line: string): Promise<string> {
 /** SCREENSHOTS=1 renews the manual's picture. */
 export async function screenshot(page: Page, name: string): Promise<void> {
   if (process.env['SCREENSHOTS'] === '1') {
+    await page.addStyleTag({ content: '.Toastify { display: none }' })
     await page.screenshot({ path: join(ROOT, 'docs/cluster', name) })
   }
 }

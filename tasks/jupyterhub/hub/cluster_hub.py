@@ -153,6 +153,7 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
             "activeDeadlineSeconds": int(options["hours"] * 3600),
             "enableServiceLinks": False,
         },
+        "extra_labels": {"cluster-os/delete-when-down": "true"},
         "automount_service_account_token": False,
         "volumes": [
             {"name": f"v{at}", "hostPath": {"path": source, "type": "Directory"}}

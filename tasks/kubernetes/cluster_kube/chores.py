@@ -9,6 +9,7 @@ from .view import Plan, View
 
 DOWN = {"key": "cluster-os/down", "effect": "NoExecute"}
 SERVER_LABEL = "node-role.kubernetes.io/control-plane"
+RELEASE = "cluster-os/delete-when-down"
 RBAC = "rbac.authorization.k8s.io"
 # Set on the nodes that this program has seen as members, so that it removes no others.
 MEMBER = "cluster-os/node"
@@ -71,7 +72,19 @@ class Chores:
             }
             patch = {"metadata": metadata, "spec": {"taints": others + [DOWN] * is_down}}
             api.call("PATCH", path, patch, "merge-patch+json")
+        if is_down:
+            release_pods(api, name)
         return not node.is_up and not is_down
+
+
+def release_pods(api: Api, node: str) -> None:
+    """Else a pod of a dead node stays Terminating, and keeps its name, until the node returns."""
+    found = api.call(
+        "GET", f"/api/v1/pods?labelSelector={RELEASE}&fieldSelector=spec.nodeName={node}"
+    )
+    for pod in (each["metadata"] for each in found["items"]):
+        path = f"/api/v1/namespaces/{pod['namespace']}/pods/{pod['name']}"
+        api.call("DELETE", f"{path}?gracePeriodSeconds=0")
 
 
 def bind(api: Api, suffix: str, role: str, names: list[str], namespace: str = "") -> None:
