@@ -17,7 +17,7 @@ const PARALLEL = 2
  */
 const UNIT_LIMIT_SECONDS = 900
 const LAB_LIMIT_SECONDS = 1800
-/** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
+/** Labs that mostly wait for agents. They run one at a time, beside the longest. */
 const WAITING_LABS = [
   'coordinators',
   'elections',
@@ -27,6 +27,7 @@ const WAITING_LABS = [
   'services',
   'tunnels',
 ]
+const LONGEST_LAB = '/kubernetes.test.ts'
 const root = resolve(import.meta.dirname, '..')
 /** Halves the start time of a test file and of each program that it runs from source. */
 const COMPILE_CACHE = join(root, '.cache/compile')
@@ -87,8 +88,16 @@ async function runAllLabs(
   // If this fails, the labs fail for the same reason and report it.
   spawnSync(process.execPath, ['test/lab/prepare.ts'], { cwd: root, stdio: 'inherit' })
   const waiting = files.filter((file) => WAITING_LABS.includes(basename(file, '.test.ts')))
-  const lanes = [waiting, files.filter((file) => !waiting.includes(file))]
-  return (await Promise.all(lanes.map((lane) => inParallel(lane, 1, run)))).flat()
+  const others = files.filter((file) => !waiting.includes(file))
+  const lane = async (own: string[], next: () => string | undefined): Promise<Outcome[]> => {
+    const outcomes = await inParallel(own, 1, run)
+    for (let file = next(); file !== undefined; file = next()) outcomes.push(await run(file))
+    return outcomes
+  }
+  // The longest begins, and the lane that is done first helps the other.
+  others.sort((a, b) => Number(b.endsWith(LONGEST_LAB)) - Number(a.endsWith(LONGEST_LAB)))
+  const lanes = [lane(waiting, () => others.pop()), lane([], () => others.shift())]
+  return (await Promise.all(lanes)).flat()
 }
 
 function testFiles(path: string, withLab: boolean): string[] {

@@ -104,8 +104,9 @@ def recover(file: Path | None) -> None:
     member, plan, view = server(), kept_plan(), read_view()
     if plan is None or (file is not None and not file.is_file()):
         raise Failure(f"{file} is no file")
-    if file is None and 2 * len(view.serving(plan)) > len(plan.servers):
-        raise Failure("most servers work, so there is nothing to recover")
+    # By the members that are up: servers that are only starting do not serve yet.
+    if file is None and 2 * sum(node.is_up for node in view.servers(plan)) > len(plan.servers):
+        raise Failure("most servers are up, so there is nothing to recover but from a --snapshot")
     distribution = distribution_of(member.distribution)
     systemctl("stop", SERVICE, *distribution.units)
     try:
