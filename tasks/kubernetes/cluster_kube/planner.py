@@ -5,8 +5,8 @@ import secrets
 import time
 from dataclasses import asdict, replace
 
-from .common import LEADER_PLAN, Failure, read_json, read_settings, say, write_file
-from .view import Node, Plan, View, plan_of, read_view, refresh
+from .common import LEADER_PLAN, Failure, read_json, read_settings, say, systemctl, write_file
+from .view import Node, Plan, View, plan_of, read_view
 
 BUSY_S, IDLE_S = 1, 5
 
@@ -86,7 +86,8 @@ def lead() -> None:
             if plan and plan != before:
                 write_file(LEADER_PLAN, json.dumps(asdict(plan)))
                 say(f"servers: {', '.join(node.name for node in view.servers(plan))}")
-                refresh()
+                # The service publishes it.
+                systemctl("reload", "cluster-os-kubernetes.service")
             is_settled = plan is not None and len(view.serving(plan)) == len(plan.servers)
         except Failure:
             pass
