@@ -4,17 +4,6 @@ import { SERVICE_PACKAGES } from '../lab/image.ts'
 export const BASES = ['ubuntu2404', 'debian13'] as const
 export type Base = (typeof BASES)[number]
 
-/** Roles start these after configuring them. By default chrony would query a public pool. */
-export const SERVICE_UNITS = [
-  'chrony',
-  'munge',
-  'slurmctld',
-  'slurmd',
-  'glusterd',
-  'etcd',
-  'containerd',
-]
-
 const NETWORK = ['nftables', 'wireguard-tools', 'wpasupplicant', 'wireless-regdb', 'iw', 'iproute2']
 const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus', 'less', 'nano']
 const MICROCODE = ['intel-microcode', 'amd64-microcode']

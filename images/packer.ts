@@ -12,9 +12,9 @@ import {
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { $ } from '../lab/command.ts'
+import { SERVICE_UNITS } from '../lab/image.ts'
 import { ROOT } from '../lab/site.ts'
 import type { BaseImage } from './base/base-image.ts'
-import { SERVICE_UNITS } from './packages.ts'
 import { run, say } from './step.ts'
 
 export interface Provisioning {

@@ -41,7 +41,8 @@
       apt: {deb: /var/tmp/cluster-os.deb, install_recommends: false}
 
     - name: Install the configuration and the units of the image
-      copy: {src: rootfs/, dest: /, owner: root, group: root, mode: preserve}
+      copy: {src: "rootfs/{{ item.key }}/", dest: "/{{ item.key }}/", owner: root, group: root, mode: "{{ item.value }}"}
+      loop: "{{ {'etc': '0644', 'usr': '0755'} | dict2items }}"
 
     - name: Create the folders
       file: {path: "{{ item }}", state: directory, mode: '0755'}

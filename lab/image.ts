@@ -41,6 +41,17 @@ export const SERVICE_PACKAGES = [
   'runc',
 ]
 
+/** Roles start these after configuring them. By default chrony would query a public pool. */
+export const SERVICE_UNITS = [
+  'chrony',
+  'munge',
+  'slurmctld',
+  'slurmd',
+  'glusterd',
+  'etcd',
+  'containerd',
+]
+
 /** The values of LAB_BASE. */
 const BASES: Readonly<Record<string, Base>> = {
   debian13: {
@@ -98,9 +109,7 @@ const CUSTOMIZE = [
   'chroot "$1" systemctl enable ssh.service lab-devices.service',
   'chroot "$1" systemctl disable ssh.socket',
   'chroot "$1" systemctl mask sshd-keygen.service apt-daily.timer apt-daily-upgrade.timer',
-  // The roles start these once they have configured them. By default chrony would ask a public
-  // pool.
-  'for unit in chrony munge slurmctld slurmd glusterd etcd containerd; do chroot "$1" systemctl -q disable $unit 2>&- || :; done',
+  `for unit in ${SERVICE_UNITS.join(' ')}; do chroot "$1" systemctl -q disable $unit 2>&- || :; done`,
   'rm -f "$1"/etc/munge/munge.key',
   'rm -f "$1"/etc/ssh/ssh_host_* "$1"/etc/hostname "$1"/etc/resolv.conf',
   ': > "$1"/etc/machine-id',

@@ -4,10 +4,11 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { SERVICE_UNITS } from '../../lab/image.ts'
 import { ensureKeyring } from '../../lab/keyring.ts'
 import { mirrorFor } from '../../lab/mirror.ts'
 import { ensurePrograms } from '../../lab/programs.ts'
-import { packagesOf, SERVICE_UNITS } from '../packages.ts'
+import { packagesOf } from '../packages.ts'
 import { CACHE, run, say, sha256Of } from '../step.ts'
 import type { BaseImage } from './base-image.ts'
 
@@ -34,7 +35,9 @@ const RECIPE = ['debian.ts', 'debian-disk', 'grub.cfg', '../boot-loader']
 export async function debianBase(pins: string): Promise<BaseImage> {
   const packages = [...CLOUD_PACKAGES, ...packagesOf('debian13')]
   const scripts = RECIPE.map((name) => readFileSync(join(import.meta.dirname, name), 'utf8'))
-  const recipe = createHash('sha256').update(JSON.stringify([packages, pins, scripts]))
+  const recipe = createHash('sha256').update(
+    JSON.stringify([packages, SERVICE_UNITS, pins, scripts]),
+  )
   const file = join(CACHE, `debian13-${recipe.digest('hex').slice(0, 12)}.raw`)
   if (existsSync(file)) say(`using the cached base ${file}`)
   else await build(file, packages, pins)
