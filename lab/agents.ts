@@ -28,6 +28,8 @@ const SEED = '/etc/cluster-os/seed.yml'
 /** The newest file of these decides whether the package is built anew. */
 const SOURCES = ['agent', 'docs', 'playbooks', 'tasks']
 
+export const labDistribution = (): string => process.env['KUBERNETES'] || 'upstream'
+
 /** `dist/cluster-os_VERSION_amd64.deb`, built when it is older than what it is made of. */
 export async function ensurePackage(): Promise<string> {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
@@ -80,7 +82,7 @@ export class Operator {
     if (existsSync(this.#password)) return
     mkdirSync(this.#home, { recursive: true, mode: 0o700 })
     writeFileSync(this.#password, `${randomBytes(16).toString('hex')}\n`, { mode: 0o600 })
-    const kubernetes = ['--kubernetes', process.env['KUBERNETES'] || 'upstream']
+    const kubernetes = ['--kubernetes', labDistribution()]
     const own = /all|kubernetes/.test(services) ? kubernetes : []
     this.#call(['cluster', 'init', '--name', 'lab', '--services', services, ...own])
   }

@@ -7,6 +7,7 @@ import { parseDesired } from '../agent/src/cluster/config/document.ts'
 import { withValue } from '../agent/src/cluster/config/edit.ts'
 import { SERVICES } from '../agent/src/cluster/services/builtin-roles.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
+import { labDistribution } from './agents.ts'
 import { $ } from './command.ts'
 import { LAB_ENVIRONMENT } from './environment.ts'
 import type { NodeDescription } from './node.ts'
@@ -44,6 +45,9 @@ export async function configureServices(
     if (isOn === services.includes(name)) continue
     say(`switching ${name} ${isOn ? 'off' : 'on'}`)
     text = withValue(text, ['roles', name, 'state'], isOn ? 'off' : 'on')
+    if (name === 'kubernetes' && !isOn) {
+      text = withValue(text, ['vars', 'kubernetes_distribution'], labDistribution())
+    }
   }
   const hasUser = parseDesired(text, 'the lab').users?.some(({ name }) => name === LAB_USER)
   if (text !== before) {

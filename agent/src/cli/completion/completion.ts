@@ -19,9 +19,13 @@ import { BECOME_METHODS } from '../../engine/run/targets/connection-settings.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind, workFolder } from '../../shared/sys/files.ts'
 import {
+  ARTIFACT_ACTIONS,
   BUNDLE_ACTIONS,
   CLUSTER_ACTIONS,
   CONFIG_ACTIONS,
+  ENV_ACTIONS,
+  IMAGE_ACTIONS,
+  KUBERNETES_ACTIONS,
   OPERATOR_ACTIONS,
   SCHEMAS,
   SEED_ACTIONS,
@@ -203,6 +207,10 @@ const ACTIONS: Readonly<Record<string, readonly string[]>> = {
   bundle: BUNDLE_ACTIONS,
   config: CONFIG_ACTIONS,
   user: USER_ACTIONS,
+  env: ENV_ACTIONS,
+  artifact: ARTIFACT_ACTIONS,
+  image: IMAGE_ACTIONS,
+  kubernetes: KUBERNETES_ACTIONS,
 }
 
 const OF_ROLES = ['pause', 'unpause', 'logs', 'role']

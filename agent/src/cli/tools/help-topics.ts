@@ -122,6 +122,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   seed: ['create -o seed.yml --expires 2d'],
   usb: ['cluster-os.img.zst --seed seed.yml -o /dev/sdX'],
   selftest: ['--wait'],
+  env: ['add science environment.yml --wait', 'show science'],
+  artifact: ['add corpus.tar'],
   image: ['import app.tar --wait'],
   kubeconfig: ['--via root@10.0.0.11 > ~/.kube/config'],
   kubernetes: ['snapshot', 'recover'],
