@@ -14,6 +14,7 @@
 
     - name: Unmount the environments, and remove their modules and kernels
       command: "{{ playbook_dir }}/../tasks/environments/cluster-os-env remove"
+      changed_when: true
       when: environments_unit.stat.exists
 
     - name: Remove the service and its files

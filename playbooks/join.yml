@@ -48,6 +48,7 @@
 
         - name: Install the package
           when: join_own.package is defined
+          changed_when: true
           shell: |
             export DEBIAN_FRONTEND=noninteractive
             trap 'rm -f {{ join_deb }}' EXIT

@@ -15,6 +15,7 @@
 
     - name: Delete the hub and the notebooks
       command: /usr/bin/python3 -IB {{ playbook_dir | dirname }}/tasks/jupyterhub/deploy.py remove
+      changed_when: true
       when: jupyterhub_unit.stat.exists
 
     - name: Remove its files

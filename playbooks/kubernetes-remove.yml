@@ -16,6 +16,7 @@
 
         - name: Stop Kubernetes, and remove its network
           command: "{{ playbook_dir }}/../tasks/kubernetes/cluster-os-kubernetes stop"
+          changed_when: true
 
         - name: Open the ports' firewall again
           systemd: {name: kube-firewall.service, state: stopped}

@@ -26,6 +26,7 @@ const CHECK = /^- name: Check the values[^]*?\n\n/m.exec(read('install.yml'))?.[
 async function render(version: string, host: object = {}, vars: object = {}) {
   const files = {
     'vars.yml': read('vars.yml'),
+    'share.yml': read('../kubernetes/share.yml'),
     'check.yml': CHECK,
     ...Object.fromEntries(TEMPLATES.map((name) => [name, read(name)])),
   }
@@ -41,7 +42,15 @@ async function render(version: string, host: object = {}, vars: object = {}) {
   const tasks = [{ import_tasks: 'check.yml' }, ...show]
   const { exitCode, stdout } = await runLocal({
     files,
-    plays: [{ hosts: 'all', gather_facts: false, vars: own, vars_files: ['vars.yml'], tasks }],
+    plays: [
+      {
+        hosts: 'all',
+        gather_facts: false,
+        vars: own,
+        vars_files: ['share.yml', 'vars.yml'],
+        tasks,
+      },
+    ],
   })
   return { exitCode, text: stdout }
 }
@@ -59,6 +68,13 @@ test('a machine with cgroups confines its jobs, in every release', async () => {
       assert.ok(text.includes(line), `${version}: ${line}`)
     }
   }
+})
+
+test("Kubernetes' share is left out, unless the node is too small for it", async () => {
+  const both = { cluster_os_roles: ['kubernetes', 'slurm'] }
+  assert.match((await render('24.11.5-4', { cores: '8' }, both)).text, /=11200 CoreSpecCount=2/)
+  const small = await render('24.11.5-4', { cores: '8', memory_mb: '3000' }, both)
+  assert.match(small.text, /RealMemory=2744(?! CoreSpec)/)
 })
 
 test('CgroupPlugin=disabled is written only for releases that have it', async () => {

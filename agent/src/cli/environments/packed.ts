@@ -1,11 +1,11 @@
 // Packed environments: `env build` makes one on this machine, and `env add` reads what it is.
-import { dirname, join, resolve } from 'node:path'
-import { SHARED_FOLDER } from '../../cluster/services/builtin-roles.ts'
+import { join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { environment, homeFolder } from '../../shared/sys/env.ts'
 import { fileKind, withPrivateFolder, writeAtomic } from '../../shared/sys/files.ts'
 import { fileBytes, openToRead } from '../../shared/sys/large-files.ts'
 import { runOnTerminal } from '../../shared/sys/process.ts'
+import { installationFolder } from '../common/installed-program.ts'
 import type { Recipe } from './recipe.ts'
 
 export interface Packed {
@@ -39,14 +39,6 @@ export async function readPacked(path: string): Promise<Packed | undefined> {
   }
 }
 
-/** Beside this program in a checkout or an npm package; else where the node's package has it. */
-function toolPath(): string {
-  for (let folder = import.meta.dirname; folder !== dirname(folder); folder = dirname(folder)) {
-    if (fileKind(join(folder, TOOL)) === 'file') return join(folder, TOOL)
-  }
-  return join(SHARED_FOLDER, TOOL)
-}
-
 /** The builder prints its progress and its errors. Returns whether it has succeeded. */
 export function buildPacked(
   job: { readonly name: string; readonly version: string; readonly recipe: Recipe },
@@ -63,7 +55,14 @@ export function buildPacked(
     const file = join(folder, 'job.json')
     writeAtomic(file, Buffer.from(JSON.stringify(job)), 0o600)
     return (
-      (await runOnTerminal(['sh', toolPath(), 'build-file', file, resolve(output), cache])) === 0
+      (await runOnTerminal([
+        'sh',
+        join(installationFolder(), TOOL),
+        'build-file',
+        file,
+        resolve(output),
+        cache,
+      ])) === 0
     )
   })
 }
