@@ -76,7 +76,9 @@ def deploy(settings: dict[str, Any]) -> None:
     program = [path.read_text() for path in sorted((HERE / "hub").glob("*.py"))]
     digest = hashlib.sha256(json.dumps([data, program], sort_keys=True).encode()).hexdigest()[:16]
     values = {"PREFIX": prefix, "HERE": HERE, "PORT": settings["port"], "DIGEST": digest}
-    apply(re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml").read_text()))
+    apply(
+        re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml.in").read_text())
+    )
 
 
 def remove() -> None:
