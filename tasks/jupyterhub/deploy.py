@@ -1,4 +1,4 @@
-"""deploy.py deploy | remove | ready | publish: the hub's objects in Kubernetes, and its state."""
+"""deploy.py deploy | remove | ready: the hub's objects in Kubernetes, and its state."""
 
 import base64
 import hashlib
@@ -111,12 +111,7 @@ def ready(settings: dict[str, Any]) -> int:
 
 def main(action: str) -> int:
     settings = read_json(SETTINGS)
-    if action == "publish":
-        address = settings and settings["address"]
-        host = f"[{address}]" if ":" in str(address) else address
-        url = f"https://{host}:{settings['port']}, or the same port of any node" if settings else ""
-        print(json.dumps({"status": url}))
-    elif action == "remove":
+    if action == "remove":
         remove()
     elif settings and action == "deploy":
         deploy(settings)

@@ -1,8 +1,9 @@
 // Kubernetes and the hub in a lab. KUBERNETES=k3s runs the same tests on k3s, where it can be had.
-import assert from 'node:assert/strict'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { membersOn, untilThere } from './agents.ts'
-import { type Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { membersOn, until, untilThere } from './agents.ts'
+import { type Cluster, CONVERGED_MS, statusOn, untilSlowly } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
 
 const HELLO = `apiVersion: apps/v1
@@ -78,8 +79,13 @@ export async function untilServers(cluster: Cluster, count: number): Promise<Tes
 
 /** First builds of environments take minutes. */
 export async function converge(node: TestNode): Promise<void> {
-  const { exitCode, stderr } = await node.sh('cluster-os status --wait --timeout 25m')
-  assert.equal(exitCode, 0, stderr)
+  let services: Status['services']
+  const isReady = async (): Promise<boolean> => {
+    await sleep(2000)
+    services = (await statusOn(node))?.services
+    return services?.every(({ health }) => health === 'ok') === true
+  }
+  await until('all services', 1_500_000, isReady, async () => JSON.stringify(services))
 }
 
 /** In the user's server `selftest`, which stays. */

@@ -29,11 +29,14 @@ interface Reader {
   cancel: () => void
   isRunning: boolean
   isDue: boolean
+  /** While the role converges; it grows as long as the values stay the same. */
+  delayMs: number
   status?: string | undefined
   failure?: string | undefined
 }
 
 const CONVERGING_MS = 2000
+const CONVERGING_MOST_MS = 15_000
 const SETTLED_MS = 60_000
 
 /** Undefined for anything but a JSON object. */
@@ -67,7 +70,13 @@ export class PublishedValues {
     }
     for (const [role, program] of programs) {
       if (program === undefined || this.#readers.has(role)) continue
-      this.#readers.set(role, { program, cancel: () => undefined, isRunning: false, isDue: false })
+      this.#readers.set(role, {
+        program,
+        cancel: () => undefined,
+        isRunning: false,
+        isDue: false,
+        delayMs: CONVERGING_MS,
+      })
       this.refresh(role)
     }
   }
@@ -93,9 +102,11 @@ export class PublishedValues {
     }
     reader.isRunning = false
     if (this.#readers.get(role) !== reader) return
-    const delayMs = reader.isDue ? 0 : isConverging(role) ? CONVERGING_MS : SETTLED_MS
+    const isNew = JSON.stringify(this.report(role)) !== before
+    reader.delayMs = isNew ? CONVERGING_MS : Math.min(1.5 * reader.delayMs, CONVERGING_MOST_MS)
+    const delayMs = reader.isDue ? 0 : isConverging(role) ? reader.delayMs : SETTLED_MS
     reader.cancel = clock.after(delayMs, () => this.refresh(role))
-    if (JSON.stringify(this.report(role)) !== before) onChange()
+    if (isNew) onChange()
   }
 
   #of(role: string): Readonly<Record<string, string>> {
