@@ -35,7 +35,7 @@ test.before(async () => {
   await trustLikeThisMachine(cluster.started.nodes)
   await cluster.join(...nodesAt(cluster.started, 3, 1, 2))
   operator = await Environments.on(cluster.first, cluster)
-  await cluster.ready('users')
+  await cluster.ready('mesh')
   await put(operator.node, Buffer.from(PASSWORD), '/root/demo-password')
   const changes = [
     'user add demo --user-password-file /root/demo-password',
@@ -52,7 +52,7 @@ test('three servers are Ready, and the whole selftest passes', async () => {
   const { node } = operator
   const listed = await node.read('kubectl get nodes --no-headers')
   assert.equal(listed.match(/ Ready +control-plane/g)?.length, 3, listed)
-  const { exitCode, stdout } = await node.sh('cluster-os selftest')
+  const { exitCode, stdout } = await node.sh('cluster-os selftest --wait')
   assert.equal(exitCode, 0, stdout)
   assert.doesNotMatch(stdout, /^skipped/m)
   assert.match(await node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)

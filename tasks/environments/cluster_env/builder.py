@@ -66,7 +66,6 @@ class Builder(threading.Thread):
             "BindsTo=cluster-os-environments.service",
             "NoNewPrivileges=yes",
             "ProtectHome=yes",
-            "Nice=5",
         ]
         unit = ["systemd-run", "--quiet", "--collect", "--wait", "--pipe", f"--unit={UNIT}"]
         unit += [f"--property={each}" for each in properties]
