@@ -5,8 +5,7 @@ BY ?= agent
 # The built-in services that are on: all, none, or a list such as users,slurm.
 SERVICES ?= all
 # The distribution of a new lab and of the lab tests: upstream or k3s.
-KUBERNETES ?= upstream
-export KUBERNETES
+export KUBERNETES := $(or $(KUBERNETES),upstream)
 
 LAB := node_modules/.bin/node lab/lab.ts
 # NODE=2 on the command line chooses a node; the Makefile's own NODE is the runtime.

@@ -1,8 +1,10 @@
 // The manual's links resolve, and the commands, flags and make targets that it shows exist.
 // Commands and flags are read from the program's own help and completion.
 import assert from 'node:assert/strict'
+import { globSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { INTERNAL } from '../agent/src/cli/tools/help-topics.ts'
+import { ROOT } from '../lab/site.ts'
 import { callCli } from './cli/call.ts'
 import { suite } from './harness.ts'
 import { type Command, commandCalls, links, makeCalls } from './tidy/manual.ts'
@@ -29,6 +31,9 @@ async function readCommands(): Promise<Map<string, Command>> {
 }
 
 const commands = await readCommands()
+
+/** Links may lead to them; the repository's listing leaves binary files out. */
+const pictures = globSync('docs/**/*.png', { cwd: ROOT }).map((path) => ({ path, text: '' }))
 
 /** Each rule, a page that obeys it, and pages that break it once. */
 const RULES: readonly [sentence: string, rule: Rule, good: string, bad: string[]][] = [
@@ -66,7 +71,9 @@ for (const [sentence, rule, good, bad] of RULES) {
   })
 
   test(sentence, () => {
-    const found = rule(repository).map(({ path, line, message }) => `${path}:${line} ${message}`)
+    const found = rule([...repository, ...pictures]).map(
+      ({ path, line, message }) => `${path}:${line} ${message}`,
+    )
     if (found.length > 0) throw new Error(`\n${found.join('\n')}`)
   })
 }
