@@ -17,7 +17,7 @@ const PARALLEL = 2
  */
 const UNIT_LIMIT_SECONDS = 900
 const LAB_LIMIT_SECONDS = 1800
-/** Labs that mostly wait for agents. They run one at a time, beside the longest. */
+/** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
 const WAITING_LABS = [
   'coordinators',
   'elections',
@@ -27,7 +27,6 @@ const WAITING_LABS = [
   'services',
   'tunnels',
 ]
-const LONGEST_LAB = '/kubernetes.test.ts'
 const root = resolve(import.meta.dirname, '..')
 /** Halves the start time of a test file and of each program that it runs from source. */
 const COMPILE_CACHE = join(root, '.cache/compile')
@@ -94,8 +93,7 @@ async function runAllLabs(
     for (let file = next(); file !== undefined; file = next()) outcomes.push(await run(file))
     return outcomes
   }
-  // The longest begins, and the lane that is done first helps the other.
-  others.sort((a, b) => Number(b.endsWith(LONGEST_LAB)) - Number(a.endsWith(LONGEST_LAB)))
+  // The lane that is done first helps the other.
   const lanes = [lane(waiting, () => others.pop()), lane([], () => others.shift())]
   return (await Promise.all(lanes)).flat()
 }

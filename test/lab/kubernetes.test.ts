@@ -1,5 +1,6 @@
-// A new cluster with all services, as `make up` has it: Kubernetes assembles itself, and notebooks
-// run on it and on SLURM with the same environment and the same home.
+// (Campaign.) A new cluster with all services, as `make up` has it: Kubernetes assembles itself,
+// and notebooks run on it and on SLURM with the same environment and the same home. It needs both
+// cores of a small machine for itself.
 import assert from 'node:assert/strict'
 import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { labSuite } from '../harness.ts'
@@ -11,7 +12,7 @@ import { asDemo, untilState } from './jobs.ts'
 import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/kubernetes', { costSeconds: 600, timeoutMs: 1_700_000 })
+const test = labSuite('lab/kubernetes', { costSeconds: 0, timeoutMs: 1_700_000, campaign: true })
 
 const PASSWORD = 'correct horse'
 
