@@ -13,7 +13,7 @@ import { batch, Environments, outputOf } from './environments.ts'
 import { heldBy, release } from './jobs.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/environments', { costSeconds: 150, timeoutMs: 1_200_000 })
+const test = labSuite('lab/environments', { costSeconds: 240, timeoutMs: 1_200_000 })
 
 const CHANNEL = 'file:///mnt/shared/channel'
 const greet = (version: string, channel = CHANNEL): string =>
@@ -108,7 +108,7 @@ test('a late node gets them from its peers, without builder, channel or loop dev
   rmSync(join(shared, 'channel'), { recursive: true })
   await late.read('rm /dev/loop*')
   await cluster.join(late)
-  await cluster.ready('environments')
+  for (const role of ['users', 'environments']) await cluster.ready(role)
   assert.match(await loaded(late, 'greet'), /^greet 1 /)
   await late.read('test ! -e /var/cache/cluster-os-environments')
   const shown = await late.read('cluster-os env show my-tools')
@@ -119,6 +119,7 @@ test('a late node gets them from its peers, without builder, channel or loop dev
     'scontrol show node node4 | grep -q "Features=.*env_my-tools"',
   )
   await cluster.restart(builder)
+  for (const role of ['environments', 'slurm']) await cluster.ready(role)
   assert.match(await loaded(builder, 'greet'), /^greet 1 /)
 })
 
