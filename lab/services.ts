@@ -15,6 +15,8 @@ import { say } from './say.ts'
 
 export const LAB_USER = 'demo'
 const PASSWORD_FILE = '/root/demo-password'
+const WAITS_MOST = 5
+const ROLE_FAILED = 2
 const CONVERGED_WITHIN = '30m'
 
 /** The value of SERVICES. */
@@ -68,7 +70,15 @@ export function runSelftest(
   count: number,
   setUp: string,
 ): number {
-  const command = ['cluster-os', 'selftest', '--wait', '--timeout', CONVERGED_WITHIN]
+  // All nodes share this machine's cores, so a step may time out once, and succeed when retried.
+  const wait = ['exec', node.container, 'cluster-os', 'status', '--wait']
+  for (let attempt = 0; attempt < WAITS_MOST; attempt++) {
+    const ended = spawnSync('docker', [...wait, '--timeout', CONVERGED_WITHIN], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+    })
+    if (ended.status !== ROLE_FAILED) break
+  }
+  const command = ['cluster-os', 'selftest']
   console.log(`\n${node.name}# ${command.join(' ')}`)
   const { status } = spawnSync('docker', ['exec', node.container, ...command], { stdio: 'inherit' })
   if (status !== 0) return status ?? 1
