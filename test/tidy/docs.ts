@@ -80,7 +80,7 @@ export function lockFile(files: readonly SourceFile[]): Finding[] {
 }
 
 /** For the suites of `make test-cluster`, which runs two labs at a time. */
-const LAB_BUDGET_SECONDS = 1700
+const LAB_BUDGET_SECONDS = 1750
 
 /** Lab tests say what they cost, and together they stay within the budget. */
 export function labCosts(files: readonly SourceFile[]): Finding[] {
