@@ -1,4 +1,4 @@
-// The rows of the commands that do a whole job in one step. Not here: what they do (operate/).
+// The rows of the commands that do a whole job in one step.
 import type { CommandContext } from '../engine/api/context.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
 import { SOCKET, WHOSE } from './common/cluster-options.ts'

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from .common import ENVS, INFO, PLATFORM, ROOT, TOOL, BuildError, Job, say
+from .common import ENVS, INFO, PLATFORM, ROOT, TOOL, BuildError, Job, say, without_credentials
 
 # With less than this free, a failure is put down to the disk.
 FULL_BYTES = 32 * 2**20
@@ -28,7 +28,7 @@ def build_job(job_file: Path, cache: Path) -> int:
         build(json.loads(job_file.read_text()), cache)
         return 0
     except (BuildError, OSError) as error:
-        message = re.sub(r"(?<=://)[^/@\s]+@|/t/[^/\s]+(?=/)", "", str(error).strip())
+        message = without_credentials(str(error).strip())
         is_final = isinstance(error, BuildError) and error.is_final
         free = min(shutil.disk_usage(folder).free for folder in (ROOT, cache))
         if free < FULL_BYTES or "No space left" in message:
@@ -64,7 +64,7 @@ def build(job: Job, cache: Path) -> None:
     if recipe["pip"]:
         say("installing the pip section")
         pinned = install_pip(recipe["pip"], prefix, work)
-        lock += [f"# pip {conda.without_credentials(line)}" for line in pinned]
+        lock += [f"# pip {without_credentials(line)}" for line in pinned]
     (prefix / INFO).mkdir()
     (prefix / INFO / "lock.txt").write_text("\n".join(lock) + "\n")
     (prefix / INFO / "activate.sh").write_text(activation(job, prefix))

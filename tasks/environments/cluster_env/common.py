@@ -3,6 +3,7 @@
 import hashlib
 import os
 import platform
+import re
 from pathlib import Path
 from typing import TypedDict
 
@@ -41,6 +42,10 @@ class BuildError(Exception):
 
 def say(line: str) -> None:
     print(line, flush=True)
+
+
+def without_credentials(text: str) -> str:
+    return re.sub(r"(?<=://)[^/@\s]+@|/t/[^/\s]+(?=/)", "", text)
 
 
 def sha256_of(path: Path) -> str:

@@ -16,7 +16,7 @@ from pathlib import Path
 import rattler
 from rattler import exceptions
 
-from .common import PLATFORM, BuildError, Recipe, say, sha256_of
+from .common import PLATFORM, BuildError, Recipe, say, sha256_of, without_credentials
 
 # What the oldest supported node has, and not what the builder has.
 MACHINE = {"__glibc": "2.36", "__linux": "5.10", "__unix": "0"}
@@ -27,10 +27,6 @@ CACHE_DAYS = 30
 def channel_alias() -> str:
     alias = os.environ.get("CONDA_CHANNEL_ALIAS") or rattler.Channel("x").base_url[: -len("x/")]
     return alias.rstrip("/") + "/"
-
-
-def without_credentials(text: str) -> str:
-    return re.sub(r"(?<=://)[^/@\s]+@|/t/[^/\s]+(?=/)", "", text)
 
 
 def solve(recipe: Recipe, cache: Path) -> list[str]:

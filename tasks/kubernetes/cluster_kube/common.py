@@ -15,7 +15,7 @@ LEADER_PLAN = Path("/var/lib/cluster-os-kubernetes-plan/plan.json")
 # What root's kubectl uses.
 KUBECONFIG = STATE / "kubectl.conf"
 TOOL = Path(__file__).resolve().parent.parent
-PODS, SERVICES = "10.42.0.0/16", "10.43.0.0/16"
+PODS = "10.42.0.0/16"
 API_PORT, KUBELET_PORT = 6443, 10250
 # On every node it leads to a server that works.
 LOCAL_API = "https://127.0.0.1:6445"

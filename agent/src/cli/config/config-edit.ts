@@ -1,5 +1,5 @@
 // cluster-os config set, unset, edit: changes the active configuration in one step, and follows the
-// rollout. Not here: signing and handing in (config-apply.ts).
+// rollout.
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { ConfigView } from '../../cluster/config/active-config.ts'

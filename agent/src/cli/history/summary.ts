@@ -1,5 +1,7 @@
 // A round in a few lines: each change and each failure once, with the nodes that had it.
+
 import type { ReportLine } from '../../cluster/reconciler/reports/parse.ts'
+import { firstNames } from '../common/format.ts'
 import { isTold, tellEvent } from './format-report.ts'
 
 const NAMES_SHOWN = 8
@@ -32,8 +34,6 @@ export function summaryLines(lines: readonly ReportLine[]): string[] {
   }
   return [...hostsOf].map(([key, hosts]) => {
     const [what, detail] = JSON.parse(key) as [string, string]
-    const names = [...hosts].toSorted().slice(0, NAMES_SHOWN).join(', ')
-    const more = hosts.size > NAMES_SHOWN ? ` and ${hosts.size - NAMES_SHOWN} more` : ''
-    return `${what} on ${names}${more}${detail}`
+    return `${what} on ${firstNames([...hosts].toSorted(), NAMES_SHOWN)}${detail}`
   })
 }

@@ -1,7 +1,9 @@
 // Decides whether a block device may be overwritten as an installer stick.
+
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
+import { gibibytes } from '../common/format.ts'
 import { runTool } from './tools.ts'
 
 /** A row of `lsblk --json --bytes`. */
@@ -19,8 +21,6 @@ export interface Device {
 }
 
 const COLUMNS = 'NAME,PATH,TYPE,SIZE,RM,RO,TRAN,MODEL,MOUNTPOINT,LOG-SEC'
-
-export const gibibytes = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`
 
 export async function readDevice(path: string): Promise<Device> {
   const listed = await runTool(['lsblk', '--json', '--bytes', '--output', COLUMNS, path])

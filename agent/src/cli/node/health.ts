@@ -1,8 +1,10 @@
 // What `status` concludes from the agent's answers: the cluster's health, and what to do about each
-// problem. Not here: how it is printed (status.ts).
+// problem.
+
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
 import { OTHER_PACKAGE, type ServiceStatus } from '../../cluster/rollout/summary.ts'
+import { firstNames } from '../common/format.ts'
 
 export interface Problem {
   readonly what: string
@@ -78,7 +80,4 @@ function roleProblems({ role, health, failed }: ServiceStatus): Problem[] {
   ]
 }
 
-function listed(names: readonly string[]): string {
-  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : ''
-  return `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`
-}
+const listed = (names: readonly string[]): string => firstNames(names, NAMES_SHOWN)

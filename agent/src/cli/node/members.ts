@@ -8,6 +8,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { gibibytes } from '../common/format.ts'
 import { table } from '../common/table.ts'
 import { drainHere } from './drain.ts'
 
@@ -173,7 +174,7 @@ function sized(name = 'unknown', bytes?: number): string {
 }
 
 function size(bytes: number | undefined): string {
-  return typeof bytes === 'number' ? `${(bytes / 2 ** 30).toFixed(1)} GiB` : '?'
+  return typeof bytes === 'number' ? gibibytes(bytes) : '?'
 }
 
 function tell(event: TimedEvent): string {

@@ -1,5 +1,6 @@
 // How far the cluster has come with its roles: the rows of `status`, and waiting until all are
 // ready.
+
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
 import { parseDuration } from '../../cluster/identity/dates.ts'
@@ -9,6 +10,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { firstNames } from '../common/format.ts'
 
 export interface WaitFlags extends AskFlags {
   readonly wait?: boolean
@@ -37,9 +39,8 @@ export function serviceLine(service: ServiceStatus): string {
 /** One line for each reason, with the nodes that have it. */
 export function reasonLines(reasons: readonly NodeReason[]): string[] {
   return [...Map.groupBy(reasons, ({ reason }) => reason)].map(([reason, own]) => {
-    const names = own.slice(0, NODES_SHOWN).map(({ node }) => node)
-    const more = own.length > NODES_SHOWN ? ` and ${own.length - NODES_SHOWN} more` : ''
-    return `${names.join(', ')}${more}: ${reason}`
+    const names = own.map(({ node }) => node)
+    return `${firstNames(names, NODES_SHOWN)}: ${reason}`
   })
 }
 

@@ -1,5 +1,6 @@
 // cluster-os status: the cluster on one screen. Health in a line, the nodes, the services, and what
-// to do next. Not here: what counts as a problem (health.ts).
+// to do next.
+
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { currentContact } from '../../cluster/client/contact.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
@@ -10,6 +11,7 @@ import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { fileKind } from '../../shared/sys/files.ts'
+import { gibibytes } from '../common/format.ts'
 import { table } from '../common/table.ts'
 import { type Health, healthOf, memberName } from './health.ts'
 import { askMembers } from './members.ts'
@@ -125,7 +127,7 @@ function headline({ nodes, services }: Screen): string {
     `${up.length} of ${staying.length} nodes up`,
     ...(services === undefined ? [] : [`${ready} of ${services.length} services ready`]),
     `${sum((node) => node.cpus)} CPUs`,
-    size(sum((node) => node.memoryBytes)),
+    gibibytes(sum((node) => node.memoryBytes)),
     ...(gpus === 0 ? [] : [`${gpus} ${gpus === 1 ? 'GPU' : 'GPUs'}`]),
   ].join(', ')
 }
@@ -140,7 +142,7 @@ function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
     state,
     address ?? '-',
     String(cpus ?? '?'),
-    memoryBytes === null ? '?' : size(memoryBytes),
+    memoryBytes === null ? '?' : gibibytes(memoryBytes),
     [...Map.groupBy(gpus, String)].map(([model, own]) => `${own.length} x ${model}`).join(', ') ||
       '-',
     notes.join(', '),
@@ -149,8 +151,6 @@ function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
   const rest = `${nodes.length - shown.length} nodes are up with nothing to report; -v lists them`
   return [...(rows.length > 0 ? [table([head, ...rows])] : []), ...(isAll ? [] : [rest])].join('\n')
 }
-
-const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`
 
 /** Of the member that was asked. */
 function detailRows(status: Status): string[][] {

@@ -1,5 +1,4 @@
-// cluster-os join: makes existing Debian and Ubuntu machines members, over SSH. Not here: what is
-// done on them (playbooks/join.yml).
+// cluster-os join: makes existing Debian and Ubuntu machines members, over SSH.
 import { join } from 'node:path'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { withContact } from '../../cluster/client/contact.ts'

@@ -1,5 +1,5 @@
 // How members are reached by SSH from this machine, and the file that remembers it: contacts.json,
-// beside the operator's keys. It holds no password. Not here: connecting (ssh-contact.ts).
+// beside the operator's keys. It holds no password.
 import { resolve } from 'node:path'
 import * as z from 'zod'
 import { putPrivate } from '../../cluster/identity/files/operator-store.ts'

@@ -1,6 +1,5 @@
 // Operation from outside the cluster: the requests of the control socket and the gate travel over
-// SSH to one member, and to another when that one fails. Keys never leave this machine. Not here:
-// whether a command works this way (via.ts).
+// SSH to one member, and to another when that one fails. Keys never leave this machine.
 import type { Status } from '../../cluster/agent/control/server.ts'
 import type { Contact } from '../../cluster/client/contact.ts'
 import type { Request } from '../../cluster/client/requests.ts'

@@ -1,5 +1,5 @@
 // `--via`: runs a command with a member as its contact. Most commands run here and ask through it;
-// those that inspect the member's own machine run there. Not here: the connection (ssh-contact.ts).
+// those that inspect the member's own machine run there.
 import { withContact } from '../../cluster/client/contact.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeText } from '../../engine/output/escape.ts'

@@ -32,5 +32,8 @@ export const ok = (saw: string): Verdict => ({ result: 'ok', saw })
 export const failed = (saw: string): Verdict => ({ result: 'failed', saw })
 export const skipped = (saw: string): Verdict => ({ result: 'skipped', saw })
 
+export const isOn = ({ status }: Subject, name: string): boolean =>
+  status.services?.some(({ role, isOff }) => role === name && isOff !== true) === true
+
 export const counted = (count: number, what: string): string =>
   `${count} ${what}${count === 1 ? '' : 's'}`

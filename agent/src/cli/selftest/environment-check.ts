@@ -2,7 +2,16 @@
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { environmentsIn, isInstalled, ROLE, versionStates } from '../environments/state.ts'
-import { type Check, counted, failed, ok, type Subject, skipped, type Verdict } from './check.ts'
+import {
+  type Check,
+  counted,
+  failed,
+  isOn,
+  ok,
+  type Subject,
+  skipped,
+  type Verdict,
+} from './check.ts'
 import { NODES_MOST, output, srun, withSlurm } from './job-checks.ts'
 
 /** Prints the prefix that the module has set, as the environment's own Python sees it. */
@@ -11,10 +20,8 @@ if test -x "$CONDA_PREFIX/bin/python"; then python -c 'import sys; print(sys.pre
 else test -d "$CONDA_PREFIX/conda-meta" && echo "$CONDA_PREFIX"; fi`
 
 async function environments(subject: Subject): Promise<Verdict> {
-  const { status, members, flags, context } = subject
-  if (status.services?.some(({ role, isOff }) => role === ROLE && isOff !== true) !== true) {
-    return skipped(`the role ${ROLE} is off`)
-  }
+  const { members, flags, context } = subject
+  if (!isOn(subject, ROLE)) return skipped(`the role ${ROLE} is off`)
   const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   const seen: string[] = []
   for (const [name, entries] of environmentsIn(documents.at(-1)?.text ?? '')) {

@@ -5,7 +5,16 @@ import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
 import { fileKind } from '../../shared/sys/files.ts'
 import { runProgram } from '../../shared/sys/process.ts'
-import { type Check, counted, failed, ok, type Subject, skipped, type Verdict } from './check.ts'
+import {
+  type Check,
+  counted,
+  failed,
+  isOn,
+  ok,
+  type Subject,
+  skipped,
+  type Verdict,
+} from './check.ts'
 
 /** A busy cluster gets this long to make room for a job. */
 const QUEUE_S = 120
@@ -74,14 +83,16 @@ export function srun(
 }
 
 /** Which built-in roles are on, and the account that checks run as. */
-export async function configured({ status: { services = [] }, flags, context }: Subject) {
+export async function configured(subject: Subject) {
+  const { status, flags, context } = subject
   const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   const { users = [], roles } = parseDesired(documents.at(-1)?.text ?? '', 'the configuration')
-  const hasAccounts = services.some(({ role, health }) => role === 'users' && health === 'ok')
+  const hasAccounts = status.services?.some(
+    ({ role, health }) => role === 'users' && health === 'ok',
+  )
   return {
     isBuiltIn: (name: string): boolean =>
-      services.some(({ role, isOff }) => role === name && isOff !== true) &&
-      roles.get(name)?.bundle === undefined,
+      isOn(subject, name) && roles.get(name)?.bundle === undefined,
     user: flags.user ?? (hasAccounts ? users[0]?.name : undefined) ?? 'nobody',
   }
 }
@@ -104,9 +115,14 @@ export function withSlurm(check: (slurm: Slurm) => Promise<Verdict>): Check['run
   }
 }
 
+/** For a job across nodes: all that have an idle CPU, and at least two where there are two. */
+export function nodeCount({ idle }: Slurm): number {
+  const free = idle.filter((cpus) => cpus > 0).length
+  return Math.min(Math.max(free, Math.min(idle.length, 2)), NODES_MOST)
+}
+
 async function mpi(slurm: Slurm): Promise<Verdict> {
-  const free = slurm.idle.filter((cpus) => cpus > 0).length
-  const count = Math.min(Math.max(free, Math.min(slurm.idle.length, 2)), NODES_MOST)
+  const count = nodeCount(slurm)
   const printed = await job(slurm, [`--nodes=${count}`, '--ntasks-per-node=1'], ALLREDUCE)
   const [size, total, ...names] = printed.split(' ')
   const isRight = Number(size) === count && Number(total) === (count * (count + 1)) / 2

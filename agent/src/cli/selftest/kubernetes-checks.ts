@@ -7,15 +7,21 @@ import { fileKind, readTextIfThere } from '../../shared/sys/files.ts'
 import { runProgram } from '../../shared/sys/process.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 import { STATE } from '../kubernetes/kubernetes.ts'
-import { type Check, counted, failed, ok, type Subject, skipped, type Verdict } from './check.ts'
+import {
+  type Check,
+  counted,
+  failed,
+  isOn,
+  ok,
+  type Subject,
+  skipped,
+  type Verdict,
+} from './check.ts'
 
 const LIMIT_S = 300
 const KUBECONFIG = `${STATE}/kubectl.conf`
 const NAMESPACE = 'cluster-os-selftest'
 const NOT_HERE = 'this node is not in Kubernetes; run the test on one that is'
-
-const isOn = ({ status }: Subject, name: string): boolean =>
-  status.services?.some(({ role, isOff }) => role === name && isOff !== true) === true
 
 async function run(argv: readonly [string, ...string[]], input = ''): Promise<string> {
   const { code, stdout, stderr } = await runProgram(argv, { input, timeoutMs: 3000 * LIMIT_S })

@@ -2,7 +2,7 @@
 import { newUnitName } from '../../cluster/node/transient-unit.ts'
 import { runProgram } from '../../shared/sys/process.ts'
 import { type Check, failed, ok, type Subject, skipped, type Verdict } from './check.ts'
-import { configured, job, NODES_MOST, withSlurm } from './job-checks.ts'
+import { configured, job, nodeCount, withSlurm } from './job-checks.ts'
 
 const LIMIT_MS = 60_000
 
@@ -35,9 +35,7 @@ async function sharedFolder(subject: Subject): Promise<Verdict> {
   const text = newUnitName('selftest')
   const path = await asUser(user, 'sh', '-c', WRITE, 'selftest', text)
   const readByJob = withSlurm(async (slurm) => {
-    const count = Math.min(slurm.idle.length, NODES_MOST)
-    const free = slurm.idle.filter((cpus) => cpus > 0).length
-    const nodes = Math.max(Math.min(free, count), Math.min(count, 2))
+    const nodes = nodeCount(slurm)
     const printed = await job(slurm, [`--nodes=${nodes}`, '--ntasks-per-node=1'], reader(path))
     const lines = printed.split('\n').map((line) => line.split(' '))
     const names = lines.flatMap(([name = '', read]) => (read === text ? [name] : []))

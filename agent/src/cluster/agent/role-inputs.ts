@@ -113,10 +113,9 @@ export class RoleInputs {
    * coordinator has visited it; `inputs` then changes, which starts another round.
    */
   report(work: RoleWork, own: RoleReport): RoleReport {
-    const variables = this.variables(work)
-    if (work.service === undefined && Object.keys(variables).length === 0) return own
+    const watched = work.service?.isRerunOnPublish === false ? {} : this.variables(work)
+    if (work.service === undefined && Object.keys(watched).length === 0) return own
     const on = [...this.#port.desired().roles.values()].map((each) => [each.isOff, each.group])
-    const watched = work.service?.isRerunOnPublish === false ? {} : variables
     const seen = JSON.stringify([work.version, on, watched, this.obstacle(work) === undefined])
     const inputs = createHash('sha256').update(seen).digest('hex').slice(0, 8)
     const report = { ...own, ...this.values.report(work.role), inputs }

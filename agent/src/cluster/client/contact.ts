@@ -1,6 +1,5 @@
 // The member through which a command works when it runs outside the cluster. The command line sets
 // it around the command, and both clients of this folder use it, so commands need no code for it.
-// Not here: SSH, and which member it is (cli/remote).
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { GateMachine } from '../gate/client.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'

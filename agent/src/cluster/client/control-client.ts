@@ -1,6 +1,5 @@
 // Asking the agent of this machine, or the contact's, by its socket. Every command about the cluster
-// goes through here, so that a missing agent is told of in one way. Not here: what is asked and how
-// it is shown.
+// goes through here, so that a missing agent is told of in one way.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Draft } from '../../engine/inventory/builder.ts'
