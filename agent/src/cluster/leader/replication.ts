@@ -214,9 +214,13 @@ export class Replication implements ServiceState {
     const transfer = async (): Promise<void> => {
       const question = { kind: 'state-put', token: token(), snapshot: nameOf(snapshot) }
       const { lane } = await peers.ask(id, question)
-      await send(await standby.snapshots.read(snapshot), lane)
-      const answer = Buffer.concat(await lane.end().toArray()).toString()
-      if (answer !== 'stored') throw new Error('it was not stored')
+      try {
+        await send(await standby.snapshots.read(snapshot), lane)
+        const answer = Buffer.concat(await lane.end().toArray()).toString()
+        if (answer !== 'stored') throw new Error('it was not stored')
+      } finally {
+        lane.destroy()
+      }
     }
     try {
       await withLimit(clock, transfer(), TRANSFER_MS, isSlow)

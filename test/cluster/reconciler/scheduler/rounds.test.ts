@@ -4,8 +4,10 @@
 import assert from 'node:assert/strict'
 import type { Election } from '../../../../agent/src/cluster/election/core.ts'
 import type { Input } from '../../../../agent/src/cluster/election/types.ts'
+import type { Peers } from '../../../../agent/src/cluster/gate/client.ts'
 import type { Gate } from '../../../../agent/src/cluster/gate/gate.ts'
 import type { Call, Handler } from '../../../../agent/src/cluster/gate/handlers.ts'
+import { LANES_MOST } from '../../../../agent/src/cluster/gate/mux.ts'
 import type { MemberView } from '../../../../agent/src/cluster/node/member-view.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { MandateStatement } from '../../../../agent/src/cluster/protocol/statement.ts'
@@ -14,6 +16,7 @@ import { SYSTEMD_UNITS } from '../../../../agent/src/cluster/reconciler/schedule
 import { Coordinating } from '../../../../agent/src/cluster/reconciler/scheduler/rounds.ts'
 import type { RoundEnd } from '../../../../agent/src/cluster/reconciler/scheduler/units.ts'
 import { suite } from '../../../harness.ts'
+import { openRoom } from '../../gate/gates.ts'
 import { member } from '../../identity/cluster.ts'
 import { handClock } from '../../manual-clock.ts'
 
@@ -47,11 +50,13 @@ class Bench {
   canElect = true
   /** Ends each round; unless a test takes it away they end at once. */
   round = (): Promise<RoundEnd> => Promise.resolve('done')
+  peers: Peers | undefined
   #drifted: Handler | undefined
   readonly coordinating = new Coordinating({
     clock: this.clock,
     self: SELF,
     gate: {
+      peers: { ask: (id, ask) => this.peers?.ask(id, ask) } as Peers,
       calls: {
         add: (kind: string, handler: Handler) => {
           if (kind === 'drifted') this.#drifted = handler
@@ -320,6 +325,21 @@ test('nobody has a round of a role that this node does not coordinate', async ()
     assert.equal(await bench.cries(OTHER, role), 'fenced')
   }
   assert.equal(bench.units.length, 1)
+})
+
+test('reports of drift do not use up the connection to the coordinator', async () => {
+  const room = await openRoom(1)
+  try {
+    const { gate, member: own } = await room.gate(1)
+    gate.calls.add('drifted', { for: 'members', answer: async ({ lane }) => lane.begin({}) })
+    bench.peers = gate.peers
+    bench.coordinator = own.id
+    for (let count = 0; count < 3 * LANES_MOST; count++) {
+      assert.equal(await bench.coordinating.tell('drifted', 'web'), undefined)
+    }
+  } finally {
+    await room.close()
+  }
 })
 
 test.run()

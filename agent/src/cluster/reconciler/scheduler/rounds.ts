@@ -180,7 +180,8 @@ export class Coordinating {
     if (coordinator === undefined) return `nobody coordinates ${role}`
     try {
       const { lane } = await gate.peers.ask(coordinator, { kind, role })
-      lane.end()
+      // An answer that nobody reads would keep its stream, and a connection has only a few.
+      lane.destroy()
       return undefined
     } catch (error) {
       return error instanceof Error ? error.message : String(error)
