@@ -1,6 +1,6 @@
 // cluster-os resume: goes on with a run that was stopped, lists such runs, or forgets one; for a
 // role of the cluster, has its coordinator go on at once. Not here: how what was done is found
-// again (engine/run/batch-tasks.ts).
+// again (engine/run/batch-run.ts).
 import { resolve } from 'node:path'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
 import { isRole } from '../../cluster/protocol/encoding/text.ts'

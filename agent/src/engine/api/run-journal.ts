@@ -1,5 +1,5 @@
 // The journal of a run from the command line: what it needs to be repeated, and what must not have
-// moved before it goes on. Not here: what is written while it goes (engine/run/batch-tasks.ts).
+// moved before it goes on. Not here: what is written while it goes (engine/run/batch-run.ts).
 
 import { join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'

@@ -5,7 +5,7 @@
 import { ClusterError } from '../../shared/errors.ts'
 import { Sealed } from '../../shared/value/value.ts'
 import type { Task } from '../playbook/model.ts'
-import type { Attempt } from '../run/module-execute.ts'
+import type { Attempt } from '../run/module-run.ts'
 import { type Finished, isForController, type Partner, type Try } from '../run/remote-runner.ts'
 import type { Visit } from '../run/targets/host-mutex.ts'
 import { type Order, type Report, readTold, type Told } from './messages.ts'

@@ -16,7 +16,7 @@ import type { GroupEntry, VarLayer } from '../inventory/inventory.ts'
 import type { Diff } from '../modules/common/module.ts'
 import type { Item, Placed, Play, StaticLayer } from '../playbook/model.ts'
 import type { Policy } from '../playbook/steps.ts'
-import type { Attempt } from '../run/module-execute.ts'
+import type { Attempt } from '../run/module-run.ts'
 import type { RunOptions } from '../run/options.ts'
 import type { Graph } from './serialize.ts'
 

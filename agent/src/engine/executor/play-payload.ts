@@ -31,7 +31,7 @@ export function reachOfHost(start: BatchStart, host: string): Reach | undefined 
     (each) => isAtHost(each) && !isForController(each, isAlone),
   )
   if (task === undefined) return undefined
-  const scope = start.runs.scope(host, task, new Map(), false)
+  const scope = start.batchRun.scope(host, task, new Map(), false)
   return start.world.reach({ host, scope, task, owner: host, own: scope })
 }
 
@@ -91,14 +91,14 @@ export function ownPart(
   { host, connection, ssh }: Reach,
   lease: LinkOptions['lease'],
 ): OwnPart {
-  const { world, runs, owed } = start
+  const { world, batchRun, owed } = start
   const variables = world.variables(host)
   const { made, authored, facts, included } = variables
   return {
     host,
     layers: variables.inventory,
     extra: { vars: world.options.extraVars },
-    files: runs.filesOf(host),
+    files: batchRun.filesOf(host),
     facts,
     areFactsComplete: variables.areFactsComplete,
     wereFactsGathered: variables.wereFactsGathered,

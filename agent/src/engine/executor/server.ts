@@ -10,9 +10,9 @@ import { localTransport, type Surroundings } from '../connection/local.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import type { Task } from '../playbook/model.ts'
 import { Sources } from '../playbook/sources.ts'
-import { TaskRuns } from '../run/batch-tasks.ts'
+import { BatchRun } from '../run/batch-run.ts'
 import type { TaskResult } from '../run/events/result.ts'
-import type { Attempt } from '../run/module-execute.ts'
+import type { Attempt } from '../run/module-run.ts'
 import type { RunOptions } from '../run/options.ts'
 import { isUnchanging } from '../run/read-only-commands.ts'
 import {
@@ -186,7 +186,7 @@ class Walk implements Partner {
     const { play, items, policy, batch, hosts, all, id, options } = this.#play
     const { host } = this.#own
     try {
-      const runs = new TaskRuns(this.#world, play, {
+      const batchRun = new BatchRun(this.#world, play, {
         batch,
         hosts,
         all,
@@ -198,13 +198,14 @@ class Walk implements Partner {
       const owed = new Map(this.#own.owed.length === 0 ? [] : [[host, this.#own.owed]])
       const whole = {
         ...policy,
-        isOn: (task: Task, keyword: 'run_once' | 'any_errors_fatal') => runs.isOn(task, keyword),
-        namesOf: (handler: Task, of: string) => runs.handlerNames(handler, of),
+        isOn: (task: Task, keyword: 'run_once' | 'any_errors_fatal') =>
+          batchRun.isOn(task, keyword),
+        namesOf: (handler: Task, of: string) => batchRun.handlerNames(handler, of),
       }
       const iteration = new Iteration<TaskResult>([host], items, play.handlers, whole, owed)
       const driver = {
-        run: (_: string, task: Task, started: Parameters<TaskRuns['run']>[2]) =>
-          this.#task(runs, task, () => runs.run(host, task, started)),
+        run: (_: string, task: Task, started: Parameters<BatchRun['run']>[2]) =>
+          this.#task(batchRun, task, () => batchRun.run(host, task, started)),
         report: () => undefined,
         share: () => undefined,
         throttleOf: () => 0,
@@ -217,7 +218,11 @@ class Walk implements Partner {
     }
   }
 
-  async #task(runs: TaskRuns, task: Task, run: () => Promise<HostOutcome>): Promise<HostOutcome> {
+  async #task(
+    batchRun: BatchRun,
+    task: Task,
+    run: () => Promise<HostOutcome>,
+  ): Promise<HostOutcome> {
     if (!isForController(task, this.#play.isAlone)) {
       try {
         return await run()
@@ -228,7 +233,7 @@ class Walk implements Partner {
     const word = wordOf(task)
     const finished = new Promise<Finished>((resolve) => this.#waiting.set(word, resolve))
     this.#say({ yours: word, batch: this.#batch })
-    return runs.adopt(this.#own.host, task, await finished)
+    return batchRun.adopt(this.#own.host, task, await finished)
   }
 
   finished(task: string, batch: number, what: Extract<Order, { finished: string }>['what']): void {

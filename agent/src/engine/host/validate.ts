@@ -1,7 +1,7 @@
 // Looking beforehand whether a machine will accept a change: `validate` of a new file, the lists of
 // a new archive. A trial works on copies of its own, with the file system read-only where that can
 // be, and leaves nothing behind. Not here: what follows from its answer
-// (engine/run/module-execute.ts).
+// (engine/run/module-run.ts).
 import { quoteWord } from '../connection/quote.ts'
 import { GUARD } from './read-only.ts'
 

@@ -12,7 +12,7 @@ import { isYes } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import { RUN_STATS } from './events/events.ts'
 import { dictOf } from './events/result.ts'
-import type { Attempt } from './module-execute.ts'
+import type { Attempt } from './module-run.ts'
 import type { World } from './run-state.ts'
 import type { Kept } from './task-vars.ts'
 

@@ -1,6 +1,6 @@
 // What came of a task as plain data, and back: the passage between the engine and a run's journal.
 // Differences of files are not written down: nothing that follows needs them. Not here: the journal
-// itself (journal/), what is done with what comes back (batch-tasks.ts).
+// itself (journal/), what is done with what comes back (batch-run.ts).
 import type { Position } from '../../shared/errors.ts'
 import { fromExact, toExact } from '../../shared/value/lossless-json.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'

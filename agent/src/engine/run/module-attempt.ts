@@ -1,6 +1,5 @@
-// The way of a task to its module: the machine that it works on, its turn there, and what it is
-// told of its surroundings. Not here: how often and how long it is tried (task-run.ts), running it
-// (module-execute.ts).
+// One attempt at a module: connects to the host, takes its mutex for edits, and builds the module's
+// context for module-run.ts.
 
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import type { Value } from '../../shared/value/value.ts'
@@ -14,7 +13,7 @@ import type { VariableScope } from '../vars/scope.ts'
 import { argumentInfluence } from '../vars/untrusted.ts'
 import { type BackgroundWish, type Jobs, SILENCE } from './async.ts'
 import type { TaskWatch } from './events/observer.ts'
-import { type Attempt, executeModule, type ModuleRun } from './module-execute.ts'
+import { type Attempt, type ModuleRun, runModule } from './module-run.ts'
 import { lookOf } from './read-only-commands.ts'
 import type { World } from './run-state.ts'
 import { awaitedHost, type Reach } from './targets/connection-pool.ts'
@@ -61,7 +60,7 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
   // Commands and what goes on behind work side by side, as they may wait for one another.
   const isEdit = module.effect === 'changes' && background === undefined
   const visit = isEdit ? world.turns.visit(machineOf(reach)) : undefined
-  return executeModule({
+  return runModule({
     module,
     task,
     scope,

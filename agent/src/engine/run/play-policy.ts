@@ -9,14 +9,14 @@ import type { Play } from '../playbook/model.ts'
 import { ORDERS, type Policy, STRATEGIES, type Strategy } from '../playbook/steps.ts'
 import { isYes } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
-import type { TaskRuns } from './batch-tasks.ts'
+import type { BatchRun } from './batch-run.ts'
 import type { RunOptions } from './options.ts'
 
 export function policyOf(
   play: Play,
   options: RunOptions,
   scope: VariableScope,
-  runs: TaskRuns,
+  batchRun: BatchRun,
 ): Policy {
   const word = (name: string): string | undefined => {
     const placed = play.keywords.get(name)
@@ -31,8 +31,8 @@ export function policyOf(
     strategy: strategyOf(play, word('strategy') ?? 'linear'),
     forks: options.forks,
     forceHandlers: forced === undefined ? options.isForcingHandlers : isYes(forced),
-    isOn: (task, keyword) => runs.isOn(task, keyword),
-    namesOf: (handler, host) => runs.handlerNames(handler, host),
+    isOn: (task, keyword) => batchRun.isOn(task, keyword),
+    namesOf: (handler, host) => batchRun.handlerNames(handler, host),
   }
 }
 

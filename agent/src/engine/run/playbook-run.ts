@@ -1,13 +1,13 @@
-// A run: playbooks over their hosts, play by play and batch by batch, told as events. Not here:
-// the order of tasks (engine/run/strategy/linear.ts), single tasks (task-run.ts), and how events
-// are shown (output/).
+// Runs a playbook, play by play and batch by batch, and reports events. Each of these files calls
+// the next: playbook-run > batch-run > task-run > task-loop > module-attempt > module-run.
+// strategy/ decides which host of a batch runs which task next.
 import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { INCLUDES } from '../playbook/builtin-actions.ts'
 import type { Playbook } from '../playbook/load.ts'
 import type { Play, Task } from '../playbook/model.ts'
 import type { Status } from '../playbook/steps.ts'
 import { chooseItems, tasksIn } from '../playbook/tags.ts'
-import { TaskRuns } from './batch-tasks.ts'
+import { BatchRun } from './batch-run.ts'
 import {
   countResult,
   emptyStats,
@@ -33,7 +33,7 @@ const isLate = (): Error => new Error('late')
 export async function runPlaybook(playbook: Playbook, options: RunOptions): Promise<RunSummary> {
   const folder = playbook.plays[0]?.folder ?? '.'
   const world = new World(options, playbook.sources, folder)
-  const run = new PlayRuns(world, playbook.plays)
+  const run = new PlaybookRun(world, playbook.plays)
   const ending = endOnSignal(world, options.signal)
   try {
     for (const play of playbook.plays) {
@@ -82,7 +82,7 @@ interface OneBatch extends Pick<PlayStart, 'owed'> {
   readonly index: number
 }
 
-class PlayRuns {
+class PlaybookRun {
   readonly #world: World
   readonly #plays: readonly Play[]
   readonly #stats = new Map<string, HostStats>()
@@ -238,7 +238,7 @@ class PlayRuns {
     const items = chooseItems(play.items, options)
     const id = `${this.#id(play)}.${index}`
     let walkers: Walkers | undefined
-    const runs = new TaskRuns(this.#world, play, {
+    const batchRun = new BatchRun(this.#world, play, {
       batch,
       hosts,
       all,
@@ -246,23 +246,23 @@ class PlayRuns {
       survivors: () => iteration.present,
       partnerOf: this.#world.executors && ((host) => walkers?.partnerOf(host)),
     })
-    const own = policyOf(play, options, playScope(this.#world, play, all), runs)
+    const own = policyOf(play, options, playScope(this.#world, play, all), batchRun)
     const policy = { ...own, batchSize: whole.length }
     const iteration = new Iteration<TaskResult>(batch, items, play.handlers, policy, owed)
-    const start = { world: this.#world, runs, play, items, policy, owed, batch, hosts, all, id }
+    const start = { world: this.#world, batchRun, play, items, policy, owed, batch, hosts, all, id }
     walkers = this.#world.executors?.begin(start)
     const reason = await runBatch(
       iteration,
       {
-        run: (host, task, started) => runs.run(host, task, started),
+        run: (host, task, started) => batchRun.run(host, task, started),
         report: (host, task, outcome, isRescued) => {
           const { result, status } = outcome
           countTask(this.#statsOf(host), task, status, result, isRescued)
-          runs.report(host, task, outcome, isRescued)
+          batchRun.report(host, task, outcome, isRescued)
           if (task.isHandler || outcome.notify.length > 0) this.#noteOwed(play, batch, iteration)
         },
-        share: (...shared) => runs.share(...shared),
-        throttleOf: (task, host) => runs.throttleOf(task, host),
+        share: (...shared) => batchRun.share(...shared),
+        throttleOf: (task, host) => batchRun.throttleOf(task, host),
       },
       options.forks,
       options.signal,

@@ -8,9 +8,9 @@ import type { Transport } from '../connection/transport.ts'
 import { ONCE_ACTIONS, OWN_META, PLAY_ACTIONS } from '../playbook/builtin-actions.ts'
 import type { Item, Play, Role, Task } from '../playbook/model.ts'
 import type { Policy } from '../playbook/steps.ts'
-import type { TaskRuns } from './batch-tasks.ts'
+import type { BatchRun } from './batch-run.ts'
 import type { TaskRecord } from './journal-record.ts'
-import type { Attempt } from './module-execute.ts'
+import type { Attempt } from './module-run.ts'
 import type { World } from './run-state.ts'
 import type { Reach } from './targets/connection-pool.ts'
 import type { Visit } from './targets/host-mutex.ts'
@@ -114,7 +114,7 @@ export function keptFor(host: string, finished: Finished): Finished {
 /** A batch of hosts as it begins. */
 export interface BatchStart {
   readonly world: World
-  readonly runs: TaskRuns
+  readonly batchRun: BatchRun
   readonly play: Play
   readonly items: readonly Item[]
   readonly policy: Policy

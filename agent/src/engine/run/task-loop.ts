@@ -1,6 +1,4 @@
-// One task on one host: loop, conditions, arguments, the module, retries, and what counts as
-// changed or failed. Not here: which task comes next (engine/run/strategy/linear.ts), where
-// variables come from.
+// The keywords that repeat or judge a task: loop, when, until, changed_when and failed_when.
 import { asLimitError, ClusterError, isPosition, withWhere } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { UnknownUsed } from '../../shared/value/python.ts'
@@ -13,7 +11,7 @@ import { isHidden, judge, keywordNumber, keywordTruth } from '../vars/render-key
 import type { VariableScope } from '../vars/scope.ts'
 import { combineItems, dictOf, type TaskResult, unknownResult, withFlags } from './events/result.ts'
 import type { LoopRecord } from './journal-loop.ts'
-import type { Attempt } from './module-execute.ts'
+import type { Attempt } from './module-run.ts'
 
 /** What a task needs from the run around it. */
 export interface TaskEnvironment {
@@ -37,7 +35,7 @@ export interface TaskEnvironment {
 const RETRIES_DEFAULT = 3
 const DELAY_DEFAULT_SECONDS = 5
 
-export async function runTask(environment: TaskEnvironment): Promise<TaskResult> {
+export async function runTaskLoop(environment: TaskEnvironment): Promise<TaskResult> {
   const { task } = environment
   if (!task.keywords.has('loop')) return runOnce(environment, new Map())
   const { loop } = environment

@@ -1,6 +1,5 @@
-// One task on one host: the environment that the runner works in, what an attempt may take, and
-// the actions of the play itself. Not here: the way to a module (module-attempt.ts), what a result
-// leaves behind (batch-tasks.ts), loops (task-loop.ts).
+// One task on one host. Gives task-loop.ts its environment, limits each attempt in time, and sends
+// it to a module (module-attempt.ts) or to a built-in action.
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { Unknown, type Value } from '../../shared/value/value.ts'
@@ -10,7 +9,7 @@ import { INCLUDES } from '../playbook/builtin-actions.ts'
 import { type Item, type Task, taskTitle } from '../playbook/model.ts'
 import { isHidden, keywordNumber, keywordTruth } from '../vars/render-keyword.ts'
 import { NeedsFacts, NeedsOthers, type VariableScope } from '../vars/scope.ts'
-import type { TaskRuns } from './batch-tasks.ts'
+import type { BatchRun } from './batch-run.ts'
 import { runOwnAction } from './builtin-actions.ts'
 import type { TaskWatch } from './events/observer.ts'
 import { asFailed, dictOf, type TaskResult, unknownResult } from './events/result.ts'
@@ -18,12 +17,12 @@ import { includeRole, includeTasks } from './includes/include.ts'
 import { loopRecord } from './journal-loop.ts'
 import type { IncludeRecord } from './journal-record.ts'
 import { attemptModule } from './module-attempt.ts'
-import type { Attempt } from './module-execute.ts'
+import type { Attempt } from './module-run.ts'
 import { isAtHost, type Partner, type Try } from './remote-runner.ts'
 import type { World } from './run-state.ts'
 import type { Started } from './strategy/batch.ts'
 import type { Visit } from './targets/host-mutex.ts'
-import { errorResult, runTask, type TaskEnvironment } from './task-loop.ts'
+import { errorResult, runTaskLoop, type TaskEnvironment } from './task-loop.ts'
 import { TaskReach } from './task-target.ts'
 import { Patience } from './task-timeout.ts'
 import { applyKept, type Kept } from './task-vars.ts'
@@ -41,7 +40,7 @@ export class TaskRun {
   readonly kept: Kept[] = []
   /** What `included` is made of. */
   readonly includes: IncludeRecord[] = []
-  readonly #runs: TaskRuns
+  readonly #batchRun: BatchRun
   readonly #world: World
   readonly #host: string
   readonly #task: Task
@@ -61,25 +60,25 @@ export class TaskRun {
   #wasUnderWay: boolean
 
   constructor(
-    runs: TaskRuns,
+    batchRun: BatchRun,
     world: World,
     host: string,
     task: Task,
     started: Started,
     watch: TaskWatch | undefined,
   ) {
-    this.#runs = runs
+    this.#batchRun = batchRun
     this.#world = world
     this.#host = host
     this.#task = task
     this.#started = started
     this.#watch = watch
-    this.#partner = runs.partnerOf(host)
+    this.#partner = batchRun.partnerOf(host)
     // What is gated has been held until all had come here.
     this.#isReleased = task.isGated
     this.#at = new TaskReach(world, host, task, {
       own: (special) => this.#bareScope(special),
-      target: (of) => runs.scope(of, task, new Map(), true),
+      target: (of) => batchRun.scope(of, task, new Map(), true),
     })
     const { journal } = world.options
     this.#wasUnderWay = journal?.isNew === false && journal.wasStarted(this.#place)
@@ -92,7 +91,7 @@ export class TaskRun {
       return unknownResult(reason, isHidden(task, this.#at.scope(new Map())))
     }
     try {
-      const result = await runTask(this.#environment())
+      const result = await runTaskLoop(this.#environment())
       if (result.status === 'failed') this.#forgetFacts()
       const to = this.#delegatedTo
       return this.judged(to === undefined ? result : { ...result, delegatedTo: to })
@@ -119,7 +118,7 @@ export class TaskRun {
           ? 'ignore_unreachable'
           : undefined
     if (keyword === undefined) return result
-    const scope = this.#runs.scope(this.#host, this.#task, new Map(), true)
+    const scope = this.#batchRun.scope(this.#host, this.#task, new Map(), true)
     return keywordTruth(this.#task, keyword, scope) ? { ...result, isIgnored: true } : result
   }
 
@@ -130,7 +129,7 @@ export class TaskRun {
   }
 
   #bareScope(special: ReadonlyMap<string, Value>): VariableScope {
-    return this.#runs.scope(this.#host, this.#task, special, this.#isReleased)
+    return this.#batchRun.scope(this.#host, this.#task, special, this.#isReleased)
   }
 
   #environment(): TaskEnvironment {
@@ -147,7 +146,7 @@ export class TaskRun {
       settle: (step) => this.#settle(step),
       attempt: (scope, special) => this.#try(scope, special),
       progress: ({ kind, result, left }) => {
-        const task = this.#runs.info(this.#task, this.#host)
+        const task = this.#batchRun.info(this.#task, this.#host)
         options.report({ kind, task, host: this.#host, result, left })
       },
     }
@@ -181,7 +180,7 @@ export class TaskRun {
   }
 
   get #place(): TaskPlace {
-    return this.#runs.placeOf(this.#host, this.#task)
+    return this.#batchRun.placeOf(this.#host, this.#task)
   }
 
   async #settle<T>(step: () => T | Promise<T>): Promise<T> {
@@ -217,7 +216,7 @@ export class TaskRun {
       kept: this.kept,
       keep: (kept) => {
         this.keep(kept)
-        if (kept.kind === 'facts') this.#runs.forgetFiles(kept.host)
+        if (kept.kind === 'facts') this.#batchRun.forgetFiles(kept.host)
       },
       release: (visit) => this.#releaseChange(visit),
       took: (ms) => {
@@ -285,7 +284,7 @@ export class TaskRun {
       ...reached,
       module,
       special,
-      batch: this.#runs.batch,
+      batch: this.#batchRun.batch,
       watch: this.#watch,
       patience,
       releaseChange: (visit) => this.#releaseChange(visit),
@@ -306,10 +305,10 @@ export class TaskRun {
     const scope = this.#bareScope(new Map())
     const { isCheck } = this.#world.options
     const host = await this.#world.host(this.#at.reach(of, scope), isCheck)
-    const facts = await gatherFacts(host, names ?? 'all', this.#runs.gathering(scope))
+    const facts = await gatherFacts(host, names ?? 'all', this.#batchRun.gathering(scope))
     const isComplete = names === undefined
     this.keep({ kind: 'facts', host: of, values: facts, isComplete })
-    this.#runs.forgetFiles(of)
+    this.#batchRun.forgetFiles(of)
     const fields = dictOf({ ansible_facts: Object.fromEntries(facts), changed: false })
     return { kind: 'known', status: 'ok', fields, diffs: [] }
   }
@@ -340,7 +339,7 @@ export class TaskRun {
     const { sources, options: choice } = this.#world
     const task = this.#task
     const index = this.included.length
-    const { playFolder } = this.#runs
+    const { playFolder } = this.#batchRun
     const include = task.action.value === 'include_role' ? includeRole : includeTasks
     const made = include({ task, scope, special, index, sources, choice, playFolder })
     this.included.push(made.block)
@@ -349,7 +348,7 @@ export class TaskRun {
       const key = JSON.stringify([task.path, index, made.name])
       this.handlers.set(key, made.handlers)
     }
-    this.#runs.addRoles(made.roles)
+    this.#batchRun.addRoles(made.roles)
     const fields = dictOf({ include: made.name, changed: false })
     return { kind: 'known', status: 'ok', fields, diffs: [] }
   }
@@ -357,7 +356,7 @@ export class TaskRun {
   async #meta(): Promise<Attempt> {
     const word = this.#task.args.free?.value
     if (word === 'clear_facts') {
-      for (const host of this.#runs.present) this.keep({ kind: 'clear_facts', host })
+      for (const host of this.#batchRun.present) this.keep({ kind: 'clear_facts', host })
     }
     if (word === 'refresh_inventory') await this.#world.refreshInventory()
     if (word === 'reset_connection') await this.#world.links.reset(this.#host)

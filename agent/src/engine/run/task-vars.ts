@@ -1,6 +1,6 @@
 // Variables and hosts that a task made, kept for the tasks that follow: facts, those of set_fact
 // and include_vars, hosts and groups, numbers of set_stats. They are data, so that a journal holds
-// them and a resumed run has them again. Not here: registers (batch-tasks.ts).
+// them and a resumed run has them again. Not here: registers (batch-run.ts).
 import type { Position } from '../../shared/errors.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { addHost, addToGroup } from '../inventory/add-host.ts'

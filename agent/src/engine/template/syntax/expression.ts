@@ -4,13 +4,8 @@ import type { Token } from 'nunjucks/src/lexer.js'
 import { int } from '../../../shared/value/number.ts'
 import { Float } from '../../../shared/value/value.ts'
 import { make, type Node, type Parent } from './nodes.ts'
-import {
-  mistake,
-  type SyntaxMistake,
-  type Tokens,
-  TYPE_WORDS,
-  unexpectedToken,
-} from './syntax-error.ts'
+import { mistake } from './syntax-error.ts'
+import { TokenReader } from './token-reader.ts'
 
 /** Binding powers, weakest first; `not` and unary minus stand between them (see `prefix`). */
 const BINARY: ReadonlyMap<string, readonly [power: number, node: string]> = new Map([
@@ -41,13 +36,7 @@ const CONSTANTS: ReadonlyMap<string, boolean | null> = new Map([
   ['None', null],
 ])
 
-export class ExpressionParser {
-  private readonly tokens: Tokens
-
-  constructor(tokens: Tokens) {
-    this.tokens = tokens
-  }
-
+export class ExpressionParser extends TokenReader {
   /** One expression; `a if b else c` included unless it must not (a loop's list). */
   expression(withCondition = true): Node {
     let node = this.binary(0)
@@ -348,52 +337,6 @@ export class ExpressionParser {
     const starts = ['string', 'int', 'float', 'symbol', 'left-paren', 'left-bracket', 'left-curly']
     if (token.type === 'symbol') return !['in', 'recursive', 'if', 'else'].includes(token.value)
     return starts.includes(token.type)
-  }
-
-  private next(): Token {
-    const token = this.tokens.nextToken()
-    if (token === null) throw this.unexpected(null, 'more')
-    return token
-  }
-
-  private peek(expected: string): Token {
-    const token = this.tokens.peekToken()
-    if (token === null) throw this.unexpected(null, expected)
-    return token
-  }
-
-  private isType(type: string): boolean {
-    return this.tokens.peekToken()?.type === type
-  }
-
-  private isWord(word: string): boolean {
-    return this.isType('symbol') && this.tokens.peekToken()?.value === word
-  }
-
-  private isOperator(operator: string): boolean {
-    return this.isType('operator') && this.tokens.peekToken()?.value === operator
-  }
-
-  private skipType(type: string): boolean {
-    if (!this.isType(type)) return false
-    this.next()
-    return true
-  }
-
-  private skipWord(word: string): boolean {
-    if (!this.isWord(word)) return false
-    this.next()
-    return true
-  }
-
-  private expect(type: string): Token {
-    const token = this.tokens.nextToken()
-    if (token?.type === type) return token
-    throw this.unexpected(token, TYPE_WORDS[type] ?? type)
-  }
-
-  private unexpected(token: Token | null, expected: string): SyntaxMistake {
-    return unexpectedToken(token, expected, this.tokens)
   }
 }
 

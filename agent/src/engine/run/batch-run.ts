@@ -1,5 +1,5 @@
-// Tasks of one batch, whichever host they are on: what a result leaves behind (registers, facts,
-// notifications), and what is told about it. Not here: a task on its host (task-run.ts), the order.
+// One batch of hosts in one play. Starts a TaskRun for each task and host, keeps what its result
+// leaves for later tasks (registers, facts, notifications), and reports it.
 
 import { systemClock } from '../../shared/sys/clock.ts'
 import { keyText } from '../../shared/value/plain-json.ts'
@@ -44,7 +44,7 @@ export interface BatchHosts {
 /** A name in a message is not worth more than this many characters. */
 const TITLE_CHARS_MAX = 500
 
-export class TaskRuns {
+export class BatchRun {
   readonly #world: World
   readonly #play: Play
   readonly #hosts: BatchHosts

@@ -1,5 +1,5 @@
-// A module run once on a host: arguments rendered and parsed, the probe, the changes. In check mode
-// the host is an overlay, and nothing here knows it. Not here: loops and conditions (task-loop.ts).
+// Runs a module once: renders and parses its arguments, probes the host, and applies the changes.
+// Check mode passes in a check-mode host and takes the same path.
 
 import { ClusterError } from '../../shared/errors.ts'
 import { str, UnknownUsed } from '../../shared/value/python.ts'
@@ -63,7 +63,7 @@ export interface ModuleRun {
   readonly jobs: Jobs
 }
 
-export async function executeModule(run: ModuleRun): Promise<Attempt> {
+export async function runModule(run: ModuleRun): Promise<Attempt> {
   const { module, task, scope, host } = run
   const { given, raw } = renderArguments(module, task, scope)
   const parsed = parseArguments(module, given)
