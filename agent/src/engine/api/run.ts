@@ -21,10 +21,10 @@ import { runPlaybook } from '../run/playbook-run.ts'
 import type { CommandContext } from './context.ts'
 import { executorsFor } from './executors.ts'
 import { leaseOf } from './host-lock.ts'
-import { makeProfiled, makeReport } from './reporter.ts'
+import { makeProfiled, makeReport, type Report } from './reporter.ts'
 import { keepFailed, retryLimit } from './retry.ts'
 import { type Flags, inventoryOf, keyringOf, runOptions, sourceOptionsOf } from './run-flags.ts'
-import { beginJournal, goOn, refuseMoved } from './run-journal.ts'
+import { type Begun, beginJournal, goOn, refuseMoved } from './run-journal.ts'
 
 export interface RunFlags extends Flags {
   readonly listTasks?: boolean
@@ -38,7 +38,7 @@ export interface RunFlags extends Flags {
   readonly detailedExitcode?: boolean
   /** False with --no-pending-handlers. */
   readonly pendingHandlers?: boolean
-  /** Of a role's coordinator: the only play, from 0. */
+  /** Set by local-play.ts: the only play that is run, from 0. */
   readonly play?: number
 }
 
@@ -74,16 +74,14 @@ export async function runCommand(
     })
   }
   const keyring = await keyringOf(flags, context)
-  const sourceOptions = sourceOptionsOf(flags, keyring, flags.play === undefined)
+  const sourceOptions = sourceOptionsOf(flags, keyring, true)
   const loaded = files.map((file) => loadPlaybook(file, sourceOptions))
   for (const playbook of loaded) warnOfIncludes(playbook)
   if (flags.syntaxCheck === true) {
     for (const { file } of loaded) context.write(`playbook: ${file}\n`)
     return 0
   }
-  const given = await inventoryOf(flags, context, keyring)
-  // A role goes on without machines that are away; its coordinator tells of them.
-  const inventory = flags.play === undefined ? given : { ...given, onMissing: () => undefined }
+  const inventory = await inventoryOf(flags, context, keyring)
   const limit = flags.retry === true ? retryLimit(files, flags, inventory, context) : flags.limit
   const wishes = limit === undefined ? flags : { ...flags, limit }
   const isListing = flags.listTasks === true || flags.listHosts === true || flags.listTags === true
@@ -95,9 +93,8 @@ export async function runCommand(
     keyring,
   )
   const step = flags.step === true ? stepper(context) : undefined
-  const own = { ...settled, isLocalNear: flags.play !== undefined }
-  const options = step === undefined ? own : { ...own, step }
-  const playbooks = startedAt(loaded, flags, options).map((playbook) => onlyPlay(playbook, flags))
+  const options = step === undefined ? settled : { ...settled, step }
+  const playbooks = startedAt(loaded, flags, options)
   try {
     for (const playbook of playbooks) checkPatterns(playbook, options)
   } catch (error) {
@@ -111,20 +108,38 @@ export async function runCommand(
   if (isWithout && playbooks.some((one) => hasAllHosts(one) && one.plays.some(isForAll))) {
     context.writeError(`warning: there are no hosts; ${NO_INVENTORY}\n`)
   }
-  const begun = { files, flags, playbooks, inventory }
-  if (resumed?.isForced === false) refuseMoved(resumed.journal, begun, resumed.isLive)
-  const journal = options.isCheck ? undefined : (resumed?.journal ?? beginJournal(begun, context))
+  const executors = executorsFor(context, flags.verbosity)
+  const make = flags.profile === true ? makeProfiled : makeReport
+  const startReport = (): Report => make(flags.output, flags.verbosity, context)
+  const run = { files, flags, playbooks, inventory, resumed, startReport }
+  return runLoaded(run, { ...options, executors }, context)
+}
+
+/** Playbooks that are loaded and checked, and who receives their events. */
+export interface LoadedRun extends Begun {
+  readonly flags: RunFlags
+  readonly resumed: Resumed | undefined
+  readonly startReport: () => Report
+}
+
+/** Opens or resumes the journal, and runs with host locks. Returns the exit code. */
+export function runLoaded(
+  run: LoadedRun,
+  options: Omit<RunOptions, 'report'>,
+  context: CommandContext,
+): Promise<number> {
+  const { flags, playbooks, resumed } = run
+  if (resumed?.isForced === false) refuseMoved(resumed.journal, run, resumed.isLive)
+  const journal = options.isCheck ? undefined : (resumed?.journal ?? beginJournal(run, context))
   if (resumed !== undefined) goOn(resumed.journal, playbooks)
   const lease = options.isCheck ? undefined : leaseOf(flags, context, journal)
-  const executors = executorsFor(context, flags.verbosity)
-  return runAll(playbooks, { ...options, journal, lease, executors }, flags, context)
+  return runAll(run, { ...options, journal, lease }, context)
 }
 
 /** One playbook after the other; the journal ends with the last, not with a signal. */
 async function runAll(
-  playbooks: readonly Playbook[],
+  { playbooks, flags, startReport }: LoadedRun,
   options: Omit<RunOptions, 'report'>,
-  flags: RunFlags,
   context: CommandContext,
 ): Promise<number> {
   const { journal } = options
@@ -137,8 +152,7 @@ async function runAll(
     unwritten.abort(error.exitCode)
   }
   if (journal !== undefined) journal.onFailure = stop
-  const make = flags.profile === true ? makeProfiled : makeReport
-  const report = make(flags.output, flags.verbosity, context)
+  const report = startReport()
   try {
     let exitCode = 0
     let isChanging = false
@@ -169,11 +183,6 @@ async function runAll(
     await journal?.close()
     report.stop()
   }
-}
-
-function onlyPlay(playbook: Playbook, { play }: RunFlags): Playbook {
-  if (play === undefined) return playbook
-  return { ...playbook, plays: playbook.plays.filter(({ index }) => index === play) }
 }
 
 /** What stands before the task is left out; of several playbooks the first with it is meant. */

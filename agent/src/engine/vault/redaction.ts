@@ -1,5 +1,6 @@
 // What came out of vaults, so that it can be taken out of everything that is printed. Not here:
 // no_log, which hides a result as a whole (output/).
+import type { Plain } from '../../shared/value/plain-json.ts'
 import { repr } from '../../shared/value/python.ts'
 
 /** Shorter texts would take ordinary words out of the output with them. */
@@ -34,5 +35,15 @@ export class Secrets {
       'g',
     )
     return text.replace(this.#pattern, HIDDEN)
+  }
+
+  /** The data with every secret replaced, in keys, strings and numbers. */
+  hideIn(value: Plain): Plain {
+    if (this.#texts.size === 0 || value === null || typeof value === 'boolean') return value
+    if (typeof value === 'string') return this.hide(value)
+    if (typeof value === 'number') return this.hide(`${value}`) === `${value}` ? value : HIDDEN
+    if (Array.isArray(value)) return value.map((item) => this.hideIn(item))
+    const entries = Object.entries(value)
+    return Object.fromEntries(entries.map(([key, item]) => [this.hide(key), this.hideIn(item)]))
   }
 }

@@ -19,6 +19,7 @@ import { readTried, untoldFile } from '../../../../agent/src/cluster/reconciler/
 import { type View, viewOf } from '../../../../agent/src/cluster/reconciler/member/apply.ts'
 import { Settling, type Wishes } from '../../../../agent/src/cluster/reconciler/member/converge.ts'
 import type { ActEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import type { RunEvent } from '../../../../agent/src/engine/run/events/events.ts'
 import { serveUnix, type UnixServer } from '../../../../agent/src/shared/net/unix.ts'
 import { callCli, surround } from '../../../cli/call.ts'
 import { suite } from '../../../harness.ts'
@@ -88,11 +89,12 @@ async function settle(
   play: number,
   wishes: Wishes = {},
   context = surround({ environment }).context,
+  onEvent?: (event: RunEvent) => void,
 ): Promise<ActEvent[]> {
   const events: ActEvent[] = []
   const say = (event: ActEvent): void => void events.unshift(event)
   const own = { ...(await view(context)), folder: join(folder, 'state'), context, watch: WATCH }
-  await new Settling({ ...own, play, say }).settle(wishes)
+  await new Settling({ ...own, play, say, onEvent }).settle(wishes)
   rmSync(untoldFile(own.folder, play), { force: true })
   return events
 }
@@ -137,22 +139,19 @@ test('a command whose effect nobody can foresee runs once for what it rests on',
   assert.equal(read('log'), 'ran\nran\n')
 })
 
-/** Stops what is done with it as soon as it tells this. */
-function stoppedAt(words: string) {
+/** Applies the play, and stops it at the first event of this kind. */
+async function stoppedAt(play: number, kind: RunEvent['kind']): Promise<ActEvent[]> {
   const stop = new AbortController()
   const { context } = surround({ environment, signal: stop.signal })
-  const hide = (text: string): string => {
-    if (text.includes(words)) stop.abort()
-    return text
-  }
-  Object.assign(context.secrets, { hide })
-  return context
+  const events = await settle(play, {}, context, (event) => {
+    if (event.kind === kind) stop.abort()
+  })
+  assert.ok(stop.signal.aborted)
+  return events
 }
 
 test('who is stopped as the last command ends does not run it again for the next coordinator', async () => {
-  const context = stoppedAt('"event":"end"')
-  await settle(1, {}, context)
-  assert.ok(context.signal.aborted)
+  await stoppedAt(1, 'run-end')
   assert.equal(didOf(await settle(1)), 'looked')
   assert.equal(read('log'), 'ran\n')
 })
@@ -160,9 +159,7 @@ test('who is stopped as the last command ends does not run it again for the next
 test('a look that is broken off does not find that nothing is to be done', async () => {
   await settle(0)
   rmSync(join(folder, 'file'))
-  const context = stoppedAt('"event":"play"')
-  assert.deepEqual(await settle(0, {}, context), [])
-  assert.ok(context.signal.aborted)
+  assert.deepEqual(await stoppedAt(0, 'play-start'), [])
 })
 
 test('what failed rests for a while, unless it is pressing or rests on something else', async () => {
@@ -239,7 +236,7 @@ test('a handler that is owed runs though the play went well before and nothing d
 test('a run that was stopped is finished without the commands that were through', async () => {
   const steps = ['one', 'two'].map((word) => `{shell: "echo ${word} >> {{ folder }}/log"}`)
   activate('1.0.0', steps.join(), 'handlers: []')
-  await settle(1, {}, stoppedAt('"event":"result"'))
+  await stoppedAt(1, 'result')
   assert.equal(read('log'), 'one\n')
   // Nobody goes on with the run of a process that still lives, as this one does.
   cut((text) => text.replace(/"stamp":"[^"]*"/, '"stamp":""'))

@@ -1,24 +1,56 @@
 // Goal: of a run its coordinator hears what changed, failed or is unknown, within bounds, and the
-// machine remembers what tasks have named. Method: lines as a run writes them.
+// machine remembers what tasks have named. Method: events as the engine reports them.
 import assert from 'node:assert/strict'
 import {
   type ActEvent,
   ActReport,
 } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import type { Status } from '../../../../agent/src/engine/playbook/steps.ts'
+import type { RunEvent, TaskInfo } from '../../../../agent/src/engine/run/events/events.ts'
+import { dictOf } from '../../../../agent/src/engine/run/events/result.ts'
+import { Secrets } from '../../../../agent/src/engine/vault/redaction.ts'
 import { suite } from '../../../harness.ts'
 
 const test = suite('cluster/reconciler/reports/member-report')
 
-/** A result of a task of this action. */
-const task = (action: string, fields: object): object[] => [
-  { event: 'task', id: 't', action },
-  { event: 'result', task: 't', name: 'Do it', ...fields },
-]
+const info = (action: string, name = 'Do it'): TaskInfo => ({
+  id: 't',
+  name,
+  action,
+  at: { file: 'site.yml', line: 1, column: 1 },
+  isHandler: false,
+})
 
-function told(lines: readonly object[], isCheck = false) {
+interface Fields {
+  readonly status: Status
+  readonly result?: Record<string, unknown>
+  readonly ignored?: boolean
+  readonly rescued?: boolean
+}
+
+/** A result of a task of this action. */
+function task(action: string, fields: Fields): RunEvent[] {
+  const { status, result = {}, ignored = false, rescued = false } = fields
+  return [
+    {
+      kind: 'result',
+      task: info(action),
+      host: 'a',
+      status,
+      result: { status, value: dictOf(result), diffs: [], isIgnored: ignored, isNoLog: false },
+      notify: [],
+      isRescued: rescued,
+      isRestored: false,
+      durationMs: 1,
+      atMs: 0,
+    },
+  ]
+}
+
+function told(lines: readonly RunEvent[], isCheck = false, secrets = new Secrets()) {
   const events: ActEvent[] = []
-  const report = new ActReport(isCheck, (event) => void events.push(event))
-  report.take(lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
+  const report = new ActReport(isCheck, secrets, (event) => void events.push(event))
+  for (const line of lines) report.take(line)
   return { events, report }
 }
 
@@ -69,6 +101,25 @@ test('keys, passwords and tokens stay on the machine, also where nobody thought 
   assert.doesNotMatch(JSON.stringify([events, report.tally]), /abcd/)
 })
 
+test('a secret of the role is hidden in names, messages and diffs, also where a message is cut', () => {
+  const secrets = new Secrets()
+  for (const secret of ['open "sesame"', '12345678']) secrets.add(secret)
+  const lines = [
+    ...task('copy', { status: 'changed', result: { diff: [{ after: 'open "sesame"' }] } }),
+    ...task('fail', { status: 'failed', result: { msg: { 'open "sesame"': 12_345_678 } } }),
+    ...failed(`${'x'.repeat(1990)}open "sesame"`),
+    {
+      kind: 'again',
+      task: info('command', 'Say open "sesame"'),
+      host: 'a',
+      isCommand: true,
+    } as const,
+  ]
+  const { events, report } = told(lines, false, secrets)
+  assert.equal(events.length, 4)
+  assert.doesNotMatch(JSON.stringify([events, report.tally]), /open|1234/)
+})
+
 test('files and units that tasks have named are remembered, and nothing that is no name', () => {
   const lines = [
     ...task('ansible.builtin.copy', { status: 'ok', result: { dest: '/etc/a' } }),
@@ -86,10 +137,9 @@ test('files and units that tasks have named are remembered, and nothing that is 
 })
 
 test('what an earlier run has left is told on', () => {
-  const lines = [
-    { event: 'owed', handlers: ['restart'] },
-    { event: 'task', id: 't', name: 'Do it' },
-    { event: 'again', task: 't', command: true },
+  const lines: RunEvent[] = [
+    { kind: 'owed', host: 'a', handlers: ['restart'] },
+    { kind: 'again', task: info('command'), host: 'a', isCommand: true },
   ]
   assert.deepEqual(told(lines).events, [
     { event: 'owed', handlers: ['restart'] },

@@ -1,15 +1,15 @@
-// One play of a role brought about on this machine: it is looked at first, and run only where
-// something would change, was left in between, or cannot be known beforehand. What came of it is
-// remembered here, for whoever asks next. Not here: who asks (apply.ts).
+// Applies one play of a role to this node. A dry run comes first; the play runs only if something
+// would change, is unknown, or was left unfinished. The outcome is stored for the next request.
 
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
-import { type RunFlags, runCommand } from '../../../engine/api/run.ts'
+import { runLocalPlay } from '../../../engine/api/local-play.ts'
 import type { Draft } from '../../../engine/inventory/builder.ts'
 import { LIVE } from '../../../engine/inventory/inventory.ts'
 import { digestOf, type Journal } from '../../../engine/journal/journal.ts'
 import { Owed } from '../../../engine/journal/pending-handlers.ts'
 import { Runs } from '../../../engine/journal/store.ts'
+import type { RunEvent } from '../../../engine/run/events/events.ts'
 import { ClusterError } from '../../../shared/errors.ts'
 import { systemClock } from '../../../shared/sys/clock.ts'
 import {
@@ -31,9 +31,9 @@ import type { View } from './apply.ts'
 import { Untold } from './unreported-changes.ts'
 
 /** Roles queue for the machine: another role's long task is no failure of this one. */
-const LEASE_WAIT_S = '86400'
+const LOCK_WAIT_SECONDS = 86_400
 /** The mesh has a host lock of its own, so that no other role delays its repair. */
-const MESH_LEASE_FOLDER = '/run/cluster-os-mesh'
+const MESH_LOCK_FOLDER = '/run/cluster-os-mesh'
 const WATCH = '/usr/lib/cluster-os/watch'
 const WATCH_LIMIT_MS = 30_000
 
@@ -69,6 +69,8 @@ export interface SettlingOptions extends Pick<View, 'work' | 'host' | 'basis' | 
   /** What notes how the machine is now; a test has no package. */
   readonly watch?: string
   readonly say: (event: ActEvent) => void
+  /** Sees each event of the engine before the report does. */
+  readonly onEvent?: ((event: RunEvent) => void) | undefined
   readonly context: CommandContext
 }
 
@@ -112,7 +114,7 @@ export class Settling {
     if (isCheck || isKnown) {
       if (!isCheck) await this.#tellWatch('before')
       const found: ActEvent[] = []
-      const look = await this.#run({ check: true }, isCheck ? say : (event) => found.push(event))
+      const look = await this.#run(true, isCheck ? say : (event) => found.push(event))
       // Of one that was broken off nobody knows what it would have found.
       if (!look.isThrough) return
       const { tally, things } = look
@@ -194,48 +196,41 @@ export class Settling {
     return !new Owed(folder, play).isEmpty
   }
 
-  /** Goes on with what was left; where its files are others by now, anew. */
+  /** Resumes the stopped run, or starts again if its files have changed. */
   async #finish(left: Journal | undefined): Promise<ActReport> {
     const say = (event: ActEvent): void => this.#untold.tell(event)
-    if (left === undefined) return this.#run({}, say)
+    if (left === undefined) return this.#run(false, say)
     try {
-      return await this.#run({}, say, left)
+      return await this.#run(false, say, left)
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'MOVED') throw error
       this.#runs.forget(left.run)
-      return this.#run({}, say)
+      return this.#run(false, say)
     }
   }
 
-  async #run(
-    wishes: Pick<RunFlags, 'check'>,
-    say: (event: ActEvent) => void,
-    left?: Journal,
-  ): Promise<ActReport> {
+  async #run(isCheck: boolean, say: (event: ActEvent) => void, left?: Journal): Promise<ActReport> {
     const { work, host, play, context, folder } = this.#options
-    const report = new ActReport(wishes.check === true, say)
-    const flags: RunFlags = {
-      inventory: [LIVE],
-      limit: host,
-      connection: 'local',
-      extraVars: runWords(work),
-      output: 'jsonl',
-      diff: true,
-      verbosity: 0,
-      waitLease: LEASE_WAIT_S,
-      ...(work.role === MESH ? { leaseFolder: MESH_LEASE_FOLDER } : {}),
+    const report = new ActReport(isCheck, context.secrets, say)
+    const onEvent = (event: RunEvent): void => {
+      this.#options.onEvent?.(event)
+      report.take(event)
+      if (report.isThrough && !isCheck) this.#remember(report.tally)
+    }
+    const lockFolder = work.role === MESH ? MESH_LOCK_FOLDER : undefined
+    const request = {
+      playbook: work.playbook,
       play,
-      ...wishes,
+      host,
+      readInventory: readerOf(work, context),
+      extraVars: runWords(work),
+      isCheck,
+      stateFolder: folder,
+      lock: { waitSeconds: LOCK_WAIT_SECONDS, folder: lockFolder },
+      resume: left,
+      onEvent,
     }
-    // Reports go to other members.
-    const write = (text: string): void => {
-      report.take(context.secrets.hide(text))
-      if (report.isThrough && wishes.check !== true) this.#remember(report.tally)
-    }
-    const readMembers = readerOf(work, context)
-    const own = { ...context, stateFolder: folder, executor: undefined, write, readMembers }
-    const resumed = left && { journal: left, isForced: false, isLive: true }
-    await runCommand([work.playbook], flags, own, resumed)
+    await runLocalPlay(request, context)
     return report
   }
 }

@@ -1,7 +1,9 @@
-// What a member tells its coordinator of a run: what changed, failed or is unknown, with its
-// differences; the rest is counted. Not here: the lines of a run that it is made of
-// (engine/output/json.ts).
+// Turns the engine's events into a member's report to its coordinator. Tasks that changed, failed
+// or are unknown are sent with their diffs; the others are only counted.
+import { jsonResult } from '../../../engine/output/json.ts'
 import { withoutPrivate } from '../../../engine/plan/redact.ts'
+import type { RunEvent } from '../../../engine/run/events/events.ts'
+import type { Secrets } from '../../../engine/vault/redaction.ts'
 import type { Plain } from '../../../shared/value/plain-json.ts'
 
 /** How a visit ended: nothing had to be done, something was, or it is not tried again yet. */
@@ -65,24 +67,7 @@ const MESSAGE_MOST = 2000
 const TAIL_LINES = 10
 const DIFF_MOST = 20_000
 
-/** A line of a run, as engine/output/json.ts writes it. */
-interface Line {
-  readonly event: string
-  readonly id?: string
-  readonly action?: string
-  readonly task?: string
-  readonly name?: string
-  readonly status?: string
-  readonly ignored?: boolean
-  readonly rescued?: boolean
-  readonly restored?: true
-  readonly command?: boolean
-  readonly handlers?: readonly string[]
-  readonly result?: Result
-  /** Of the last line: a signal came before all was done. */
-  readonly aborted?: boolean
-}
-
+/** The fields of a task's result that a report uses. */
 interface Result {
   readonly diff?: Plain
   /** Why a look cannot know what would happen. */
@@ -103,11 +88,11 @@ const OF_UNITS = /(?:^|\.)(?:systemd|service|systemd_service)$/
 const PATH = /^\/[^\0\n]+$/
 const UNIT = /^[A-Za-z0-9:_.@\\-]+$/
 
-/** Takes what a run writes with `--output jsonl`. */
+/** Other members read reports, so `secrets` are removed before any text is shortened. */
 export class ActReport {
   readonly #isCheck: boolean
   readonly #say: (event: ActEvent) => void
-  readonly #tasks = new Map<string, Line>()
+  readonly #secrets: Secrets
   readonly #files = new Set<string>()
   readonly #units = new Set<string>()
   readonly #counts = { changed: 0, unknown: 0, ok: 0 }
@@ -115,7 +100,8 @@ export class ActReport {
   /** All was done that there was to do, or has failed. */
   isThrough = false
 
-  constructor(isCheck: boolean, say: (event: ActEvent) => void) {
+  constructor(isCheck: boolean, secrets: Secrets, say: (event: ActEvent) => void) {
+    this.#secrets = secrets
     this.#isCheck = isCheck
     this.#say = say
   }
@@ -129,38 +115,36 @@ export class ActReport {
     return { files: [...this.#files].toSorted(), units: [...this.#units].toSorted() }
   }
 
-  take(text: string): void {
-    for (const line of text.split('\n')) if (line !== '') this.#hear(JSON.parse(line) as Line)
-  }
-
-  #hear(line: Line): void {
-    const { event, id = '', task = '', command = false, handlers = [] } = line
-    if (event === 'task') this.#tasks.set(id, line)
-    else if (event === 'result') this.#result(line)
-    else if (event === 'end') this.isThrough = line.aborted === false
-    else if (event === 'owed') this.#say({ event, handlers })
-    else if (event === 'again') {
-      this.#say({ event, task: this.#tasks.get(task)?.name ?? task, id: task, command })
+  take(event: RunEvent): void {
+    if (event.kind === 'result') this.#result(event)
+    else if (event.kind === 'run-end') this.isThrough = !event.summary.wasAborted
+    else if (event.kind === 'owed') {
+      this.#say({ event: 'owed', handlers: event.handlers.map((name) => this.#secrets.hide(name)) })
+    } else if (event.kind === 'again') {
+      const { name, id } = event.task
+      this.#say({ event: 'again', task: this.#secrets.hide(name), id, command: event.isCommand })
     }
   }
 
-  #result(line: Line): void {
-    const { name: task = '', status = '', result = {} } = line
+  #result(event: Extract<RunEvent, { kind: 'result' }>): void {
+    const { status } = event
+    const task = this.#secrets.hide(event.task.name)
+    const result = this.#secrets.hideIn(jsonResult(event.result)) as Result
     if (status === 'changed' || status === 'unknown') this.#counts[status] += 1
     else this.#counts.ok += 1
-    if (status !== 'skipped') this.#meet(this.#tasks.get(line.task ?? '')?.action ?? '', result)
+    if (status !== 'skipped') this.#meet(event.task.action, result)
     const isLost = status === 'failed' || status === 'unreachable'
     const message = messageOf(result, isLost)
-    if (isLost && line.ignored !== true && line.rescued !== true) {
+    if (isLost && !event.result.isIgnored && !event.isRescued) {
       this.#failure ??= `${task}: ${message ?? status}`
     }
     if (!TOLD.includes(status)) return
     this.#say({
       event: 'task',
       task,
-      id: line.task ?? '',
+      id: event.task.id,
       status: this.#isCheck && status === 'changed' ? FORESEEN : status,
-      ...(line.restored === undefined ? {} : { restored: line.restored }),
+      ...(event.isRestored ? { restored: true } : {}),
       ...(isShort(result.diff) ? { diff: withoutSecrets(result.diff) } : {}),
       ...(message === undefined ? {} : { message }),
     })
