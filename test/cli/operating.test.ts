@@ -12,14 +12,14 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { paperSymptoms } from '../../agent/src/cluster/agent/control/doctor.ts'
+import { certificateSymptoms } from '../../agent/src/cluster/agent/control/doctor.ts'
 import { deriveKey } from '../../agent/src/cluster/identity/derive.ts'
 import { openKey } from '../../agent/src/cluster/identity/encrypted-key.ts'
 import { readCluster } from '../../agent/src/cluster/identity/files/cluster-file.ts'
 import { Store } from '../../agent/src/cluster/identity/files/node-store.ts'
 import { readSeed } from '../../agent/src/cluster/identity/files/seed-file.ts'
 import { isStrictKey, publicKeyOf } from '../../agent/src/cluster/identity/keys.ts'
-import { Book } from '../../agent/src/cluster/identity/trust/trust-store.ts'
+import { TrustStore } from '../../agent/src/cluster/identity/trust/trust-store.ts'
 import { suite as crypto } from '../../agent/src/cluster/protocol/crypto/suite.ts'
 import { isRefused } from '../../agent/src/cluster/protocol/encoding/decode-error.ts'
 import { nodeIdOf } from '../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -80,10 +80,10 @@ test('init --here makes this machine the first member, and keeps the root key el
   const nodeId = nodeIdOf(publicKeyOf(store.seed()))
   assert.ok(said.includes(nodeId))
   const own = { clusterId: cluster.clusterId, suite: crypto, isKey: isStrictKey }
-  const book = new Book({ ...own, self: nodeId, held: store.statements() })
+  const book = new TrustStore({ ...own, self: nodeId, held: store.statements() })
   assert.equal(book.standing(nodeId), 'admitted')
   assert.ok(book.mayCoordinate(nodeId))
-  assert.ok(paperSymptoms(book, nodeId).isFirst)
+  assert.ok(certificateSymptoms(book, nodeId).isFirst)
   assert.equal(readdirSync(at('.cluster-os/two')).includes('seeds'), false)
 })
 

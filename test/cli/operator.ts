@@ -17,7 +17,7 @@ import { readCluster } from '../../agent/src/cluster/identity/files/cluster-file
 import { Store } from '../../agent/src/cluster/identity/files/node-store.ts'
 import { joinBy, readSeed } from '../../agent/src/cluster/identity/files/seed-file.ts'
 import { isStrictKey, publicKeyOf } from '../../agent/src/cluster/identity/keys.ts'
-import { Book } from '../../agent/src/cluster/identity/trust/trust-store.ts'
+import { TrustStore } from '../../agent/src/cluster/identity/trust/trust-store.ts'
 import { suite as crypto } from '../../agent/src/cluster/protocol/crypto/suite.ts'
 import { isRefused } from '../../agent/src/cluster/protocol/encoding/decode-error.ts'
 import { nodeIdOf } from '../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -112,12 +112,12 @@ export function joined() {
   const held = store.statements()
   const own = { clusterId, suite: crypto, isKey: isStrictKey, held }
   const watcher = nodeIdOf(publicKeyOf(new Uint8Array(32).fill(7)))
-  const book = new Book({ ...own, self: watcher })
+  const book = new TrustStore({ ...own, self: watcher })
   assert.ok(book.judge(id, Math.floor(Date.now() / 1000)))
   return { id, book }
 }
 
-export function take(book: Book, path: string): string {
+export function take(book: TrustStore, path: string): string {
   const statement = statementAt(path)
   if (!isOfAdmission(statement)) throw new Error('no paper')
   return book.add(statement).kind

@@ -4,7 +4,7 @@
 // turns in four ways, at moments that SEED draws.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { Dice } from '../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, lastStartMs, newerPackage } from '../../lab/agents.ts'
 import { awaitPings } from '../../lab/pings.ts'
@@ -115,7 +115,7 @@ test('what an operator applies on one member comes about on all', async () => {
 })
 
 test('whichever way a coordinator is lost, the next one finishes what it had begun', async () => {
-  const dice = new Dice(seed)
+  const dice = new Prng(seed)
   const seconds: number[] = []
   for (let round = 0; round < COUNT; round++) {
     const loss = LOSSES[round % LOSSES.length] as Loss

@@ -9,7 +9,7 @@ import {
   tellLines,
 } from '../../../agent/src/cli/history/format-report.ts'
 import { signReport } from '../../../agent/src/cluster/reconciler/reports/handlers.ts'
-import { readKept, readReport } from '../../../agent/src/cluster/reconciler/reports/parse.ts'
+import { readReport, readStored } from '../../../agent/src/cluster/reconciler/reports/parse.ts'
 import { runName } from '../../../agent/src/cluster/reconciler/reports/run-id.ts'
 import { member } from '../../cluster/identity/cluster.ts'
 import { suite } from '../../harness.ts'
@@ -159,7 +159,7 @@ test('of what members say to have only names and sizes count', () => {
     'null',
     '[',
   ]
-  assert.deepEqual(readKept(said.join('\n')), [{ run: 'a', bytes: 5 }])
+  assert.deepEqual(readStored(said.join('\n')), [{ run: 'a', bytes: 5 }])
 })
 
 test.run()

@@ -14,7 +14,7 @@ import { exchangeKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
 import type { MemberView } from '../../../agent/src/cluster/node/member-view.ts'
 import type { AgentSettings } from '../../../agent/src/cluster/node/settings.ts'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
-import { layKey } from '../../../agent/src/cluster/services/mesh/mesh.ts'
+import { writeTunnelKey } from '../../../agent/src/cluster/services/mesh/mesh.ts'
 import { askUnix } from '../../../agent/src/shared/net/unix.ts'
 import { suite } from '../../harness.ts'
 import { hand, member, NOW, OPERATOR } from '../identity/cluster.ts'
@@ -35,10 +35,10 @@ test("the key of its tunnels lies ready in the unit's folder alone, for its own 
   const file = join(folder, 'wireguard.key')
   const settings = { mesh: true, socket: agent.socket, identity: join(folder, 'identity') }
   try {
-    layKey({ ...settings, mesh: false }, folder)
-    layKey({ ...settings, socket: '/elsewhere/agent.sock' }, folder)
+    writeTunnelKey({ ...settings, mesh: false }, folder)
+    writeTunnelKey({ ...settings, socket: '/elsewhere/agent.sock' }, folder)
     assert.ok(!existsSync(file))
-    layKey(settings, folder)
+    writeTunnelKey(settings, folder)
     const [self] = (await agent.ask({ ask: 'members' })) as MemberView[]
     const secret = new Uint8Array(Buffer.from(readFileSync(file, 'utf8'), 'base64'))
     assert.equal(Buffer.from(exchangeKeyOf(secret)).toString('base64'), self?.wireguardKey)

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { answerLogins, sshdFor } from '../../../agent/src/cluster/agent/operator-login.ts'
 import type { Mux } from '../../../agent/src/cluster/gate/mux.ts'
 import { keyBlob } from '../../../agent/src/cluster/gate/openssh-keys.ts'
-import type { Lane } from '../../../agent/src/cluster/gate/stream.ts'
+import type { GateStream } from '../../../agent/src/cluster/gate/stream.ts'
 import type { Clock } from '../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../harness.ts'
 import { memberAt, openRoom, type Room, wireTo } from '../gate/gates.ts'
@@ -52,7 +52,8 @@ test.after(async () => {
   await room.close()
 })
 
-const login = (key: unknown = KEY): Lane => wire.open({ kind: 'login', key, operator: 'b\nWU=' })
+const login = (key: unknown = KEY): GateStream =>
+  wire.open({ kind: 'login', key, operator: 'b\nWU=' })
 
 test('an operator speaks with a server that lets in its key, and it is told', async () => {
   const lane = login()

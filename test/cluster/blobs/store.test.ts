@@ -13,7 +13,7 @@ import {
   sendBlob,
 } from '../../../agent/src/cluster/blobs/transfer.ts'
 import type { Mux } from '../../../agent/src/cluster/gate/mux.ts'
-import type { Head, Lane } from '../../../agent/src/cluster/gate/stream.ts'
+import type { GateStream, Head } from '../../../agent/src/cluster/gate/stream.ts'
 import { shortOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../harness.ts'
@@ -86,7 +86,7 @@ async function get(wire: Mux, digest: unknown, from?: unknown): Promise<Buffer> 
   return read(lane)
 }
 
-async function read(lane: Lane): Promise<Buffer> {
+async function read(lane: GateStream): Promise<Buffer> {
   const chunks: Buffer[] = []
   for await (const chunk of lane) chunks.push(chunk as Buffer)
   return Buffer.concat(chunks)

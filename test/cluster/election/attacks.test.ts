@@ -7,13 +7,13 @@ import type { ElectionMessage } from '../../../agent/src/cluster/protocol/electi
 import { shortOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import {
   consentBytes,
-  type MandateBody,
+  type QuorumCertificateBody,
   voteBytes,
 } from '../../../agent/src/cluster/protocol/mandate.ts'
 import {
   type ElectionStatement,
-  type MandateStatement,
   makeStatement,
+  type QuorumCertificateStatement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
 import { simSuite } from '../sim/suite.ts'
@@ -57,7 +57,11 @@ const voteOf = (voter: SimVoter, body: Parameters<typeof voteBytes>[0]) => ({
 })
 
 /** A mandate for the liar, with what is wrong about it. */
-function mandate({ liar, term, genesis }: Scene, change: Partial<MandateBody>, by = liar) {
+function mandate(
+  { liar, term, genesis }: Scene,
+  change: Partial<QuorumCertificateBody>,
+  by = liar,
+) {
   const body = {
     genesis,
     role: ROLE,
@@ -200,7 +204,12 @@ for (const [name, make] of Object.entries(MESSAGES)) {
 }
 
 /** What a member says to who wants to act there. */
-function judged({ world }: Scene, on: SimVoter, by: MandateStatement, from: string): unknown {
+function judged(
+  { world }: Scene,
+  on: SimVoter,
+  by: QuorumCertificateStatement,
+  from: string,
+): unknown {
   const input = { kind: 'act', mandate: by, from } as const
   const effects = on.election?.handle(input, world.momentOf(on)) ?? []
   return effects.flatMap((effect) => (effect.kind === 'judged' ? effect.verdict.kind : []))

@@ -1,31 +1,28 @@
 // What a voter has promised, in the file that the agent has for it, on a disk that loses what was
 // not synced. Not here: that disk (test/cluster/sim/disk.ts), and what is promised
 // (agent/src/election).
-import {
-  bytesOfPromises,
-  promisesIn,
-} from '../../../agent/src/cluster/election/driver/vote-file.ts'
-import type { Promises } from '../../../agent/src/cluster/election/types.ts'
+import { decodeVotes, encodeVotes } from '../../../agent/src/cluster/election/driver/vote-file.ts'
+import type { PersistedVotes } from '../../../agent/src/cluster/election/types.ts'
 import { PowerCut, SimDisk } from '../sim/disk.ts'
 import { simSuite } from '../sim/suite.ts'
 
 const FILE = 'promises'
 
 /** What of new promises gets to the disk, where others lie. */
-export type Forgets = (promises: Promises, synced: Promises) => Promises
+export type Forgets = (promises: PersistedVotes, synced: PersistedVotes) => PersistedVotes
 
 export class VoterDisk extends SimDisk {
-  #unkept: Promises | undefined
+  #unkept: PersistedVotes | undefined
 
-  get promises(): Promises {
-    return promisesIn(this.read(FILE), simSuite)
+  get promises(): PersistedVotes {
+    return decodeVotes(this.read(FILE), simSuite)
   }
 
-  set promises(promises: Promises) {
-    this.write(FILE, bytesOfPromises(promises))
+  set promises(promises: PersistedVotes) {
+    this.write(FILE, encodeVotes(promises))
   }
 
-  promise(promises: Promises, forgets?: Forgets): void {
+  promise(promises: PersistedVotes, forgets?: Forgets): void {
     this.#unkept = forgets?.(promises, this.promises) ?? promises
   }
 

@@ -1,7 +1,7 @@
 // Which faults come when, drawn from the seed: each seed has its own mix. After the chaos
 // everything is mended, and what must hold in the end is asked. Not here: how a fault is done
 // (world.ts).
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import {
   makeStatement,
   type ResetStatement,
@@ -41,7 +41,7 @@ const LOSSES = [0, 0, 0.01, 0.05, 0.1, 0.25]
 const DELAYS_MS = [0.2, 1, 5, 20, 60]
 
 export function planOf(seed: number, ticks: number): Plan {
-  const dice = new Dice(seed ^ 0xfa17)
+  const dice = new Prng(seed ^ 0xfa17)
   const nodes = 1 + dice.below(8)
   const endMs = ticks * 100
   const calmMs = endMs - CALM_MS
@@ -78,7 +78,7 @@ export function planOf(seed: number, ticks: number): Plan {
 }
 
 type Doing = Pick<Fault, 'name' | 'begin' | 'end'>
-type Kind = (dice: Dice, nodes: number) => Doing
+type Kind = (dice: Prng, nodes: number) => Doing
 
 const restart: Kind = (dice, nodes) => {
   const index = dice.below(nodes)
@@ -335,6 +335,6 @@ function indices(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
 }
 
-function oneOf<T>(dice: Dice, items: readonly T[]): T {
+function oneOf<T>(dice: Prng, items: readonly T[]): T {
   return items[dice.below(items.length)] as T
 }

@@ -3,13 +3,13 @@
 import { Campaign } from '../../../agent/src/cluster/election/candidate.ts'
 import { Election } from '../../../agent/src/cluster/election/core.ts'
 import { Fence } from '../../../agent/src/cluster/election/fencing.ts'
-import { Tenures } from '../../../agent/src/cluster/election/leases.ts'
-import { Mandates } from '../../../agent/src/cluster/election/mandates.ts'
+import { LeaderLeases } from '../../../agent/src/cluster/election/leases.ts'
+import { QuorumCertificates } from '../../../agent/src/cluster/election/mandates.ts'
 import { Tally } from '../../../agent/src/cluster/election/tally.ts'
 import { Handover } from '../../../agent/src/cluster/election/transfer.ts'
-import { Ledger } from '../../../agent/src/cluster/election/vote-log.ts'
+import { VoteLog } from '../../../agent/src/cluster/election/vote-log.ts'
 import { Voter } from '../../../agent/src/cluster/election/voter.ts'
-import { Electorate } from '../../../agent/src/cluster/election/voter-set.ts'
+import { VoterSets } from '../../../agent/src/cluster/election/voter-set.ts'
 import type { WorldOptions } from './world.ts'
 
 export interface Planted {
@@ -43,9 +43,9 @@ function replaceGetter<T extends object>(prototype: T, name: keyof T, value: (th
 }
 
 /** A lease that its holder believes longer than the voters do. */
-function longer(real: Tenures['leaseUntilMs']): Tenures['leaseUntilMs'] {
-  const ends = new WeakMap<Tenures, Map<string, number>>()
-  return function (this: Tenures, role) {
+function longer(real: LeaderLeases['leaseUntilMs']): LeaderLeases['leaseUntilMs'] {
+  const ends = new WeakMap<LeaderLeases, Map<string, number>>()
+  return function (this: LeaderLeases, role) {
     const untilMs = real.call(this, role)
     const own = ends.get(this) ?? new Map<string, number>()
     ends.set(this, own)
@@ -57,9 +57,9 @@ function longer(real: Tenures['leaseUntilMs']): Tenures['leaseUntilMs'] {
 /** Voters' answers that a coordinator hears no more after so many. */
 const HEARD_MOST = 120
 
-function deaf(real: Tenures['renewed']): Tenures['renewed'] {
-  const heard = new WeakMap<Tenures, number>()
-  return function (this: Tenures, from, message) {
+function deaf(real: LeaderLeases['renewed']): LeaderLeases['renewed'] {
+  const heard = new WeakMap<LeaderLeases, number>()
+  return function (this: LeaderLeases, from, message) {
     const count = (heard.get(this) ?? 0) + 1
     heard.set(this, count)
     return count <= HEARD_MOST && real.call(this, from, message)
@@ -71,7 +71,7 @@ export const PLANTED: readonly Planted[] = [
     name: 'a change of the voters needs the majority of one set alone',
     found: 'leases',
     plant: () =>
-      replaceGetter(Electorate.prototype, 'counted', function (this: Electorate) {
+      replaceGetter(VoterSets.prototype, 'counted', function (this: VoterSets) {
         return [this.successor ?? this.current]
       }),
   },
@@ -79,22 +79,22 @@ export const PLANTED: readonly Planted[] = [
     name: 'a voter forgets which next set it has agreed to',
     found: 'successions',
     isRare: true,
-    plant: () => replaceGetter(Ledger.prototype, 'successor', () => undefined),
+    plant: () => replaceGetter(VoteLog.prototype, 'successor', () => undefined),
   },
   {
     name: 'a coordinator stops hearing its voters',
     found: 'stability',
-    plant: () => replace(Tenures.prototype, 'renewed', deaf),
+    plant: () => replace(LeaderLeases.prototype, 'renewed', deaf),
   },
   {
     name: 'who knows a coordinator takes no other',
     found: 'views',
     plant: () =>
       replace(
-        Mandates.prototype,
+        QuorumCertificates.prototype,
         'take',
         (own) =>
-          function (this: Mandates, mandate) {
+          function (this: QuorumCertificates, mandate) {
             return this.of(mandate.body.role) === undefined && own.call(this, mandate)
           },
       ),
@@ -146,7 +146,7 @@ export const PLANTED: readonly Planted[] = [
   {
     name: 'a voter votes again as soon as it is back',
     found: 'leases',
-    plant: () => replaceGetter(Ledger.prototype, 'hasVoted', () => false),
+    plant: () => replaceGetter(VoteLog.prototype, 'hasVoted', () => false),
   },
   {
     name: 'a voter votes while another holds the role',
@@ -179,17 +179,17 @@ export const PLANTED: readonly Planted[] = [
   {
     name: 'a coordinator acts on after its lease',
     found: 'leases',
-    plant: () => replace(Tenures.prototype, 'leaseUntilMs', longer),
+    plant: () => replace(LeaderLeases.prototype, 'leaseUntilMs', longer),
   },
   {
     name: 'a coordinator that gives its role away goes on',
     found: 'leases',
     plant: () =>
       replace(
-        Tenures.prototype,
+        LeaderLeases.prototype,
         'end',
         (own) =>
-          function (this: Tenures, role, reason) {
+          function (this: LeaderLeases, role, reason) {
             if (reason !== 'moved') own.call(this, role, reason)
           },
       ),
@@ -209,10 +209,10 @@ export const PLANTED: readonly Planted[] = [
     found: 'liveness',
     plant: () =>
       replace(
-        Electorate.prototype,
+        VoterSets.prototype,
         'take',
         (own) =>
-          function (this: Electorate, statement, from) {
+          function (this: VoterSets, statement, from) {
             return this.current === undefined || from === undefined
               ? own.call(this, statement, from)
               : false

@@ -10,11 +10,11 @@ import type {
   Peer,
   Role,
 } from '../../../agent/src/cluster/election/types.ts'
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import { type NodeId, nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type {
   ElectionStatement,
-  MandateStatement,
+  QuorumCertificateStatement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import type { Unsynced } from '../sim/disk.ts'
 import { Network, type NetworkOptions, QUIET } from '../sim/network.ts'
@@ -66,7 +66,7 @@ export interface Acted {
   readonly atMs: number
   readonly by: number
   readonly on: number
-  readonly mandate: MandateStatement
+  readonly mandate: QuorumCertificateStatement
   readonly verdict: Judgement
 }
 
@@ -90,7 +90,7 @@ export const ROLES: readonly Role[] = [
 export class ElectionWorld {
   readonly nodes: SimVoter[]
   readonly network: Network
-  readonly dice: Dice
+  readonly dice: Prng
   readonly roles: readonly Role[]
   nowMs = 0
   /** How many times longer than usual members take to answer. */
@@ -106,8 +106,8 @@ export class ElectionWorld {
   constructor(options: WorldOptions) {
     this.#options = options
     this.roles = options.roles ?? ROLES
-    this.dice = new Dice(options.seed)
-    this.network = new Network(options.network ?? QUIET, new Dice(options.seed ^ 0x5eed))
+    this.dice = new Prng(options.seed)
+    this.network = new Network(options.network ?? QUIET, new Prng(options.seed ^ 0x5eed))
     this.nodes = Array.from({ length: options.nodes }, (_, index) => this.#node(index))
   }
 
@@ -358,7 +358,7 @@ export class ElectionWorld {
     })
   }
 
-  #actOn(by: SimVoter, on: SimVoter, mandate: MandateStatement): void {
+  #actOn(by: SimVoter, on: SimVoter, mandate: QuorumCertificateStatement): void {
     const verdict = this.input(on, { kind: 'act', mandate, from: by.id })
     if (verdict === undefined) return
     this.onAct({ atMs: this.nowMs, by: by.index, on: on.index, mandate, verdict })

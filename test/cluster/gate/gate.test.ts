@@ -4,12 +4,12 @@ import assert from 'node:assert/strict'
 import { chmodSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { datesElsewhere } from '../../../agent/src/cluster/agent/control/peer-clocks.ts'
+import { peerClockTimes } from '../../../agent/src/cluster/agent/control/peer-clocks.ts'
 import type { Call } from '../../../agent/src/cluster/gate/handlers.ts'
 import { WIRES_MOST } from '../../../agent/src/cluster/gate/server.ts'
 import { SOCKET } from '../../../agent/src/cluster/gate/sshd-config.ts'
-import type { Lane } from '../../../agent/src/cluster/gate/stream.ts'
-import { TENURES_MOST } from '../../../agent/src/cluster/protocol/election.ts'
+import type { GateStream } from '../../../agent/src/cluster/gate/stream.ts'
+import { LEADER_LEASES_MOST } from '../../../agent/src/cluster/protocol/election.ts'
 import { connectBytes } from '../../../agent/src/shared/net/unix.ts'
 import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../harness.ts'
@@ -36,7 +36,7 @@ async function who({ lane, from }: Call): Promise<void> {
   for await (const chunk of lane) lane.write(chunk)
 }
 
-async function textOf(lane: Lane): Promise<string> {
+async function textOf(lane: GateStream): Promise<string> {
   let text = ''
   for await (const chunk of lane) text += String(chunk)
   return text
@@ -93,7 +93,7 @@ test('members tell the date by clocks of their own, and who is away tells none',
   const ahead = await room.gate(36, { clock })
   const away = memberAt(34).member.id
   const asked = [b.member.id, ahead.member.id, away]
-  const dates = await datesElsewhere(asked, a.gate.peers, systemClock)
+  const dates = await peerClockTimes(asked, a.gate.peers, systemClock)
   const apartMs = dates.map((date) => 1000 * date - systemClock.wall())
   assert.deepEqual(
     apartMs.map((ms) => ms > dayMs / 2),
@@ -191,7 +191,9 @@ test('a member has a few connections at a time, and one more brings it nothing',
 })
 
 test('a member that coordinates all roles that there can be comes in for each at once', async () => {
-  const clients = await Promise.all(Array.from({ length: TENURES_MOST }, () => connectAs(a, b)))
+  const clients = await Promise.all(
+    Array.from({ length: LEADER_LEASES_MOST }, () => connectAs(a, b)),
+  )
   for (const client of clients) client.end()
 })
 

@@ -5,9 +5,9 @@ import assert from 'node:assert/strict'
 import type { Token } from '../../../agent/src/cluster/gate/handlers.ts'
 import type { Mux } from '../../../agent/src/cluster/gate/mux.ts'
 import { isByOperator, operatorProof } from '../../../agent/src/cluster/gate/operator-auth.ts'
-import type { Head, Lane } from '../../../agent/src/cluster/gate/stream.ts'
+import type { GateStream, Head } from '../../../agent/src/cluster/gate/stream.ts'
 import { publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
-import type { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import type { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { suite } from '../../harness.ts'
 import { memberAt, openRoom, type Room, type TestGate, wireTo } from './gates.ts'
 
@@ -28,7 +28,7 @@ const BOOK = {
     paperOf(new Uint8Array(32).fill(9), DATE_S - 1),
     { kind: 'revocation', body: { target: { kind: 'operator', key: publicKeyOf(REVOKED) } } },
   ],
-} as unknown as Book
+} as unknown as TrustStore
 
 function paperOf(secret: Uint8Array, notAfter: number): unknown {
   const body = { operatorKey: publicKeyOf(secret), notBefore: 0, notAfter }
@@ -81,7 +81,7 @@ const token = (changes: Head = {}): Head => ({
   ...changes,
 })
 
-function act(changes?: Head, by = member): Lane {
+function act(changes?: Head, by = member): GateStream {
   return by.open({ kind: 'act', token: token(changes) })
 }
 
@@ -94,12 +94,12 @@ test('a coordinator acts by its token', async () => {
   assert.deepEqual(acted, [{ role: 'slurm', term: 5, coordinator: MEMBER, certificate }])
 })
 
-async function ended(lane: Lane): Promise<void> {
+async function ended(lane: GateStream): Promise<void> {
   for await (const _ of lane.iterator()) assert.fail('nothing was to come')
 }
 
 /** What a member asks for, and the reason why it does not get it. */
-const REFUSED: readonly [string, string, () => Lane][] = [
+const REFUSED: readonly [string, string, () => GateStream][] = [
   ['asks for an action without a token', 'rights', () => member.open({ kind: 'act' })],
   ['brings the token of another', 'rights', () => act({}, other)],
   ['has a token of a term that is over', 'fenced', () => act({ term: 4 })],

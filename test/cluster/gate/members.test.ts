@@ -7,8 +7,8 @@ import { FENCE_TABLE, fenceRules } from '../../../agent/src/cluster/gate/firewal
 import { gateMembers } from '../../../agent/src/cluster/gate/members.ts'
 import type { Gossip } from '../../../agent/src/cluster/gossip/core.ts'
 import type { Member } from '../../../agent/src/cluster/gossip/state/member-table.ts'
-import { overlayIpv6, overlayNetwork } from '../../../agent/src/cluster/identity/mesh-address.ts'
-import type { Book, Standing } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import { meshIpv6, meshNetwork } from '../../../agent/src/cluster/identity/mesh-address.ts'
+import type { Standing, TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import type { RecordBody } from '../../../agent/src/cluster/protocol/record.ts'
 import { suite } from '../../harness.ts'
 import { memberAt } from './gates.ts'
@@ -42,12 +42,12 @@ function addressesWith(change: Change): string[][] {
     statementsOf: (id: string) => [
       { kind: 'receipt', body: { date: id === second ? since : 100 } },
     ],
-  } as unknown as Book
+  } as unknown as TrustStore
   const found = gateMembers(gossip, book, NETWORK)
   return [1, 2].map((place) => {
     const { id } = memberAt(place).member
     const [six, ...four] = found.find((one) => one.id === id)?.addresses ?? []
-    if (six !== undefined) assert.equal(six, overlayIpv6(NETWORK.clusterId, id))
+    if (six !== undefined) assert.equal(six, meshIpv6(NETWORK.clusterId, id))
     return six === undefined ? ['nowhere'] : four
   })
 }
@@ -94,12 +94,12 @@ test('an IPv4 address outside of the overlay lets nobody in', () => {
 })
 
 test('addresses follow from cluster and node, and all lie in one network', () => {
-  const network = overlayNetwork(NETWORK.clusterId)
+  const network = meshNetwork(NETWORK.clusterId)
   const { id } = memberAt(1).member
-  const address = overlayIpv6(NETWORK.clusterId, id)
+  const address = meshIpv6(NETWORK.clusterId, id)
   assert.match(network, /^fd[0-9a-f]{2}:[0-9a-f]{1,4}:[0-9a-f]{1,4}::\/64$/)
   assert.ok(address.startsWith(network.replace('::/64', ':0:')), `${address} ${network}`)
-  assert.notEqual(overlayIpv6(new Uint8Array(32), id), address)
+  assert.notEqual(meshIpv6(new Uint8Array(32), id), address)
 })
 
 test('the service removes the table that the agent has written, by its name', () => {

@@ -8,11 +8,11 @@ import {
   frameHeader,
   PAYLOAD_MOST,
 } from '../../../agent/src/cluster/gate/frames.ts'
-import { LANES_MOST, Mux } from '../../../agent/src/cluster/gate/mux.ts'
+import { Mux, STREAMS_MOST } from '../../../agent/src/cluster/gate/mux.ts'
 import {
   GateRefusal,
+  type GateStream,
   type Head,
-  type Lane,
   WINDOW_BYTES,
 } from '../../../agent/src/cluster/gate/stream.ts'
 import { systemClock } from '../../../agent/src/shared/sys/clock.ts'
@@ -29,7 +29,7 @@ interface Pair {
   readonly broken: Promise<string | undefined>
 }
 
-function pair(onOpen: (ask: Head, lane: Lane) => void): Pair {
+function pair(onOpen: (ask: Head, lane: GateStream) => void): Pair {
   const [near, far] = duplexPair()
   const { promise, resolve } = Promise.withResolvers<string | undefined>()
   const clock = systemClock
@@ -38,12 +38,12 @@ function pair(onOpen: (ask: Head, lane: Lane) => void): Pair {
   return { client, server, wire: near, broken: promise }
 }
 
-function echo(_ask: Head, lane: Lane): void {
+function echo(_ask: Head, lane: GateStream): void {
   lane.begin({ echo: true })
   lane.pipe(lane)
 }
 
-async function all(lane: Lane): Promise<Buffer> {
+async function all(lane: GateStream): Promise<Buffer> {
   const chunks: Buffer[] = []
   for await (const chunk of lane) chunks.push(chunk as Buffer)
   return Buffer.concat(chunks)
@@ -51,7 +51,7 @@ async function all(lane: Lane): Promise<Buffer> {
 
 test('what goes in comes out, whole and in order, in as many lanes as may be at a time', async () => {
   const { client } = pair(echo)
-  const sent = Array.from({ length: LANES_MOST }, (_, at) =>
+  const sent = Array.from({ length: STREAMS_MOST }, (_, at) =>
     Buffer.from(Uint8Array.from({ length: 700_000 }, (__, byte) => (byte * 7 + at) % 251)),
   )
   const came = await Promise.all(sent.map((bytes) => all(client.open({}).end(bytes))))
@@ -116,7 +116,7 @@ test('a refusal comes with its reason, and what follows is still answered', asyn
 
 test('one question more than may be at a time is refused, and the others go on', async () => {
   const { client } = pair((_, lane) => lane.begin({}))
-  const lanes = Array.from({ length: LANES_MOST + 1 }, () => client.open({}))
+  const lanes = Array.from({ length: STREAMS_MOST + 1 }, () => client.open({}))
   await assert.rejects(lanes.at(-1)?.answer as Promise<Head>, { reason: 'busy' })
   await Promise.all(lanes.slice(0, -1).map(({ answer }) => answer))
   client.close()

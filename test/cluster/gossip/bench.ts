@@ -1,9 +1,9 @@
 // One part of the core alone: records of a simulated cluster as its members, a clock of the test,
 // and what it tells others. Not here: whole nodes (stage.ts).
 import assert from 'node:assert/strict'
-import { type Member, Roster } from '../../../agent/src/cluster/gossip/state/member-table.ts'
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
-import { Agenda } from '../../../agent/src/cluster/gossip/state/timers.ts'
+import { type Member, MemberTable } from '../../../agent/src/cluster/gossip/state/member-table.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Timers } from '../../../agent/src/cluster/gossip/state/timers.ts'
 import type { Message } from '../../../agent/src/cluster/protocol/message.ts'
 import type { RecordBody } from '../../../agent/src/cluster/protocol/record.ts'
 import { simSuite } from '../sim/suite.ts'
@@ -13,16 +13,16 @@ import { recordOf } from './forge.ts'
 export class Bench {
   readonly told: { readonly member: Member; readonly message: Message }[] = []
   readonly members: Member[]
-  readonly roster: Roster
+  readonly roster: MemberTable
   readonly runtime
   readonly world: World
-  readonly #agenda = new Agenda()
+  readonly #agenda = new Timers()
   readonly #moment = { nowMs: 0, dateS: 0 }
 
   constructor(nodes: number, changeOf: (index: number) => Partial<RecordBody> = () => ({})) {
     const world = new World({ seed: 3, nodes })
     this.world = world
-    this.roster = new Roster(world.node(0).id, simSuite)
+    this.roster = new MemberTable(world.node(0).id, simSuite)
     this.members = world.nodes.map((node) => {
       const { member } = this.roster.merge(recordOf(world, node, changeOf(node.index)))
       assert.ok(member)
@@ -30,7 +30,7 @@ export class Bench {
     })
     this.runtime = {
       suite: simSuite,
-      dice: new Dice(3),
+      dice: new Prng(3),
       agenda: this.#agenda,
       moment: this.#moment,
       emit: () => undefined,

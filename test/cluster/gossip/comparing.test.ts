@@ -3,12 +3,12 @@
 // Method: the comparing part alone, among members whose answers took seconds.
 import assert from 'node:assert/strict'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
-import { Graves } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
+import { Tombstones } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
 import { Sync } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
-import { Answers } from '../../../agent/src/cluster/gossip/spread/reply-budget.ts'
-import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
-import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
-import { Holdings } from '../../../agent/src/cluster/gossip/state/statement-store.ts'
+import { ReplyBudget } from '../../../agent/src/cluster/gossip/spread/reply-budget.ts'
+import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { StatementStore } from '../../../agent/src/cluster/gossip/state/statement-store.ts'
 import { suite } from '../../harness.ts'
 import { Bench } from './bench.ts'
 import { signerOf } from './forge.ts'
@@ -22,17 +22,17 @@ const dateS = (): number => 1000
 function newcomer(answersMs: number): { readonly bench: Bench; readonly sync: Sync } {
   const bench = new Bench(100)
   const { runtime, roster } = bench
-  const pace = new Pace()
+  const pace = new LocalHealth()
   for (const { id } of roster.living().slice(0, 16)) pace.answered(id, answersMs)
-  const storm = new Storm(runtime, roster)
+  const storm = new BurstMode(runtime, roster)
   for (let slot = 0; slot < 50; slot++) storm.note(`record ${slot}`)
   const nodeId = bench.member(0).id
   const signer = signerOf(bench.world, bench.world.node(0).machine.seed)
   const port = { dateS, confirm: nothing, died: nothing, changed: nothing }
   const suspicions = new Suspicions(runtime, roster, pace, storm, nodeId, port)
-  const holdings = new Holdings()
-  const answers = new Answers(runtime, roster, holdings)
-  const graves = new Graves(runtime, suspicions, { nodeId, ...signer }, dateS)
+  const holdings = new StatementStore()
+  const answers = new ReplyBudget(runtime, roster, holdings)
+  const graves = new Tombstones(runtime, suspicions, { nodeId, ...signer }, dateS)
   const parts = { runtime, answers, roster, holdings, suspicions, graves, storm, pace }
   return { bench, sync: new Sync(parts) }
 }

@@ -10,7 +10,7 @@ import {
 } from '../../../agent/src/cluster/gossip/state/config.ts'
 import { CERTIFICATES_OF_DELEGATION_MOST } from '../../../agent/src/cluster/identity/trust/certificates.ts'
 import { EXPECTED_MOST } from '../../../agent/src/cluster/identity/trust/receipts.ts'
-import { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { encodeMessages } from '../../../agent/src/cluster/protocol/message.ts'
 import { makeStatement, type Statement } from '../../../agent/src/cluster/protocol/statement.ts'
@@ -179,11 +179,17 @@ test('what a flood by a seed leaves has a bound, and so has what is told on of i
 })
 
 /** The papers of a cluster alone, as a flood of many thousands goes faster without a network. */
-function bookOf({ world }: Stage): Book {
+function bookOf({ world }: Stage): TrustStore {
   const { clusterId } = world.cluster
   const { operator, delegation } = world.cluster.papers
   const held = [operator, delegation]
-  return new Book({ clusterId, suite: simSuite, isKey: () => true, self: world.node(3).id, held })
+  return new TrustStore({
+    clusterId,
+    suite: simSuite,
+    isKey: () => true,
+    self: world.node(3).id,
+    held,
+  })
 }
 
 test('one seed certifies as many nodes as a cluster has at most, and others still do', () => {

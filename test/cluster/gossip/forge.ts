@@ -8,7 +8,7 @@ import {
   nodeIdOf,
   shortOf,
 } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
-import type { HelloMessage } from '../../../agent/src/cluster/protocol/hello.ts'
+import type { HandshakeMessage } from '../../../agent/src/cluster/protocol/hello.ts'
 import { encodeMessages, type Message } from '../../../agent/src/cluster/protocol/message.ts'
 import type { RecordBody } from '../../../agent/src/cluster/protocol/record.ts'
 import type { RevocationBody } from '../../../agent/src/cluster/protocol/revocation.ts'
@@ -182,8 +182,10 @@ export class Mouth {
     return this.#seal(header, key, plain)
   }
 
-  hello(message: Partial<HelloMessage> & Pick<HelloMessage, 'sentTo' | 'statements'>): Uint8Array {
-    const whole: HelloMessage = {
+  hello(
+    message: Partial<HandshakeMessage> & Pick<HandshakeMessage, 'sentTo' | 'statements'>,
+  ): Uint8Array {
+    const whole: HandshakeMessage = {
       type: 'hello',
       wantsAnswer: true,
       isAnswer: false,

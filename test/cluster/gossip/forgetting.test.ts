@@ -3,12 +3,12 @@
 // core in the simulator, with a day of ten minutes.
 import assert from 'node:assert/strict'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
-import { Intake, type Parts } from '../../../agent/src/cluster/gossip/merge.ts'
-import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
-import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { type MergerParts, StatementMerger } from '../../../agent/src/cluster/gossip/merge.ts'
+import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
 import {
-  type AccusationStatement,
   makeStatement,
+  type SuspicionStatement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
 import type { SimNode } from '../sim/node.ts'
@@ -295,12 +295,12 @@ function dateToldAfter(...dates: readonly number[]): number | undefined {
   const signer = (index: number) => signerOf(world, world.node(index).machine.seed)
   const subject = bench.member(7)
   const { boot, incarnation } = subject.record.body
-  const said: AccusationStatement[] = []
-  const storm = new Storm(bench.runtime, bench.roster)
+  const said: SuspicionStatement[] = []
+  const storm = new BurstMode(bench.runtime, bench.roster)
   const suspicions = new Suspicions(
     bench.runtime,
     bench.roster,
-    new Pace(),
+    new LocalHealth(),
     storm,
     bench.member(0).id,
     {
@@ -322,9 +322,9 @@ function dateToldAfter(...dates: readonly number[]): number | undefined {
     self: { id: bench.member(0).id },
     admission: { dateS: 1000 },
     suspicions,
-    rumours: { add: (statement: AccusationStatement) => said.push(statement) },
+    rumours: { add: (statement: SuspicionStatement) => said.push(statement) },
   }
-  new Intake(parts as unknown as Parts).accuse(subject)
+  new StatementMerger(parts as unknown as MergerParts).accuse(subject)
   return said[0]?.body.since
 }
 

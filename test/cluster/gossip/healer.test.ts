@@ -1,8 +1,8 @@
 // Goal: looking for the lost shares a waking with other work, at its own pace. Method: the healer
 // alone, with a hint where nobody is and a clock of the test.
 import assert from 'node:assert/strict'
-import { Healer } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
-import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { Reconnector } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
+import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
 import { makeAddress } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { suite } from '../../harness.ts'
 import { Bench } from './bench.ts'
@@ -16,7 +16,7 @@ function lookedAt(beatMs: number): number[] {
   const times: number[] = []
   const hint = makeAddress('192.0.2.1', 7946)
   assert.ok(hint)
-  const healer = new Healer(runtime, roster, new Storm(runtime, roster), [hint], {
+  const healer = new Reconnector(runtime, roster, new BurstMode(runtime, roster), [hint], {
     beacon: () => times.push(runtime.moment.nowMs),
     hello: () => undefined,
     isDue: () => false,

@@ -6,7 +6,7 @@ import { Sessions } from '../../../agent/src/cluster/gossip/join/sessions.ts'
 import { openHeader } from '../../../agent/src/cluster/protocol/datagram.ts'
 import { isRefused } from '../../../agent/src/cluster/protocol/encoding/decode-error.ts'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
-import type { HelloMessage } from '../../../agent/src/cluster/protocol/hello.ts'
+import type { HandshakeMessage } from '../../../agent/src/cluster/protocol/hello.ts'
 import { type BeaconMessage, encodeMessages } from '../../../agent/src/cluster/protocol/message.ts'
 import { tagKey } from '../../../agent/src/cluster/protocol/session-keys.ts'
 import type { Statement } from '../../../agent/src/cluster/protocol/statement.ts'
@@ -22,7 +22,7 @@ const test = suite('cluster/gossip/hellos')
 interface Hello {
   readonly statements?: readonly Statement[]
   readonly salt?: Uint8Array
-  readonly message?: Partial<HelloMessage>
+  readonly message?: Partial<HandshakeMessage>
 }
 
 const own = (stage: Stage) => recordOf(stage.world, stage.node(3))

@@ -1,10 +1,10 @@
 // Goal: when very much is new all learn it by few datagrams, and what is urgent does not wait for
 // it. Method: parts of the core on a bench, and the core in the simulator.
 import assert from 'node:assert/strict'
-import { Rumours } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
-import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { Broadcasts } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
+import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
 import { packedBy } from '../../../agent/src/cluster/gossip/state/packing.ts'
-import { Agenda } from '../../../agent/src/cluster/gossip/state/timers.ts'
+import { Timers } from '../../../agent/src/cluster/gossip/state/timers.ts'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { suite } from '../../harness.ts'
 import type { SimNode } from '../sim/node.ts'
@@ -18,11 +18,15 @@ const test = suite('cluster/gossip/news')
 const NODES = 60
 
 class RumourBench extends Bench {
-  readonly rumours: Rumours
+  readonly rumours: Broadcasts
 
   constructor() {
     super(NODES)
-    this.rumours = new Rumours(this.runtime, this.roster, new Storm(this.runtime, this.roster))
+    this.rumours = new Broadcasts(
+      this.runtime,
+      this.roster,
+      new BurstMode(this.runtime, this.roster),
+    )
   }
 
   /** All but the first twenty members are new at once. */
@@ -279,7 +283,7 @@ test('who hears for 20 s and is deaf for 20 s, again and again, dies once for pe
 })
 
 test('what is moved again and again leaves no heap of what it was', () => {
-  const agenda = new Agenda()
+  const agenda = new Timers()
   for (let at = 0; at < 10_000; at++) agenda.set('moved', 20_000 - at, () => undefined)
   assert.ok(agenda.size < 100, `${agenda.size} entries`)
   assert.equal(agenda.nextMs(), 10_001)

@@ -4,8 +4,8 @@
 // the simulator.
 import assert from 'node:assert/strict'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
-import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
-import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
 import { makeStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
 import { simSuite } from '../sim/suite.ts'
@@ -24,9 +24,9 @@ function diesAfter(metMs: number, isStorm: boolean, betweenMs = 0): number {
   const subject = bench.member(11)
   bench.pass(metMs)
   subject.metMs = 0
-  const pace = new Pace()
+  const pace = new LocalHealth()
   for (const index of [1, 2, 3, 4, 5, 6, 7, 8, 9]) pace.answered(bench.member(index).id, 2000)
-  const storm = new Storm(bench.runtime, bench.roster)
+  const storm = new BurstMode(bench.runtime, bench.roster)
   for (let slot = isStorm ? 20 : 0; slot > 0; slot--) storm.note(`record ${slot}`)
   const port = { dateS: () => 1000, confirm: noted, died: noted, changed: noted }
   const own = bench.member(0).id

@@ -2,8 +2,8 @@
 // the prober alone, with records of a simulated cluster and a clock of the test.
 import assert from 'node:assert/strict'
 import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
-import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
-import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
 import type { Member } from '../../../agent/src/cluster/gossip/state/member-table.ts'
 import { suite } from '../../harness.ts'
 import { Bench } from './bench.ts'
@@ -21,8 +21,8 @@ class ProberBench extends Bench {
       accuse: () => this.accused++,
       view: () => 0n,
     }
-    const storm = new Storm(this.runtime, this.roster)
-    this.prober = new Prober(this.runtime, this.roster, new Pace(), storm, port)
+    const storm = new BurstMode(this.runtime, this.roster)
+    this.prober = new Prober(this.runtime, this.roster, new LocalHealth(), storm, port)
   }
 
   /** The member is probed until others are asked; who they are, and by which sequence. */

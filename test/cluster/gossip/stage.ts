@@ -1,9 +1,9 @@
 // A small settled cluster with an attacker beside it: what he sends goes in at the socket, and what
 // is sent to him is counted there. Not here: what he tries (the tests).
-import type { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import type { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import type { Address } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { addressKey } from '../../../agent/src/cluster/protocol/encoding/address.ts'
-import type { HelloMessage } from '../../../agent/src/cluster/protocol/hello.ts'
+import type { HandshakeMessage } from '../../../agent/src/cluster/protocol/hello.ts'
 import {
   makeStatement,
   type RecordStatement,
@@ -56,7 +56,7 @@ export class Stage {
     return this.world.node(index)
   }
 
-  bookOf(index: number): Book {
+  bookOf(index: number): TrustStore {
     const book = this.world.cluster.bookOf(this.node(index).machine)
     if (book === undefined) throw new Error(`node ${index} was never started`)
     return book
@@ -138,7 +138,7 @@ export class Stage {
   saysHello(
     statements: readonly Statement[],
     salt: Uint8Array,
-    message: Partial<HelloMessage> = {},
+    message: Partial<HandshakeMessage> = {},
     from = this.#beside().address,
   ): number {
     const to = this.node(0)

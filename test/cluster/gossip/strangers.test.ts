@@ -1,7 +1,7 @@
 // Goal: a stranger on the network gets nothing, not even an answer. Method: the core in the
 // simulator; each case is seen red without its guard.
 import assert from 'node:assert/strict'
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import { addressKey } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { suite } from '../../harness.ts'
 import type { SimNode } from '../sim/node.ts'
@@ -10,7 +10,7 @@ import { type Captured, Stage } from './stage.ts'
 
 const test = suite('cluster/gossip/strangers')
 
-const dice = new Dice(5)
+const dice = new Prng(5)
 const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => dice.below(256))
 
 const isDiscovery = ({ bytes: sent }: Captured): boolean => sent[9] === 2

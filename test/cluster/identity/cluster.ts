@@ -7,7 +7,7 @@ import {
   makeOperator,
 } from '../../../agent/src/cluster/identity/issue.ts'
 import { isStrictKey, publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
-import { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import type { DelegationBody, OperatorBody } from '../../../agent/src/cluster/protocol/admission.ts'
 import { suite as crypto } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -101,7 +101,13 @@ export function receiptBy(acceptor: Member, of: Member, date = NOW): ReceiptStat
   return makeStatement('receipt', body, { clusterId: CLUSTER_ID, sign }, crypto)
 }
 
-export function bookOf(self: string, held: readonly AdmissionStatement[] = []): Book {
+export function bookOf(self: string, held: readonly AdmissionStatement[] = []): TrustStore {
   const id = nodeIdOf(publicKeyOf(secret(self)))
-  return new Book({ clusterId: CLUSTER_ID, suite: crypto, isKey: isStrictKey, self: id, held })
+  return new TrustStore({
+    clusterId: CLUSTER_ID,
+    suite: crypto,
+    isKey: isStrictKey,
+    self: id,
+    held,
+  })
 }

@@ -9,7 +9,7 @@ import { Store } from '../../../agent/src/cluster/identity/files/node-store.ts'
 import { joinBy, parseSeed, seedText } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { makeRotation } from '../../../agent/src/cluster/identity/issue.ts'
 import { isStrictKey, publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
-import { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { suite as crypto } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { suite } from '../../harness.ts'
@@ -45,10 +45,10 @@ test('a machine without an identity gets one, and papers that make it a member',
     ipv4: 77,
   })
   const own = { clusterId: CLUSTER_ID, suite: crypto, isKey: isStrictKey }
-  const book = new Book({ ...own, self: nodeId, held: store.statements() })
+  const book = new TrustStore({ ...own, self: nodeId, held: store.statements() })
   assert.equal(book.standing(nodeId), 'admitted')
   const stranger = nodeIdOf(publicKeyOf(secret('other')))
-  const other = new Book({ ...own, self: stranger, held: store.statements() })
+  const other = new TrustStore({ ...own, self: stranger, held: store.statements() })
   assert.equal(other.standing(nodeId), 'unjudged')
   assert.ok(other.judge(nodeId, NOW))
 })
@@ -102,7 +102,7 @@ test('a seed of a rotated root brings the rotation along', () => {
   const text = seedText(seedBy({ rotations: [rotation], operator, delegation }))
   const nodeId = joinBy(open(), parseSeed(text, 'seed.yml'))
   const own = { clusterId: CLUSTER_ID, suite: crypto, isKey: isStrictKey }
-  const book = new Book({ ...own, self: nodeId, held: open().statements() })
+  const book = new TrustStore({ ...own, self: nodeId, held: open().statements() })
   assert.equal(book.standing(nodeId), 'admitted')
 })
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { makeRevocation } from '../../../agent/src/cluster/identity/issue.ts'
 import { publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
-import type { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import type { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { AdmissionStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import {
@@ -30,7 +30,7 @@ export const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((name) => member(name)) as 
 export const me = member('me')
 
 /** A book of a node that has looked at the dates of `a` itself. */
-export function bookWithA(...more: readonly AdmissionStatement[]): Book {
+export function bookWithA(...more: readonly AdmissionStatement[]): TrustStore {
   const book = bookOf('me', [...base, a.certificate, b.certificate, c.certificate])
   assert.ok(book.judge(a.id, NOW))
   for (const statement of more) assert.equal(book.add(statement).kind, 'new')

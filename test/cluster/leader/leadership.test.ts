@@ -3,7 +3,7 @@
 // one does.
 import assert from 'node:assert/strict'
 import { HOLD_MS } from '../../../agent/src/cluster/election/config.ts'
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import type { RunningGuard } from '../../../agent/src/cluster/leader/guard.ts'
 import { Leadership, type Lease, waitMs } from '../../../agent/src/cluster/leader/leadership.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -178,7 +178,7 @@ test('a leader whose service stays unready gives the role to the next candidate'
 test('under leases that move at random, with wrong views of who is up, one node runs at most', async () => {
   let starts = 0
   for (let seed = 1; seed <= 30; seed++) {
-    const [world, dice] = [new World(), new Dice(seed)]
+    const [world, dice] = [new World(), new Prng(seed)]
     for (let step = 0; step < 40; step++) {
       for (const node of world.nodes) node.isPresent = dice.below(3) === 0
       await world.lapse()

@@ -1,7 +1,7 @@
 // Goal: a machine is told of as it is now, and not as it was when its agent started. Method:
 // hardware and a clock by hand.
 import assert from 'node:assert/strict'
-import { Vitals } from '../../../agent/src/cluster/node/health.ts'
+import { HealthMonitor } from '../../../agent/src/cluster/node/health.ts'
 import { readDetails } from '../../../agent/src/cluster/node/parse-details.ts'
 import { suite } from '../../harness.ts'
 
@@ -12,7 +12,7 @@ test('a link that comes up after the start is told of within a minute', () => {
   let speeds: Readonly<Record<string, number>> = {}
   const clock = { now: () => nowMs, wall: () => 0, after: () => () => undefined }
   const processor = { model: 'a CPU', cores: 4 }
-  const vitals = new Vitals(clock, { rack: 'a1' }, () => {
+  const vitals = new HealthMonitor(clock, { rack: 'a1' }, () => {
     return { processor, memoryBytes: 1, gpus: [], disks: [], speeds }
   })
   const told = () => readDetails(vitals.measure(false).details)

@@ -19,7 +19,10 @@ import { Store } from '../../../agent/src/cluster/identity/files/node-store.ts'
 import { joinBy, type Seed, seedText } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
 import { joinByFile, seedFailure } from '../../../agent/src/cluster/node/join.ts'
-import { rememberedPlaces, rememberPlaces } from '../../../agent/src/cluster/node/peer-cache.ts'
+import {
+  storedPeerAddresses,
+  storePeerAddresses,
+} from '../../../agent/src/cluster/node/peer-cache.ts'
 import type { Address } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { suite } from '../../harness.ts'
 import {
@@ -117,8 +120,8 @@ test('hints of the seed are known at each start, whoever was there since', () =>
   writeFileSync(join(folder, 'seed.yml'), seedText(seed), { mode: 0o600 })
   joinHere()
   const state = join(folder, 'state')
-  rememberPlaces(state, 'peers', [{ ...hint, host: '10.0.1.7' }])
-  assert.deepEqual(rememberedPlaces(state, 'hints'), [hint])
+  storePeerAddresses(state, 'peers', [{ ...hint, host: '10.0.1.7' }])
+  assert.deepEqual(storedPeerAddresses(state, 'hints'), [hint])
 })
 
 const at = (path: string): string => join(folder, path)
@@ -148,7 +151,7 @@ test('who comes to another cluster begins without the state of before, which lie
   writeFileSync(at('seed.yml'), seedText(seed), { mode: 0o600 })
   const [line = '', ...others] = joinHere(undefined, seed.clusterId)
   assert.deepEqual([areThere().some(Boolean), others], [false, []])
-  assert.deepEqual(rememberedPlaces(at('state'), 'hints'), [hint])
+  assert.deepEqual(storedPeerAddresses(at('state'), 'hints'), [hint])
   const aside = /^state: this machine has a new identity; .* is in (.*)$/.exec(line)?.[1] ?? ''
   assert.equal(readFileSync(join(aside, 'promises'), 'utf8'), 'state/promises')
   assert.equal(readFileSync(join(aside, 'tried/mesh/a'), 'utf8'), 'roles/mesh/a')
@@ -163,7 +166,7 @@ test('places that have not changed are not written again', () => {
   const state = join(folder, 'state')
   const place: Address = { family: 4, host: '10.0.0.1', port: 4665 }
   const write = (host: string): number => {
-    rememberPlaces(state, 'peers', [{ ...place, host }])
+    storePeerAddresses(state, 'peers', [{ ...place, host }])
     return statSync(join(state, 'peers')).ino
   }
   const first = write('10.0.0.1')

@@ -1,7 +1,7 @@
 // Goal: of what a member says of itself, people see what holds. Method: members of a simulated
 // cluster, seen by another.
 import assert from 'node:assert/strict'
-import type { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import type { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { isCutOff, memberViews } from '../../../agent/src/cluster/node/member-view.ts'
 import { suite } from '../../harness.ts'
 import { Stage } from '../gossip/stage.ts'
@@ -18,7 +18,7 @@ test('a member has the roles that it wants and its seed allows', () => {
   const { gossip } = stage.node(0)
   assert.ok(gossip)
   const rolesBy = (allowed: readonly string[] | undefined) => {
-    const book = Object.create(stage.bookOf(0), { rolesOf: { value: () => allowed } }) as Book
+    const book = Object.create(stage.bookOf(0), { rolesOf: { value: () => allowed } }) as TrustStore
     Object.defineProperty(book, 'mayCoordinate', { value: () => true })
     const views = memberViews(gossip, book, NETWORK)
     return views.find(({ id }) => id === stage.node(1).id)?.roles

@@ -1,7 +1,7 @@
 // Goal: what rests on something is done again when that has changed, and never twice at a time.
 // Method: a clock that is moved by hand, and runs that end when they are told to.
 import assert from 'node:assert/strict'
-import { Repeating } from '../../../agent/src/cluster/node/retry-loop.ts'
+import { RetryLoop } from '../../../agent/src/cluster/node/retry-loop.ts'
 import { suite } from '../../harness.ts'
 import { handClock } from '../manual-clock.ts'
 
@@ -16,7 +16,7 @@ function bench(answer: () => boolean | Promise<boolean> = () => true) {
   const runs: [atMs: number, wanted: string | undefined][] = []
   const failures: number[] = []
   const said = { wanted: 'a' as string | undefined }
-  const repeating = new Repeating({
+  const repeating = new RetryLoop({
     clock,
     wanted: () => said.wanted,
     run: async () => {

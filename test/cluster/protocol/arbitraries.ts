@@ -5,7 +5,7 @@ import { isEdwardsKey, isMontgomeryKey } from '../../../agent/src/cluster/protoc
 import { VERDICTS } from '../../../agent/src/cluster/protocol/election.ts'
 import {
   type Address,
-  isPlace,
+  isUnicast,
   makeAddress,
 } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { type NodeId, nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -52,7 +52,7 @@ const address: fc.Arbitrary<Address> = fc
   .map(([host, port]) => makeAddress(host, port))
   .filter((address) => address !== undefined)
 
-const place = address.filter(isPlace)
+const place = address.filter(isUnicast)
 
 const health = fields({
   isLoaded: fc.boolean(),

@@ -3,18 +3,18 @@
 // the agent's own parts. Used by generate.ts.
 
 import type { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
-import type { Graves } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
+import type { Tombstones } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
 import { Sync } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
-import { Answers } from '../../../agent/src/cluster/gossip/spread/reply-budget.ts'
-import type { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
-import type { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { ReplyBudget } from '../../../agent/src/cluster/gossip/spread/reply-budget.ts'
+import type { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import type { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
 import {
   compareRecords,
   type Member,
-  Roster,
+  MemberTable,
 } from '../../../agent/src/cluster/gossip/state/member-table.ts'
 import type { Runtime } from '../../../agent/src/cluster/gossip/state/runtime.ts'
-import { Holdings } from '../../../agent/src/cluster/gossip/state/statement-store.ts'
+import { StatementStore } from '../../../agent/src/cluster/gossip/state/statement-store.ts'
 import { suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import type { Message } from '../../../agent/src/cluster/protocol/message.ts'
 import type { RecordBody } from '../../../agent/src/cluster/protocol/record.ts'
@@ -35,8 +35,8 @@ const [, bobRecord] = all.filter(({ kind }) => kind === 'record') as RecordState
 
 /** A member's table as it compares it with others'. */
 function tableVector(held: Held, kept: readonly Statement[]) {
-  const roster = new Roster(ada.id, suite)
-  const holdings = new Holdings()
+  const roster = new MemberTable(ada.id, suite)
+  const holdings = new StatementStore()
   for (const [record, agreed] of held) {
     const { member } = roster.merge(record)
     if (member !== undefined) roster.setAgreed(member, agreed)
@@ -51,13 +51,13 @@ function tableVector(held: Held, kept: readonly Statement[]) {
   } as unknown as Runtime
   const sync = new Sync({
     runtime,
-    answers: new Answers(runtime, roster, holdings),
+    answers: new ReplyBudget(runtime, roster, holdings),
     roster,
     holdings,
     suspicions: {} as Suspicions,
-    graves: {} as Graves,
-    storm: {} as Storm,
-    pace: {} as Pace,
+    graves: {} as Tombstones,
+    storm: {} as BurstMode,
+    pace: {} as LocalHealth,
   })
   const buckets = Array.from(
     { length: 16 },

@@ -5,17 +5,17 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
+  activeBackoff,
   afterRun,
-  keepTried,
-  readTried,
-  restingBy,
-  type Tried,
+  type RunHistory,
+  readRunHistory,
+  writeRunHistory,
 } from '../../../agent/src/cluster/reconciler/backoff.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('cluster/reconciler/backoff')
 
-const NEW: Tried = { good: {}, failing: {} }
+const NEW: RunHistory = { good: {}, failing: {} }
 const ends = (basis: string, atMs: number, failure?: string) => ({
   basis,
   ownBasis: `own ${basis}`,
@@ -39,10 +39,10 @@ test('each failure on one basis doubles the rest, up to an hour', () => {
 
 test('it rests until its moment, on its basis, and in its play', () => {
   const tried = afterRun(NEW, '0', ends('a', 0, 'no'))
-  assert.equal(restingBy(tried, '0', 'a', 9999)?.reason, 'no')
-  assert.equal(restingBy(tried, '0', 'a', 10_000), undefined)
-  assert.equal(restingBy(tried, '0', 'b', 0), undefined)
-  assert.equal(restingBy(tried, '1', 'a', 0), undefined)
+  assert.equal(activeBackoff(tried, '0', 'a', 9999)?.reason, 'no')
+  assert.equal(activeBackoff(tried, '0', 'a', 10_000), undefined)
+  assert.equal(activeBackoff(tried, '0', 'b', 0), undefined)
+  assert.equal(activeBackoff(tried, '1', 'a', 0), undefined)
   const other = afterRun(tried, '0', ends('b', 0, 'no'))
   assert.equal(other.failing['0']?.count, 1)
 })
@@ -50,7 +50,7 @@ test('it rests until its moment, on its basis, and in its play', () => {
 test('failures are counted on while other members come and go', () => {
   const first = afterRun(NEW, '0', among('a', 0))
   const early = afterRun(first, '0', among('b', 5000))
-  assert.equal(restingBy(early, '0', 'c', 5000), undefined)
+  assert.equal(activeBackoff(early, '0', 'c', 5000), undefined)
   assert.equal(early.failing['0']?.count, 1)
   assert.equal(afterRun(early, '0', among('c', 15_000)).failing['0']?.count, 2)
 })
@@ -65,14 +65,14 @@ test('a run that goes well forgets failures, and remembers what it rested on', (
 test('it lies on the disk for its owner alone, and what does not read is nothing', () => {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-os-tried-'))
   try {
-    assert.deepEqual(readTried(folder), NEW)
+    assert.deepEqual(readRunHistory(folder), NEW)
     const tried = afterRun(NEW, '0', ends('a', 0))
-    keepTried(join(folder, 'web'), tried)
-    assert.deepEqual(readTried(join(folder, 'web')), tried)
+    writeRunHistory(join(folder, 'web'), tried)
+    assert.deepEqual(readRunHistory(join(folder, 'web')), tried)
     assert.equal(statSync(join(folder, 'web', 'tried.json')).mode & 0o777, 0o600)
     for (const text of ['', '{"good"', 'null']) {
       writeFileSync(join(folder, 'tried.json'), text)
-      assert.deepEqual(readTried(folder), NEW)
+      assert.deepEqual(readRunHistory(folder), NEW)
     }
   } finally {
     rmSync(folder, { recursive: true })

@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readLive } from '../../../agent/src/cluster/node/live-inventory.ts'
 import {
-  type Basis,
-  basisOf,
+  type DigestInputs,
   folderDigest,
   fromEverywhere,
-  ownBasisOf,
+  inputDigestOf,
+  localInputDigestOf,
 } from '../../../agent/src/cluster/reconciler/input-digest.ts'
 import {
   type Inventory,
@@ -56,7 +56,7 @@ async function seenBy(names: readonly string[], change: object = {}): Promise<In
   }
 }
 
-const basisWith = (inventory: Inventory, change: Partial<Basis> = {}): Basis => ({
+const basisWith = (inventory: Inventory, change: Partial<DigestInputs> = {}): DigestInputs => ({
   bundle: 'b',
   vars: [],
   inventory,
@@ -70,7 +70,7 @@ test('all members come to one basis, whichever they heard of first', async () =>
     ['c', 'b', 'a'],
     ['b', 'a', 'c'],
   ]) {
-    digests.push(basisOf(basisWith(await seenBy(names))))
+    digests.push(inputDigestOf(basisWith(await seenBy(names))))
   }
   assert.equal(new Set(digests).size, 1)
   assert.match(digests[0] ?? '', /^[0-9a-f]{64}$/)
@@ -93,15 +93,15 @@ test('other files, variables or members make another basis', async () => {
     basisWith(await seenBy(['a', 'b'], { addresses: ['10.0.0.2:1'] })),
     basisWith(await seenBy(['a', 'b'], { details: { labels: { rack: 'r1' } } })),
   ]
-  assert.equal(new Set(others.map(basisOf)).size, others.length)
+  assert.equal(new Set(others.map(inputDigestOf)).size, others.length)
 })
 
 test('what is about one host alone stays while others come and go', async () => {
   const [two, three] = [await seenBy(['a', 'b']), await seenBy(['a', 'b', 'c'])]
-  const own = (inventory: Inventory): string => ownBasisOf(basisWith(inventory), 'a')
+  const own = (inventory: Inventory): string => localInputDigestOf(basisWith(inventory), 'a')
   assert.equal(own(two), own(three))
-  assert.notEqual(own(two), ownBasisOf(basisWith(two, { vars: ['{"a":1}'] }), 'a'))
-  assert.notEqual(own(two), ownBasisOf(basisWith(two), 'b'))
+  assert.notEqual(own(two), localInputDigestOf(basisWith(two, { vars: ['{"a":1}'] }), 'a'))
+  assert.notEqual(own(two), localInputDigestOf(basisWith(two), 'b'))
 })
 
 function write(name: string, files: Readonly<Record<string, string>>): string {

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict'
 import { text as textOf } from 'node:stream/consumers'
 import type { Mux } from '../../../agent/src/cluster/gate/mux.ts'
-import type { Head, Lane } from '../../../agent/src/cluster/gate/stream.ts'
-import { answerActs } from '../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
-import { Settled } from '../../../agent/src/cluster/reconciler/scheduler/in-sync.ts'
+import type { GateStream, Head } from '../../../agent/src/cluster/gate/stream.ts'
+import { answerApplyRequests } from '../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
+import { InSyncPlays } from '../../../agent/src/cluster/reconciler/scheduler/in-sync.ts'
 import { systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../harness.ts'
 import { memberAt, openRoom, type Room, wireTo } from '../gate/gates.ts'
@@ -20,8 +20,8 @@ let member: Mux
 test.before(async () => {
   room = await openRoom(81, 82)
   const gate = await room.gate(81, { judge: () => undefined })
-  answerActs(gate.gate.calls, {
-    settled: new Settled(),
+  answerApplyRequests(gate.gate.calls, {
+    settled: new InSyncPlays(),
     folder: '/nonexistent',
     clock: systemClock,
     command: (unit, words) => ['echo', unit, ...words],
@@ -36,7 +36,7 @@ test.after(async () => {
   await room.close()
 })
 
-function act(changes: Head): Lane {
+function act(changes: Head): GateStream {
   const token = { role: 'motd', term: 1, coordinator: MEMBER, certificate: 'AAAA' }
   return member.open({ kind: 'act', token, play: 2, basis: BASIS, ...changes })
 }

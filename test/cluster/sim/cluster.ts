@@ -2,12 +2,19 @@
 // installed by it. Not here: what the machines do (world.ts).
 
 import { Gossip } from '../../../agent/src/cluster/gossip/core.ts'
-import { placesOfMembers } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { addressesOfMembers } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import type { Moment } from '../../../agent/src/cluster/gossip/state/types.ts'
-import { bytesOfPapers, papersIn } from '../../../agent/src/cluster/identity/files/node-store.ts'
-import { Book } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
-import { bytesOfPlaces, Memory, placesIn } from '../../../agent/src/cluster/node/peer-cache.ts'
+import {
+  decodeCertificates,
+  encodeCertificates,
+} from '../../../agent/src/cluster/identity/files/node-store.ts'
+import { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import {
+  decodePeerAddresses,
+  encodePeerAddresses,
+  PeerCache,
+} from '../../../agent/src/cluster/node/peer-cache.ts'
 import type { Suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import type { Address } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { type NodeId, nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -44,7 +51,7 @@ export interface Machine {
 interface StartOptions {
   readonly suite: Suite
   readonly hints: readonly Address[]
-  readonly dice: Dice
+  readonly dice: Prng
   readonly moment: Moment
   readonly keepsSalt: boolean
   readonly deadRememberedMs: number | undefined
@@ -59,9 +66,9 @@ export interface Cluster {
   /** For those who forge papers. */
   readonly papers: Papers
   /** What the newest process of a machine has of admission. */
-  bookOf(machine: Machine): Book | undefined
+  bookOf(machine: Machine): TrustStore | undefined
   /** What that process keeps for the next one. */
-  memoryOf(machine: Machine): Memory | undefined
+  memoryOf(machine: Machine): PeerCache | undefined
   start(machine: Machine, options: StartOptions): Gossip
 }
 
@@ -74,14 +81,14 @@ export function makeCluster(
   dateS: number,
   unsynced?: Unsynced,
 ): Cluster {
-  const dice = new Dice(seed ^ 0xc105)
+  const dice = new Prng(seed ^ 0xc105)
   const root = bytes(dice, 32)
   const clusterId = publicHalf(root)
   const discoverySecret = bytes(dice, 32)
   const papers = papersOf(dice, root, clusterId, suite, dateS)
   const machines = Array.from({ length: nodes }, () => machineOf(dice, papers, suite, unsynced))
-  const books = new Map<NodeId, Book>()
-  const memories = new Map<Machine, Memory>()
+  const books = new Map<NodeId, TrustStore>()
+  const memories = new Map<Machine, PeerCache>()
   return {
     machines,
     clusterId,
@@ -92,7 +99,7 @@ export function makeCluster(
     start(machine, { hints, dice: chance, moment, keepsSalt, deadRememberedMs, clock }) {
       machine.disk.boot++
       const salt = bytes(chance, 16)
-      const book = new Book({
+      const book = new TrustStore({
         clusterId,
         self: machine.id,
         suite,
@@ -119,17 +126,17 @@ export function makeCluster(
         },
         moment,
       )
-      memories.set(machine, new Memory(clock, () => keep(machine.disk, book, gossip), fail))
+      memories.set(machine, new PeerCache(clock, () => keep(machine.disk, book, gossip), fail))
       return gossip
     },
   }
 }
 
 /** With nobody there what was known before stays, as in the agent. */
-function keep(disk: Disk, book: Book, { roster }: Gossip): void {
+function keep(disk: Disk, book: TrustStore, { roster }: Gossip): void {
   try {
     disk.statements = [...book.statements()]
-    const peers = placesOfMembers(roster)
+    const peers = addressesOfMembers(roster)
     if (peers.length > 0) disk.peers = peers
   } catch (error) {
     // Who cut it ends the process.
@@ -154,7 +161,7 @@ export interface Papers {
 
 /** An operator of the root, and by him a seed of a week that gives nodes their certificates. */
 function papersOf(
-  dice: Dice,
+  dice: Prng,
   root: Uint8Array,
   clusterId: Uint8Array,
   suite: Suite,
@@ -196,12 +203,12 @@ function papersOf(
   return { admit, root, operatorSecret, admissionSecret, operator, delegation }
 }
 
-function machineOf(dice: Dice, { admit }: Papers, suite: Suite, unsynced?: Unsynced): Machine {
+function machineOf(dice: Prng, { admit }: Papers, suite: Suite, unsynced?: Unsynced): Machine {
   const seed = bytes(dice, 32)
   const gossipSecret = bytes(dice, 32)
   const id = nodeIdOf(publicHalf(seed))
   const files = new SimDisk(unsynced)
-  files.write('papers', bytesOfPapers(admit(id)))
+  files.write('papers', encodeCertificates(admit(id)))
   return {
     id,
     seed,
@@ -210,16 +217,16 @@ function machineOf(dice: Dice, { admit }: Papers, suite: Suite, unsynced?: Unsyn
     files,
     disk: {
       get statements() {
-        return papersIn(files.read('papers'), suite)
+        return decodeCertificates(files.read('papers'), suite)
       },
       set statements(statements) {
-        files.write('papers', bytesOfPapers(statements))
+        files.write('papers', encodeCertificates(statements))
       },
       get peers() {
-        return placesIn(files.read('peers'))
+        return decodePeerAddresses(files.read('peers'))
       },
       set peers(peers) {
-        files.write('peers', bytesOfPlaces(peers))
+        files.write('peers', encodePeerAddresses(peers))
       },
       get boot() {
         return Number(Buffer.from(files.read('boot') ?? []).toString())
@@ -231,6 +238,6 @@ function machineOf(dice: Dice, { admit }: Papers, suite: Suite, unsynced?: Unsyn
   }
 }
 
-function bytes(dice: Dice, length: number): Uint8Array {
+function bytes(dice: Prng, length: number): Uint8Array {
   return Uint8Array.from({ length }, () => dice.below(256))
 }

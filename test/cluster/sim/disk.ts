@@ -1,7 +1,7 @@
 // A disk as a power cut leaves it. What a process writes is there for the next one; what was not
 // synced when the power went is there in part: a file up to any byte, names as they were after any
 // change. The agent's own writeDurable writes to it. Not here: what is written, and when.
-import type { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import type { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import { type Disk, writeDurable } from '../../../agent/src/shared/sys/durable-write.ts'
 
 interface File {
@@ -79,12 +79,12 @@ export class SimDisk {
   }
 
   /** The power will go within the next write, at a step that is drawn. */
-  failWithinWrite(dice: Dice): void {
+  failWithinWrite(dice: Prng): void {
     this.#callsLeft = dice.below(WRITE_CALLS)
   }
 
   /** The power has gone, and the machine may start again. */
-  cutPower(dice: Dice): void {
+  cutPower(dice: Prng): void {
     this.#callsLeft = Number.POSITIVE_INFINITY
     const found = oneOf(dice, this.#folders)
     for (const file of found.values()) {
@@ -97,6 +97,6 @@ export class SimDisk {
 }
 
 /** Where there is no choice nothing is drawn: what has synced all goes on as after a kill. */
-function oneOf<T>(dice: Dice, items: readonly T[]): T {
+function oneOf<T>(dice: Prng, items: readonly T[]): T {
   return items[items.length === 1 ? 0 : dice.below(items.length)] as T
 }

@@ -1,7 +1,7 @@
 // Which faults come when, drawn from the seed: each seed has its own mix, as a fault that never
 // meets another proves little. After the chaos everything is mended, and what must hold in the end
 // is asked. Not here: how a fault is done (world.ts, network.ts).
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import type { NetworkOptions } from './network.ts'
 import { addressOf, type World } from './world.ts'
 
@@ -43,7 +43,7 @@ const LOSSES = [0, 0, 0.01, 0.05, 0.1, 0.25]
 const DELAYS_MS = [0.2, 1, 5, 20]
 
 export function planOf(seed: number, ticks: number): Plan {
-  const dice = new Dice(seed ^ 0xfa17)
+  const dice = new Prng(seed ^ 0xfa17)
   const nodes = 3 + dice.below(6)
   const endMs = ticks * 100
   const calmMs = endMs - CALM_MS
@@ -80,7 +80,7 @@ export function planOf(seed: number, ticks: number): Plan {
 }
 
 type Doing = Pick<Fault, 'name' | 'begin' | 'end'>
-type Kind = (dice: Dice, nodes: number, gone: Set<number>) => Doing
+type Kind = (dice: Prng, nodes: number, gone: Set<number>) => Doing
 
 /** The lid of a laptop is closed. */
 const suspend: Kind = (dice, nodes) => {
@@ -257,6 +257,6 @@ function indices(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
 }
 
-function oneOf<T>(dice: Dice, items: readonly T[]): T {
+function oneOf<T>(dice: Prng, items: readonly T[]): T {
   return items[dice.below(items.length)] as T
 }

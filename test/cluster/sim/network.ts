@@ -1,7 +1,7 @@
 // A network of datagrams with every fault as a named option. Who may hear whom is decided when a
 // datagram is sent; when it arrives is drawn then too. Not here: time (world.ts) and when faults
 // begin and end (nemesis.ts).
-import type { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import type { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 
 export interface NetworkOptions {
   /** Share of datagrams lost, of each way. */
@@ -28,14 +28,14 @@ const DELAY_MOST_MS = 3000
 
 export class Network {
   options: NetworkOptions
-  readonly #dice: Dice
+  readonly #dice: Prng
   /** Ways that are cut, as `from>to`. */
   readonly #cut = new Set<string>()
   /** More loss for what some nodes receive or send. */
   readonly deaf = new Map<number, number>()
   readonly mute = new Map<number, number>()
 
-  constructor(options: NetworkOptions, dice: Dice) {
+  constructor(options: NetworkOptions, dice: Prng) {
     this.options = options
     this.#dice = dice
   }

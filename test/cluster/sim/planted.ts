@@ -4,11 +4,11 @@
 
 import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
-import { Healer } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
+import { Reconnector } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
 import { Sync } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
-import { Rumours } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
+import { Broadcasts } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
 import { Self } from '../../../agent/src/cluster/gossip/state/local-record.ts'
-import { Roster } from '../../../agent/src/cluster/gossip/state/member-table.ts'
+import { MemberTable } from '../../../agent/src/cluster/gossip/state/member-table.ts'
 import type { WorldOptions } from './world.ts'
 
 export interface Planted {
@@ -46,10 +46,10 @@ export const PLANTED: readonly Planted[] = [
     found: 'monotonic',
     plant: () =>
       replace(
-        Roster.prototype,
+        MemberTable.prototype,
         'merge',
         (own) =>
-          function (this: Roster, record) {
+          function (this: MemberTable, record) {
             const result = own.call(this, record)
             if (result.merge === 'older' && result.member !== undefined) {
               result.member.record = record
@@ -85,7 +85,7 @@ export const PLANTED: readonly Planted[] = [
     name: 'nobody contacts the dead',
     found: 'convergence',
     options: { hasNoBeacons: true },
-    plant: () => replace(Healer.prototype, 'start', () => nothing),
+    plant: () => replace(Reconnector.prototype, 'start', () => nothing),
   },
   {
     name: 'nobody refutes',
@@ -108,10 +108,10 @@ export const PLANTED: readonly Planted[] = [
     plant: () => {
       let heard = 0
       return replace(
-        Rumours.prototype,
+        Broadcasts.prototype,
         'heard',
         () =>
-          function (this: Rumours, statement) {
+          function (this: Broadcasts, statement) {
             // Not all: news that never end, but do not explode.
             if (heard++ % 4 === 0) this.add(statement)
           },

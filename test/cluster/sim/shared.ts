@@ -5,21 +5,21 @@
 
 import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
-import { Graves } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
-import { Intake, type Parts } from '../../../agent/src/cluster/gossip/merge.ts'
-import { Rumours } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
-import { Storm } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
-import { Pace } from '../../../agent/src/cluster/gossip/state/local-health.ts'
+import { Tombstones } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
+import { type MergerParts, StatementMerger } from '../../../agent/src/cluster/gossip/merge.ts'
+import { Broadcasts } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
+import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
+import { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
 import { Self } from '../../../agent/src/cluster/gossip/state/local-record.ts'
 import {
   compareRecords,
   isHere,
   type Member,
-  Roster,
+  MemberTable,
 } from '../../../agent/src/cluster/gossip/state/member-table.ts'
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import type { Runtime } from '../../../agent/src/cluster/gossip/state/runtime.ts'
-import { Agenda } from '../../../agent/src/cluster/gossip/state/timers.ts'
+import { Timers } from '../../../agent/src/cluster/gossip/state/timers.ts'
 import {
   DATAGRAM_MAX_BYTES,
   PLAIN_MAX_BYTES,
@@ -45,12 +45,12 @@ const LIMIT_MS = 60_000
 const SEALING_BYTES = DATAGRAM_MAX_BYTES - PLAIN_MAX_BYTES.pair + HEADERS_BYTES
 
 /** The one table, but for a member that this node has a view of its own of. */
-class View extends Roster {
-  readonly #table: Roster
+class View extends MemberTable {
+  readonly #table: MemberTable
   readonly #self: NodeId
   #own: Member | undefined
 
-  constructor(self: NodeId, table: Roster) {
+  constructor(self: NodeId, table: MemberTable) {
     super(self, simSuite)
     this.#self = self
     this.#table = table
@@ -90,12 +90,12 @@ class View extends Roster {
 interface Peer {
   readonly self: Self
   readonly view: View
-  readonly agenda: Agenda
-  readonly pace: Pace
-  readonly rumours: Rumours
+  readonly agenda: Timers
+  readonly pace: LocalHealth
+  readonly rumours: Broadcasts
   readonly prober: Prober
   readonly suspicions: Suspicions
-  readonly intake: Intake
+  readonly intake: StatementMerger
   wakeMs: number
   isGone: boolean
 }
@@ -129,22 +129,22 @@ class SharedTable {
   sentBytes = 0
   /** Living members that were accused: here they cannot answer. */
   falseDeaths = 0
-  readonly #dice: Dice
+  readonly #dice: Prng
   readonly #queue = new Queue()
   readonly #network: Network
   readonly #moment = { nowMs: 0, dateS: START_S }
-  readonly #table: Roster
+  readonly #table: MemberTable
   readonly #peers: readonly Peer[]
   readonly #byId: ReadonlyMap<NodeId, Peer>
   readonly #clusterId: Uint8Array
 
   constructor(nodes: number, seed: number) {
-    this.#dice = new Dice(seed)
-    this.#network = new Network(QUIET, new Dice(this.#dice.next()))
+    this.#dice = new Prng(seed)
+    this.#network = new Network(QUIET, new Prng(this.#dice.next()))
     const cluster = makeCluster(nodes, seed, simSuite, START_S)
     this.#clusterId = cluster.clusterId
     // Of nobody who is in it.
-    this.#table = new Roster('', simSuite)
+    this.#table = new MemberTable('', simSuite)
     this.#peers = cluster.machines.map((machine) => this.#peer(machine))
     this.#byId = new Map(this.#peers.map((peer) => [peer.self.id, peer]))
     for (const peer of this.#peers) this.#do(peer, () => peer.prober.start())
@@ -206,20 +206,20 @@ class SharedTable {
     const options = { ...signer, nodeId, gossipKey, salt, boot: 1, particulars: { roles: [] } }
     const self = new Self(options, simSuite)
     this.#table.merge(self.record)
-    const agenda = new Agenda()
+    const agenda = new Timers()
     const view = new View(nodeId, this.#table)
     const runtime: Runtime = {
       suite: simSuite,
-      dice: new Dice(this.#dice.next()),
+      dice: new Prng(this.#dice.next()),
       agenda,
       moment: this.#moment,
       emit: ignored,
       ignore: ignored,
       tell: (member, messages) => this.#send(peer, member, messages),
     }
-    const pace = new Pace()
-    const storm = new Storm(runtime, view)
-    const rumours = new Rumours(runtime, view, storm)
+    const pace = new LocalHealth()
+    const storm = new BurstMode(runtime, view)
+    const rumours = new Broadcasts(runtime, view, storm)
     const suspicions = new Suspicions(runtime, view, pace, storm, nodeId, {
       dateS: () => START_S,
       confirm: (member) => prober.confirm(member),
@@ -235,10 +235,10 @@ class SharedTable {
       view: () => 0n,
     })
     const admission = { dateS: START_S, isMember: () => true }
-    const graves = new Graves(runtime, suspicions, options, () => START_S)
+    const graves = new Tombstones(runtime, suspicions, options, () => START_S)
     const parts = { runtime, signer, self, roster: view, admission, rumours, suspicions, graves }
     // Accusations of who is gone need no more of it: nobody answers them.
-    const intake = new Intake(parts as unknown as Parts)
+    const intake = new StatementMerger(parts as unknown as MergerParts)
     const peer: Peer = {
       self,
       view,
@@ -305,7 +305,7 @@ class SharedTable {
 }
 
 /** As whole nodes do with a record that is newer. */
-function learn(view: View, rumours: Rumours, record: RecordStatement, from: NodeId): void {
+function learn(view: View, rumours: Broadcasts, record: RecordStatement, from: NodeId): void {
   const held = view.get(record.body.nodeId)
   if (held === undefined || compareRecords(record, held.record) <= 0) return
   held.record = record

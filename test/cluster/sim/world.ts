@@ -1,7 +1,7 @@
 // A cluster of simulated machines: the very core of the agent under a network, clocks, disks and
 // processes that fail on demand. One queue orders everything; the same seed gives the same run. Not
 // here: which faults come when (nemesis.ts), and what must hold (checkers.ts).
-import { Dice } from '../../../agent/src/cluster/gossip/state/prng.ts'
+import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import type { Effect, GossipEvent, Input } from '../../../agent/src/cluster/gossip/state/types.ts'
 import type { Suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { type Address, addressKey } from '../../../agent/src/cluster/protocol/encoding/address.ts'
@@ -49,7 +49,7 @@ export const START_S = 1_800_000_000
 export class World {
   readonly nodes: SimNode[]
   readonly network: Network
-  readonly dice: Dice
+  readonly dice: Prng
   readonly cluster: Cluster
   readonly observed: Observed[] = []
   nowMs = 0
@@ -74,8 +74,8 @@ export class World {
     const after = (delayMs: number, action: () => void) => this.at(this.nowMs + delayMs, action)
     this.#processor = processor === undefined ? undefined : new Processor(processor, after)
     this.#suite = this.#watched(options.suite ?? simSuite)
-    this.dice = new Dice(options.seed)
-    this.network = new Network(options.network ?? QUIET, new Dice(options.seed ^ 0x5eed))
+    this.dice = new Prng(options.seed)
+    this.network = new Network(options.network ?? QUIET, new Prng(options.seed ^ 0x5eed))
     this.cluster = makeCluster(options.nodes, options.seed, this.#suite, START_S, unsynced)
     this.nodes = this.cluster.machines.map((machine, index) => this.#node(machine, index))
   }

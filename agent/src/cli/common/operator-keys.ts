@@ -2,7 +2,7 @@
 // and papers written for members. Not here: what is in the folder (identity/), and passwords
 // (password-prompt.ts).
 import { dirname, join, resolve } from 'node:path'
-import { IN_FORCE, NOT_KEPT } from '../../cluster/agent/control/add-statement.ts'
+import { ACCEPTED_RESULTS, NOT_STORED } from '../../cluster/agent/control/add-statement.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askIfThere, askOnce } from '../../cluster/client/control-client.ts'
 import { parseDuration } from '../../cluster/identity/dates.ts'
@@ -13,7 +13,7 @@ import {
   putPrivate,
   readKeyFile,
 } from '../../cluster/identity/files/operator-store.ts'
-import type { Hand } from '../../cluster/identity/issue.ts'
+import type { SigningKey } from '../../cluster/identity/issue.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import type { RevocationStatement, Statement } from '../../cluster/protocol/statement.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -81,7 +81,7 @@ export function operatorFolder(
 }
 
 /** By the secrets of the running command, so that it asks for the password once. */
-const opened = new WeakMap<CommandContext['secrets'], Hand & { readonly file: string }>()
+const opened = new WeakMap<CommandContext['secrets'], SigningKey & { readonly file: string }>()
 
 /** The operator's own key, opened; what is wrong with its file is told before the password. */
 export async function operatorHand(
@@ -89,7 +89,7 @@ export async function operatorHand(
   cluster: Cluster,
   flags: OperatingFlags,
   context: CommandContext,
-): Promise<Hand> {
+): Promise<SigningKey> {
   const file = folder.operatorKeyFile
   const before = opened.get(context.secrets)
   if (before?.file === file) return before
@@ -109,7 +109,7 @@ export async function rootHand(
   cluster: Cluster,
   flags: OperatingFlags,
   context: CommandContext,
-): Promise<Hand> {
+): Promise<SigningKey> {
   const file =
     flags.rootKey === undefined
       ? folder.rootKeyFile(cluster.rotations.length)
@@ -226,8 +226,9 @@ export async function tellHandOut(
   const request = { ask: 'add', statements: [Buffer.from(bytes).toString('base64')] } as const
   const { taken } = await askOnce<{ taken: readonly string[] }>(request, flags, context)
   const [said = 'the agent gave no answer for it'] = taken
-  if (IN_FORCE.includes(said)) return context.write('accepted; propagating to all members\n')
-  if (said.startsWith(NOT_KEPT)) return context.writeError(`${escapeLine(said)}\n`)
+  if (ACCEPTED_RESULTS.includes(said))
+    return context.write('accepted; propagating to all members\n')
+  if (said.startsWith(NOT_STORED)) return context.writeError(`${escapeLine(said)}\n`)
   throw new ClusterError('ADMISSION', `the cluster did not accept it: ${said}`, {
     hint: 'see who may sign it: cluster-os operator list',
   })

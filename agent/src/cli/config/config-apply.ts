@@ -3,13 +3,13 @@
 // a file, which is applied on a member without any key. Not here: what it may say
 // (cluster/config/document.ts).
 
-import { NOT_KEPT, UNKNOWN_OPERATOR } from '../../cluster/agent/control/add-statement.ts'
+import { NOT_STORED, UNKNOWN_OPERATOR } from '../../cluster/agent/control/add-statement.ts'
 import { giveBlob } from '../../cluster/blobs/small-blobs.ts'
 import { askIfThere, askOnce } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
-import type { KeptDocument } from '../../cluster/config/history.ts'
+import type { StoredDocument } from '../../cluster/config/history.ts'
 import { readSigned, signedText } from '../../cluster/config/signed-file.ts'
 import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
 import { makeConfig } from '../../cluster/identity/issue.ts'
@@ -158,7 +158,7 @@ async function handIn(
   )
   const [word = 'the agent gave no answer for it'] = taken
   if (word === 'taken' || word === 'known') return
-  if (word.startsWith(NOT_KEPT)) return context.writeError(`${word}\n`)
+  if (word.startsWith(NOT_STORED)) return context.writeError(`${word}\n`)
   throw new ClusterError('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
     hint: word.includes(UNKNOWN_OPERATOR)
       ? 'register the operator first: cluster-os statement add operator.statement, from its folder'
@@ -199,7 +199,7 @@ async function writeSigned(
 }
 
 export function differenceTo(
-  before: KeptDocument | undefined,
+  before: StoredDocument | undefined,
   after: string,
   afterHeader: string,
   { paint }: CommandContext,

@@ -2,7 +2,7 @@
 // whose bundle nobody has would stop everywhere at once, and a floor that is left out would hold
 // for some members only. Not here: what a document may say (cluster/config/document.ts).
 
-import { isKeptBy } from '../../cluster/blobs/transfer.ts'
+import { isStoredOn } from '../../cluster/blobs/transfer.ts'
 import { compareVersions } from '../../cluster/bundles/bundle.ts'
 import type { AskFlags } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
@@ -74,7 +74,7 @@ const isLate = (): Error => new Error('late')
 /** Whether one of them has it. */
 async function areKept(digest: string, ids: readonly NodeId[], peers: Peers): Promise<boolean> {
   const answers = ids.map(async (id) => {
-    if (!(await isKeptBy(peers, id, digest))) throw new Error('missing')
+    if (!(await isStoredOn(peers, id, digest))) throw new Error('missing')
   })
   return withLimit(systemClock, Promise.any(answers), ASK_LIMIT_MS, isLate).then(
     () => true,

@@ -5,7 +5,7 @@
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
-import type { KeptDocument } from '../../cluster/config/history.ts'
+import type { StoredDocument } from '../../cluster/config/history.ts'
 import { utcText } from '../../cluster/identity/dates.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -103,7 +103,7 @@ function diff(which: string | undefined, view: ConfigView, context: CommandConte
   context.write(differenceTo(before, inForce?.text ?? '', header, context))
 }
 
-function versionOf(which: string, { documents }: ConfigView): KeptDocument {
+function versionOf(which: string, { documents }: ConfigView): StoredDocument {
   const found = documents.findLast(({ version }) => String(version) === which)
   if (found !== undefined) return found
   throw new ClusterError('USAGE', `this member has no version ${which}`, {

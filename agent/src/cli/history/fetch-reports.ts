@@ -8,7 +8,7 @@ import type { Peers } from '../../cluster/gate/client.ts'
 import { askText } from '../../cluster/gate/read-reply.ts'
 import type { MemberView } from '../../cluster/node/member-view.ts'
 import type { NodeId } from '../../cluster/protocol/encoding/node-id.ts'
-import { readKept } from '../../cluster/reconciler/reports/parse.ts'
+import { readStored } from '../../cluster/reconciler/reports/parse.ts'
 import { roleOfRun, runTime } from '../../cluster/reconciler/reports/run-id.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -40,7 +40,7 @@ export class Rounds {
     const told = this.#nodes.map(async (node) => {
       // Who cannot be reached has no copy that another has not.
       const text = await askText(this.#peers, node, { kind: 'reports' }).catch(() => '')
-      return readKept(text).map((each) => ({ ...each, node }))
+      return readStored(text).map((each) => ({ ...each, node }))
     })
     const all = (await Promise.all(told)).flat().toSorted((a, b) => b.bytes - a.bytes)
     return [...Map.groupBy(all, ({ run }) => run)]

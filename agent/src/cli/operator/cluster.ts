@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { sealKey } from '../../cluster/identity/encrypted-key.ts'
 import { type Cluster, isName } from '../../cluster/identity/files/cluster-file.ts'
-import { Store, toLeaveForGood } from '../../cluster/identity/files/node-store.ts'
+import { howToLeaveCluster, Store } from '../../cluster/identity/files/node-store.ts'
 import {
   OperatorFolder,
   putPrivate,
@@ -142,7 +142,7 @@ function freshStore(folder: string): Store {
   const store = new Store(folder)
   if (store.membership() !== undefined) {
     throw new ClusterError('IDENTITY', `this machine is a member of a cluster already`, {
-      hint: `see cluster-os id; ${toLeaveForGood(folder)}`,
+      hint: `see cluster-os id; ${howToLeaveCluster(folder)}`,
     })
   }
   store.checkWritable()

@@ -11,31 +11,31 @@ import type { DesiredState } from '../config/active-config.ts'
 import { Elections } from '../election/driver/driver.ts'
 import type { Gate } from '../gate/gate.ts'
 import { Gossip } from '../gossip/core.ts'
-import { placesOfMembers } from '../gossip/join/reconnect.ts'
+import { addressesOfMembers } from '../gossip/join/reconnect.ts'
 import type { GossipEvent } from '../gossip/state/types.ts'
 import { type Membership, Store } from '../identity/files/node-store.ts'
 import { isStrictKey, publicKeyOf } from '../identity/keys.ts'
-import { Book } from '../identity/trust/trust-store.ts'
-import { Vitals } from '../node/health.ts'
+import { TrustStore } from '../identity/trust/trust-store.ts'
+import { HealthMonitor } from '../node/health.ts'
 import { linksBy } from '../node/interfaces.ts'
-import { Memory, rememberPlaces } from '../node/peer-cache.ts'
+import { PeerCache, storePeerAddresses } from '../node/peer-cache.ts'
 import { type AgentSettings, bySetting, waiting } from '../node/settings.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import { type Address, addressKey } from '../protocol/encoding/address.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { Statement } from '../protocol/statement.ts'
-import type { Coordinating } from '../reconciler/scheduler/rounds.ts'
-import { addStatement, IN_FORCE, NOT_KEPT } from './control/add-statement.ts'
+import type { RoundScheduler } from '../reconciler/scheduler/rounds.ts'
+import { ACCEPTED_RESULTS, addStatement, NOT_STORED } from './control/add-statement.ts'
 import { logLine, timedEvent } from './control/events.ts'
-import { Figures } from './control/metrics-server.ts'
+import { MetricsServer } from './control/metrics-server.ts'
 import { answerTraces } from './control/revocation-audit.ts'
 import { answerRequest, type ControlPort, type TimedEvent } from './control/server.ts'
 import { Overview } from './control/status.ts'
-import { makeGate, type Network, overlayAddresses, withOverlay } from './gate-setup.ts'
+import { makeGate, meshAddresses, type Network, withMesh } from './gate-setup.ts'
 import { Driver } from './gossip-driver.ts'
-import { makeGossip, placesOf } from './gossip-setup.ts'
+import { makeGossip, peerAddressesOf } from './gossip-setup.ts'
 import { LinkWatch } from './interface-watch.ts'
-import { Reconciling } from './reconciler-setup.ts'
+import { Reconciler } from './reconciler-setup.ts'
 import type { Services } from './services-setup.ts'
 
 /** In this order, and back to `reconfigure` after a reload. */
@@ -82,17 +82,17 @@ class Agent implements ControlPort {
   readonly #store: Store
   readonly #membership: Membership
   readonly #id: NodeId
-  readonly #book: Book
+  readonly #book: TrustStore
   readonly #gossip: Gossip
   readonly #places: readonly Address[]
-  readonly #memory: Memory
-  readonly #vitals: Vitals
+  readonly #memory: PeerCache
+  readonly #vitals: HealthMonitor
   readonly overview: Overview
   readonly #network: Network
   readonly #gate: Gate
   readonly #desired: DesiredState
-  readonly #figures = new Figures()
-  readonly #reconciling: Reconciling
+  readonly #figures = new MetricsServer()
+  readonly #reconciling: Reconciler
   readonly #listeners = new Set<(event: TimedEvent) => void>()
   readonly #links = new LinkWatch({
     clock: this.#clock,
@@ -117,15 +117,15 @@ class Agent implements ControlPort {
     this.#membership = port.join(this.#store)
     const seed = this.#store.seed()
     this.#id = nodeIdOf(publicKeyOf(seed))
-    this.#book = new Book({
+    this.#book = new TrustStore({
       clusterId: this.#membership.clusterId,
       self: this.#id,
       suite,
       held: this.#store.statements(),
       isKey: isStrictKey,
     })
-    this.#vitals = new Vitals(this.#clock, settings.labels)
-    this.#places = placesOf(settings)
+    this.#vitals = new HealthMonitor(this.#clock, settings.labels)
+    this.#places = peerAddressesOf(settings)
     this.#gossip = makeGossip(seed, {
       store: this.#store,
       book: this.#book,
@@ -139,7 +139,7 @@ class Agent implements ControlPort {
     const made = makeGate(settings, seed, this.#network, port.log, () => this.#elections)
     this.#gate = made.gate
     this.#desired = made.desired
-    this.#reconciling = new Reconciling({
+    this.#reconciling = new Reconciler({
       clock: this.#clock,
       settings,
       network: this.#network,
@@ -151,7 +151,7 @@ class Agent implements ControlPort {
       canElect: () => this.overview.roles().areEnough,
       log: port.log,
     })
-    this.#memory = new Memory(this.#clock, () => this.#remember(), port.log)
+    this.#memory = new PeerCache(this.#clock, () => this.#remember(), port.log)
     this.overview = new Overview({
       clock: this.#clock,
       store: this.#store,
@@ -243,7 +243,7 @@ class Agent implements ControlPort {
     return this.#reconciling.drifted(role)
   }
 
-  get coordinating(): Coordinating {
+  get coordinating(): RoundScheduler {
     return this.#reconciling.coordinating
   }
 
@@ -298,7 +298,9 @@ class Agent implements ControlPort {
     // Who hears that a node is revoked counts on it, though the power may go everywhere now.
     const failure = this.#memory.write()
     if (failure === undefined) return answers
-    return answers.map((word) => (IN_FORCE.includes(word) ? `${NOT_KEPT}: ${failure}` : word))
+    return answers.map((word) =>
+      ACCEPTED_RESULTS.includes(word) ? `${NOT_STORED}: ${failure}` : word,
+    )
   }
 
   onEvent(listener: (event: TimedEvent) => void): (() => void) | undefined {
@@ -329,7 +331,7 @@ class Agent implements ControlPort {
   }
 
   #setLinks(found: readonly InterfaceAddress[], overlay: number): void {
-    this.#gate.setAddresses(overlayAddresses(found), overlay)
+    this.#gate.setAddresses(meshAddresses(found), overlay)
     const before = this.#gossip.record.body.addresses.map(addressKey).join()
     this.#driver?.input({ kind: 'links', ...linksBy(this.#settings, found) })
     const now = this.#gossip.record.body.addresses.map(addressKey).join()
@@ -342,7 +344,7 @@ class Agent implements ControlPort {
     if (this.#looks++ % VITALS_EVERY_LOOKS !== 0) return
     this.overview.note()
     const claimed = this.#gossip.particulars.overlayIpv4
-    const particulars = withOverlay(this.#network, found)
+    const particulars = withMesh(this.#network, found)
     const { health, details } = this.#vitals.measure(this.#gossip.isTilted)
     this.#driver?.input({ kind: 'publish', particulars: { ...particulars, health }, details })
     if (particulars.overlayIpv4 !== claimed) this.#reconciling.membersChanged()
@@ -380,7 +382,7 @@ class Agent implements ControlPort {
 
   #remember(): void {
     this.#store.keepStatements(this.#book.statements())
-    rememberPlaces(this.#settings.state, 'peers', placesOfMembers(this.#gossip.roster))
+    storePeerAddresses(this.#settings.state, 'peers', addressesOfMembers(this.#gossip.roster))
   }
 
   /** A signal may come while who has left ends already, or its start fails. */

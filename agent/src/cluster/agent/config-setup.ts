@@ -13,13 +13,13 @@ import { DesiredState } from '../config/active-config.ts'
 import type { Peers } from '../gate/client.ts'
 import { isOperator } from '../gate/operator-auth.ts'
 import type { Gossip } from '../gossip/core.ts'
-import type { Book } from '../identity/trust/trust-store.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { AgentSettings } from '../node/settings.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { Network } from './gate-setup.ts'
 
 /** Small blobs: ours, and how to come to those of members. */
-export interface Papers {
+export interface BlobSource {
   /** Members that may have one, in the order in which to ask them. */
   readonly others: () => readonly NodeId[]
   /** One that is here; undefined where it is not. */
@@ -29,7 +29,7 @@ export interface Papers {
   readonly keep: (digest: string, bytes: Uint8Array) => Promise<void>
 }
 
-export function papersOf(gossip: Gossip, peers: Peers, blobs: Blobs): Papers {
+export function blobSourceOf(gossip: Gossip, peers: Peers, blobs: Blobs): BlobSource {
   const self = gossip.record.body.nodeId
   const ours = { peers, blobs, clock: systemClock, self }
   return {
@@ -47,7 +47,7 @@ export function papersOf(gossip: Gossip, peers: Peers, blobs: Blobs): Papers {
 export function makeDesired(
   settings: Pick<AgentSettings, 'state' | 'gate'>,
   { gossip, book, network }: Network,
-  papers: Papers,
+  papers: BlobSource,
   log: (line: string) => void,
 ): DesiredState {
   return new DesiredState({
@@ -68,7 +68,7 @@ export function makeDesired(
 export function makeRoleBundles(
   settings: Pick<AgentSettings, 'state'>,
   { book, network }: Network,
-  papers: Papers,
+  papers: BlobSource,
   desired: DesiredState,
   port: Pick<RoleBundlesPort, 'log' | 'onReady'>,
 ): RoleBundles {
@@ -87,7 +87,7 @@ export function makeRoleBundles(
 /** As large as one that is built may be, packed. */
 const BUNDLE_MOST_BYTES = 64 * 2 ** 20
 
-function operatorName(book: Book, key: Uint8Array): string {
+function operatorName(book: TrustStore, key: Uint8Array): string {
   for (const { kind, body } of book.statements()) {
     if (kind === 'operator' && Buffer.compare(body.operatorKey, key) === 0) return body.name
   }

@@ -18,9 +18,9 @@ import { gateMembers } from '../gate/members.ts'
 import { isByOperator } from '../gate/operator-auth.ts'
 import { GATE_ACCOUNT } from '../gate/sshd-config.ts'
 import type { Gossip } from '../gossip/core.ts'
-import type { Particulars } from '../gossip/state/types.ts'
+import type { LocalFields } from '../gossip/state/types.ts'
 import type { Membership } from '../identity/files/node-store.ts'
-import type { Book } from '../identity/trust/trust-store.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import { isLinkLocal } from '../node/interfaces.ts'
 import type { AgentSettings } from '../node/settings.ts'
 import { suite } from '../protocol/crypto/suite.ts'
@@ -29,7 +29,7 @@ import { decodeStatement } from '../protocol/statement.ts'
 import { answerReports } from '../reconciler/reports/handlers.ts'
 import { ReportFiles } from '../reconciler/reports/store.ts'
 import { claimIpv4 } from '../services/mesh/address-claim.ts'
-import { makeDesired, type Papers, papersOf } from './config-setup.ts'
+import { type BlobSource, blobSourceOf, makeDesired } from './config-setup.ts'
 import { answerLogins, sshdFor } from './operator-login.ts'
 
 /** Of playbooks/wireguard.yml. */
@@ -62,7 +62,7 @@ const UNPROVEN = { refused: 'unproven', message: 'this node has no proof that it
 /** Who is in the cluster, and which addresses its overlay has. */
 export interface Network {
   readonly gossip: Gossip
-  readonly book: Book
+  readonly book: TrustStore
   readonly network: Membership
 }
 
@@ -72,7 +72,7 @@ export function makeGate(
   { gossip, book, network }: Network,
   log: (line: string) => void,
   elections: () => Elections | undefined,
-): { readonly gate: Gate; readonly papers: Papers; readonly desired: DesiredState } {
+): { readonly gate: Gate; readonly papers: BlobSource; readonly desired: DesiredState } {
   const clock = systemClock
   const id = gossip.record.body.nodeId
   const isOperator = (call: Call): boolean =>
@@ -106,28 +106,28 @@ export function makeGate(
   answerBlobs(gate.calls, blobs, clock)
   const files = new ReportFiles(join(settings.state, 'reports'), clock)
   answerReports(gate.calls, { files, clock })
-  const papers = papersOf(gossip, gate.peers, blobs)
+  const papers = blobSourceOf(gossip, gate.peers, blobs)
   const desired = makeDesired(settings, { gossip, book, network }, papers, log)
   return { gate, papers, desired }
 }
 
 /** Addresses of this node in the overlay: none before there is one. */
-export function overlayAddresses(found: readonly InterfaceAddress[]): string[] {
+export function meshAddresses(found: readonly InterfaceAddress[]): string[] {
   return found
     .filter(({ interfaceName, host }) => interfaceName === OVERLAY_INTERFACE && !isLinkLocal(host))
     .map(({ host }) => host)
     .toSorted()
 }
 
-export const overlayLink = (): number => interfaceNumber(OVERLAY_INTERFACE)
+export const meshInterfaceIndex = (): number => interfaceNumber(OVERLAY_INTERFACE)
 
 /** With the IPv4 address that this node claims there. */
-export function withOverlay(
+export function withMesh(
   { gossip, book, network }: Network,
   found: readonly InterfaceAddress[],
-): Particulars {
+): LocalFields {
   const { particulars } = gossip
-  const has = overlayAddresses(found).find((host) => !host.includes(':'))
+  const has = meshAddresses(found).find((host) => !host.includes(':'))
   const own = claimIpv4(has ?? particulars.overlayIpv4, gossip, book, network)
   return own === particulars.overlayIpv4 ? particulars : { ...particulars, overlayIpv4: own }
 }

@@ -7,9 +7,9 @@ import { Gossip } from '../gossip/core.ts'
 import { deriveKey } from '../identity/derive.ts'
 import type { Membership, Store } from '../identity/files/node-store.ts'
 import { publicKeyOf } from '../identity/keys.ts'
-import type { Book } from '../identity/trust/trust-store.ts'
-import { particularsOf } from '../node/initial-record.ts'
-import { rememberedPlaces } from '../node/peer-cache.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
+import { localFieldsOf } from '../node/initial-record.ts'
+import { storedPeerAddresses } from '../node/peer-cache.ts'
 import type { AgentSettings } from '../node/settings.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import type { Address } from '../protocol/encoding/address.ts'
@@ -17,7 +17,7 @@ import { nodeIdOf } from '../protocol/encoding/node-id.ts'
 
 interface Beginning {
   readonly store: Store
-  readonly book: Book
+  readonly book: TrustStore
   readonly membership: Membership
   readonly settings: AgentSettings
   /** Where members may be. */
@@ -28,8 +28,8 @@ interface Beginning {
 }
 
 /** Where members may be, as this node was told or has seen. */
-export function placesOf({ hints, state }: AgentSettings): readonly Address[] {
-  return [...hints, ...rememberedPlaces(state, 'peers'), ...rememberedPlaces(state, 'hints')]
+export function peerAddressesOf({ hints, state }: AgentSettings): readonly Address[] {
+  return [...hints, ...storedPeerAddresses(state, 'peers'), ...storedPeerAddresses(state, 'hints')]
 }
 
 export function makeGossip(
@@ -52,7 +52,7 @@ export function makeGossip(
       boot: store.raiseBoot(),
       seed: random.readUInt32BE(16),
       hints: places,
-      particulars: particularsOf(seed, settings.roles, digest),
+      particulars: localFieldsOf(seed, settings.roles, digest),
       book,
       sign: (message) => suite.sign(seed, message),
     },

@@ -5,7 +5,7 @@
 import { type InterfaceAddress, interfaceAddresses } from '../../shared/net/interfaces.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 import { Alarm } from '../../shared/sys/timer.ts'
-import { overlayLink } from './gate-setup.ts'
+import { meshInterfaceIndex } from './gate-setup.ts'
 
 /** A new address is known to all a second or two after it is there. */
 const INTERVAL_MS = 1000
@@ -36,7 +36,7 @@ export class LinkWatch {
   /** Now, and from now on. */
   look(): void {
     const found = interfaceAddresses()
-    const overlay = overlayLink()
+    const overlay = meshInterfaceIndex()
     const seen = JSON.stringify([found, overlay, this.#port.choice()])
     if (seen !== this.#seen) this.#port.changed(found, overlay)
     this.#seen = seen

@@ -10,9 +10,9 @@ import type { DesiredState } from '../config/active-config.ts'
 import { type Desired, type DesiredRole, makeRole } from '../config/document.ts'
 import type { ElectionEvent } from '../election/types.ts'
 import { ipv4Owners } from '../gate/members.ts'
-import type { Book } from '../identity/trust/trust-store.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { Published } from '../node/published.ts'
-import type { Repeating } from '../node/retry-loop.ts'
+import type { RetryLoop } from '../node/retry-loop.ts'
 import { type AgentSettings, triedFolder } from '../node/settings.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { AdmissionStatement } from '../protocol/statement.ts'
@@ -24,15 +24,15 @@ import {
   roleWorks,
 } from '../reconciler/assignment.ts'
 import { answerSecrets, RoleSecrets, revokedName } from '../reconciler/role-secrets.ts'
-import { answerActs, SYSTEMD_UNITS } from '../reconciler/scheduler/apply-handler.ts'
+import { answerApplyRequests, SYSTEMD_UNITS } from '../reconciler/scheduler/apply-handler.ts'
 import { Watches } from '../reconciler/scheduler/drift-watches.ts'
-import { Settled } from '../reconciler/scheduler/in-sync.ts'
-import { Coordinating, type CoordinatingPort } from '../reconciler/scheduler/rounds.ts'
+import { InSyncPlays } from '../reconciler/scheduler/in-sync.ts'
+import { RoundScheduler, type RoundSchedulerPort } from '../reconciler/scheduler/rounds.ts'
 import { SystemdRoles } from '../reconciler/scheduler/units.ts'
 import { MESH } from '../services/builtin-roles.ts'
 import { CutOff, cutByUnit } from '../services/mesh/drop-revoked.ts'
-import { HEARD_MS, layKey, makeMesh, meshUnit } from '../services/mesh/mesh.ts'
-import { makeRoleBundles, type Papers } from './config-setup.ts'
+import { HEARD_MS, makeMesh, meshUnit, writeTunnelKey } from '../services/mesh/mesh.ts'
+import { type BlobSource, makeRoleBundles } from './config-setup.ts'
 import type { Network } from './gate-setup.ts'
 import { Services } from './services-setup.ts'
 
@@ -50,30 +50,30 @@ type Own =
   | 'services'
   | 'members'
 
-export interface ReconcilingPort extends Omit<CoordinatingPort, Own> {
+export interface ReconcilerPort extends Omit<RoundSchedulerPort, Own> {
   readonly clock: Clock
   readonly settings: AgentSettings
   readonly network: Network
-  readonly papers: Papers
+  readonly papers: BlobSource
   readonly desired: DesiredState
   readonly publish: (published: Published | undefined) => void
 }
 
-export class Reconciling {
-  readonly coordinating: Coordinating
+export class Reconciler {
+  readonly coordinating: RoundScheduler
   readonly bundles: RoleBundles
   readonly services: Services
   readonly #desired: DesiredState
   readonly #works: () => readonly RoleWork[]
-  readonly #mesh: Repeating
+  readonly #mesh: RetryLoop
   readonly #cutOff: CutOff
   readonly #watches: Watches
-  readonly #settled = new Settled()
+  readonly #settled = new InSyncPlays()
   readonly #clock: Clock
   readonly #cancels = new Set<() => void>()
   #isClosed = false
 
-  constructor(port: ReconcilingPort) {
+  constructor(port: ReconcilerPort) {
     const { clock, settings, network, papers, desired, log } = port
     const { gossip, book } = network
     this.#desired = desired
@@ -82,7 +82,7 @@ export class Reconciling {
       onReady: () => this.#rolesChanged(),
     })
     const run = meshUnit(settings)
-    layKey(settings)
+    writeTunnelKey(settings)
     const mode = (): 'on' | 'paused' | 'off' => {
       const work = this.#works().find(({ role }) => role === MESH)
       if (work === undefined) return 'off'
@@ -114,7 +114,7 @@ export class Reconciling {
     this.services = this.#makeServices(port, secrets, able)
     this.coordinating = this.#makeCoordinating(port, secrets, able)
     answerSecrets(port.gate.calls, secrets)
-    answerActs(port.gate.calls, {
+    answerApplyRequests(port.gate.calls, {
       ...SYSTEMD_UNITS,
       secrets,
       settled: this.#settled,
@@ -125,7 +125,7 @@ export class Reconciling {
     this.#clock = clock
   }
 
-  #makeServices(port: ReconcilingPort, secrets: RoleSecrets, able: () => Able): Services {
+  #makeServices(port: ReconcilerPort, secrets: RoleSecrets, able: () => Able): Services {
     const desired = (): Desired => port.desired.effective.desired
     return new Services({
       ...port,
@@ -146,8 +146,8 @@ export class Reconciling {
     })
   }
 
-  #makeCoordinating(port: ReconcilingPort, secrets: RoleSecrets, able: () => Able): Coordinating {
-    return new Coordinating({
+  #makeCoordinating(port: ReconcilerPort, secrets: RoleSecrets, able: () => Able): RoundScheduler {
+    return new RoundScheduler({
       ...port,
       self: port.network.gossip.record.body.nodeId,
       members: () => this.services.members(),
@@ -251,7 +251,7 @@ export class Reconciling {
 }
 
 /** Names of what was revoked and may know secrets: of a seed those that it has let in. */
-function revokedIn(book: Book): string[] {
+function revokedIn(book: TrustStore): string[] {
   return [...book.statements()].flatMap((statement) => {
     if (statement.kind !== 'revocation' || !book.counts(statement)) return []
     const { target, takesAdmitted } = statement.body

@@ -3,7 +3,7 @@
 import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import type { Peers } from '../gate/client.ts'
 import type { Call, Calls } from '../gate/handlers.ts'
-import { GateRefusal, type Head, type Lane } from '../gate/stream.ts'
+import { GateRefusal, type GateStream, type Head } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { type Blobs, digestIn } from './store.ts'
 
@@ -62,7 +62,7 @@ export async function fetchBlob(
 }
 
 /** Whether a member has a blob whole: asked for what follows its end it sends nothing of it. */
-export async function isKeptBy(peers: Peers, id: NodeId, digest: string): Promise<boolean> {
+export async function isStoredOn(peers: Peers, id: NodeId, digest: string): Promise<boolean> {
   try {
     const ask = { kind: 'get', sha256: digest, from: Number.MAX_SAFE_INTEGER }
     const { lane } = await peers.ask(id, ask)
@@ -108,7 +108,7 @@ type Draft = Awaited<ReturnType<Blobs['draft']>>
 async function sendFile(
   file: Found['file'],
   from: number,
-  lane: Lane,
+  lane: GateStream,
   clock: Clock,
 ): Promise<void> {
   try {
@@ -125,13 +125,13 @@ async function sendFile(
   }
 }
 
-function written(lane: Lane, bytes: Buffer): Promise<void> {
+function written(lane: GateStream, bytes: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
     lane.write(bytes, (error) => (error ? reject(lane.errored ?? error) : resolve()))
   })
 }
 
-async function receive(lane: Lane, draft: Draft, clock: Clock): Promise<void> {
+async function receive(lane: GateStream, draft: Draft, clock: Clock): Promise<void> {
   try {
     for await (const bytes of still(lane, clock)) await draft.write(bytes)
   } catch (error) {
@@ -142,7 +142,7 @@ async function receive(lane: Lane, draft: Draft, clock: Clock): Promise<void> {
 }
 
 /** What a lane brings, until it stands still. */
-async function* still(lane: Lane, clock: Clock): AsyncGenerator<Buffer> {
+async function* still(lane: GateStream, clock: Clock): AsyncGenerator<Buffer> {
   const pieces = lane.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>
   for (;;) {
     const { done, value } = await withLimit(clock, pieces.next(), STILL_MS, isStill)

@@ -9,7 +9,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { entriesBelow, type TreeFile, writeTree } from '../../shared/sys/directory-tree.ts'
 import { entryAt } from '../../shared/sys/durable-write.ts'
 import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
-import type { Hand } from '../identity/issue.ts'
+import type { SigningKey } from '../identity/issue.ts'
 import { filesOfService } from '../services/service-keys.ts'
 import { broken, checkBounds, packFiles, unpackFiles } from './archive.ts'
 import { type Header, headerLine, isHeaderSigned, readHeader, signHeader } from './header.ts'
@@ -99,7 +99,7 @@ export function readBundle(bytes: Uint8Array): Bundle {
 }
 
 /** The same with the signature of an operator's key, in place of any that it had. */
-export function signBundle(bytes: Uint8Array, operator: Hand, dateS: number): Buffer {
+export function signBundle(bytes: Uint8Array, operator: SigningKey, dateS: number): Buffer {
   readBundle(bytes)
   const { header, packed } = split(bytes)
   return withHeader(signHeader(header, operator, dateS), packed)

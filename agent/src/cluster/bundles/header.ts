@@ -2,7 +2,7 @@
 // operator who answers for it. Each says one thing in one spelling, so that nothing can be added
 // which the signature does not cover. Not here: the files (archive.ts).
 import { ClusterError } from '../../shared/errors.ts'
-import type { Hand } from '../identity/issue.ts'
+import type { SigningKey } from '../identity/issue.ts'
 import { publicKeyOf } from '../identity/keys.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import { keyOf, nodeIdOf, parseNodeId } from '../protocol/encoding/node-id.ts'
@@ -60,7 +60,11 @@ export function headerLine(header: Header): string {
   return JSON.stringify({ ...signedOf(header, signature), signature: bytes })
 }
 
-export function signHeader(header: Header, { secret, clusterId }: Hand, dateS: number): Header {
+export function signHeader(
+  header: Header,
+  { secret, clusterId }: SigningKey,
+  dateS: number,
+): Header {
   const by = { operator: publicKeyOf(secret), dateS }
   const bytes = suite.sign(secret, signedBytes(header, by, clusterId))
   return { ...header, signature: { ...by, bytes } }

@@ -9,9 +9,9 @@ import { utcText } from '../identity/dates.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ConfigStatement } from '../protocol/statement.ts'
 import { type Desired, NOTHING_DESIRED, parseDesired, withServices } from './document.ts'
-import { type KeptDocument, keepDocuments, keptDocuments } from './history.ts'
+import { type StoredDocument, storeDocuments, storedDocuments } from './history.ts'
 
-export interface InForce {
+export interface ActiveConfig {
   readonly version: number
   /** SHA-256 of the text. */
   readonly digest: string
@@ -57,7 +57,7 @@ export interface ConfigView {
   /** The built-in services that are on by default; left out where there are none. */
   readonly services?: readonly string[]
   /** The last one is in force. */
-  readonly documents: readonly KeptDocument[]
+  readonly documents: readonly StoredDocument[]
   /** By role, below which version this member activates no bundle, whatever documents say. */
   readonly floors: Readonly<Record<string, string>>
 }
@@ -75,9 +75,9 @@ const AGAIN_MOST_MS = 30_000
 
 export class DesiredState {
   readonly #port: DesiredPort
-  readonly #callbacks: ((current: InForce) => void)[] = []
-  #documents: readonly KeptDocument[]
-  #current: InForce | undefined
+  readonly #callbacks: ((current: ActiveConfig) => void)[] = []
+  #documents: readonly StoredDocument[]
+  #current: ActiveConfig | undefined
   /** Of the newest, why it is not in force. */
   #failure: string | undefined
   /** The newest when it was last looked for. */
@@ -88,24 +88,24 @@ export class DesiredState {
 
   constructor(port: DesiredPort) {
     this.#port = port
-    this.#documents = keptDocuments(port.folder, port.cluster)
+    this.#documents = storedDocuments(port.folder, port.cluster)
     const last = this.#documents.at(-1)
     if (last !== undefined) this.#current = this.#understood(last)
   }
 
   /** Undefined while nobody has configured anything. */
-  get current(): InForce | undefined {
+  get current(): ActiveConfig | undefined {
     return this.#current
   }
 
   /** The active configuration with the cluster's defaults; version 0 before the first. */
-  get effective(): Pick<InForce, 'version' | 'desired'> {
+  get effective(): Pick<ActiveConfig, 'version' | 'desired'> {
     const { version = 0, desired = NOTHING_DESIRED } = this.#current ?? {}
     return { version, desired: withServices(desired, this.#port.services ?? []) }
   }
 
   /** Calls back whenever another document, or the same of another version, is in force. */
-  onChange(callback: (current: InForce) => void): void {
+  onChange(callback: (current: ActiveConfig) => void): void {
     this.#callbacks.push(callback)
   }
 
@@ -222,12 +222,18 @@ export class DesiredState {
       this.#fail(version, 'its document is not what was signed')
       return true
     }
-    const kept: KeptDocument = { version, digest, date, operator: this.#port.nameOf(signer), text }
+    const kept: StoredDocument = {
+      version,
+      digest,
+      date,
+      operator: this.#port.nameOf(signer),
+      text,
+    }
     const current = this.#understood(kept)
     if (current === undefined) return true
     const { folder, cluster, log } = this.#port
     try {
-      this.#documents = keepDocuments(folder, cluster, [...this.#documents, kept])
+      this.#documents = storeDocuments(folder, cluster, [...this.#documents, kept])
     } catch (error) {
       this.#fail(version, error)
       return false
@@ -240,7 +246,7 @@ export class DesiredState {
   }
 
   /** Another version of this program may have signed what this one does not know. */
-  #understood({ version, digest, date, text }: KeptDocument): InForce | undefined {
+  #understood({ version, digest, date, text }: StoredDocument): ActiveConfig | undefined {
     try {
       return { version, digest, date, text, desired: parseDesired(text, `version ${version}`) }
     } catch (error) {

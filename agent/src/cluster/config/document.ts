@@ -6,7 +6,7 @@ import type { Plain } from '../../shared/value/plain-json.ts'
 import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { DOCUMENT_MOST_BYTES } from '../protocol/config.ts'
-import { TENURES_MOST } from '../protocol/election.ts'
+import { LEADER_LEASES_MOST } from '../protocol/election.ts'
 import { BUILT_IN, SERVICES, UPSTREAM_KUBERNETES } from '../services/builtin-roles.ts'
 import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
 import { type Groups, groupReference, readGroups } from './groups.ts'
@@ -45,7 +45,7 @@ export interface Desired {
 }
 
 /** One node may coordinate all of them, besides the voters. */
-const ROLES_MOST = TENURES_MOST - 1
+const ROLES_MOST = LEADER_LEASES_MOST - 1
 
 const builtIn = new Map(BUILT_IN.map(({ name }) => [name, makeRole(name, {})]))
 

@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
 
-export interface KeptDocument {
+export interface StoredDocument {
   readonly version: number
   /** SHA-256 of the text. */
   readonly digest: string
@@ -18,7 +18,7 @@ interface Written {
   /** Another cluster's are not ours. */
   readonly cluster: string
   /** The last one is in force. */
-  readonly documents: readonly KeptDocument[]
+  readonly documents: readonly StoredDocument[]
 }
 
 const DOCUMENTS_MOST = 20
@@ -26,11 +26,11 @@ const DOCUMENTS_MOST = 20
 const fileIn = (folder: string): string => join(folder, 'desired')
 
 /** Gives those that are kept: the last ones. */
-export function keepDocuments(
+export function storeDocuments(
   folder: string,
   cluster: string,
-  documents: readonly KeptDocument[],
-): readonly KeptDocument[] {
+  documents: readonly StoredDocument[],
+): readonly StoredDocument[] {
   const last = documents.slice(-DOCUMENTS_MOST)
   const written: Written = { cluster, documents: last }
   makePrivateFolder(folder)
@@ -39,7 +39,7 @@ export function keepDocuments(
 }
 
 /** Of a file that does not read nothing: members have what is in force. */
-export function keptDocuments(folder: string, cluster: string): readonly KeptDocument[] {
+export function storedDocuments(folder: string, cluster: string): readonly StoredDocument[] {
   try {
     const text = Buffer.from(readIfThere(fileIn(folder)) ?? []).toString('utf8')
     const written = JSON.parse(text) as Written

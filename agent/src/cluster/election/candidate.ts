@@ -8,18 +8,18 @@ import {
   AGAIN_AFTER_MS,
   BACK_OFF_MOST_MS,
   EXPECT_MS,
-  HOPELESS_LOOKS,
-  hopelessAfterLooks,
-  LOOK_MS,
+  HOPELESS_CHECKS,
+  hopelessAfterChecks,
   ROUND_MS,
   STAND_STEP_MS,
   TERM_LEAP_MOST,
+  VACANCY_CHECK_MS,
 } from './config.ts'
 import { VOTERS } from './reconfiguration.ts'
 import type { Runtime } from './runtime.ts'
 import { Tally } from './tally.ts'
 import type { Answer, Voter } from './voter.ts'
-import type { Electorate } from './voter-set.ts'
+import type { VoterSets } from './voter-set.ts'
 
 export interface Won {
   readonly role: string
@@ -29,7 +29,7 @@ export interface Won {
 }
 
 export interface CampaignPort {
-  readonly electorate: Electorate
+  readonly electorate: VoterSets
   readonly voter: Voter
   ask(to: NodeId, request: VoteRequestMessage): void
   /** A voter tells a candidate that has no vote that the role has nobody. */
@@ -129,7 +129,7 @@ export class Campaign {
       if (isDue) this.#expect(lease?.holder)
       return agenda.set(name, isDue ? untilMs : untilMs - EXPECT_MS, () => this.look())
     }
-    agenda.set(name, moment.nowMs + LOOK_MS, () => this.look())
+    agenda.set(name, moment.nowMs + VACANCY_CHECK_MS, () => this.look())
     this.#vacantMs = sinceMs
     const candidates = this.#candidates()
     this.#callUpon(candidates, moment.nowMs - sinceMs)
@@ -146,11 +146,11 @@ export class Campaign {
    * their turn nobody is, and it does so seldom.
    */
   #callUpon(candidates: readonly NodeId[], vacantMs: number): void {
-    const looks = Math.floor(vacantMs / LOOK_MS)
+    const looks = Math.floor(vacantMs / VACANCY_CHECK_MS)
     const isReady = this.#port.isReady(this.#role)
-    const isHopeless = !isReady && looks > hopelessAfterLooks(candidates.length)
-    if (isHopeless && looks % HOPELESS_LOOKS !== 0) return
-    const turn = isReady ? 0 : isHopeless ? looks / HOPELESS_LOOKS : looks
+    const isHopeless = !isReady && looks > hopelessAfterChecks(candidates.length)
+    if (isHopeless && looks % HOPELESS_CHECKS !== 0) return
+    const turn = isReady ? 0 : isHopeless ? looks / HOPELESS_CHECKS : looks
     for (const id of new Set([candidates[0], candidates[turn % candidates.length]])) {
       // Who is to be a voter may not know that it is one yet.
       const isVoter = id === undefined || this.#port.electorate.current?.voters.includes(id)
@@ -180,7 +180,7 @@ export class Campaign {
   /** Voters that cannot do the role call upon others seldom by now. */
   #becameAble(afterMs: number): void {
     const { agenda, dice, moment, self } = this.#runtime
-    const isEarly = afterMs < LOOK_MS * hopelessAfterLooks(this.#candidates().length)
+    const isEarly = afterMs < VACANCY_CHECK_MS * hopelessAfterChecks(this.#candidates().length)
     if (isEarly || this.#port.electorate.isVoter(self)) return
     const atMs = moment.nowMs + dice.below(BACK_OFF_MOST_MS)
     agenda.set(this.#standing, atMs, () => this.standVacant())

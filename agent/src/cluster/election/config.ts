@@ -35,13 +35,13 @@ export const STAND_STEP_MS = 150
  */
 export const BACK_OFF_MOST_MS = 2000
 /** While a role has nobody this is how often it is looked at. */
-export const LOOK_MS = 1000
+export const VACANCY_CHECK_MS = 1000
 /** Once every candidate was called upon twice nobody can do the role, as its files are nowhere: */
-export const hopelessAfterLooks = (candidates: number): number => 10 + 2 * candidates
+export const hopelessAfterChecks = (candidates: number): number => 10 + 2 * candidates
 /** then only one look in so many tells others, as each costs a message of every voter. */
-export const HOPELESS_LOOKS = 16
+export const HOPELESS_CHECKS = 16
 /** Whose lease has run out is no candidate for so long, unless there is no other. */
-export const LOSER_RESTS_MS = 10_000
+export const LOSER_BACKOFF_MS = 10_000
 
 /** Time in office of a member as it counts for its rank: restarts cost a place, jitter does not. */
 export const UPTIME_STEPS_MS: readonly number[] = [60_000, 600_000]
@@ -49,7 +49,7 @@ export const UPTIME_STEPS_MS: readonly number[] = [60_000, 600_000]
 /** A better candidate gets the role when it was the better one so long, */
 export const BETTER_FOR_MS = 60_000
 /** and not sooner than this after the coordinator began. */
-export const TENURE_LEAST_MS = 600_000
+export const LEADERSHIP_LEAST_MS = 600_000
 /** A coordinator that cannot do its role for so long gives it away; a new bundle is here sooner. */
 export const UNABLE_MOST_MS = 10_000
 /** The successor that a coordinator names has so long before others stand. */

@@ -2,26 +2,26 @@
 // member stands first, and a majority of the voters decides: a bully that is fenced. Here is only
 // which part hears what. Not here: sockets, clocks, disks (daemon/), and coordinating (reconcile/).
 
-import { Dice } from '../gossip/state/prng.ts'
-import { Agenda } from '../gossip/state/timers.ts'
+import { Prng } from '../gossip/state/prng.ts'
+import { Timers } from '../gossip/state/timers.ts'
 import type { Suite } from '../protocol/crypto/suite.ts'
 import type { ElectionMessage, VoteMessage, VoteRequestMessage } from '../protocol/election.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { NONE, voteBytes } from '../protocol/mandate.ts'
-import type { MandateStatement, Signer } from '../protocol/statement.ts'
+import type { QuorumCertificateStatement, Signer } from '../protocol/statement.ts'
 import { Campaign, type Won } from './candidate.ts'
 import { LEAVE_LATEST_MS, RAISE_AGAIN_MS } from './config.ts'
 import { Fence } from './fencing.ts'
-import { Tenures } from './leases.ts'
-import { Mandates } from './mandates.ts'
+import { LeaderLeases } from './leases.ts'
+import { QuorumCertificates } from './mandates.ts'
 import { Peers } from './ranking.ts'
-import { Reform, VOTERS } from './reconfiguration.ts'
+import { Reconfiguration, VOTERS } from './reconfiguration.ts'
 import type { Runtime } from './runtime.ts'
 import { Handover } from './transfer.ts'
-import type { Effect, Input, Moment, Peer, Promises, Role } from './types.ts'
-import { Ledger } from './vote-log.ts'
+import type { Effect, Input, Moment, Peer, PersistedVotes, Role } from './types.ts'
+import { VoteLog } from './vote-log.ts'
 import { Voter } from './voter.ts'
-import { Electorate } from './voter-set.ts'
+import { VoterSets } from './voter-set.ts'
 
 export interface ElectionOptions extends Signer {
   readonly suite: Suite
@@ -29,7 +29,7 @@ export interface ElectionOptions extends Signer {
   /** 32 bits for the dice. */
   readonly seed: number
   /** As they were last kept. */
-  readonly promises: Promises
+  readonly promises: PersistedVotes
   /** Members that the seed expects: the first voters wait for them. */
   readonly expected: number
 }
@@ -38,16 +38,16 @@ const VOTERS_ROLE: Role = { name: VOTERS, isStateful: false, isReady: true }
 const NO_SIGNATURE = new Uint8Array(64)
 
 export class Election {
-  readonly electorate: Electorate
-  readonly mandates: Mandates
+  readonly electorate: VoterSets
+  readonly mandates: QuorumCertificates
   readonly #runtime: Runtime
-  readonly #ledger: Ledger
+  readonly #ledger: VoteLog
   readonly #voter: Voter
-  readonly #tenures: Tenures
-  readonly #reform: Reform
+  readonly #tenures: LeaderLeases
+  readonly #reform: Reconfiguration
   readonly #fence: Fence
   readonly #handover: Handover
-  readonly #agenda = new Agenda()
+  readonly #agenda = new Timers()
   #roles: ReadonlyMap<string, Role> = new Map([[VOTERS, VOTERS_ROLE]])
   readonly #campaigns = new Map<string, Campaign>()
   /** When this node last went to a higher term of a role that it had. */
@@ -60,8 +60,8 @@ export class Election {
     this.#moment = moment
     this.#runtime = this.#makeRuntime(options)
     const runtime = this.#runtime
-    this.#ledger = new Ledger(options.promises, (effect) => runtime.emit(effect))
-    this.electorate = new Electorate(runtime, this.#ledger, {
+    this.#ledger = new VoteLog(options.promises, (effect) => runtime.emit(effect))
+    this.electorate = new VoterSets(runtime, this.#ledger, {
       changed: (isOther) => this.#votersChanged(isOther),
       hasElected: (id, term) => {
         const mandate = this.mandates.of(VOTERS)?.body
@@ -69,10 +69,10 @@ export class Election {
       },
     })
     const knownTerm = (role: string) => this.#campaigns.get(role)?.known
-    this.mandates = new Mandates(runtime, this.electorate)
+    this.mandates = new QuorumCertificates(runtime, this.electorate)
     this.#voter = new Voter(runtime, this.electorate, this.#ledger, this.mandates, knownTerm)
     this.#fence = new Fence(this.#ledger, this.mandates)
-    this.#tenures = new Tenures(runtime, {
+    this.#tenures = new LeaderLeases(runtime, {
       electorate: this.electorate,
       voter: this.#voter,
       renew: (to, message) => this.#tell(to, message),
@@ -91,7 +91,7 @@ export class Election {
       coordinatorOf: (role) => this.mandates.of(role)?.body.coordinator,
       tell: (to, message) => this.#tell(to, message),
     })
-    this.#reform = new Reform(runtime, {
+    this.#reform = new Reconfiguration(runtime, {
       electorate: this.electorate,
       expected: options.expected,
       term: () =>
@@ -181,7 +181,7 @@ export class Election {
       suite: options.suite,
       signer: options,
       self: options.nodeId,
-      dice: new Dice(options.seed),
+      dice: new Prng(options.seed),
       agenda: this.#agenda,
       peers: new Peers(options.suite),
       get moment() {
@@ -377,7 +377,7 @@ export class Election {
   }
 
   /** Who acts by a term that is too low hears of that, or would be refused for ever. */
-  #judge(mandate: MandateStatement, from: NodeId): void {
+  #judge(mandate: QuorumCertificateStatement, from: NodeId): void {
     const verdict = this.#fence.judge(mandate, from)
     this.#runtime.emit({ kind: 'judged', verdict })
     if (verdict.kind !== 'fenced') return
@@ -391,7 +391,7 @@ export class Election {
     this.#campaigns.get(won.role)?.stop()
   }
 
-  #publish(mandate: MandateStatement): void {
+  #publish(mandate: QuorumCertificateStatement): void {
     const { role, term } = mandate.body
     const isNew = this.mandates.of(role)?.body.term !== term
     this.mandates.take(mandate)

@@ -2,22 +2,22 @@
 // was obeyed no lower one is again, whatever its coordinator believes. The term is on disk before
 // anything is done under it. Not here: what is done (gate/, reconcile/).
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { MandateStatement } from '../protocol/statement.ts'
-import type { Mandates } from './mandates.ts'
+import type { QuorumCertificateStatement } from '../protocol/statement.ts'
+import type { QuorumCertificates } from './mandates.ts'
 import type { Judgement } from './types.ts'
-import type { Ledger } from './vote-log.ts'
+import type { VoteLog } from './vote-log.ts'
 
 export class Fence {
-  readonly #ledger: Ledger
-  readonly #mandates: Mandates
+  readonly #ledger: VoteLog
+  readonly #mandates: QuorumCertificates
 
-  constructor(ledger: Ledger, mandates: Mandates) {
+  constructor(ledger: VoteLog, mandates: QuorumCertificates) {
     this.#ledger = ledger
     this.#mandates = mandates
   }
 
   /** `from`: whose key came in. */
-  judge(mandate: MandateStatement, from: NodeId): Judgement {
+  judge(mandate: QuorumCertificateStatement, from: NodeId): Judgement {
     const { role, term, coordinator } = mandate.body
     const obeyed = this.#ledger.obeyed(role)
     if (obeyed !== undefined && obeyed.term > term) return { kind: 'fenced', term: obeyed.term }

@@ -4,22 +4,22 @@
 import type { RenewedMessage, RenewMessage, VoteRequestMessage } from '../protocol/election.ts'
 import { type NodeId, shortOf } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
-import { type MandateStatement, makeStatement } from '../protocol/statement.ts'
+import { makeStatement, type QuorumCertificateStatement } from '../protocol/statement.ts'
 import type { Won } from './candidate.ts'
 import { AGAIN_AFTER_MS, HOLD_MS, RENEW_MS } from './config.ts'
 import { hasMajority } from './quorum.ts'
 import type { Runtime } from './runtime.ts'
 import { Tally } from './tally.ts'
 import type { Voter } from './voter.ts'
-import type { Electorate } from './voter-set.ts'
+import type { VoterSets } from './voter-set.ts'
 
-export interface TenuresPort {
-  readonly electorate: Electorate
+export interface LeaderLeasesPort {
+  readonly electorate: VoterSets
   readonly voter: Voter
   renew(to: NodeId, message: RenewMessage): void
   /** Asks for the vote of who had none when the role was won. */
   ask(to: NodeId, request: VoteRequestMessage): void
-  publish(mandate: MandateStatement): void
+  publish(mandate: QuorumCertificateStatement): void
   /** `wasActing`: its lease was good at least once. */
   ended(role: string, reason: ElectionReason, wasActing: boolean): void
 }
@@ -30,7 +30,7 @@ interface Tenure extends Won {
   /** The lease; nothing before it was renewed once. */
   untilMs: number | undefined
   readonly latestMs: number
-  mandate: MandateStatement | undefined
+  mandate: QuorumCertificateStatement | undefined
 }
 
 /** What was asked last, and what came of it. */
@@ -41,14 +41,14 @@ interface Round {
   readonly answered: Set<NodeId>
 }
 
-export class Tenures {
+export class LeaderLeases {
   readonly #runtime: Runtime
-  readonly #port: TenuresPort
+  readonly #port: LeaderLeasesPort
   readonly #tenures = new Map<string, Tenure>()
   #round: Round | undefined
   #sequence = 0
 
-  constructor(runtime: Runtime, port: TenuresPort) {
+  constructor(runtime: Runtime, port: LeaderLeasesPort) {
     this.#runtime = runtime
     this.#port = port
   }

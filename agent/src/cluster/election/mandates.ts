@@ -2,37 +2,37 @@
 // and looks at them itself. Not here: leases, which only voters and the coordinator know.
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { voteBytes } from '../protocol/mandate.ts'
-import { isSignedBy, type MandateStatement } from '../protocol/statement.ts'
+import { isSignedBy, type QuorumCertificateStatement } from '../protocol/statement.ts'
 import { hasMajority } from './quorum.ts'
 import type { Runtime } from './runtime.ts'
-import { byShort, type Electorate } from './voter-set.ts'
+import { byShort, type VoterSets } from './voter-set.ts'
 
 /** Mandates of sets that are not known yet; one for each role and node. */
 const WAITING_MOST = 64
 
-export class Mandates {
+export class QuorumCertificates {
   readonly #runtime: Runtime
-  readonly #electorate: Electorate
-  readonly #held = new Map<string, MandateStatement>()
-  readonly #waiting = new Map<string, MandateStatement>()
+  readonly #electorate: VoterSets
+  readonly #held = new Map<string, QuorumCertificateStatement>()
+  readonly #waiting = new Map<string, QuorumCertificateStatement>()
 
-  constructor(runtime: Runtime, electorate: Electorate) {
+  constructor(runtime: Runtime, electorate: VoterSets) {
     this.#runtime = runtime
     this.#electorate = electorate
   }
 
   /** The newest; nothing of a history that is over. */
-  of(role: string): MandateStatement | undefined {
+  of(role: string): QuorumCertificateStatement | undefined {
     const held = this.#held.get(role)
     return held?.body.genesis === this.#electorate.current?.history ? held : undefined
   }
 
-  all(): readonly MandateStatement[] {
+  all(): readonly QuorumCertificateStatement[] {
     return [...this.#held.keys()].flatMap((role) => this.of(role) ?? [])
   }
 
   /** Gives true when it is the newest of its role and good. */
-  take(mandate: MandateStatement): boolean {
+  take(mandate: QuorumCertificateStatement): boolean {
     const { role, coordinator } = mandate.body
     const before = this.#held.get(role)
     if (before !== undefined && !this.#isNewer(mandate, before)) return false
@@ -58,7 +58,10 @@ export class Mandates {
     for (const mandate of waiting) this.take(mandate)
   }
 
-  #isNewer({ body, digest }: MandateStatement, before: MandateStatement): boolean {
+  #isNewer(
+    { body, digest }: QuorumCertificateStatement,
+    before: QuorumCertificateStatement,
+  ): boolean {
     if (digest === before.digest) return false
     if (body.genesis !== before.body.genesis) return true
     if (body.term !== before.body.term) return body.term > before.body.term
@@ -68,14 +71,14 @@ export class Mandates {
   }
 
   /** It is held, or could be: the newest of its role. */
-  isKnown(mandate: MandateStatement): boolean {
+  isKnown(mandate: QuorumCertificateStatement): boolean {
     this.take(mandate)
     const held = this.of(mandate.body.role)?.body
     return held?.term === mandate.body.term && held.coordinator === mandate.body.coordinator
   }
 
   /** Signed by the coordinator, and voted for by a majority of the voters of today. */
-  isGood(mandate: MandateStatement): boolean {
+  isGood(mandate: QuorumCertificateStatement): boolean {
     const { current } = this.#electorate
     const { body } = mandate
     const { peers, signer, suite } = this.#runtime

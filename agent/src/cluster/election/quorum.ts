@@ -35,7 +35,7 @@ export function hasMajority(voters: readonly NodeId[], ids: ReadonlySet<NodeId>)
 }
 
 /** Where a voter stands in a statement about `set`, which follows `before`. */
-export function placeOf(id: NodeId, set: VoterSet, before: VoterSet | undefined): number {
+export function voterIndexOf(id: NodeId, set: VoterSet, before: VoterSet | undefined): number {
   const at = set.voters.indexOf(id)
   return at >= 0 ? at : BEFORE_FROM + (before?.voters.indexOf(id) ?? 0)
 }

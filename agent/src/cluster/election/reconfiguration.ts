@@ -9,22 +9,22 @@ import { makeStatement, type VotersStatement } from '../protocol/statement.ts'
 import {
   GENESIS_LATEST_MS,
   GENESIS_PATIENCE_MS,
-  LOOK_MS,
   QUIET_MS,
   QUIET_SLOWNESS_MOST,
   REPLACE_AFTER_MS,
   SETTLE_MS,
+  VACANCY_CHECK_MS,
   votersFor,
 } from './config.ts'
-import { hasMajority, type KnownSet, known, placeOf } from './quorum.ts'
+import { hasMajority, type KnownSet, known, voterIndexOf } from './quorum.ts'
 import type { Runtime } from './runtime.ts'
-import type { Electorate } from './voter-set.ts'
+import type { VoterSets } from './voter-set.ts'
 
 /** The role of who proposes new sets. */
 export const VOTERS = 'voters'
 
-export interface ReformPort {
-  readonly electorate: Electorate
+export interface ReconfigurationPort {
+  readonly electorate: VoterSets
   /** Members that the seed expects. */
   readonly expected: number
   /** Of the role `voters`, while this node has it. */
@@ -46,16 +46,16 @@ interface Proposal {
   agreedMs: number | undefined
 }
 
-export class Reform {
+export class Reconfiguration {
   readonly #runtime: Runtime
-  readonly #port: ReformPort
+  readonly #port: ReconfigurationPort
   readonly #startMs: number
   #changedMs: number
   /** Voters that are about to leave, and until when they are passed over. */
   readonly #leaving = new Map<NodeId, number>()
   #proposal: Proposal | undefined
 
-  constructor(runtime: Runtime, port: ReformPort) {
+  constructor(runtime: Runtime, port: ReconfigurationPort) {
     this.#runtime = runtime
     this.#port = port
     this.#startMs = runtime.moment.nowMs
@@ -80,7 +80,7 @@ export class Reform {
     const { current } = this.#port.electorate
     const isOurs = current === undefined || this.#port.term() !== undefined
     if (!isOurs) return agenda.cancel('reform')
-    agenda.set('reform', moment.nowMs + LOOK_MS, () => this.look())
+    agenda.set('reform', moment.nowMs + VACANCY_CHECK_MS, () => this.look())
     if (current === undefined) this.#lookAtFirst()
     else this.#lookAtNext(current)
   }
@@ -244,7 +244,7 @@ export class Reform {
       ...majority(before?.voters ?? [], consents),
     ])
     const list = [...needed].map(([id, signature]) => ({
-      voter: placeOf(id, set, before),
+      voter: voterIndexOf(id, set, before),
       signature,
     }))
     const body = { ...statement.body, consents: list }

@@ -1,7 +1,7 @@
 // What every part of an election has in common. Not here: what parts do.
 
-import type { Dice } from '../gossip/state/prng.ts'
-import type { Agenda } from '../gossip/state/timers.ts'
+import type { Prng } from '../gossip/state/prng.ts'
+import type { Timers } from '../gossip/state/timers.ts'
 import type { Suite } from '../protocol/crypto/suite.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { Signer } from '../protocol/statement.ts'
@@ -12,8 +12,8 @@ export interface Runtime {
   readonly suite: Suite
   readonly signer: Signer
   readonly self: NodeId
-  readonly dice: Dice
-  readonly agenda: Agenda
+  readonly dice: Prng
+  readonly agenda: Timers
   readonly peers: Peers
   /** Of the input that is being handled. */
   readonly moment: Moment

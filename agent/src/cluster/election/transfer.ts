@@ -4,17 +4,17 @@
 import type { ResignMessage } from '../protocol/election.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
-import { BETTER_FOR_MS, LOOK_MS, TENURE_LEAST_MS, UNABLE_MOST_MS } from './config.ts'
-import type { Tenures } from './leases.ts'
+import { BETTER_FOR_MS, LEADERSHIP_LEAST_MS, UNABLE_MOST_MS, VACANCY_CHECK_MS } from './config.ts'
+import type { LeaderLeases } from './leases.ts'
 import { VOTERS } from './reconfiguration.ts'
 import type { Runtime } from './runtime.ts'
 import type { Role } from './types.ts'
 import type { Voter } from './voter.ts'
-import type { Electorate } from './voter-set.ts'
+import type { VoterSets } from './voter-set.ts'
 
 export interface HandoverPort {
-  readonly electorate: Electorate
-  readonly tenures: Tenures
+  readonly electorate: VoterSets
+  readonly tenures: LeaderLeases
   readonly voter: Voter
   /** As this node knows it. */
   role(name: string): Role | undefined
@@ -52,7 +52,7 @@ export class Handover {
     const { agenda, moment, peers, self } = this.#runtime
     // Its service has state that would have to move: it goes only when it must.
     if (this.#port.role(role)?.isStateful !== false) return
-    agenda.set(`better ${role}`, moment.nowMs + TENURE_LEAST_MS, () => {
+    agenda.set(`better ${role}`, moment.nowMs + LEADERSHIP_LEAST_MS, () => {
       if (!this.#port.tenures.has(role)) return
       const { nowMs } = this.#runtime.moment
       const [best] = peers.candidates(role, nowMs)
@@ -130,7 +130,7 @@ export class Handover {
     for (const role of tenures.roles()) this.resign(role, 'resigned')
     const isWanted = electorate.isVoter(self) && peers.candidates(VOTERS, moment.nowMs).length > 0
     if (!isWanted || moment.nowMs >= latestMs) return this.#runtime.emit({ kind: 'released' })
-    agenda.set('leave', moment.nowMs + LOOK_MS, () => this.leave(latestMs))
+    agenda.set('leave', moment.nowMs + VACANCY_CHECK_MS, () => this.leave(latestMs))
     const coordinator = this.#port.coordinatorOf(VOTERS)
     const message = { type: 'resign', role: VOTERS, term: 0, successor: [] } as const
     if (coordinator !== undefined) this.#port.tell(coordinator, message)

@@ -6,7 +6,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
 import type {
   ElectionStatement,
-  MandateStatement,
+  QuorumCertificateStatement,
   ResetStatement,
   VotersStatement,
 } from '../protocol/statement.ts'
@@ -61,7 +61,7 @@ export type Input =
   /** It is to leave: others take its voice too. `released` says when it may go. */
   | { readonly kind: 'leave' }
   /** Somebody wants to act here as coordinator; the answer is `judged`. */
-  | { readonly kind: 'act'; readonly mandate: MandateStatement; readonly from: NodeId }
+  | { readonly kind: 'act'; readonly mandate: QuorumCertificateStatement; readonly from: NodeId }
 
 export interface Moment {
   /** Milliseconds since the machine started, time that it slept included. */
@@ -86,7 +86,7 @@ export type Judgement =
   | { readonly kind: 'unproven'; readonly isDiskFull?: true }
 
 /** What a node must not forget, whatever happens to it. */
-export interface Promises {
+export interface PersistedVotes {
   /** The newest set of voters that counts. */
   readonly voters?: VotersStatement
   /** Those before, the oldest first, for who has missed some. */
@@ -103,22 +103,26 @@ export interface Promises {
 
 export type ElectionEvent =
   /** This node coordinates the role from now on. */
-  | { readonly kind: 'elected'; readonly role: string; readonly mandate: MandateStatement }
+  | {
+      readonly kind: 'elected'
+      readonly role: string
+      readonly mandate: QuorumCertificateStatement
+    }
   /** Its coordinator may be gone, and this node would be one of the first to stand then. */
   | { readonly kind: 'expected'; readonly role: string }
   /** It does so no more. */
   | { readonly kind: 'ended'; readonly role: string; readonly reason: ElectionReason }
   /** A majority has elected somebody. */
-  | { readonly kind: 'mandate'; readonly mandate: MandateStatement }
+  | { readonly kind: 'mandate'; readonly mandate: QuorumCertificateStatement }
   | { readonly kind: 'voters'; readonly voters: VotersStatement | ResetStatement }
   /** Two clusters of one root have met: the other's history counts, and ours is over. */
-  | { readonly kind: 'history'; readonly now: string; readonly left: Promises }
+  | { readonly kind: 'history'; readonly now: string; readonly left: PersistedVotes }
 
 export type Effect =
   | { readonly kind: 'tell'; readonly to: NodeId; readonly message: ElectionMessage }
   | { readonly kind: 'give'; readonly to: NodeId; readonly statement: ElectionStatement }
   /** To be on disk, synced, before a later effect is carried out. */
-  | { readonly kind: 'keep'; readonly promises: Promises }
+  | { readonly kind: 'keep'; readonly promises: PersistedVotes }
   /** All members are to hold it, and no more what it takes the place of. */
   | {
       readonly kind: 'hold'

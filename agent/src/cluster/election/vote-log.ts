@@ -2,21 +2,21 @@
 // forgotten could be given twice. Not here: what is promised to whom (voter.ts, voter-set.ts).
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ResetStatement, VotersStatement } from '../protocol/statement.ts'
-import type { Ballot, Effect, Promises } from './types.ts'
+import type { Ballot, Effect, PersistedVotes } from './types.ts'
 
 /** Who has missed more asks its own voters which set counts. */
 const LINKS_MOST = 32
 
-export class Ledger {
-  #promises: Promises
+export class VoteLog {
+  #promises: PersistedVotes
   readonly #emit: (effect: Effect) => void
 
-  constructor(promises: Promises, emit: (effect: Effect) => void) {
+  constructor(promises: PersistedVotes, emit: (effect: Effect) => void) {
     this.#promises = promises
     this.#emit = emit
   }
 
-  get promises(): Promises {
+  get promises(): PersistedVotes {
     return this.#promises
   }
 
@@ -111,7 +111,7 @@ export class Ledger {
     this.#keep({ ...this.#promises, reset })
   }
 
-  #keep(promises: Promises): void {
+  #keep(promises: PersistedVotes): void {
     this.#promises = promises
     this.#emit({ kind: 'keep', promises })
   }

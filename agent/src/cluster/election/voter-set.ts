@@ -11,11 +11,11 @@ import {
   type ResetStatement,
   type VotersStatement,
 } from '../protocol/statement.ts'
-import { GENESIS_PATIENCE_MS, LOOK_MS } from './config.ts'
+import { GENESIS_PATIENCE_MS, VACANCY_CHECK_MS } from './config.ts'
 import { consenting, hasMajority, type KnownSet, known, setOfReset } from './quorum.ts'
 import type { Runtime } from './runtime.ts'
-import type { Promises } from './types.ts'
-import type { Ledger } from './vote-log.ts'
+import type { PersistedVotes } from './types.ts'
+import type { VoteLog } from './vote-log.ts'
 
 /**
  * Voters of a set that is gone are waited for so long before another set is believed without them.
@@ -24,16 +24,16 @@ const DEFUNCT_AFTER_MS = 60_000
 /** Sets given at once to who has missed some. */
 const GIVEN_MOST = 8
 
-export interface ElectoratePort {
+export interface VoterSetsPort {
   changed(isOtherHistory: boolean): void
   /** Whether a majority has elected that node as coordinator of the voters, in that term. */
   hasElected(id: NodeId, term: number): boolean
 }
 
-export class Electorate {
+export class VoterSets {
   readonly #runtime: Runtime
-  readonly #ledger: Ledger
-  readonly #port: ElectoratePort
+  readonly #ledger: VoteLog
+  readonly #port: VoterSetsPort
   #current: KnownSet | undefined
   #successor: KnownSet | undefined
   /** What another has agreed to, of the latest term. */
@@ -48,7 +48,7 @@ export class Electorate {
   /** When each member was last given what it had missed. */
   readonly #givenMs = new Map<NodeId, number>()
 
-  constructor(runtime: Runtime, ledger: Ledger, port: ElectoratePort) {
+  constructor(runtime: Runtime, ledger: VoteLog, port: VoterSetsPort) {
     this.#runtime = runtime
     this.#ledger = ledger
     this.#port = port
@@ -239,7 +239,7 @@ export class Electorate {
   /** For the sets between; once in a while, as each answer may lead here again. */
   #ask(from: NodeId | undefined, version: number): void {
     const { moment } = this.#runtime
-    if (from === undefined || moment.nowMs - this.#askedMs < LOOK_MS) return
+    if (from === undefined || moment.nowMs - this.#askedMs < VACANCY_CHECK_MS) return
     this.#askedMs = moment.nowMs
     const message = { type: 'voters-request', version } as const
     this.#runtime.emit({ kind: 'tell', to: from, message })
@@ -252,7 +252,7 @@ export class Electorate {
   giveMissed(to: NodeId, version: number): void {
     const { moment } = this.#runtime
     const sinceMs = moment.nowMs - (this.#givenMs.get(to) ?? Number.NEGATIVE_INFINITY)
-    if (sinceMs < LOOK_MS / 2) return
+    if (sinceMs < VACANCY_CHECK_MS / 2) return
     this.#givenMs.set(to, moment.nowMs)
     for (const statement of this.#ledger.after(version).slice(0, GIVEN_MOST)) {
       this.#runtime.emit({ kind: 'give', to, statement })
@@ -322,7 +322,7 @@ export class Electorate {
   #settled(
     statement: VotersStatement | ResetStatement,
     instead: readonly ElectionStatement[],
-    left: Promises,
+    left: PersistedVotes,
   ): void {
     const before = this.#current?.history
     this.#vouched.clear()

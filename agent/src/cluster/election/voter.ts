@@ -1,24 +1,29 @@
 // This node as a voter: one vote for a role and term, on disk before it is given, and one lease for
 // a role at a time. Not here: who asks (candidate.ts, leases.ts), and who the voters are
 // (voter-set.ts).
-import type { RenewMessage, Tenure, Verdict, VoteRequestMessage } from '../protocol/election.ts'
+import type {
+  LeaderLease,
+  RenewMessage,
+  Verdict,
+  VoteRequestMessage,
+} from '../protocol/election.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { voteBytes } from '../protocol/mandate.ts'
 import {
   LEASE_MS,
   LEASE_SLOWNESS_MOST,
-  LOSER_RESTS_MS,
+  LOSER_BACKOFF_MS,
   SUCCESSOR_MS,
   TAKE_MS,
   TERM_LEAP_MOST,
   VOTE_AGAIN_MS,
 } from './config.ts'
-import type { Mandates } from './mandates.ts'
+import type { QuorumCertificates } from './mandates.ts'
 import type { Runtime } from './runtime.ts'
-import type { Ledger } from './vote-log.ts'
-import type { Electorate } from './voter-set.ts'
+import type { VoteLog } from './vote-log.ts'
+import type { VoterSets } from './voter-set.ts'
 
-export interface Lease extends Tenure {
+export interface Lease extends LeaderLease {
   readonly holder: NodeId
   readonly untilMs: number
 }
@@ -32,9 +37,9 @@ export interface Answer {
 
 export class Voter {
   readonly #runtime: Runtime
-  readonly #electorate: Electorate
-  readonly #ledger: Ledger
-  readonly #mandates: Mandates
+  readonly #electorate: VoterSets
+  readonly #ledger: VoteLog
+  readonly #mandates: QuorumCertificates
   readonly #knownTerm: (role: string) => number | undefined
   readonly #leases = new Map<string, Lease>()
   /** Who was named as successor, and until when others wait. */
@@ -47,9 +52,9 @@ export class Voter {
 
   constructor(
     runtime: Runtime,
-    electorate: Electorate,
-    ledger: Ledger,
-    mandates: Mandates,
+    electorate: VoterSets,
+    ledger: VoteLog,
+    mandates: QuorumCertificates,
     /** The highest term that somebody was elected for; undefined where there is no such role. */
     knownTerm: (role: string) => number | undefined,
   ) {
@@ -74,7 +79,7 @@ export class Voter {
   loserOf(role: string): NodeId | undefined {
     const lease = this.#leases.get(role)
     const sinceMs = this.#runtime.moment.nowMs - (lease?.untilMs ?? Number.NEGATIVE_INFINITY)
-    return sinceMs >= 0 && sinceMs < LOSER_RESTS_MS ? lease?.holder : undefined
+    return sinceMs >= 0 && sinceMs < LOSER_BACKOFF_MS ? lease?.holder : undefined
   }
 
   /** When this voter may vote again after its start. */
@@ -136,11 +141,11 @@ export class Voter {
    * the others. Who does not know the voters of today may lack their majority, and gets nothing
    * until it does.
    */
-  renew(from: NodeId, message: Pick<RenewMessage, 'tenures' | 'set' | 'version'>): Tenure[] {
+  renew(from: NodeId, message: Pick<RenewMessage, 'tenures' | 'set' | 'version'>): LeaderLease[] {
     const { nowMs, slowness } = this.#runtime.moment
     const untilMs = nowMs + LEASE_MS * Math.min(slowness, LEASE_SLOWNESS_MOST)
     const isBehind = this.#electorate.isBehind(message)
-    const refused: Tenure[] = []
+    const refused: LeaderLease[] = []
     for (const { role, term } of message.tenures) {
       if (!isBehind && this.#hasElected(from, role, term)) {
         this.#leases.set(role, { role, term, holder: from, untilMs })
@@ -158,7 +163,7 @@ export class Voter {
   }
 
   /** The holder gives its lease back. True when it was the holder. */
-  resign(from: NodeId, { role, term }: Tenure, successor: NodeId | undefined): boolean {
+  resign(from: NodeId, { role, term }: LeaderLease, successor: NodeId | undefined): boolean {
     const lease = this.#leases.get(role)
     if (lease?.holder !== from || lease.term !== term) return false
     this.#leases.delete(role)

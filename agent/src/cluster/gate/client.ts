@@ -9,10 +9,10 @@ import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import { readTextIfThere } from '../../shared/sys/files.ts'
 import { streamProgram } from '../../shared/sys/pipe.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import { type Place, placesOf } from './key-lists.ts'
-import { LANES_MOST, Mux, type Wire } from './mux.ts'
+import { type Endpoint, endpointsOf } from './key-lists.ts'
+import { Mux, STREAMS_MOST, type Wire } from './mux.ts'
 import { KNOWN_HOSTS, SOCKET, USER_KEY } from './sshd-config.ts'
-import { GateRefusal, type Head, type Lane } from './stream.ts'
+import { GateRefusal, type GateStream, type Head } from './stream.ts'
 
 export interface PeersOptions {
   readonly clock: Clock
@@ -74,10 +74,10 @@ export class Peers {
    * Asks a member; resolves once its answer has begun, with the lane that has the rest of it and
    * takes the rest of the question. UNREACHABLE, or a GateRefusal with the member's reason.
    */
-  async ask(id: NodeId, ask: Head): Promise<{ readonly head: Head; readonly lane: Lane }> {
+  async ask(id: NodeId, ask: Head): Promise<{ readonly head: Head; readonly lane: GateStream }> {
     if (this.#isClosed) throw new GateRefusal({ refused: 'gone' })
     const link = await this.#link(id)
-    while (link.mux.size >= LANES_MOST) await link.mux.lessLanes()
+    while (link.mux.size >= STREAMS_MOST) await link.mux.lessLanes()
     link.cancelIdle()
     const lane = link.mux.open(ask)
     lane.once('close', () => this.#rest(id, link))
@@ -85,7 +85,7 @@ export class Peers {
   }
 
   /** An agent that hangs answers nothing, though its machine does. */
-  async #answer(lane: Lane, id: NodeId, limitMs: number): Promise<Head> {
+  async #answer(lane: GateStream, id: NodeId, limitMs: number): Promise<Head> {
     const isSilent = (): Error => {
       lane.refuse({ refused: 'slow' })
       return new ClusterError('UNREACHABLE', `${id}: its agent does not answer`, {
@@ -145,7 +145,7 @@ export class Peers {
     const reasons: string[] = []
     // Read each time: the agent keeps it, and this may be another program of root's.
     const known = await machine.read(join(folder, KNOWN_HOSTS))
-    for (const place of placesOf(known, id)) {
+    for (const place of endpointsOf(known, id)) {
       const { ending, ...wire } = await machine.start(this.#command(id, place))
       const link = this.#linkOver(wire, ending)
       try {
@@ -183,7 +183,7 @@ export class Peers {
     return link
   }
 
-  #command(id: NodeId, { address, port }: Place): [string, ...string[]] {
+  #command(id: NodeId, { address, port }: Endpoint): [string, ...string[]] {
     const { folder, account } = this.#options
     const options = {
       BatchMode: 'yes',

@@ -2,7 +2,7 @@
 // part of the program that can do it. Not here: how questions travel (mux.ts) and whose key came in
 // (server.ts).
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
-import { GateRefusal, type Head, isLeft, type Lane, type Refusal } from './stream.ts'
+import { GateRefusal, type GateStream, type Head, isLeft, type Refusal } from './stream.ts'
 
 /** What a coordinator acts by: its role, the term that it was elected for, and the votes. */
 export interface Token {
@@ -22,7 +22,7 @@ export interface Call {
   /** What was asked, as it came. */
   readonly ask: Head
   /** Input and output; `lane.begin` comes before the first output. */
-  readonly lane: Lane
+  readonly lane: GateStream
 }
 
 export interface CoordinatorCall extends Call {
@@ -56,7 +56,7 @@ export interface CallsPort {
 interface Acting {
   readonly term: number
   readonly coordinator: NodeId
-  readonly lane: Lane
+  readonly lane: GateStream
   readonly fence: AbortController
 }
 
@@ -147,7 +147,7 @@ export class Calls {
 }
 
 /** What was asked and not read is not wanted any more. */
-function endAnswer(lane: Lane): void {
+function endAnswer(lane: GateStream): void {
   lane.end(() => lane.destroy())
 }
 

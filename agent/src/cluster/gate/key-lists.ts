@@ -51,7 +51,7 @@ export function knownHosts(members: readonly GateMember[], port: number): string
 }
 
 /** Where known_hosts has a member; nowhere for who is none. */
-export function placesOf(text: string, id: NodeId): readonly Place[] {
+export function endpointsOf(text: string, id: NodeId): readonly Endpoint[] {
   const line = text.split('\n').find((one) => one.startsWith(`${id},`)) ?? ''
   const [names = ''] = line.split(' ')
   return names
@@ -63,7 +63,7 @@ export function placesOf(text: string, id: NodeId): readonly Place[] {
     })
 }
 
-export interface Place {
+export interface Endpoint {
   readonly address: string
   readonly port: string
 }

@@ -4,19 +4,19 @@
 // cluster/identity/trust/trust-store.ts).
 import type { Gossip } from '../gossip/core.ts'
 import type { Member } from '../gossip/state/member-table.ts'
-import { isOverlayIpv4, overlayIpv6 } from '../identity/mesh-address.ts'
-import type { Book } from '../identity/trust/trust-store.ts'
+import { isMeshIpv4, meshIpv6 } from '../identity/mesh-address.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { GateMember } from './key-lists.ts'
 
-export interface OverlayNetwork {
+export interface MeshNetwork {
   readonly clusterId: Uint8Array
   /** The A of 10.A.0.0/16. */
   readonly ipv4: number
 }
 
 /** Without ourselves, by id. The dead are among them, as who holds them dead may be wrong. */
-export function gateMembers(gossip: Gossip, book: Book, network: OverlayNetwork): GateMember[] {
+export function gateMembers(gossip: Gossip, book: TrustStore, network: MeshNetwork): GateMember[] {
   const owners = ipv4Owners(gossip, book, network)
   return [...gossip.roster.all()]
     .filter((member) => !member.isSelf && isLetIn(member, book))
@@ -24,7 +24,7 @@ export function gateMembers(gossip: Gossip, book: Book, network: OverlayNetwork)
       const { sshUserKey: userKey, sshHostKey: hostKey, overlayIpv4: ipv4 = '' } = record.body
       if (userKey === undefined || hostKey === undefined) return []
       const own = owners.get(ipv4) === id ? [ipv4] : []
-      return [{ id, userKey, hostKey, addresses: [overlayIpv6(network.clusterId, id), ...own] }]
+      return [{ id, userKey, hostKey, addresses: [meshIpv6(network.clusterId, id), ...own] }]
     })
     .toSorted((a, b) => (a.id < b.id ? -1 : 1))
 }
@@ -36,13 +36,13 @@ export function gateMembers(gossip: Gossip, book: Book, network: OverlayNetwork)
  */
 export function ipv4Owners(
   { roster }: Pick<Gossip, 'roster'>,
-  book: Book,
-  network: OverlayNetwork,
+  book: TrustStore,
+  network: MeshNetwork,
 ): ReadonlyMap<string, NodeId> {
   const owners = new Map<string, NodeId>()
   for (const member of roster.all()) {
     const { overlayIpv4: ipv4 = '' } = member.record.body
-    if (!isOverlayIpv4(network, ipv4) || !isLetIn(member, book)) continue
+    if (!isMeshIpv4(network, ipv4) || !isLetIn(member, book)) continue
     const other = owners.get(ipv4)
     if (other === undefined || isOlder(member.id, other, book)) owners.set(ipv4, member.id)
   }
@@ -50,20 +50,20 @@ export function ipv4Owners(
 }
 
 /** By when they were first accepted; of two that are equally old the lower id is. */
-export function isOlder(one: NodeId, other: NodeId, book: Book): boolean {
+export function isOlder(one: NodeId, other: NodeId, book: TrustStore): boolean {
   const [age, otherAge] = [acceptedAt(one, book), acceptedAt(other, book)]
   return age < otherAge || (age === otherAge && one < other)
 }
 
 /** Seconds since 1970; who was not is the newest. */
-export function acceptedAt(id: NodeId, book: Book): number {
+export function acceptedAt(id: NodeId, book: TrustStore): number {
   const dates = book
     .statementsOf(id)
     .flatMap((statement) => (statement.kind === 'receipt' ? statement.body.date : []))
   return Math.min(...dates, Number.MAX_SAFE_INTEGER)
 }
 
-function isLetIn({ id, agreed, record }: Member, book: Book): boolean {
+function isLetIn({ id, agreed, record }: Member, book: TrustStore): boolean {
   return (
     agreed !== 'quarantined' && record.body.status === 'here' && book.standing(id) === 'admitted'
   )

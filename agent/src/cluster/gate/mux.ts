@@ -13,17 +13,17 @@ import {
 } from './frames.ts'
 import {
   GateRefusal,
+  GateStream,
+  type GateStreamPort,
   type Head,
-  Lane,
-  type LanePort,
   type Refusal,
   WINDOW_BYTES,
 } from './stream.ts'
 
 /** At a time, on one wire. */
-export const LANES_MOST = 16
+export const STREAMS_MOST = 16
 /** What all lanes at once may still have been on the way with when they ended. */
-const STRAY_MOST_BYTES = 2 * LANES_MOST * WINDOW_BYTES
+const STRAY_MOST_BYTES = 2 * STREAMS_MOST * WINDOW_BYTES
 /** Questions a second; who asks more is read more slowly. */
 const OPENS_A_SECOND = 200
 
@@ -36,7 +36,7 @@ export interface Wire {
 export interface MuxOptions {
   readonly clock: Clock
   /** The other side asks; without it only we may. */
-  readonly onOpen?: (ask: Head, lane: Lane) => void
+  readonly onOpen?: (ask: Head, lane: GateStream) => void
   /** Once, when nothing more goes over the wire; a reason where the other side broke the rules. */
   readonly onClose: (broken?: string) => void
 }
@@ -45,7 +45,7 @@ export class Mux {
   readonly #wire: Wire
   readonly #options: MuxOptions
   readonly #reader = new FrameReader()
-  readonly #lanes = new Map<number, Lane>()
+  readonly #lanes = new Map<number, GateStream>()
   readonly #waiting: (() => void)[] = []
   readonly #lessLanes: (() => void)[] = []
   #last = 0
@@ -77,7 +77,7 @@ export class Mux {
   }
 
   /** Asks; the answer begins with `lane.answer`. */
-  open(ask: Head): Lane {
+  open(ask: Head): GateStream {
     const lane = this.#lane(++this.#last)
     if (this.#isClosed) lane.destroy(new GateRefusal({ refused: 'gone' }))
     else this.#send('open', this.#last, Buffer.from(JSON.stringify(ask)))
@@ -156,7 +156,7 @@ export class Mux {
     const lane = this.#lane(stream)
     // One that was broken off just now is still in the table.
     const living = [...this.#lanes.values()].filter(({ destroyed }) => !destroyed)
-    if (living.length > LANES_MOST) lane.refuse({ refused: 'busy' })
+    if (living.length > STREAMS_MOST) lane.refuse({ refused: 'busy' })
     else this.#options.onOpen(ask, lane)
     return undefined
   }
@@ -172,8 +172,8 @@ export class Mux {
     if (this.#opens >= OPENS_A_SECOND) this.#wire.input.pause()
   }
 
-  #lane(stream: number): Lane {
-    const lane = new Lane(this.#portOf(stream))
+  #lane(stream: number): GateStream {
+    const lane = new GateStream(this.#portOf(stream))
     this.#lanes.set(stream, lane)
     lane.once('close', () => {
       this.#lanes.delete(stream)
@@ -185,7 +185,7 @@ export class Mux {
     return lane
   }
 
-  #portOf(stream: number): LanePort {
+  #portOf(stream: number): GateStreamPort {
     return {
       head: (head) => void this.#send('head', stream, json(head)),
       data: (bytes) => this.#send('data', stream, bytes),

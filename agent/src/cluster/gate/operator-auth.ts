@@ -3,7 +3,7 @@
 // may ask for (handlers.ts), and their papers (identity/).
 
 import { publicKeyOf } from '../identity/keys.ts'
-import type { Book } from '../identity/trust/trust-store.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import type { Call } from './handlers.ts'
@@ -22,7 +22,7 @@ export function operatorProof(secret: Uint8Array, nonce: string, member: NodeId)
 }
 
 /** `dateS`: seconds since 1970 here; it never counts as earlier than what members have signed. */
-export function isByOperator(call: Call, book: Book, member: NodeId, dateS: number): boolean {
+export function isByOperator(call: Call, book: TrustStore, member: NodeId, dateS: number): boolean {
   const [key, signature] = [bytesOf(call.ask['operator']), bytesOf(call.ask['signature'])]
   if (key.length !== 32 || signature.length !== 64) return false
   return (
@@ -34,7 +34,7 @@ export function isByOperator(call: Call, book: Book, member: NodeId, dateS: numb
 /** Whether it was an operator's key at that date, and is not taken back. */
 export function isOperator(
   key: Uint8Array,
-  book: Pick<Book, 'statements'>,
+  book: Pick<TrustStore, 'statements'>,
   dateS: number,
 ): boolean {
   let isGood = false

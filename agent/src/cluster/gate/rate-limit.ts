@@ -8,7 +8,7 @@ export const TOO_SOON: Refusal = {
   message: 'rate limit: this was requested a moment ago',
 }
 
-export class Seldom {
+export class RateLimit {
   readonly #clock: Clock
   readonly #apartMs: number
   readonly #lastMs = new Map<string, number>()

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import { serveBytes, type UnixServer } from '../../shared/net/unix.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
-import { TENURES_MOST } from '../protocol/election.ts'
+import { LEADER_LEASES_MOST } from '../protocol/election.ts'
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
 import type { Call } from './handlers.ts'
 import { Mux } from './mux.ts'
@@ -21,7 +21,7 @@ export interface ServerPort {
  * A member keeps one, and one for each role that it coordinates, each round being a program of its
  * own. As many again are of links that it has lost, and of what people run there.
  */
-export const WIRES_MOST = 2 * TENURES_MOST
+export const WIRES_MOST = 2 * LEADER_LEASES_MOST
 /** Of all members, and of relays that have not said yet whose they are. */
 const WIRES_MOST_IN_ALL = 1024
 /** The relay writes its line before anything else. */

@@ -1,6 +1,6 @@
 // The configuration of the gate's own sshd, whole: nothing of the system's is read. Not here: who
 // may come in (key-lists.ts), and the service that runs it (agent/package/cluster-os-gate.service).
-import { TENURES_MOST } from '../protocol/election.ts'
+import { LEADER_LEASES_MOST } from '../protocol/election.ts'
 
 export interface SshdOptions {
   /** Where the agent puts what sshd reads. */
@@ -64,8 +64,8 @@ const FIXED = [
   'UnusedConnectionTimeout 10',
   // Of who has shown no key yet: each place has as many as a member that begins rounds of all roles
   // at once; of more than two such some are dropped, and above 100 all.
-  `MaxStartups ${2 * TENURES_MOST}:30:100`,
-  `PerSourceMaxStartups ${TENURES_MOST}`,
+  `MaxStartups ${2 * LEADER_LEASES_MOST}:30:100`,
+  `PerSourceMaxStartups ${LEADER_LEASES_MOST}`,
   'ClientAliveInterval 15',
   'ClientAliveCountMax 3',
   'UseDNS no',

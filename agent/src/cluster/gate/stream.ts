@@ -36,7 +36,7 @@ export function isLeft({ errored }: Pick<Duplex, 'errored'>): boolean {
 }
 
 /** What a lane asks of its connection. */
-export interface LanePort {
+export interface GateStreamPort {
   head(head: Head): void
   /** False when the wire has more than it can take; `whenFree` tells when it takes again. */
   data(bytes: Buffer): boolean
@@ -51,10 +51,10 @@ interface Pending {
   readonly done: (error?: Error | null) => void
 }
 
-export class Lane extends Duplex {
+export class GateStream extends Duplex {
   /** What the other side's answer begins with; rejects with a GateRefusal where there is none. */
   readonly answer: Promise<Head>
-  readonly #port: LanePort
+  readonly #port: GateStreamPort
   #settle: { resolve(head: Head): void; reject(error: Error): void }
   #pending: Pending | undefined
   #canSend = WINDOW_BYTES
@@ -67,7 +67,7 @@ export class Lane extends Duplex {
   #hasSentEnd = false
   #hasReceivedEnd = false
 
-  constructor(port: LanePort) {
+  constructor(port: GateStreamPort) {
     super({ readableHighWaterMark: PAYLOAD_MOST, writableHighWaterMark: PAYLOAD_MOST })
     this.#port = port
     const { promise, resolve, reject } = Promise.withResolvers<Head>()

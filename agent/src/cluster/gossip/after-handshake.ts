@@ -2,39 +2,39 @@
 // many come at once each is told of another member besides and asks that one, as the one that all
 // have for a hint would have to serve the whole room. Not here: the hello itself
 // (cluster/gossip/join/handshake.ts).
-import type { Book } from '../identity/trust/trust-store.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RecordStatement, Statement } from '../protocol/statement.ts'
 import type { Inbox } from './dispatch.ts'
 import type { Admission } from './join/admission.ts'
-import type { Greeter } from './join/handshake.ts'
-import type { Intake } from './merge.ts'
+import type { Handshake } from './join/handshake.ts'
+import type { StatementMerger } from './merge.ts'
 import type { Sync } from './spread/anti-entropy.ts'
-import type { Answers } from './spread/reply-budget.ts'
-import type { Storm } from './state/burst-mode.ts'
+import type { ReplyBudget } from './spread/reply-budget.ts'
+import type { BurstMode } from './state/burst-mode.ts'
 import type { Self } from './state/local-record.ts'
-import { isHere, type Member, type Roster } from './state/member-table.ts'
+import { isHere, type Member, type MemberTable } from './state/member-table.ts'
 import type { Runtime } from './state/runtime.ts'
-import type { Holdings } from './state/statement-store.ts'
+import type { StatementStore } from './state/statement-store.ts'
 
 interface Parts {
   readonly runtime: Runtime
   readonly self: Self
-  readonly roster: Roster
-  readonly greeter: Greeter
+  readonly roster: MemberTable
+  readonly greeter: Handshake
   readonly admission: Admission
-  readonly answers: Answers
-  readonly holdings: Holdings
+  readonly answers: ReplyBudget
+  readonly holdings: StatementStore
   readonly sync: Sync
-  readonly intake: Intake
+  readonly intake: StatementMerger
   readonly inbox: Inbox
-  readonly book: Book
-  readonly storm: Storm
+  readonly book: TrustStore
+  readonly storm: BurstMode
 }
 
 const isReceipt = ({ kind }: Statement): boolean => kind === 'receipt'
 
-export class Meetings {
+export class HandshakeFollowUp {
   readonly #parts: Parts
   /** The member that was named to us, until it answers. */
   #another: NodeId | undefined

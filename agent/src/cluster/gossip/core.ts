@@ -1,39 +1,39 @@
 // Membership as one pure machine: `handle(input, moment)` gives effects, and the same inputs give
 // the same effects. This file only says which part hears what; the parts decide. Not here: sockets,
 // clocks and disks (daemon/), elections, and what members are used for.
-import type { Book } from '../identity/trust/trust-store.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { Suite } from '../protocol/crypto/suite.ts'
 import { type Address, isAmong } from '../protocol/encoding/address.ts'
 import { encodeMessages, type Message } from '../protocol/message.ts'
 import { tagKey } from '../protocol/session-keys.ts'
 import type { RecordStatement } from '../protocol/statement.ts'
-import { Meetings } from './after-handshake.ts'
+import { HandshakeFollowUp } from './after-handshake.ts'
 import { Inbox } from './dispatch.ts'
-import { Reports } from './failure/member-events.ts'
+import { MemberEvents } from './failure/member-events.ts'
 import { Prober } from './failure/probe.ts'
 import { Suspicions } from './failure/suspicion.ts'
-import { Graves } from './failure/tombstones.ts'
+import { Tombstones } from './failure/tombstones.ts'
 import { Admission } from './join/admission.ts'
 import { Beacons } from './join/beacons.ts'
 import { Discovery } from './join/discovery-cipher.ts'
-import { Greeter } from './join/handshake.ts'
-import { Healer } from './join/reconnect.ts'
+import { Handshake } from './join/handshake.ts'
+import { Reconnector } from './join/reconnect.ts'
 import { Sessions } from './join/sessions.ts'
-import { Intake } from './merge.ts'
+import { StatementMerger } from './merge.ts'
 import { Sync } from './spread/anti-entropy.ts'
-import { Rumours } from './spread/broadcast.ts'
-import { Blobs } from './spread/details-fetch.ts'
-import { Answers } from './spread/reply-budget.ts'
-import { Storm } from './state/burst-mode.ts'
+import { Broadcasts } from './spread/broadcast.ts'
+import { DetailsFetcher } from './spread/details-fetch.ts'
+import { ReplyBudget } from './spread/reply-budget.ts'
+import { BurstMode } from './state/burst-mode.ts'
 import { Traffic } from './state/counters.ts'
-import { Pace } from './state/local-health.ts'
+import { LocalHealth } from './state/local-health.ts'
 import { Self, type SelfOptions } from './state/local-record.ts'
-import { addressOf, type Member, Roster } from './state/member-table.ts'
-import { Dice } from './state/prng.ts'
+import { addressOf, type Member, MemberTable } from './state/member-table.ts'
+import { Prng } from './state/prng.ts'
 import type { Runtime } from './state/runtime.ts'
-import { Holdings } from './state/statement-store.ts'
-import { Agenda } from './state/timers.ts'
-import type { Effect, Input, Link, MemberState, Moment, Particulars } from './state/types.ts'
+import { StatementStore } from './state/statement-store.ts'
+import { Timers } from './state/timers.ts'
+import type { Effect, Input, Link, LocalFields, MemberState, Moment } from './state/types.ts'
 import { isUnderstood } from './state/version.ts'
 
 export interface GossipOptions extends SelfOptions {
@@ -43,7 +43,7 @@ export interface GossipOptions extends SelfOptions {
   /** 32 bits for the dice. */
   readonly seed: number
   readonly hints: readonly Address[]
-  readonly book: Book
+  readonly book: TrustStore
   /** How long the dead are remembered, if not a day. */
   readonly deadRememberedMs?: number
 }
@@ -65,30 +65,30 @@ export interface Held {
 }
 
 export class Gossip {
-  readonly roster: Roster
+  readonly roster: MemberTable
   readonly #options: GossipOptions
   readonly #runtime: Runtime
-  readonly #agenda = new Agenda()
+  readonly #agenda = new Timers()
   readonly #self: Self
   readonly #sessions: Sessions
   readonly #tagKey: Uint8Array
-  readonly #holdings = new Holdings()
-  readonly #answers: Answers
-  readonly #pace = new Pace()
-  readonly #rumours: Rumours
+  readonly #holdings = new StatementStore()
+  readonly #answers: ReplyBudget
+  readonly #pace = new LocalHealth()
+  readonly #rumours: Broadcasts
   readonly #suspicions: Suspicions
-  readonly #graves: Graves
+  readonly #graves: Tombstones
   readonly #prober: Prober
   readonly #sync: Sync
-  readonly #greeter: Greeter
-  readonly #healer: Healer
+  readonly #greeter: Handshake
+  readonly #healer: Reconnector
   readonly #beacons: Beacons
   readonly #admission: Admission
-  readonly #reports: Reports
-  readonly #intake: Intake
-  readonly #blobs: Blobs
+  readonly #reports: MemberEvents
+  readonly #intake: StatementMerger
+  readonly #blobs: DetailsFetcher
   readonly #inbox: Inbox
-  readonly #meetings: Meetings
+  readonly #meetings: HandshakeFollowUp
   readonly traffic = new Traffic()
   #moment: Moment
   #effects: Effect[] = []
@@ -104,11 +104,11 @@ export class Gossip {
     this.#runtime = this.#makeRuntime()
     this.#self = new Self(options, suite)
     const runtime = this.#runtime
-    this.roster = new Roster(nodeId, suite)
+    this.roster = new MemberTable(nodeId, suite)
     this.roster.merge(this.#self.record)
     this.#sessions = new Sessions(secrets, suite, moment.nowMs)
-    const storm = new Storm(runtime, this.roster)
-    this.#rumours = new Rumours(runtime, this.roster, storm)
+    const storm = new BurstMode(runtime, this.roster)
+    this.#rumours = new Broadcasts(runtime, this.roster, storm)
     this.#suspicions = new Suspicions(runtime, this.roster, this.#pace, storm, nodeId, {
       dateS: () => this.#admission.dateS,
       confirm: (member) => this.#prober.confirm(member),
@@ -120,8 +120,8 @@ export class Gossip {
       accuse: (member) => this.#intake.accuse(member),
       view: () => this.#sync.view(),
     })
-    this.#graves = new Graves(runtime, this.#suspicions, options, () => this.#admission.dateS)
-    this.#answers = new Answers(runtime, this.roster, this.#holdings)
+    this.#graves = new Tombstones(runtime, this.#suspicions, options, () => this.#admission.dateS)
+    this.#answers = new ReplyBudget(runtime, this.roster, this.#holdings)
     this.#sync = new Sync({
       runtime,
       answers: this.#answers,
@@ -133,7 +133,7 @@ export class Gossip {
       pace: this.#pace,
     })
     this.#greeter = this.#makeGreeter(new Discovery(secrets, suite))
-    this.#healer = new Healer(runtime, this.roster, storm, options.hints, {
+    this.#healer = new Reconnector(runtime, this.roster, storm, options.hints, {
       beacon: (to) => runtime.emit({ kind: 'send', to, bytes: this.#greeter.beacon(true) }),
       hello: (to) => this.#greeter.hello(to),
       isDue: (member) => this.#graves.isDue(member),
@@ -142,7 +142,7 @@ export class Gossip {
     this.#beacons = new Beacons(runtime, ({ name }, to) =>
       runtime.emit({ kind: 'beacon', link: name, to, bytes: this.#greeter.beacon(false) }),
     )
-    this.#reports = new Reports(runtime, this.roster, this.#suspicions)
+    this.#reports = new MemberEvents(runtime, this.roster, this.#suspicions)
     this.#admission = new Admission(runtime, this.roster, this.#holdings, options, storm, {
       isNew: (statement, from) => this.#intake.isNew(statement, from),
       standingChanged: (id) => this.#intake.restand(id),
@@ -150,14 +150,14 @@ export class Gossip {
         if (this.roster.get(id) === undefined) this.#sessions.forget(id)
       },
     })
-    this.#blobs = new Blobs(runtime, this.#answers, this.roster, (id) =>
+    this.#blobs = new DetailsFetcher(runtime, this.#answers, this.roster, (id) =>
       runtime.emit({ kind: 'event', event: { kind: 'updated', id } }),
     )
     const parts = this.#parts()
-    this.#intake = new Intake(parts)
+    this.#intake = new StatementMerger(parts)
     this.#inbox = new Inbox({ ...parts, intake: this.#intake })
     const taking = { intake: this.#intake, inbox: this.#inbox }
-    this.#meetings = new Meetings({ ...parts, ...taking, book: options.book, storm })
+    this.#meetings = new HandshakeFollowUp({ ...parts, ...taking, book: options.book, storm })
   }
 
   /** What the input brings about, in this order. */
@@ -227,7 +227,7 @@ export class Gossip {
   }
 
   /** What the node tells about itself, as it was last published. */
-  get particulars(): Particulars {
+  get particulars(): LocalFields {
     return this.#self.particulars
   }
 
@@ -284,9 +284,9 @@ export class Gossip {
     }
   }
 
-  #makeGreeter(discovery: Discovery): Greeter {
+  #makeGreeter(discovery: Discovery): Handshake {
     const { clusterId, nodeId } = this.#options
-    return new Greeter(this.#runtime, this.roster, this.#self, clusterId, discovery, {
+    return new Handshake(this.#runtime, this.roster, this.#self, clusterId, discovery, {
       isRevoked: (id) => this.#admission.isRevoked(id),
       isOurs: (address) => this.#isOurs(address),
       ownStatements: () => this.#admission.statementsOf(nodeId),
@@ -301,7 +301,7 @@ export class Gossip {
     const moment = (): Moment => this.#moment
     return {
       suite: this.#options.suite,
-      dice: new Dice(this.#options.seed),
+      dice: new Prng(this.#options.seed),
       agenda: this.#agenda,
       get moment() {
         return moment()
@@ -327,7 +327,7 @@ export class Gossip {
     return this.#reports.stateOf(member)
   }
 
-  #particulars(particulars: Particulars, blob: Uint8Array | undefined): void {
+  #particulars(particulars: LocalFields, blob: Uint8Array | undefined): void {
     const details = blob === undefined ? undefined : this.#blobs.setOwn(this.#self.id, blob)
     const whole = details === undefined ? particulars : { ...particulars, details }
     if (this.#self.setParticulars(whole)) this.#intake.publish()

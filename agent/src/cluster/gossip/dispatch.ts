@@ -8,36 +8,36 @@ import { decodeMessages, type Message } from '../protocol/message.ts'
 import type { RecordStatement, Statement } from '../protocol/statement.ts'
 import type { Prober } from './failure/probe.ts'
 import type { Suspicions } from './failure/suspicion.ts'
-import type { Graves } from './failure/tombstones.ts'
+import type { Tombstones } from './failure/tombstones.ts'
 import type { Admission } from './join/admission.ts'
-import type { Greeter } from './join/handshake.ts'
+import type { Handshake } from './join/handshake.ts'
 import type { Sessions } from './join/sessions.ts'
-import type { Intake } from './merge.ts'
+import type { StatementMerger } from './merge.ts'
 import type { Sync } from './spread/anti-entropy.ts'
-import type { Rumours } from './spread/broadcast.ts'
-import type { Blobs } from './spread/details-fetch.ts'
-import type { Answers } from './spread/reply-budget.ts'
+import type { Broadcasts } from './spread/broadcast.ts'
+import type { DetailsFetcher } from './spread/details-fetch.ts'
+import type { ReplyBudget } from './spread/reply-budget.ts'
 import type { Self } from './state/local-record.ts'
-import type { Member, Roster } from './state/member-table.ts'
+import type { Member, MemberTable } from './state/member-table.ts'
 import { packed } from './state/packing.ts'
 import type { Runtime } from './state/runtime.ts'
 
 interface Parts {
   readonly runtime: Runtime
-  readonly answers: Answers
+  readonly answers: ReplyBudget
   readonly self: Self
   readonly tagKey: Uint8Array
-  readonly roster: Roster
+  readonly roster: MemberTable
   readonly sessions: Sessions
-  readonly greeter: Greeter
+  readonly greeter: Handshake
   readonly admission: Admission
   readonly prober: Prober
-  readonly rumours: Rumours
+  readonly rumours: Broadcasts
   readonly suspicions: Suspicions
-  readonly graves: Graves
+  readonly graves: Tombstones
   readonly sync: Sync
-  readonly intake: Intake
-  readonly blobs: Blobs
+  readonly intake: StatementMerger
+  readonly blobs: DetailsFetcher
   /** Sealed messages for who is not in the roster. */
   readonly tellAt: (record: RecordStatement, to: Address, messages: readonly Message[]) => void
 }

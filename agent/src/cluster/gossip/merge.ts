@@ -3,7 +3,6 @@
 // the rules of admission (cluster/gossip/join/admission.ts).
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import {
-  type AccusationStatement,
   type ElectionStatement,
   isOfElections,
   isSignedBy,
@@ -11,45 +10,46 @@ import {
   type RecordStatement,
   type Signer,
   type Statement,
+  type SuspicionStatement,
 } from '../protocol/statement.ts'
-import type { Reports } from './failure/member-events.ts'
+import type { MemberEvents } from './failure/member-events.ts'
 import type { Prober } from './failure/probe.ts'
 import type { Suspicions } from './failure/suspicion.ts'
-import type { Graves } from './failure/tombstones.ts'
+import type { Tombstones } from './failure/tombstones.ts'
 import type { Admission } from './join/admission.ts'
-import type { Greeter } from './join/handshake.ts'
+import type { Handshake } from './join/handshake.ts'
 import type { Sessions } from './join/sessions.ts'
 import type { Sync } from './spread/anti-entropy.ts'
-import type { Haste, Rumours } from './spread/broadcast.ts'
-import type { Blobs } from './spread/details-fetch.ts'
+import type { BroadcastPriority, Broadcasts } from './spread/broadcast.ts'
+import type { DetailsFetcher } from './spread/details-fetch.ts'
 import { CONFIRMING_PROBERS } from './state/config.ts'
 import type { Self } from './state/local-record.ts'
-import { isEquivocal, isHere, type Member, type Roster } from './state/member-table.ts'
+import { isEquivocal, isHere, type Member, type MemberTable } from './state/member-table.ts'
 import type { Runtime } from './state/runtime.ts'
-import type { Holdings } from './state/statement-store.ts'
+import type { StatementStore } from './state/statement-store.ts'
 
-export interface Parts {
+export interface MergerParts {
   readonly runtime: Runtime
   readonly signer: Signer
   readonly self: Self
-  readonly roster: Roster
+  readonly roster: MemberTable
   readonly admission: Admission
-  readonly holdings: Holdings
-  readonly rumours: Rumours
+  readonly holdings: StatementStore
+  readonly rumours: Broadcasts
   readonly suspicions: Suspicions
-  readonly graves: Graves
+  readonly graves: Tombstones
   readonly prober: Prober
   readonly sync: Sync
-  readonly reports: Reports
-  readonly blobs: Blobs
+  readonly reports: MemberEvents
+  readonly blobs: DetailsFetcher
   readonly sessions: Sessions
-  readonly greeter: Greeter
+  readonly greeter: Handshake
 }
 
-export class Intake {
-  readonly #parts: Parts
+export class StatementMerger {
+  readonly #parts: MergerParts
 
-  constructor(parts: Parts) {
+  constructor(parts: MergerParts) {
     this.#parts = parts
   }
 
@@ -163,7 +163,7 @@ export class Intake {
     if (answer === 'conflict') this.restand(record.body.nodeId)
   }
 
-  #takeAccusation(accusation: AccusationStatement, from?: RecordStatement): void {
+  #takeAccusation(accusation: SuspicionStatement, from?: RecordStatement): void {
     const { accuser, subject, boot, incarnation } = accusation.body
     const member = this.#parts.roster.get(subject)
     const by = this.#parts.roster.get(accuser)
@@ -201,7 +201,7 @@ export class Intake {
   }
 
   /** Who slept while it died does not know how long it has been dead. */
-  #tellOfForgotten(by: Member, { body }: AccusationStatement): void {
+  #tellOfForgotten(by: Member, { body }: SuspicionStatement): void {
     const { dice } = this.#parts.runtime
     const statements = this.#parts.graves.answerTo(body)
     if (statements.length === 0) return
@@ -209,7 +209,7 @@ export class Intake {
     this.#parts.runtime.tell(by, [{ type: 'statements', statements }])
   }
 
-  #suspect(member: Member, accusation: AccusationStatement, from?: RecordStatement): void {
+  #suspect(member: Member, accusation: SuspicionStatement, from?: RecordStatement): void {
     const isNew = this.#parts.suspicions.add(member, accusation)
     // Our own again: the member still does not answer, and the first time may have been lost.
     if (!isNew && from !== undefined) return
@@ -286,7 +286,7 @@ export class Intake {
   }
 
   /** Unless it is new to us alone, as we have just started. */
-  #spread(statement: Statement, from?: RecordStatement, haste?: Haste): void {
+  #spread(statement: Statement, from?: RecordStatement, haste?: BroadcastPriority): void {
     const id = from?.body.nodeId
     if (id !== undefined && this.#parts.sync.catchesUpWith(id)) return
     this.#parts.rumours.add(statement, id, haste)

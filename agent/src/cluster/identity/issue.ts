@@ -23,7 +23,7 @@ import {
 import { publicKeyOf } from './keys.ts'
 
 /** A secret key of 32 bytes, and the cluster for which it signs. */
-export interface Hand {
+export interface SigningKey {
   readonly clusterId: Uint8Array
   readonly secret: Uint8Array
 }
@@ -34,13 +34,13 @@ export interface Hand {
 export const FIRST_SEED = 'init --here'
 
 /** The root key says who is an operator. */
-export function makeOperator(root: Hand, body: OperatorBody): OperatorStatement {
+export function makeOperator(root: SigningKey, body: OperatorBody): OperatorStatement {
   return makeStatement('operator', body, signer(root), suite)
 }
 
 /** An operator makes the right to admit, for a key that is thrown away later. */
 export function makeDelegation(
-  operator: Hand,
+  operator: SigningKey,
   by: OperatorStatement,
   body: Omit<DelegationBody, 'operator'>,
 ): DelegationStatement {
@@ -49,7 +49,7 @@ export function makeDelegation(
 
 /** The admission key makes a node a member, with the rights of its delegation if none is named. */
 export function makeCertificate(
-  admission: Hand,
+  admission: SigningKey,
   delegation: DelegationStatement,
   nodeId: NodeId,
   mayCoordinate = delegation.body.mayCoordinate,
@@ -60,7 +60,7 @@ export function makeCertificate(
 
 /** An operator or the root takes back a node, a seed or an operator. */
 export function makeRevocation(
-  by: Hand,
+  by: SigningKey,
   target: RevocationBody['target'],
   date: number,
   takesAdmitted = false,
@@ -70,23 +70,27 @@ export function makeRevocation(
 }
 
 /** An operator names the voters anew, as a majority of them is lost; `voters` rise. */
-export function makeReset(by: Hand, voters: readonly NodeId[], date: number): ResetStatement {
+export function makeReset(by: SigningKey, voters: readonly NodeId[], date: number): ResetStatement {
   const body = { voters, date, signer: publicKeyOf(by.secret) }
   return makeStatement('reset', body, signer(by), suite)
 }
 
 /** An operator says what the cluster is to be. */
-export function makeConfig(by: Hand, body: Omit<ConfigBody, 'signer'>): ConfigStatement {
+export function makeConfig(by: SigningKey, body: Omit<ConfigBody, 'signer'>): ConfigStatement {
   return makeStatement('config', { ...body, signer: publicKeyOf(by.secret) }, signer(by), suite)
 }
 
 /** The root key before names the next one, which agrees to it; numbers count from 1. */
-export function makeRotation(before: Hand, next: Uint8Array, number: number): RotationStatement {
+export function makeRotation(
+  before: SigningKey,
+  next: Uint8Array,
+  number: number,
+): RotationStatement {
   const named = { rootKey: publicKeyOf(next), number }
   const countersignature = suite.sign(next, countersignedBytes(named, before.clusterId))
   return makeStatement('rotation', { ...named, countersignature }, signer(before), suite)
 }
 
-function signer({ clusterId, secret }: Hand): Signer {
+function signer({ clusterId, secret }: SigningKey): Signer {
   return { clusterId, sign: (message) => suite.sign(secret, message) }
 }

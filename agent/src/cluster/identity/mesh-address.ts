@@ -13,12 +13,12 @@ function networkDigits(clusterId: Uint8Array): string {
 }
 
 /** `fd12:3456:789a::/64`. */
-export function overlayNetwork(clusterId: Uint8Array): string {
+export function meshNetwork(clusterId: Uint8Array): string {
   return `${written(`${networkDigits(clusterId)}${'0'.repeat(16)}`)}/64`
 }
 
 /** 64 bits of hash: another id with the same address takes 2^64 tries. */
-export function overlayIpv6(clusterId: Uint8Array, id: NodeId): string {
+export function meshIpv6(clusterId: Uint8Array, id: NodeId): string {
   const parts = [Buffer.from('cluster-os/1 address'), clusterId, keyOf(id)]
   const host = Buffer.from(suite.digest(Buffer.concat(parts)).subarray(0, 8)).toString('hex')
   return written(networkDigits(clusterId) + host)
@@ -28,7 +28,7 @@ export function overlayIpv6(clusterId: Uint8Array, id: NodeId): string {
  * One of 65,534 addresses of the network, the first for place 0; others follow for whoever finds it
  * taken.
  */
-export function overlayIpv4(
+export function meshIpv4(
   { clusterId, ipv4 }: { readonly clusterId: Uint8Array; readonly ipv4: number },
   id: NodeId,
   place: number,
@@ -40,7 +40,7 @@ export function overlayIpv4(
 }
 
 /** One of those; the first and the last address of the network are nobody's. */
-export function isOverlayIpv4({ ipv4 }: { readonly ipv4: number }, address: string): boolean {
+export function isMeshIpv4({ ipv4 }: { readonly ipv4: number }, address: string): boolean {
   const start = `10.${ipv4}.`
   return address.startsWith(start) && !['0.0', '255.255'].includes(address.slice(start.length))
 }

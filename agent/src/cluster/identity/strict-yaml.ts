@@ -10,8 +10,8 @@ import { suite } from '../protocol/crypto/suite.ts'
 import { isRefused } from '../protocol/encoding/decode-error.ts'
 import { keyOf, parseNodeId } from '../protocol/encoding/node-id.ts'
 import {
+  CERTIFICATE_MAX_BYTES,
   decodeStatement,
-  PAPER_MAX_BYTES,
   type Statement,
   type StatementKind,
 } from '../protocol/statement.ts'
@@ -172,7 +172,7 @@ export function statementOf<K extends StatementKind>(
   kind: K,
 ): FieldReader<Extract<Statement, { kind: K }>> {
   return (node, fail) => {
-    const statement = decodeStatement(base64(PAPER_MAX_BYTES)(node, fail), suite)
+    const statement = decodeStatement(base64(CERTIFICATE_MAX_BYTES)(node, fail), suite)
     if (isRefused(statement)) throw fail(`is no statement: ${statement.refused}`)
     if (statement.kind !== kind) throw fail(`is a ${statement.kind} and no ${kind}`)
     return statement as Extract<Statement, { kind: K }>

@@ -3,7 +3,7 @@
 // a deposed leader can write nothing once its successor has asked.
 import { join } from 'node:path'
 import type { Calls, ElectedCall } from '../gate/handlers.ts'
-import { GateRefusal, type Lane } from '../gate/stream.ts'
+import { GateRefusal, type GateStream } from '../gate/stream.ts'
 import { Stored } from '../placement/stored.ts'
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
 import { compare, nameOf, type Position, Snapshots, snapshotNamed } from './snapshots.ts'
@@ -42,7 +42,7 @@ export class Standby {
 }
 
 /** Writes a file's content to a stream, at the pace of its reader. */
-export async function send(content: AsyncIterable<Buffer>, lane: Lane): Promise<void> {
+export async function send(content: AsyncIterable<Buffer>, lane: GateStream): Promise<void> {
   for await (const piece of content) {
     if (lane.destroyed) throw new GateRefusal({ refused: 'gone' })
     if (!lane.write(piece)) await lane.drained()

@@ -2,7 +2,7 @@
 // node's health goes to the whole cluster. Not here: measuring (health.ts).
 import { isDeepStrictEqual } from 'node:util'
 
-export class Steady<T> {
+export class Debounced<T> {
   readonly #times: number
   #published: T | undefined
   /** As it was measured last, and how often so in a row. */

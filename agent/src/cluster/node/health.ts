@@ -20,7 +20,7 @@ import {
 } from '../../shared/sys/machine.ts'
 import { runProgram } from '../../shared/sys/process.ts'
 import type { Health } from '../protocol/record.ts'
-import { Steady } from './debounce.ts'
+import { Debounced } from './debounce.ts'
 import { detailsOf, healthOf, type Machine } from './details.ts'
 import { isOurs } from './interfaces.ts'
 import type { Published } from './published.ts'
@@ -35,7 +35,7 @@ const PROGRAM_MS = 5000
 /** systemd has a link there for each service that runs: none fails while it stays as it is. */
 const UNITS = '/run/systemd/units'
 
-export class Vitals {
+export class HealthMonitor {
   readonly #clock: Clock
   readonly #hardware: (gpuMemory: ReadonlyMap<string, number>) => Hardware
   #labels: Readonly<Record<string, string>>
@@ -44,7 +44,7 @@ export class Vitals {
   #published: Published | undefined
   /** As of the last look: counting them reads a file of each. */
   #cores = 1
-  readonly #health = new Steady<Health>(STEADY)
+  readonly #health = new Debounced<Health>(STEADY)
   /** Once it was told: the answer takes a second and does not change. */
   #gpuMemory: ReadonlyMap<string, number> | undefined
   #failedUnits = 0

@@ -2,16 +2,16 @@
 // is measured as it runs (health.ts), and its addresses (interfaces.ts).
 
 import { machineName } from '../../shared/sys/machine.ts'
-import type { Particulars } from '../gossip/state/types.ts'
+import type { LocalFields } from '../gossip/state/types.ts'
 import { deriveKey } from '../identity/derive.ts'
 import { isHostname } from '../protocol/encoding/text.ts'
 
 /** `digest`: SHA-256 of the program. */
-export function particularsOf(
+export function localFieldsOf(
   seed: Uint8Array,
   roles: readonly string[],
   digest: Uint8Array,
-): Particulars {
+): LocalFields {
   const hostname = machineName().toLowerCase()
   return {
     roles: [...roles].toSorted(),

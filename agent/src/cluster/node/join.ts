@@ -6,7 +6,7 @@ import { entryAt, ownUid, readOnlyHint } from '../../shared/sys/durable-write.ts
 import { fileKind, removeFile } from '../../shared/sys/files.ts'
 import type { Membership, Store } from '../identity/files/node-store.ts'
 import { joinBy, readSeed, type Seed } from '../identity/files/seed-file.ts'
-import { rememberedPlaces, rememberPlaces } from './peer-cache.ts'
+import { storedPeerAddresses, storePeerAddresses } from './peer-cache.ts'
 import type { AgentSettings } from './settings.ts'
 import { keepOwnState } from './state-owner.ts'
 
@@ -26,7 +26,7 @@ export function joinByFile(
   if (membership === undefined) throw noCluster(file)
   keepOwnState(state, store, membership, log)
   if (seed !== undefined) {
-    rememberPlaces(state, 'hints', [...seed.hints, ...rememberedPlaces(state, 'hints')])
+    storePeerAddresses(state, 'hints', [...seed.hints, ...storedPeerAddresses(state, 'hints')])
     try {
       remove(file)
     } catch (error) {

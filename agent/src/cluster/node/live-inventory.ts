@@ -7,7 +7,7 @@ import type { Draft } from '../../engine/inventory/builder.ts'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { askUnix, SILENCE_MS } from '../../shared/net/unix.ts'
 import { fromPlain } from '../../shared/value/plain-json.ts'
-import { isOverlayIpv4 } from '../identity/mesh-address.ts'
+import { isMeshIpv4 } from '../identity/mesh-address.ts'
 import { parsePrefix } from '../identity/mesh-prefix.ts'
 import { isHostname } from '../protocol/encoding/text.ts'
 
@@ -169,7 +169,7 @@ function peersOf(members: readonly LiveMember[]): unknown[] {
  */
 function ipv4Of({ overlayNetwork = '', overlayIpv4 = '' }: LiveMember): string {
   const ipv4 = parsePrefix(overlayNetwork)
-  return ipv4 !== undefined && isOverlayIpv4({ ipv4 }, overlayIpv4) ? overlayIpv4 : ''
+  return ipv4 !== undefined && isMeshIpv4({ ipv4 }, overlayIpv4) ? overlayIpv4 : ''
 }
 
 /**

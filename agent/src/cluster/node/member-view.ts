@@ -1,14 +1,14 @@
 // What an agent tells about members to people and programs: one shape, used by the control socket,
 // `members --json` and the live inventory. Names and details are of others: shown, never believed.
 // Not here: how it is shown (commands/).
-import { ipv4Owners, type OverlayNetwork } from '../gate/members.ts'
+import { ipv4Owners, type MeshNetwork } from '../gate/members.ts'
 import type { Gossip } from '../gossip/core.ts'
 import { type Member, twinAddresses } from '../gossip/state/member-table.ts'
 import type { MemberState } from '../gossip/state/types.ts'
 import { isUnderstood } from '../gossip/state/version.ts'
-import { overlayIpv6 } from '../identity/mesh-address.ts'
+import { meshIpv6 } from '../identity/mesh-address.ts'
 import { prefixText } from '../identity/mesh-prefix.ts'
-import type { Book } from '../identity/trust/trust-store.ts'
+import type { TrustStore } from '../identity/trust/trust-store.ts'
 import { addressKey } from '../protocol/encoding/address.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { type Details, readDetails } from './parse-details.ts'
@@ -57,8 +57,8 @@ const HEALTH_WORDS = {
 function memberView(
   member: Member,
   gossip: Gossip,
-  book: Book,
-  network: OverlayNetwork,
+  book: TrustStore,
+  network: MeshNetwork,
   owners: ReadonlyMap<string, NodeId>,
 ): MemberView {
   const { body } = member.record
@@ -86,7 +86,7 @@ function memberView(
       ...(isUnderstood(body) ? [] : ['other protocol version']),
     ],
     ...(owners.get(overlayIpv4) === member.id ? { overlayIpv4 } : {}),
-    overlayIpv6: overlayIpv6(network.clusterId, member.id),
+    overlayIpv6: meshIpv6(network.clusterId, member.id),
     overlayNetwork: prefixText(network.ipv4),
     ...(body.wireguardKey === undefined ? {} : { wireguardKey: base64(body.wireguardKey) }),
     ...(body.agentDigest === undefined ? {} : { agentDigest: hex(body.agentDigest) }),
@@ -95,13 +95,13 @@ function memberView(
 }
 
 /** A record says what its node wants to be, and its seed what it may be. */
-function allowedRoles(roles: readonly string[], id: NodeId, book: Book): readonly string[] {
+function allowedRoles(roles: readonly string[], id: NodeId, book: TrustStore): readonly string[] {
   const allowed = book.rolesOf(id)
   return allowed === undefined ? roles : roles.filter((role) => allowed.includes(role))
 }
 
 /** All members, by hostname and then by id. */
-export function memberViews(gossip: Gossip, book: Book, network: OverlayNetwork): MemberView[] {
+export function memberViews(gossip: Gossip, book: TrustStore, network: MeshNetwork): MemberView[] {
   const owners = ipv4Owners(gossip, book, network)
   return [...gossip.roster.all()]
     .map((member) => memberView(member, gossip, book, network, owners))

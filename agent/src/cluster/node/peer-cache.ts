@@ -21,7 +21,7 @@ const APART_MS = 5000
 /** Enough to find the cluster again, whoever of it has moved. */
 const REMEMBERED_MOST = 64
 
-export class Memory {
+export class PeerCache {
   readonly #clock: Pick<Clock, 'now' | 'after'>
   readonly #keep: () => void
   readonly #log: (line: string) => void
@@ -73,10 +73,10 @@ export class Memory {
 type Places = 'hints' | 'peers'
 
 /** With no address, what was known before stays. FILE_UNREADABLE. */
-export function rememberPlaces(folder: string, kind: Places, places: readonly Address[]): void {
+export function storePeerAddresses(folder: string, kind: Places, places: readonly Address[]): void {
   if (places.length === 0) return
   const path = join(folder, kind)
-  const bytes = bytesOfPlaces(places)
+  const bytes = encodePeerAddresses(places)
   tryTo('write', path, () => {
     makePrivateFolder(folder)
     if (!bytes.equals(readIfThere(path) ?? new Uint8Array())) writeDurable(path, bytes, 0o600)
@@ -84,20 +84,20 @@ export function rememberPlaces(folder: string, kind: Places, places: readonly Ad
 }
 
 /** FILE_UNREADABLE. */
-export function rememberedPlaces(folder: string, kind: Places): Address[] {
+export function storedPeerAddresses(folder: string, kind: Places): Address[] {
   const path = join(folder, kind)
   const bytes = tryTo('read', path, () =>
     entryAt(path)?.kind === 'file' ? readIfThere(path) : undefined,
   )
-  return placesIn(bytes)
+  return decodePeerAddresses(bytes)
 }
 
-export function bytesOfPlaces(places: readonly Address[]): Buffer {
+export function encodePeerAddresses(places: readonly Address[]): Buffer {
   const lines = [...new Set(places.map(addressKey))].slice(0, REMEMBERED_MOST)
   return Buffer.from(`${lines.join('\n')}\n`)
 }
 
-export function placesIn(bytes: Uint8Array = new Uint8Array()): Address[] {
+export function decodePeerAddresses(bytes: Uint8Array = new Uint8Array()): Address[] {
   const lines = Buffer.from(bytes).toString('utf8').split('\n').slice(0, REMEMBERED_MOST)
   return lines.flatMap((line) => parseAddress(line) ?? [])
 }

@@ -3,7 +3,7 @@
 // here: what is done.
 import type { Clock } from '../../shared/sys/clock.ts'
 
-export interface RepeatingPort {
+export interface RetryLoopPort {
   readonly clock: Clock
   /** A name of all that it rests on, as it is now; undefined while there is nothing to do. */
   readonly wanted: () => string | undefined
@@ -27,8 +27,8 @@ const RESTLESS_RUNS = 8
 const REST_MS = 10_000
 const RESTLESS_MOST = 6 * RESTLESS_RUNS
 
-export class Repeating {
-  readonly #port: RepeatingPort
+export class RetryLoop {
+  readonly #port: RetryLoopPort
   #cancel: (() => void) | undefined
   #isRunning = false
   #isClosed = false
@@ -45,7 +45,7 @@ export class Repeating {
   #failed: string | undefined
   #seen: string | undefined
 
-  constructor(port: RepeatingPort) {
+  constructor(port: RetryLoopPort) {
     this.#port = port
   }
 

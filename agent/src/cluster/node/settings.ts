@@ -9,7 +9,7 @@ import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { GATE_FOLDER } from '../gate/sshd-config.ts'
 import { IDENTITY_FOLDER, STATE_FOLDER } from '../identity/files/node-store.ts'
-import { type Address, isPlace, makeAddress, parseAddress } from '../protocol/encoding/address.ts'
+import { type Address, isUnicast, makeAddress, parseAddress } from '../protocol/encoding/address.ts'
 import { ROLES_MOST } from '../protocol/encoding/codec.ts'
 import { isRole, ROLE_MOST_BYTES } from '../protocol/encoding/text.ts'
 import { AGENT_SOCKET } from './live-inventory.ts'
@@ -138,7 +138,7 @@ const roles: Reader<string[]> = (node, name) => {
 /** Of this machine, perhaps of an interface that is not up yet. */
 const listening: Reader<string> = (node, name) => {
   const made = makeAddress(text(node, name), PORT)
-  if (made !== undefined && isPlace(made)) return made.host
+  if (made !== undefined && isUnicast(made)) return made.host
   throw bad(node.at, `${name} is an address of this machine without a port, such as 10.0.0.1`)
 }
 

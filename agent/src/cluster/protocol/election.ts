@@ -23,15 +23,15 @@ import { statement, type VotersStatement } from './statement.ts'
  * many can be on (cluster/config/document.ts), and how many connections members take of one
  * (gate/).
  */
-export const TENURES_MOST = 16
+export const LEADER_LEASES_MOST = 16
 
-export interface Tenure {
+export interface LeaderLease {
   readonly role: string
   readonly term: number
 }
 
 /** A node asks to be coordinator; a trial asks only whether it would be, and binds nobody. */
-export interface VoteRequestMessage extends Tenure {
+export interface VoteRequestMessage extends LeaderLease {
   readonly type: 'vote-request'
   readonly isTrial: boolean
   /** The first 8 bytes of the digest of the set that the candidate knows, and its version. */
@@ -49,7 +49,7 @@ type Successor = readonly VotersStatement[]
 export const VERDICTS = ['granted', 'leased', 'term', 'waiting', 'set', 'candidate'] as const
 export type Verdict = (typeof VERDICTS)[number]
 
-export interface VoteMessage extends Tenure {
+export interface VoteMessage extends LeaderLease {
   readonly type: 'vote'
   readonly isTrial: boolean
   readonly verdict: Verdict
@@ -65,14 +65,14 @@ export interface RenewMessage {
   readonly sequence: number
   readonly set: string
   readonly version: number
-  readonly tenures: readonly Tenure[]
+  readonly tenures: readonly LeaderLease[]
 }
 
 export interface RenewedMessage {
   readonly type: 'renewed'
   readonly sequence: number
   /** Those of the roles that are not renewed, with the highest term that the voter knows. */
-  readonly refused: readonly Tenure[]
+  readonly refused: readonly LeaderLease[]
   readonly successor: Successor
 }
 
@@ -85,14 +85,14 @@ export interface ConsentMessage {
 }
 
 /** The coordinator gives its lease back; the successor is to stand at once. */
-export interface ResignMessage extends Tenure {
+export interface ResignMessage extends LeaderLease {
   readonly type: 'resign'
   /** At most one. */
   readonly successor: readonly NodeId[]
 }
 
 /** A voter tells the best candidate, which has no vote, that a role has nobody. */
-export interface VacantMessage extends Tenure {
+export interface VacantMessage extends LeaderLease {
   readonly type: 'vacant'
 }
 
@@ -164,7 +164,7 @@ export const ELECTION_MESSAGES: {
       sequence: u16,
       set,
       version: varint,
-      tenures: list(TENURES_MOST, struct<Tenure>(tenure)),
+      tenures: list(LEADER_LEASES_MOST, struct<LeaderLease>(tenure)),
     }),
   ],
   renewed: [
@@ -172,7 +172,7 @@ export const ELECTION_MESSAGES: {
     struct<RenewedMessage>({
       type: constant('renewed'),
       sequence: u16,
-      refused: list(TENURES_MOST, struct<Tenure>(tenure)),
+      refused: list(LEADER_LEASES_MOST, struct<LeaderLease>(tenure)),
       successor,
     }),
   ],

@@ -8,7 +8,7 @@ import { flags, list, raw } from './encoding/codec.ts'
 import { isRefused } from './encoding/decode-error.ts'
 import { type Statement, statement } from './statement.ts'
 
-export interface HelloMessage {
+export interface HandshakeMessage {
   readonly type: 'hello'
   /** A question; it fills its datagram, so that an answer is never larger. */
   readonly wantsAnswer: boolean
@@ -17,7 +17,7 @@ export interface HelloMessage {
   readonly sentTo: Address
   /** The salt of the other in an answer, else zeros; 16 bytes. */
   readonly echo: Uint8Array
-  /** The sender's record first; at most HELLO_STATEMENTS_MOST. */
+  /** The sender's record first; at most HANDSHAKE_STATEMENTS_MOST. */
   readonly statements: readonly Statement[]
 }
 
@@ -26,22 +26,26 @@ interface Flags {
   readonly isAnswer: boolean
 }
 
-export const HELLO_STATEMENTS_MOST = 8
+export const HANDSHAKE_STATEMENTS_MOST = 8
 /** Bytes of them: type u8, flags u8, family u8, at most 16 bytes, port u16, echo, count u8. */
-export const HELLO_ROOM_BYTES = PLAIN_MAX_BYTES.discovery - (1 + 1 + 1 + 16 + 2 + 16 + 1)
+export const HANDSHAKE_ROOM_BYTES = PLAIN_MAX_BYTES.discovery - (1 + 1 + 1 + 16 + 2 + 16 + 1)
 
 const FLAGS = flags<Flags>(['wantsAnswer', 'isAnswer'])
 const ECHO = raw(16)
-const STATEMENTS = list(HELLO_STATEMENTS_MOST, statement)
+const STATEMENTS = list(HANDSHAKE_STATEMENTS_MOST, statement)
 
 /** An answer has an echo and asks nothing, as it would be answered without end; others have none. */
-function isEchoed({ wantsAnswer, isAnswer, echo }: Flags & Pick<HelloMessage, 'echo'>): boolean {
+function isEchoed({
+  wantsAnswer,
+  isAnswer,
+  echo,
+}: Flags & Pick<HandshakeMessage, 'echo'>): boolean {
   const hasEcho = echo.some((byte) => byte !== 0)
   return isAnswer ? hasEcho && !wantsAnswer : !hasEcho
 }
 
 /** It takes all bytes to the end, as padding is whatever follows. */
-export const hello: Codec<HelloMessage> = {
+export const hello: Codec<HandshakeMessage> = {
   read: (reader) => {
     const { wantsAnswer, isAnswer } = FLAGS.read(reader)
     const sentTo = address.read(reader)

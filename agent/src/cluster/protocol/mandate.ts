@@ -61,7 +61,7 @@ export const REASONS = ['vacant', 'lost', 'resigned', 'moved', 'raised'] as cons
 export type ElectionReason = (typeof REASONS)[number]
 
 /** That a majority of the voters has elected a coordinator. Signed by it. */
-export interface MandateBody {
+export interface QuorumCertificateBody {
   readonly genesis: string
   readonly role: string
   readonly term: number
@@ -126,7 +126,7 @@ export const voters: Codec<VotersBody> = begins(
   }),
 )
 
-export const mandate: Codec<MandateBody> = struct<MandateBody>({
+export const mandate: Codec<QuorumCertificateBody> = struct<QuorumCertificateBody>({
   genesis: digest,
   role,
   term: fromOne,
@@ -147,7 +147,7 @@ export const reset: Codec<ResetBody> = struct<ResetBody>({
  * What a voter signs when it votes: whatever set of the history it is in, and whatever follows it.
  */
 export function voteBytes(
-  body: Pick<MandateBody, 'genesis' | 'role' | 'term' | 'coordinator'>,
+  body: Pick<QuorumCertificateBody, 'genesis' | 'role' | 'term' | 'coordinator'>,
   clusterId: Uint8Array,
 ): Uint8Array<ArrayBuffer> {
   const writer = signed('cluster-os/1 vote\0', clusterId)

@@ -4,7 +4,7 @@
 import type { Suite } from './crypto/suite.ts'
 import { type Form, PLAIN_MAX_BYTES } from './datagram.ts'
 import { ELECTION_MESSAGES, type ElectionMessage } from './election.ts'
-import { type Address, places } from './encoding/address.ts'
+import { type Address, addressList } from './encoding/address.ts'
 import { Reader, Writer } from './encoding/bytes.ts'
 import {
   type Codec,
@@ -24,7 +24,7 @@ import {
 } from './encoding/codec.ts'
 import { isRefused, type RefusalReason, type Refused, refuse } from './encoding/decode-error.ts'
 import { type NodeId, nodeId, type ShortId, shortId } from './encoding/node-id.ts'
-import { type HelloMessage, hello } from './hello.ts'
+import { type HandshakeMessage, hello } from './hello.ts'
 import { type Statement, statement } from './statement.ts'
 
 interface Sequenced {
@@ -135,7 +135,7 @@ export type Message =
   | BlobGetMessage
   | BlobPartMessage
   | BeaconMessage
-  | HelloMessage
+  | HandshakeMessage
   | ElectionMessage
 
 export type MessageType = Message['type']
@@ -248,7 +248,7 @@ const TYPES: { [T in MessageType]: TypeEntry<Extract<Message, { type: T }>> } = 
       asksAnswer: flag,
       nodeId,
       boot: varint,
-      addresses: places,
+      addresses: addressList,
     }),
   ),
   hello: discovery(17, hello),

@@ -1,6 +1,6 @@
 // What a node says of itself: where it is, which keys it has, how it is. Not here: which of two
 // records is newer and who is believed (gossip/).
-import { type Address, ipv4, places } from './encoding/address.ts'
+import { type Address, addressList, ipv4 } from './encoding/address.ts'
 import { Reader, Writer } from './encoding/bytes.ts'
 import {
   type Codec,
@@ -100,7 +100,7 @@ const HEAD = struct<Head>({
   ),
   salt: raw(16),
   gossipKey: montgomeryKey,
-  addresses: places,
+  addresses: addressList,
 })
 
 /** The fields with their numbers, rising. */

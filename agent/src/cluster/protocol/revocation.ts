@@ -19,7 +19,7 @@ export interface RevocationBody {
  * Signed by the accuser; it counts for this boot and incarnation only. Since when it has been so,
  * as far as the accuser knows, is in seconds since 1970.
  */
-export interface AccusationBody {
+export interface SuspicionBody {
   readonly accuser: NodeId
   readonly subject: NodeId
   readonly boot: number
@@ -46,7 +46,7 @@ export const revocation: Codec<RevocationBody> = struct<RevocationBody>({
   signer: edwardsKey,
 })
 
-export const accusation: Codec<AccusationBody> = struct<AccusationBody>({
+export const accusation: Codec<SuspicionBody> = struct<SuspicionBody>({
   accuser: nodeId,
   subject: nodeId,
   boot: varint,

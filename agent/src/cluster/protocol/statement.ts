@@ -17,8 +17,8 @@ import { Reader, Writer } from './encoding/bytes.ts'
 import type { Codec } from './encoding/codec.ts'
 import { isRefused, type Refused, refuse } from './encoding/decode-error.ts'
 import {
-  type MandateBody,
   mandate,
+  type QuorumCertificateBody,
   type ResetBody,
   reset,
   type VotersBody,
@@ -26,12 +26,12 @@ import {
 } from './mandate.ts'
 import { type RecordBody, record } from './record.ts'
 import {
-  type AccusationBody,
   accusation,
   type RevocationBody,
   type RotationBody,
   revocation,
   rotation,
+  type SuspicionBody,
 } from './revocation.ts'
 
 export interface Bodies {
@@ -41,9 +41,9 @@ export interface Bodies {
   readonly operator: OperatorBody
   readonly receipt: ReceiptBody
   readonly revocation: RevocationBody
-  readonly accusation: AccusationBody
+  readonly accusation: SuspicionBody
   readonly rotation: RotationBody
-  readonly mandate: MandateBody
+  readonly mandate: QuorumCertificateBody
   readonly voters: VotersBody
   readonly reset: ResetBody
   readonly config: ConfigBody
@@ -66,21 +66,21 @@ export type DelegationStatement = StatementOf<'delegation'>
 export type OperatorStatement = StatementOf<'operator'>
 export type ReceiptStatement = StatementOf<'receipt'>
 export type RevocationStatement = StatementOf<'revocation'>
-export type AccusationStatement = StatementOf<'accusation'>
+export type SuspicionStatement = StatementOf<'accusation'>
 export type RotationStatement = StatementOf<'rotation'>
-export type MandateStatement = StatementOf<'mandate'>
+export type QuorumCertificateStatement = StatementOf<'mandate'>
 export type VotersStatement = StatementOf<'voters'>
 export type ResetStatement = StatementOf<'reset'>
 export type ConfigStatement = StatementOf<'config'>
 /** Of elections, which say themselves whether they are good. */
-export type ElectionStatement = MandateStatement | VotersStatement | ResetStatement
+export type ElectionStatement = QuorumCertificateStatement | VotersStatement | ResetStatement
 export const isOfElections = (statement: Statement): statement is ElectionStatement =>
   statement.kind === 'mandate' || statement.kind === 'voters' || statement.kind === 'reset'
 
 /** By which nodes become members, and stop being so; and what an operator wants of them. */
 export type AdmissionStatement = Exclude<
   Statement,
-  RecordStatement | AccusationStatement | ElectionStatement
+  RecordStatement | SuspicionStatement | ElectionStatement
 >
 
 export const isOfAdmission = (statement: Statement): statement is AdmissionStatement =>
@@ -100,11 +100,11 @@ const FRAME_BYTES = 3
 const SIGNATURE_BYTES = 64
 const BODY_MAX_BYTES = STATEMENT_MAX_BYTES - FRAME_BYTES - SIGNATURE_BYTES
 /** Two of the others fit into any datagram, and a hello has room for what admits its node. */
-export const PAPER_MAX_BYTES = 640
+export const CERTIFICATE_MAX_BYTES = 640
 
 function bodyMost(kind: StatementKind): number {
   const isLarge = kind === 'mandate' || kind === 'voters'
-  return isLarge ? BODY_MAX_BYTES : PAPER_MAX_BYTES - FRAME_BYTES - SIGNATURE_BYTES
+  return isLarge ? BODY_MAX_BYTES : CERTIFICATE_MAX_BYTES - FRAME_BYTES - SIGNATURE_BYTES
 }
 
 const KINDS: { [K in StatementKind]: { readonly code: number; readonly body: Codec<Bodies[K]> } } =

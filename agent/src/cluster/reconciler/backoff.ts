@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { makeFolders, readTextIfThere, writeAtomic } from '../../shared/sys/files.ts'
 
-export interface Tried {
+export interface RunHistory {
   /** By play: what its last run that went well rested on, but for the other members. */
   readonly good: Readonly<Record<string, string>>
   /** By play: runs that failed one after the other, on which basis, and when the next may be. */
@@ -26,32 +26,33 @@ const MOST_MS = 3_600_000
 const QUARANTINE_COUNT = 5
 
 const FILE = 'tried.json'
-const NOTHING: Tried = { good: {}, failing: {} }
+const NOTHING: RunHistory = { good: {}, failing: {} }
 
 /**
  * Where changes lie that no coordinator has heard of; see
  * cluster/reconciler/member/unreported-changes.ts.
  */
-export const untoldFile = (folder: string, play: number): string => join(folder, `untold-${play}`)
+export const unreportedFile = (folder: string, play: number): string =>
+  join(folder, `untold-${play}`)
 
-export function readTried(folder: string): Tried {
+export function readRunHistory(folder: string): RunHistory {
   try {
     const text = readTextIfThere(join(folder, FILE))
-    return text === undefined ? NOTHING : { ...NOTHING, ...(JSON.parse(text) as Tried) }
+    return text === undefined ? NOTHING : { ...NOTHING, ...(JSON.parse(text) as RunHistory) }
   } catch {
     // Whoever has forgotten it tries once more than was needed.
     return NOTHING
   }
 }
 
-export function keepTried(folder: string, tried: Tried): void {
+export function writeRunHistory(folder: string, tried: RunHistory): void {
   makeFolders(folder)
   writeAtomic(join(folder, FILE), Buffer.from(JSON.stringify(tried)), 0o600)
 }
 
 /** Undefined where it may be tried: on another basis nothing has failed yet. */
-export function restingBy(
-  { failing }: Tried,
+export function activeBackoff(
+  { failing }: RunHistory,
   play: string,
   basis: string,
   nowMs: number,
@@ -75,7 +76,7 @@ interface End {
   readonly atMs: number
 }
 
-export function afterRun({ good, failing }: Tried, play: string, end: End): Tried {
+export function afterRun({ good, failing }: RunHistory, play: string, end: End): RunHistory {
   const { [play]: before, ...others } = failing
   const { basis, ownBasis, failure, atMs } = end
   if (failure === undefined) return { good: { ...good, [play]: ownBasis }, failing: others }

@@ -35,7 +35,7 @@ export function fromEverywhere(inventory: Inventory): Inventory {
   return { ...inventory, hosts: new Map(hosts), groups }
 }
 
-export interface Basis {
+export interface DigestInputs {
   /** SHA-256 of the files, however they came here. */
   readonly bundle: string
   /** What the desired state says, as words of -e. */
@@ -44,18 +44,18 @@ export interface Basis {
 }
 
 /** A digest in hexadecimal digits. */
-export function basisOf(basis: Basis): string {
+export function inputDigestOf(basis: DigestInputs): string {
   // Each agent begins with itself.
   return digestWith(basis, [...basis.inventory.hosts.keys()].toSorted(), UNCOMPARED)
 }
 
 /** What of it is about one host and no other: who comes and goes does not change it. */
-export function ownBasisOf(basis: Basis, host: string): string {
+export function localInputDigestOf(basis: DigestInputs, host: string): string {
   return digestWith(basis, [host], ['cluster_os_peers', ...UNCOMPARED])
 }
 
 function digestWith(
-  { bundle, vars, inventory }: Basis,
+  { bundle, vars, inventory }: DigestInputs,
   hosts: readonly string[],
   without: readonly string[],
 ): string {

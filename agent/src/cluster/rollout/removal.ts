@@ -3,7 +3,7 @@
 // time.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { runProgram } from '../../shared/sys/process.ts'
-import { Repeating } from '../node/retry-loop.ts'
+import { RetryLoop } from '../node/retry-loop.ts'
 import { asUnit } from '../node/transient-unit.ts'
 
 export interface RemovalPort {
@@ -18,7 +18,7 @@ const LIMIT_MS = 24 * 3_600_000
 
 export class Removals {
   readonly #port: RemovalPort
-  readonly #loops = new Map<string, Repeating>()
+  readonly #loops = new Map<string, RetryLoop>()
 
   constructor(port: RemovalPort) {
     this.#port = port
@@ -35,7 +35,7 @@ export class Removals {
     for (const role of roles.filter((each) => due(each) !== undefined)) {
       const loop =
         this.#loops.get(role) ??
-        new Repeating({
+        new RetryLoop({
           clock,
           wanted: () => due(role),
           run: () => run(role),

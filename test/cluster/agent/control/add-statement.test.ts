@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { addStatement } from '../../../../agent/src/cluster/agent/control/add-statement.ts'
 import { makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
 import { publicKeyOf } from '../../../../agent/src/cluster/identity/keys.ts'
-import type { Book } from '../../../../agent/src/cluster/identity/trust/trust-store.ts'
+import type { TrustStore } from '../../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { suite as crypto } from '../../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { keyOf } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import {
@@ -36,7 +36,7 @@ const [self, other] = [member('self'), member('other')]
 const SECOND = secret('second operator')
 const second = operatorBy({ operatorKey: publicKeyOf(SECOND), name: 'second' })
 
-const bookHere = (): Book => bookOf('self', [operator, delegation, self.certificate])
+const bookHere = (): TrustStore => bookOf('self', [operator, delegation, self.certificate])
 
 const revoke = (by: Uint8Array, key: Uint8Array, date = NOW, kind: 'node' | 'operator' = 'node') =>
   makeRevocation(hand(by), { kind, key }, date, false)

@@ -2,8 +2,8 @@
 // with one of them changed. Finding symptoms out is tested on nodes (test/lab/membership-hosts).
 import assert from 'node:assert/strict'
 import {
+  certificateSymptoms,
   diagnose,
-  paperSymptoms,
   type Symptoms,
 } from '../../../../agent/src/cluster/agent/control/doctor.ts'
 import { makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
@@ -196,9 +196,9 @@ test('a node that is alone is told the port that it was given', () => {
 
 test('a node without papers has no dates of a seed, and one with them has', () => {
   const { id, certificate } = member('a')
-  const bare = paperSymptoms(bookOf('a'), id)
+  const bare = certificateSymptoms(bookOf('a'), id)
   assert.deepEqual([bare.validFrom, bare.validTo, bare.isTakenBack], [undefined, undefined, false])
-  const whole = paperSymptoms(bookOf('a', [operator, delegation, certificate]), id)
+  const whole = certificateSymptoms(bookOf('a', [operator, delegation, certificate]), id)
   assert.deepEqual([whole.validFrom, whole.validTo], [NOW - DAY, NOW + 7 * DAY])
 })
 
@@ -206,7 +206,7 @@ test('a node whose seed was revoked knows it, whether it goes with its seed or n
   const { id, certificate } = member('a')
   for (const takesAdmitted of [false, true]) {
     const papers = [operator, delegation, certificate, revocationBy(takesAdmitted)]
-    const found = paperSymptoms(bookOf('a', papers), id)
+    const found = certificateSymptoms(bookOf('a', papers), id)
     assert.equal(found.isTakenBack, true)
     assert.equal(found.standing, takesAdmitted ? 'revoked' : 'admitted')
   }

@@ -1,6 +1,9 @@
 // Goal: what went wrong long ago is no longer told as wrong. Method: counts and a clock by hand.
 import assert from 'node:assert/strict'
-import { RECENT_MS, Recent } from '../../../../agent/src/cluster/agent/control/recent-counts.ts'
+import {
+  RECENT_MS,
+  RecentCounts,
+} from '../../../../agent/src/cluster/agent/control/recent-counts.ts'
 import { suite } from '../../../harness.ts'
 
 const test = suite('cluster/agent/control/recent-counts')
@@ -11,7 +14,7 @@ function watched() {
   let nowMs = 1000
   const counts = new Map<string, number>()
   const clock = { now: () => nowMs, wall: () => 0, after: () => () => undefined }
-  const recent = new Recent(clock, () => counts)
+  const recent = new RecentCounts(clock, () => counts)
   const pass = (ms: number): void => {
     for (const endMs = nowMs + ms; nowMs < endMs; nowMs += STEP_MS) recent.note()
   }

@@ -1,7 +1,7 @@
 // Goal: what an agent tells of itself is right whatever is done to the machine's date. Method: a
 // node of a simulated cluster, and a clock by hand.
 import assert from 'node:assert/strict'
-import { Overview, type Parts } from '../../../../agent/src/cluster/agent/control/status.ts'
+import { Overview, type StatusSources } from '../../../../agent/src/cluster/agent/control/status.ts'
 import { suite } from '../../../harness.ts'
 import { Stage } from '../../gossip/stage.ts'
 
@@ -13,7 +13,7 @@ test('a date that is set after the start makes no agent older', () => {
   const { gossip } = new Stage(1).node(0)
   let [nowMs, wallMs] = [1000, 0]
   const clock = { now: () => nowMs, wall: () => wallMs, after: () => () => undefined }
-  const overview = new Overview({ clock, gossip, sent } as unknown as Parts)
+  const overview = new Overview({ clock, gossip, sent } as unknown as StatusSources)
   nowMs += 20_000
   wallMs = Date.UTC(2026, 0, 1)
   assert.match(overview.metrics(), /^cluster_os_uptime_seconds 20$/m)

@@ -6,7 +6,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { failuresOf } from '../../../../agent/src/cluster/agent/control/warnings.ts'
 import { votersWarning } from '../../../../agent/src/cluster/node/role-view.ts'
-import { afterRun, keepTried, readTried } from '../../../../agent/src/cluster/reconciler/backoff.ts'
+import {
+  afterRun,
+  readRunHistory,
+  writeRunHistory,
+} from '../../../../agent/src/cluster/reconciler/backoff.ts'
 import { suite } from '../../../harness.ts'
 
 const test = suite('cluster/agent/control/warnings')
@@ -25,7 +29,7 @@ test('a role that has failed on this machine is named with its reason until it s
   const end = { basis: 'a', ownBasis: 'b', atMs: 0 }
   const tryIt = (failure?: string): string[] => {
     const more = failure === undefined ? {} : { failure }
-    keepTried(own, afterRun(readTried(own), '0', { ...end, ...more }))
+    writeRunHistory(own, afterRun(readRunHistory(own), '0', { ...end, ...more }))
     return failuresOf(folder, ['motd', 'mesh'])
   }
   try {

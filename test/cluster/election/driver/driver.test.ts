@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Elections } from '../../../../agent/src/cluster/election/driver/driver.ts'
 import {
-  keepPromises,
-  keptPromises,
+  readVoteFile,
+  writeVoteFile,
 } from '../../../../agent/src/cluster/election/driver/vote-file.ts'
 import { makeReset } from '../../../../agent/src/cluster/identity/issue.ts'
 import { suite as crypto } from '../../../../agent/src/cluster/protocol/crypto/suite.ts'
@@ -60,14 +60,14 @@ test('what is promised is on disk before all are to hold it', () => {
   rmSync(folder)
   elections.input({ kind: 'wake' })
   assert.deepEqual(told, ['hold'])
-  assert.equal(keptPromises(folder).reset?.digest, statement.digest)
+  assert.equal(readVoteFile(folder).reset?.digest, statement.digest)
 })
 
 test('after a start a term below the one that was obeyed is still fenced', () => {
   const folder = join(place, 'obeyed')
   const stage = new Stage(3)
   const obeyed = new Map([['mesh', { term: 5, candidate: stage.node(1).id }]])
-  keepPromises(folder, { links: [], ballots: new Map(), obeyed })
+  writeVoteFile(folder, { links: [], ballots: new Map(), obeyed })
   const coordinator = stage.node(2).id
   const tenure = { role: 'mesh', term: 4, coordinator, since: 0, reason: 'vacant' } as const
   const body = { ...tenure, genesis: NONE, version: 1, votes: [] }

@@ -2,7 +2,7 @@
 // them. Method: the beacons alone on a bench, and the addresses that a node names.
 import assert from 'node:assert/strict'
 import { Beacons } from '../../../../agent/src/cluster/gossip/join/beacons.ts'
-import { Holdings } from '../../../../agent/src/cluster/gossip/state/statement-store.ts'
+import { StatementStore } from '../../../../agent/src/cluster/gossip/state/statement-store.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { suite } from '../../../harness.ts'
 import type { SimNode } from '../../sim/node.ts'
@@ -89,7 +89,7 @@ test('of what is told of a node its certificate comes first', () => {
   const world = new World({ seed: 3, nodes: 3 })
   const certificate = certificateOf(world, world.node(1).id)
   const receipts = [0, 2].map((by) => receiptOf(world, world.node(by).machine.seed, certificate))
-  const holdings = new Holdings()
+  const holdings = new StatementStore()
   for (const statement of [...receipts, certificate]) holdings.add(statement)
   const told = [...holdings.about(world.node(1).id.slice(8, 24))]
   assert.deepEqual(told, [certificate, ...receipts])

@@ -1,9 +1,9 @@
 // Goal: a member that gives its details slowly, or bit by bit, holds up nobody else for long.
 // Method: the part that fetches alone, with a clock of the test.
 import assert from 'node:assert/strict'
-import { Blobs } from '../../../../agent/src/cluster/gossip/spread/details-fetch.ts'
-import { Answers } from '../../../../agent/src/cluster/gossip/spread/reply-budget.ts'
-import { Holdings } from '../../../../agent/src/cluster/gossip/state/statement-store.ts'
+import { DetailsFetcher } from '../../../../agent/src/cluster/gossip/spread/details-fetch.ts'
+import { ReplyBudget } from '../../../../agent/src/cluster/gossip/spread/reply-budget.ts'
+import { StatementStore } from '../../../../agent/src/cluster/gossip/state/statement-store.ts'
 import type { BlobPartMessage } from '../../../../agent/src/cluster/protocol/message.ts'
 import { suite } from '../../../harness.ts'
 import { simSuite } from '../../sim/suite.ts'
@@ -20,13 +20,13 @@ const blobOf = (index: number): Uint8Array => new Uint8Array(SIZE).fill(index)
 
 /** A node that knows two others, and how each of them answers. */
 class BlobBench extends Bench {
-  readonly blobs: Blobs
+  readonly blobs: DetailsFetcher
   readonly come: string[] = []
 
   constructor() {
     super(3, (index) => ({ details: { digest: digestOf(blobOf(index)), size: SIZE } }))
-    const answers = new Answers(this.runtime, this.roster, new Holdings())
-    this.blobs = new Blobs(this.runtime, answers, this.roster, (id) => this.come.push(id))
+    const answers = new ReplyBudget(this.runtime, this.roster, new StatementStore())
+    this.blobs = new DetailsFetcher(this.runtime, answers, this.roster, (id) => this.come.push(id))
     for (const index of [1, 2]) this.blobs.noticed(this.member(index))
   }
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { makeCertificate, makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
 import { publicKeyOf } from '../../../../agent/src/cluster/identity/keys.ts'
-import type { Book } from '../../../../agent/src/cluster/identity/trust/trust-store.ts'
+import type { TrustStore } from '../../../../agent/src/cluster/identity/trust/trust-store.ts'
 import type {
   AdmissionStatement,
   CertificateStatement,
@@ -50,7 +50,7 @@ const [low, high] = pairOf()
 const lowNode = { ...node, certificate: low }
 const highNode = { ...node, certificate: high }
 
-function held(book: Book): string[] {
+function held(book: TrustStore): string[] {
   return digests([...book.statements()])
 }
 

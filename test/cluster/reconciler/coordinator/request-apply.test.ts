@@ -11,13 +11,13 @@ import { Store } from '../../../../agent/src/cluster/identity/files/node-store.t
 import { publicKeyOf } from '../../../../agent/src/cluster/identity/keys.ts'
 import { nodeIdOf } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import {
+  type ApplyRequest,
+  type ApplyRequestEnd,
   type RoundView,
-  type Visit,
-  type VisitEnd,
-  visit,
+  requestApply,
 } from '../../../../agent/src/cluster/reconciler/coordinator/request-apply.ts'
 import { isSignedReport } from '../../../../agent/src/cluster/reconciler/reports/handlers.ts'
-import type { ActEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import { openReport } from '../../../../agent/src/cluster/reconciler/reports/round-report.ts'
 import { ClusterError } from '../../../../agent/src/shared/errors.ts'
 import { systemClock } from '../../../../agent/src/shared/sys/clock.ts'
@@ -33,7 +33,7 @@ const [SELF, MEMBER, THIRD] = ['a', 'b', 'c'].map((name) => member(name).id) as 
   string,
 ]
 const TOKEN = { role: 'web', term: 3, coordinator: SELF, certificate: '' }
-const SETTLED: ActEvent = { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 1 }
+const SETTLED: ApplyEvent = { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 1 }
 
 type Answer = Iterable<string> | Error
 
@@ -53,12 +53,12 @@ const VISIT = {
   play: 2,
   isCheck: false,
   isPressing: false,
-} satisfies Partial<Visit>
+} satisfies Partial<ApplyRequest>
 
 /** Each answer is that to one question; the last one is given again. */
 async function visited(...answers: readonly Answer[]) {
   const asked: Head[] = []
-  const events: ActEvent[] = []
+  const events: ApplyEvent[] = []
   const words: string[] = []
   const write = (word: Buffer, _: unknown, done: () => void): void => {
     words.push(String(word))
@@ -73,7 +73,7 @@ async function visited(...answers: readonly Answer[]) {
     return Promise.resolve({ head: {}, lane })
   }
   let views = 0
-  const end: VisitEnd = await visit({
+  const end: ApplyRequestEnd = await requestApply({
     ...VISIT,
     peers: { ask } as unknown as Peers,
     view: () => Promise.resolve({ ...VIEW, basis: `view ${++views}` }),
@@ -83,7 +83,7 @@ async function visited(...answers: readonly Answer[]) {
 }
 
 test('a member is asked for the play by the token, and says how it went', async () => {
-  const task: ActEvent = { event: 'task', task: 'Do it', status: 'changed' }
+  const task: ApplyEvent = { event: 'task', task: 'Do it', status: 'changed' }
   const { end, asked, events } = await visited([lineOf(task), lineOf(SETTLED)])
   const question = {
     kind: 'act',
@@ -100,7 +100,7 @@ test('a member that begins no answer is waited for no longer once more is due', 
   const clock = handClock()
   const answer = Promise.withResolvers<never>()
   const letGo = (): void => answer.reject(new GateRefusal({ refused: 'gone' }))
-  const end = visit({
+  const end = requestApply({
     ...VISIT,
     clock,
     peers: { ask: () => answer.promise, letGo } as unknown as Peers,
@@ -142,7 +142,7 @@ test('a coordinator that has the role no more ends its round', async () => {
     if (isHeld) return VIEW
     throw new ClusterError('FENCED', 'another has it', { hint: '' })
   }
-  const ending = visit({
+  const ending = requestApply({
     ...VISIT,
     peers: { ask } as unknown as Peers,
     view,
@@ -169,7 +169,12 @@ test('a member whose part breaks off may be in the midst of it', async () => {
   const refusal = new GateRefusal({ refused: 'failed', message: 'ended with 137' })
   const ask = () => Promise.resolve({ head: {}, lane: lane.destroy(refusal) })
   const peers = { ask } as unknown as Peers
-  const end = await visit({ ...VISIT, peers, view: async () => VIEW, onEvent: () => undefined })
+  const end = await requestApply({
+    ...VISIT,
+    peers,
+    view: async () => VIEW,
+    onEvent: () => undefined,
+  })
   assert.deepEqual(end, { lost: 'ended with 137', isCut: true })
 })
 
@@ -178,7 +183,7 @@ test('a member that came a moment ago is waited for, unless the next round is du
   const away = new ClusterError('UNREACHABLE', 'no way to its gate', { hint: '' })
   let seen: RoundView = { ...VIEW, newcomers: [MEMBER] }
   const begin = () =>
-    visit({
+    requestApply({
       ...VISIT,
       clock,
       peers: { ask: () => Promise.reject(away) } as unknown as Peers,
@@ -200,7 +205,7 @@ test('a member that is at work for long is waited for until more is due, and the
   const refuse = (refusal: Refusal) => lane.destroy(new GateRefusal(refusal))
   const ask = () => Promise.resolve({ head: {}, lane: Object.assign(lane, { refuse }) })
   let isMoreDue = false
-  const ending = visit({
+  const ending = requestApply({
     ...VISIT,
     clock,
     peers: { ask } as unknown as Peers,
@@ -220,7 +225,7 @@ test('a member that dies is waited for no longer, though its connection still st
   const letGo = () => lane.destroy(new GateRefusal({ refused: 'gone' }))
   const ask = () => Promise.resolve({ head: {}, lane })
   let nodes = new Set([SELF, MEMBER])
-  const ending = visit({
+  const ending = requestApply({
     ...VISIT,
     clock,
     peers: { ask, letGo } as unknown as Peers,
@@ -326,7 +331,7 @@ test('a member that tells without end fills its own part of the report, and no m
   const report = openReport(begin, peers, [SELF])
   let text = ''
   kept.on('data', (piece: Buffer) => (text += piece.toString('utf8')))
-  const task: ActEvent = { event: 'task', task: 'x'.repeat(1000), status: 'changed' }
+  const task: ApplyEvent = { event: 'task', task: 'x'.repeat(1000), status: 'changed' }
   for (let count = 0; count < 5000; count++) report.note(MEMBER, task)
   report.note(MEMBER, { ...SETTLED, failure: 'y' })
   report.note(THIRD, { event: 'lost', message: 'z'.repeat(1000) })

@@ -1,7 +1,7 @@
 // Goal: a role has one secret, whichever node coordinates it and whoever dies, and another once
 // others are revoked. Method: machines that are entries of a table, some of them away.
 import assert from 'node:assert/strict'
-import { agreedSecret } from '../../../../agent/src/cluster/reconciler/coordinator/shared-secret.ts'
+import { chooseSharedSecret } from '../../../../agent/src/cluster/reconciler/coordinator/shared-secret.ts'
 import type { RoleSecret } from '../../../../agent/src/cluster/reconciler/role-secrets.ts'
 import { type Clock, systemClock } from '../../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../../harness.ts'
@@ -28,7 +28,7 @@ type Held = Readonly<Record<string, unknown>>
 
 function agreed(held: Held, wish: Wish = {}): Promise<RoleSecret> {
   const { away = [], without = NOBODY } = wish
-  return agreedSecret({
+  return chooseSharedSecret({
     clock: wish.clock ?? systemClock,
     role: 'db',
     machines: Object.keys(held),

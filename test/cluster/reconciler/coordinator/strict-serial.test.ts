@@ -9,8 +9,8 @@ import {
   addDownNodes,
   strictStages,
 } from '../../../../agent/src/cluster/reconciler/coordinator/strict-serial.ts'
-import { settleUntilReady } from '../../../../agent/src/cluster/reconciler/member/await-ready.ts'
-import type { ActEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import { convergeUntilReady } from '../../../../agent/src/cluster/reconciler/member/await-ready.ts'
+import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import { hostsOf, LIVE, loadInventory } from '../../../../agent/src/engine/inventory/inventory.ts'
 import type { Stage } from '../../../../agent/src/engine/run/play-hosts.ts'
 import { systemClock } from '../../../../agent/src/shared/sys/clock.ts'
@@ -62,15 +62,15 @@ test('hosts that have failed or are not ready go first', () => {
   assert.deepEqual(strict?.batches, [['b'], ['d'], ['a'], ['c']])
 })
 
-const GOOD: ActEvent = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 0 }
+const GOOD: ApplyEvent = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 0 }
 
-async function endWith(script: string, end: ActEvent, limitMs: number): Promise<ActEvent[]> {
+async function endWith(script: string, end: ApplyEvent, limitMs: number): Promise<ApplyEvent[]> {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-os-ready-'))
   const program = join(folder, 'ready')
   writeFileSync(program, `#!/bin/sh\n${script}\n`, { mode: 0o700 })
-  const said: ActEvent[] = []
+  const said: ApplyEvent[] = []
   const gate = { program, clock: systemClock, signal: new AbortController().signal, limitMs }
-  await settleUntilReady(
+  await convergeUntilReady(
     async (say) => say(end),
     (event) => said.push(event),
     gate,

@@ -15,10 +15,13 @@ import {
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Work } from '../../../../agent/src/cluster/reconciler/assignment.ts'
-import { readTried, untoldFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
+import { readRunHistory, unreportedFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
 import { type View, viewOf } from '../../../../agent/src/cluster/reconciler/member/apply.ts'
-import { Settling, type Wishes } from '../../../../agent/src/cluster/reconciler/member/converge.ts'
-import type { ActEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import {
+  type ConvergeMode,
+  Convergence,
+} from '../../../../agent/src/cluster/reconciler/member/converge.ts'
+import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import type { RunEvent } from '../../../../agent/src/engine/run/events/events.ts'
 import { serveUnix, type UnixServer } from '../../../../agent/src/shared/net/unix.ts'
 import { callCli, surround } from '../../../cli/call.ts'
@@ -87,20 +90,20 @@ const view = (context = surround({ environment }).context): Promise<View> =>
 /** Gives what it says, the last of it first. */
 async function settle(
   play: number,
-  wishes: Wishes = {},
+  wishes: ConvergeMode = {},
   context = surround({ environment }).context,
   onEvent?: (event: RunEvent) => void,
-): Promise<ActEvent[]> {
-  const events: ActEvent[] = []
-  const say = (event: ActEvent): void => void events.unshift(event)
+): Promise<ApplyEvent[]> {
+  const events: ApplyEvent[] = []
+  const say = (event: ApplyEvent): void => void events.unshift(event)
   const own = { ...(await view(context)), folder: join(folder, 'state'), context, watch: WATCH }
-  await new Settling({ ...own, play, say, onEvent }).settle(wishes)
-  rmSync(untoldFile(own.folder, play), { force: true })
+  await new Convergence({ ...own, play, say, onEvent }).settle(wishes)
+  rmSync(unreportedFile(own.folder, play), { force: true })
   return events
 }
 
 const read = (name: string): string => readFileSync(join(folder, name), 'utf8')
-const didOf = ([end]: readonly ActEvent[]): string => (end?.event === 'settled' ? end.did : '')
+const didOf = ([end]: readonly ApplyEvent[]): string => (end?.event === 'settled' ? end.did : '')
 
 test('what differs is changed and told, and then it is looked at only', async () => {
   const [end, ...tasks] = await settle(0)
@@ -140,7 +143,7 @@ test('a command whose effect nobody can foresee runs once for what it rests on',
 })
 
 /** Applies the play, and stops it at the first event of this kind. */
-async function stoppedAt(play: number, kind: RunEvent['kind']): Promise<ActEvent[]> {
+async function stoppedAt(play: number, kind: RunEvent['kind']): Promise<ApplyEvent[]> {
   const stop = new AbortController()
   const { context } = surround({ environment, signal: stop.signal })
   const events = await settle(play, {}, context, (event) => {
@@ -168,11 +171,11 @@ test('what failed rests for a while, unless it is pressing or rests on something
   assert.match((end?.event === 'settled' && end.failure) || '', /command/)
   assert.equal(didOf(await settle(0)), 'rested')
   assert.equal(didOf(await settle(0, { isPressing: true })), 'ran')
-  assert.equal(readTried(join(folder, 'state')).failing['0']?.count, 2)
+  assert.equal(readRunHistory(join(folder, 'state')).failing['0']?.count, 2)
   rmSync(join(folder, 'broken'))
   work = { ...work, vars: { ...work.vars, text: 'two' } }
   assert.equal(didOf(await settle(0)), 'ran')
-  assert.deepEqual(readTried(join(folder, 'state')).failing, {})
+  assert.deepEqual(readRunHistory(join(folder, 'state')).failing, {})
 })
 
 test('what failed five times is in quarantine, and rests by that name', async () => {
@@ -295,14 +298,14 @@ test('a journal that a full disk has left empty holds up no role', async () => {
 })
 
 /** As the agent starts it for a coordinator. */
-async function act(words: readonly string[]): Promise<ActEvent | undefined> {
+async function act(words: readonly string[]): Promise<ApplyEvent | undefined> {
   const { stdout, error } = await callCli(['act', 'web', ...words], {
     environment,
     stateFolder: join(folder, 'state'),
   })
   if (error !== undefined) throw error
   const lines = stdout.trimEnd().split('\n')
-  return JSON.parse(lines.at(-1) ?? '') as ActEvent
+  return JSON.parse(lines.at(-1) ?? '') as ApplyEvent
 }
 
 test('a play that also names groups which no member has is brought about', async () => {

@@ -4,10 +4,13 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { untoldFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
+import { unreportedFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
 import { viewOf } from '../../../../agent/src/cluster/reconciler/member/apply.ts'
-import { Settling, type Wishes } from '../../../../agent/src/cluster/reconciler/member/converge.ts'
-import type { ActEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import {
+  type ConvergeMode,
+  Convergence,
+} from '../../../../agent/src/cluster/reconciler/member/converge.ts'
+import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import { serveUnix, type UnixServer } from '../../../../agent/src/shared/net/unix.ts'
 import { surround } from '../../../cli/call.ts'
 import { suite } from '../../../harness.ts'
@@ -31,7 +34,7 @@ test.before.each(async () => {
     answer.end()
   })
   await settle()
-  rmSync(untoldFile(join(folder, 'state'), 0))
+  rmSync(unreportedFile(join(folder, 'state'), 0))
   writeFileSync(join(folder, 'file'), 'moved')
 })
 
@@ -41,19 +44,19 @@ test.after.each(async () => {
 })
 
 /** The tasks that it tells: each with its status, whether it was done before, and what was there. */
-async function settle(wishes: Wishes = {}): Promise<string[]> {
+async function settle(wishes: ConvergeMode = {}): Promise<string[]> {
   const environment = (name: string): string | undefined =>
     name === 'CLUSTER_OS_SOCKET' ? join(folder, 'agent.sock') : undefined
   const { context } = surround({ environment })
   const told: string[] = []
-  const say = (event: ActEvent): void => {
+  const say = (event: ApplyEvent): void => {
     if (event.event !== 'task') return
     const before = (event.diff as { before: string }[] | undefined)?.[0]?.before
     told.push(`${event.status} ${event.restored === true ? 'before' : 'now'}, was ${before}`)
   }
   const view = await viewOf('web', {}, context)
   const own = { ...view, folder: join(folder, 'state'), play: 0, watch: 'true' }
-  await new Settling({ ...own, say, context }).settle(wishes)
+  await new Convergence({ ...own, say, context }).settle(wishes)
   return told
 }
 
@@ -98,7 +101,7 @@ for (const isHere of [false, true]) {
   const by = isHere ? 'the machine itself' : 'a coordinator'
   test(`a task that was killed at work has the difference that was foreseen, for ${by}`, async () => {
     await settleKilled('done|end')
-    const path = untoldFile(join(folder, 'state'), 0)
+    const path = unreportedFile(join(folder, 'state'), 0)
     writeFileSync(path, readFileSync(path, 'utf8').replace(/\n.*"status":"changed".*/, '\n{"cut'))
     assert.deepEqual(await settle({ isHere }), ['changed now, was moved'])
   })

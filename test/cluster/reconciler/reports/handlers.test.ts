@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Mux } from '../../../../agent/src/cluster/gate/mux.ts'
-import type { Head, Lane } from '../../../../agent/src/cluster/gate/stream.ts'
+import type { GateStream, Head } from '../../../../agent/src/cluster/gate/stream.ts'
 import { shortOf } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import {
   answerReports,
@@ -58,7 +58,7 @@ test.before.each(() => {
 
 const nameBy = ({ member: { id } } = MEMBER, atMs = AT_MS): string => runName('web', id, atMs)
 
-async function read(lane: Lane): Promise<string> {
+async function read(lane: GateStream): Promise<string> {
   let text = ''
   for await (const chunk of lane) text += String(chunk)
   return text

@@ -2,8 +2,8 @@
 // machine remembers what tasks have named. Method: events as the engine reports them.
 import assert from 'node:assert/strict'
 import {
-  type ActEvent,
-  ActReport,
+  type ApplyEvent,
+  ApplyReport,
 } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import type { Status } from '../../../../agent/src/engine/playbook/steps.ts'
 import type { RunEvent, TaskInfo } from '../../../../agent/src/engine/run/events/events.ts'
@@ -48,8 +48,8 @@ function task(action: string, fields: Fields): RunEvent[] {
 }
 
 function told(lines: readonly RunEvent[], isCheck = false, secrets = new Secrets()) {
-  const events: ActEvent[] = []
-  const report = new ActReport(isCheck, secrets, (event) => void events.push(event))
+  const events: ApplyEvent[] = []
+  const report = new ApplyReport(isCheck, secrets, (event) => void events.push(event))
   for (const line of lines) report.take(line)
   return { events, report }
 }

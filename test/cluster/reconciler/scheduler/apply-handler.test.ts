@@ -7,15 +7,15 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Mux } from '../../../../agent/src/cluster/gate/mux.ts'
-import { type Head, LATER, type Lane } from '../../../../agent/src/cluster/gate/stream.ts'
+import { type GateStream, type Head, LATER } from '../../../../agent/src/cluster/gate/stream.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
-import { untoldFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
-import type { ActEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import { unreportedFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
+import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import {
-  answerActs,
+  answerApplyRequests,
   type UnitPort,
 } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
-import { Settled } from '../../../../agent/src/cluster/reconciler/scheduler/in-sync.ts'
+import { InSyncPlays } from '../../../../agent/src/cluster/reconciler/scheduler/in-sync.ts'
 import { isAlive, processStamp } from '../../../../agent/src/shared/sys/process.ts'
 import { suite } from '../../../harness.ts'
 import { memberAt, openRoom, type Room, type TestGate, wireTo } from '../../gate/gates.ts'
@@ -27,7 +27,7 @@ const [FIRST, SECOND] = [72, 73].map((place) => memberAt(place).member.id) as [N
 const BASIS = 'a'.repeat(64)
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-acting-'))
-const settled = new Settled()
+const settled = new InSyncPlays()
 
 let room: Room
 let gate: TestGate
@@ -45,7 +45,7 @@ let stop: UnitPort['stop']
 test.before(async () => {
   room = await openRoom(71, 72, 73)
   gate = await room.gate(71, { judge: () => undefined })
-  answerActs(gate.gate.calls, {
+  answerApplyRequests(gate.gate.calls, {
     settled,
     folder,
     clock: {
@@ -87,13 +87,13 @@ test.before.each(() => {
   }
 })
 
-function act(ask: Head = {}, wire = first, term = 1): Lane {
+function act(ask: Head = {}, wire = first, term = 1): GateStream {
   const coordinator = wire === second ? SECOND : FIRST
   const token = { role: 'web', term, coordinator, certificate: '' }
   return wire.open({ kind: 'act', token, play: 0, basis: BASIS, ...ask })
 }
 
-async function read(lane: Lane): Promise<string> {
+async function read(lane: GateStream): Promise<string> {
   let text = ''
   for await (const chunk of lane) text += String(chunk)
   return text
@@ -123,10 +123,10 @@ test('its agent has the secret of the role before a unit starts, whose words do 
 
 const WELL = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 3 } as const
 
-const saying = (event: ActEvent): string => `echo '${JSON.stringify(event)}'`
+const saying = (event: ApplyEvent): string => `echo '${JSON.stringify(event)}'`
 
 test('journals hear of what follows a refusal, a failure, a rest or a drift', async () => {
-  const ends: ActEvent[] = [
+  const ends: ApplyEvent[] = [
     { event: 'refused', reason: 'differs', message: 'another view' },
     { ...WELL, failure: 'no disk' },
     { event: 'settled', did: 'rested', isQuarantined: false, untilMs: 1, failure: 'no disk' },
@@ -180,7 +180,7 @@ for (const [what, ask] of REFUSED) {
 }
 
 test('changes are kept until a coordinator says that it has heard of them', async () => {
-  const untold = untoldFile(join(folder, 'web'), 0)
+  const untold = unreportedFile(join(folder, 'web'), 0)
   mkdirSync(join(folder, 'web'))
   writeFileSync(untold, '')
   await read(act().end())
@@ -193,7 +193,7 @@ test('changes are kept until a coordinator says that it has heard of them', asyn
 })
 
 test('changes of a visit that was cut off ask for another, where none comes by itself', async () => {
-  const untold = untoldFile(join(folder, 'web'), 0)
+  const untold = unreportedFile(join(folder, 'web'), 0)
   script = `mkdir -p ${folder}/web; touch ${untold}; echo here; exec sleep 1000`
   const wire = await wireTo(gate, FIRST)
   await once(act({}, wire), 'readable')

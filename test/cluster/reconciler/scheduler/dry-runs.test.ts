@@ -4,9 +4,9 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { text as textOf } from 'node:stream/consumers'
 import type { Mux } from '../../../../agent/src/cluster/gate/mux.ts'
-import type { Lane } from '../../../../agent/src/cluster/gate/stream.ts'
+import type { GateStream } from '../../../../agent/src/cluster/gate/stream.ts'
 import type { UnitPort } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
-import { BUSY, Planning } from '../../../../agent/src/cluster/reconciler/scheduler/dry-runs.ts'
+import { BUSY, DryRuns } from '../../../../agent/src/cluster/reconciler/scheduler/dry-runs.ts'
 import { systemClock } from '../../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../../harness.ts'
 import { memberAt, openRoom, type Room, wireTo } from '../../gate/gates.ts'
@@ -15,7 +15,7 @@ const test = suite('cluster/reconciler/scheduler/dry-runs')
 
 let room: Room
 let member: Mux
-let planning: Planning
+let planning: DryRuns
 let script = ''
 const started: string[] = []
 let stopped = Promise.withResolvers<string>()
@@ -34,7 +34,7 @@ const UNITS: UnitPort = {
 test.before(async () => {
   room = await openRoom(71, 72)
   const gate = await room.gate(71)
-  planning = new Planning(gate.gate.calls, {
+  planning = new DryRuns(gate.gate.calls, {
     ...UNITS,
     refusalOf: (role) => (role === 'motd' ? undefined : BUSY),
   })
@@ -45,7 +45,7 @@ test.after(async () => {
   await room.close()
 })
 
-const ask = (role: unknown, afterMs = 3000): Lane => {
+const ask = (role: unknown, afterMs = 3000): GateStream => {
   nowMs += afterMs
   return member.open({ kind: 'plan', role })
 }

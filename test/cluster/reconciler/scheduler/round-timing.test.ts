@@ -6,8 +6,8 @@ import type { Handler } from '../../../../agent/src/cluster/gate/handlers.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { RoleWork } from '../../../../agent/src/cluster/reconciler/assignment.ts'
 import {
-  Coordinating,
-  type CoordinatingPort,
+  RoundScheduler,
+  type RoundSchedulerPort,
 } from '../../../../agent/src/cluster/reconciler/scheduler/rounds.ts'
 import { suite } from '../../../harness.ts'
 import { handClock } from '../../manual-clock.ts'
@@ -31,7 +31,7 @@ function bench(run = async () => true) {
   }
   const mandate = { body: { coordinator: SELF, term: 1 }, bytes: new Uint8Array() }
   const core = { mandates: { of: () => mandate }, leaseUntilMs: () => 1 }
-  const coordinating = new Coordinating({
+  const coordinating = new RoundScheduler({
     clock,
     self: SELF,
     gate: { calls: { add: (kind: string, one: Handler) => handlers.set(kind, one) } },
@@ -50,7 +50,7 @@ function bench(run = async () => true) {
       },
       stop: () => Promise.resolve(),
     },
-  } as unknown as CoordinatingPort)
+  } as unknown as RoundSchedulerPort)
   coordinating.start()
   coordinating.event({ kind: 'elected', role: 'motd', mandate: mandate as never })
   /** As another document of an operator's does. */

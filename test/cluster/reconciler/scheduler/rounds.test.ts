@@ -7,13 +7,13 @@ import type { Input } from '../../../../agent/src/cluster/election/types.ts'
 import type { Peers } from '../../../../agent/src/cluster/gate/client.ts'
 import type { Gate } from '../../../../agent/src/cluster/gate/gate.ts'
 import type { Call, Handler } from '../../../../agent/src/cluster/gate/handlers.ts'
-import { LANES_MOST } from '../../../../agent/src/cluster/gate/mux.ts'
+import { STREAMS_MOST } from '../../../../agent/src/cluster/gate/mux.ts'
 import type { MemberView } from '../../../../agent/src/cluster/node/member-view.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
-import type { MandateStatement } from '../../../../agent/src/cluster/protocol/statement.ts'
+import type { QuorumCertificateStatement } from '../../../../agent/src/cluster/protocol/statement.ts'
 import type { RoleWork } from '../../../../agent/src/cluster/reconciler/assignment.ts'
 import { SYSTEMD_UNITS } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
-import { Coordinating } from '../../../../agent/src/cluster/reconciler/scheduler/rounds.ts'
+import { RoundScheduler } from '../../../../agent/src/cluster/reconciler/scheduler/rounds.ts'
 import type { RoundEnd } from '../../../../agent/src/cluster/reconciler/scheduler/units.ts'
 import { suite } from '../../../harness.ts'
 import { openRoom } from '../../gate/gates.ts'
@@ -52,7 +52,7 @@ class Bench {
   round = (): Promise<RoundEnd> => Promise.resolve('done')
   peers: Peers | undefined
   #drifted: Handler | undefined
-  readonly coordinating = new Coordinating({
+  readonly coordinating = new RoundScheduler({
     clock: this.clock,
     self: SELF,
     gate: {
@@ -104,7 +104,7 @@ class Bench {
 
   async elected(...roles: readonly string[]): Promise<void> {
     for (const role of roles) {
-      this.coordinating.event({ kind: 'elected', role, mandate: {} as MandateStatement })
+      this.coordinating.event({ kind: 'elected', role, mandate: {} as QuorumCertificateStatement })
     }
     await this.clock.pass(1000)
   }
@@ -334,7 +334,7 @@ test('reports of drift do not use up the connection to the coordinator', async (
     gate.calls.add('drifted', { for: 'members', answer: async ({ lane }) => lane.begin({}) })
     bench.peers = gate.peers
     bench.coordinator = own.id
-    for (let count = 0; count < 3 * LANES_MOST; count++) {
+    for (let count = 0; count < 3 * STREAMS_MOST; count++) {
       assert.equal(await bench.coordinating.tell('drifted', 'web'), undefined)
     }
   } finally {

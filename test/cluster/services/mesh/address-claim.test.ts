@@ -2,8 +2,8 @@
 // members with claims, some older than this node and some newer.
 import assert from 'node:assert/strict'
 import type { Gossip } from '../../../../agent/src/cluster/gossip/core.ts'
-import { overlayIpv4 } from '../../../../agent/src/cluster/identity/mesh-address.ts'
-import type { Book } from '../../../../agent/src/cluster/identity/trust/trust-store.ts'
+import { meshIpv4 } from '../../../../agent/src/cluster/identity/mesh-address.ts'
+import type { TrustStore } from '../../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { claimIpv4 } from '../../../../agent/src/cluster/services/mesh/address-claim.ts'
 import { suite } from '../../../harness.ts'
 
@@ -12,8 +12,8 @@ const test = suite('cluster/services/mesh/address-claim')
 const NETWORK = { clusterId: new Uint8Array(32).fill(1), ipv4: 77 }
 const idOf = (digit: string): string => `ed25519:${digit.repeat(64)}`
 const SELF = idOf('5')
-const FIRST = overlayIpv4(NETWORK, SELF, 0)
-const SECOND = overlayIpv4(NETWORK, SELF, 1)
+const FIRST = meshIpv4(NETWORK, SELF, 0)
+const SECOND = meshIpv4(NETWORK, SELF, 1)
 
 interface Other {
   readonly id: string
@@ -38,7 +38,7 @@ function claimed(own: string | undefined, ...others: readonly Other[]): string {
     statementsOf: (id: string) =>
       all.filter((one) => one.id === id).map((one) => receipt(one.since)),
   }
-  return claimIpv4(own, gossip as unknown as Gossip, book as unknown as Book, NETWORK)
+  return claimIpv4(own, gossip as unknown as Gossip, book as unknown as TrustStore, NETWORK)
 }
 
 test('a node claims a hash of its id, and goes on with what it has', () => {

@@ -2,8 +2,8 @@
 // Not here: who may sign what (cluster/identity/trust/trust-store.ts), and telling others
 // (gossip/).
 
-import type { NotTaken } from '../../identity/trust/chains.ts'
-import type { Book } from '../../identity/trust/trust-store.ts'
+import type { NotAccepted } from '../../identity/trust/chains.ts'
+import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { suite } from '../../protocol/crypto/suite.ts'
 import { isRefused } from '../../protocol/encoding/decode-error.ts'
 import {
@@ -13,9 +13,9 @@ import {
 } from '../../protocol/statement.ts'
 
 /** Of what counts from now on. */
-export const IN_FORCE = ['taken', 'known']
+export const ACCEPTED_RESULTS = ['taken', 'known']
 /** What is said instead of these where the disk has not taken it. */
-export const NOT_KEPT = 'in force, and gone once this machine stops'
+export const NOT_STORED = 'in force, and gone once this machine stops'
 
 /**
  * `taken`, `known`, or why not; `take` has the book and all members hear of it, and says whether it
@@ -23,7 +23,7 @@ export const NOT_KEPT = 'in force, and gone once this machine stops'
  */
 export function addStatement(
   bytes: Uint8Array,
-  book: Book,
+  book: TrustStore,
   take: (statement: Statement) => boolean,
 ): string {
   const statement = decodeStatement(bytes, suite)
@@ -51,7 +51,7 @@ export function addStatement(
   return isKnown ? 'known' : 'taken'
 }
 
-function reasonOf({ kind }: AdmissionStatement, added: NotTaken): string {
+function reasonOf({ kind }: AdmissionStatement, added: NotAccepted): string {
   if (added.kind === 'missing') return MISSING[kind]
   switch (added.reason) {
     case 'signature':

@@ -4,7 +4,7 @@
 
 import { utcText } from '../../identity/dates.ts'
 import { FIRST_SEED } from '../../identity/issue.ts'
-import type { Book, Standing } from '../../identity/trust/trust-store.ts'
+import type { Standing, TrustStore } from '../../identity/trust/trust-store.ts'
 import { isOurs } from '../../node/interfaces.ts'
 import type { AgentSettings } from '../../node/settings.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
@@ -72,7 +72,7 @@ type PaperSymptoms = Pick<
 >
 
 /** What the book says of a node. */
-export function paperSymptoms(book: Book, id: NodeId): PaperSymptoms {
+export function certificateSymptoms(book: TrustStore, id: NodeId): PaperSymptoms {
   const chain = book.chainOf(id)
   const bodies = chain === undefined ? [] : [chain.delegation.body, chain.operator.body]
   const isThere = bodies.length > 0

@@ -4,7 +4,7 @@ import { ClusterError } from '../../../shared/errors.ts'
 import { serveText, type TextServer } from '../../../shared/net/http-server.ts'
 import { bySetting } from '../../node/settings.ts'
 
-export class Figures {
+export class MetricsServer {
   #server: TextServer | undefined
   #failure: string | undefined
 

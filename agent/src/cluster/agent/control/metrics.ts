@@ -1,7 +1,7 @@
 // The agent's figures as Prometheus reads them. Names follow its rules: a prefix, the unit last,
 // `_total` for what only rises. Not here: who may read them.
 
-export interface Figures {
+export interface Metrics {
   readonly members: Readonly<Record<string, number>>
   readonly ignored: ReadonlyMap<string, number>
   readonly failures: ReadonlyMap<string, number>
@@ -14,7 +14,7 @@ export interface Figures {
   readonly uptimeMs: number
 }
 
-export function metricsText(figures: Figures): string {
+export function metricsText(figures: Metrics): string {
   return [
     ...metric('members', 'gauge', 'Members by state', 'state', Object.entries(figures.members)),
     ...metric('ignored_total', 'counter', 'Rejected input, by reason', 'reason', figures.ignored),

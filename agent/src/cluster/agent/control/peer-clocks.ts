@@ -11,7 +11,7 @@ const ASKED_MOST = 3
 const LIMIT_MS = 3000
 
 /** Seconds since 1970, of the first few that answer by the gate. */
-export async function datesElsewhere(
+export async function peerClockTimes(
   members: readonly NodeId[],
   peers: Pick<Peers, 'ask'>,
   clock: Clock,

@@ -10,7 +10,7 @@ const APART_MS = 30_000
 
 type Counts = ReadonlyMap<string, number>
 
-export class Recent {
+export class RecentCounts {
   readonly #clock: Clock
   readonly #read: () => Counts
   /** Oldest first; the first is the last one that is older than the minutes, once one is. */

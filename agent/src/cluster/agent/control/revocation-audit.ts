@@ -5,7 +5,7 @@ import type { Clock } from '../../../shared/sys/clock.ts'
 import { readTextIfThere } from '../../../shared/sys/files.ts'
 import { runProgram } from '../../../shared/sys/process.ts'
 import type { Calls } from '../../gate/handlers.ts'
-import { Seldom, TOO_SOON } from '../../gate/rate-limit.ts'
+import { RateLimit, TOO_SOON } from '../../gate/rate-limit.ts'
 import { KNOWN_HOSTS } from '../../gate/sshd-config.ts'
 import { GateRefusal } from '../../gate/stream.ts'
 import type { MemberView } from '../../node/member-view.ts'
@@ -42,7 +42,7 @@ const TUNNELS = rootUnit(
 
 /** `{ node }`; answers with a line of JSON. */
 export function answerTraces(calls: Calls, port: TracesPort): void {
-  const asked = new Seldom(port.clock, APART_MS)
+  const asked = new RateLimit(port.clock, APART_MS)
   let isAsked = false
   calls.add('traces', {
     for: 'members',

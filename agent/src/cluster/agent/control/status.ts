@@ -10,29 +10,29 @@ import { VOTERS } from '../../election/reconfiguration.ts'
 import type { Gate } from '../../gate/gate.ts'
 import type { Gossip } from '../../gossip/core.ts'
 import type { Membership, Store } from '../../identity/files/node-store.ts'
-import type { Book } from '../../identity/trust/trust-store.ts'
+import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { seedFailure } from '../../node/join.ts'
 import { heardMembers, isCutOff, type MemberView, memberCounts } from '../../node/member-view.ts'
-import type { Memory } from '../../node/peer-cache.ts'
+import type { PeerCache } from '../../node/peer-cache.ts'
 import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
 import { type AgentSettings, triedFolder } from '../../node/settings.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
-import { type Diagnosis, diagnose, paperSymptoms } from './doctor.ts'
+import { certificateSymptoms, type Diagnosis, diagnose } from './doctor.ts'
 import { metricsText } from './metrics.ts'
-import { datesElsewhere } from './peer-clocks.ts'
-import { Recent } from './recent-counts.ts'
+import { peerClockTimes } from './peer-clocks.ts'
+import { RecentCounts } from './recent-counts.ts'
 import type { Status } from './server.ts'
 import { serviceDiagnoses } from './service-diagnoses.ts'
 import { failuresOf, versionWarnings, warningsOf } from './warnings.ts'
 
-export interface Parts {
+export interface StatusSources {
   readonly clock: Clock
   readonly store: Store
-  readonly book: Book
+  readonly book: TrustStore
   readonly gossip: Gossip
-  readonly memory: Memory
+  readonly memory: PeerCache
   readonly membership: Membership
   readonly gate: Pick<Gate, 'failure' | 'peers'>
   readonly settings: () => AgentSettings
@@ -57,17 +57,17 @@ export interface Parts {
 }
 
 export class Overview {
-  readonly #parts: Parts
+  readonly #parts: StatusSources
   readonly #startedMs: number
-  readonly #ignored: Recent
-  readonly #sendFailures: Recent
+  readonly #ignored: RecentCounts
+  readonly #sendFailures: RecentCounts
 
-  constructor(parts: Parts) {
+  constructor(parts: StatusSources) {
     const { clock, gossip } = parts
     this.#parts = parts
     this.#startedMs = clock.now()
-    this.#ignored = new Recent(clock, () => gossip.traffic.ignored)
-    this.#sendFailures = new Recent(clock, () => parts.sent().failures)
+    this.#ignored = new RecentCounts(clock, () => gossip.traffic.ignored)
+    this.#sendFailures = new RecentCounts(clock, () => parts.sent().failures)
   }
 
   /** To be called from time to time, so that what is lately wrong is known. */
@@ -136,7 +136,7 @@ export class Overview {
   async doctor(): Promise<Diagnosis[]> {
     const { book, clock, gate, gossip, memory, settings, store } = this.#parts
     const others = heardMembers(gossip)
-    const datesElsewhereS = await datesElsewhere(others, gate.peers, clock)
+    const datesElsewhereS = await peerClockTimes(others, gate.peers, clock)
     const { nodeId, addresses, status, roles, hostname } = gossip.record.body
     const run = this.roles().roles.flatMap(({ role }) => (role === VOTERS ? [] : [role]))
     const members = this.members()
@@ -147,7 +147,7 @@ export class Overview {
       others: others.length,
       dead: members.filter(({ state }) => state === 'dead').map(nameOf),
       isConflict: status === 'conflict',
-      ...paperSymptoms(book, nodeId),
+      ...certificateSymptoms(book, nodeId),
       hostname,
       roles,
       rolesOfAll: [...run, ...members.flatMap((member) => member.roles)],

@@ -6,9 +6,9 @@ import type { Member } from '../../gossip/state/member-table.ts'
 import { isUnderstood, PROTOCOL } from '../../gossip/state/version.ts'
 import { type RolesView, votersWarning } from '../../node/role-view.ts'
 import type { RecordBody } from '../../protocol/record.ts'
-import { readTried } from '../../reconciler/backoff.ts'
+import { readRunHistory } from '../../reconciler/backoff.ts'
 
-export interface Worries {
+export interface WarningInputs {
   readonly record: RecordBody
   /** There should be others, and none is heard. */
   readonly isCutOff: boolean
@@ -27,7 +27,7 @@ export interface Worries {
 /** What roles could not do on this machine at their last try; `folder`: where they remember it. */
 export function failuresOf(folder: string, roles: readonly string[]): string[] {
   return roles.flatMap((role) =>
-    Object.values(readTried(join(folder, role)).failing).map(({ count, reason }) => {
+    Object.values(readRunHistory(join(folder, role)).failing).map(({ count, reason }) => {
       const times = count === 1 ? '' : `, ${count} times so far`
       const [first] = reason.split('\n')
       return `the role ${role} has failed here${times}: ${first}; see: cluster-os logs ${role}`
@@ -47,7 +47,7 @@ export function versionWarnings(members: Iterable<Member>): string[] {
 const versions = ({ lowest, highest }: RecordBody['protocol']): string =>
   lowest === highest ? `version ${lowest}` : `versions ${lowest} to ${highest}`
 
-export function warningsOf(worries: Worries): string[] {
+export function warningsOf(worries: WarningInputs): string[] {
   const { record, seed, seedFailure, roles, roleWarnings } = worries
   const { figuresFailure, gateFailure, configWarning } = worries
   const { addresses, status } = record

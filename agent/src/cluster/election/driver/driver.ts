@@ -9,17 +9,17 @@ import type { Gossip } from '../../gossip/core.ts'
 import { isHere } from '../../gossip/state/member-table.ts'
 import type { Input as GossipInput } from '../../gossip/state/types.ts'
 import { isUnderstood } from '../../gossip/state/version.ts'
-import type { Book } from '../../identity/trust/trust-store.ts'
+import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import type { MandateStatement, Signer } from '../../protocol/statement.ts'
+import type { QuorumCertificateStatement, Signer } from '../../protocol/statement.ts'
 import { Election } from '../core.ts'
-import type { Effect, ElectionEvent, Input, Judgement, Peer, Promises } from '../types.ts'
-import { keepPromises, keptPromises, leftIn } from './vote-file.ts'
+import type { Effect, ElectionEvent, Input, Judgement, Peer, PersistedVotes } from '../types.ts'
+import { formerVoteFile, readVoteFile, writeVoteFile } from './vote-file.ts'
 
 export interface ElectionsPort extends Signer {
   readonly clock: Clock
-  readonly book: Book
+  readonly book: TrustStore
   readonly gossip: Gossip
   /** It has been told where another member is. */
   readonly isInvited: boolean
@@ -56,7 +56,7 @@ export class Elections {
   readonly #alarm: Alarm
   #cancelLook: (() => void) | undefined
   /** On no disk yet. */
-  #unkept: Promises | undefined
+  #unkept: PersistedVotes | undefined
   /** What all are to hold once that is on disk. */
   #withheld: GossipInput[] = []
   #verdict: Judgement = UNPROVEN
@@ -82,7 +82,7 @@ export class Elections {
         clusterId,
         nodeId: this.#self,
         seed: randomBuffer(4).readUInt32BE(),
-        promises: keptPromises(folder),
+        promises: readVoteFile(folder),
         expected: Math.max(delegation?.expectedMembers ?? 1, port.isInvited ? 2 : 1),
         sign: (message) => port.sign(message),
       },
@@ -151,7 +151,7 @@ export class Elections {
   }
 
   /** Whether `from` may act here by its mandate; what that promises is on the disk then. */
-  judge(mandate: MandateStatement, from: NodeId): Judgement {
+  judge(mandate: QuorumCertificateStatement, from: NodeId): Judgement {
     this.#verdict = UNPROVEN
     this.input({ kind: 'act', mandate, from })
     if (this.#isKept()) return this.#verdict
@@ -263,10 +263,10 @@ export class Elections {
   }
 
   /** Nothing counts of it any more; a person may want to know it. Returns the file, or why not. */
-  #setAside(left: Promises): string {
-    const file = leftIn(this.#port.folder)
+  #setAside(left: PersistedVotes): string {
+    const file = formerVoteFile(this.#port.folder)
     try {
-      keepPromises(this.#port.folder, left, file)
+      writeVoteFile(this.#port.folder, left, file)
       return file
     } catch (error) {
       return `no file (${String(error)})`
@@ -277,7 +277,7 @@ export class Elections {
   #isKept(): boolean {
     const { folder, log, tell } = this.#port
     try {
-      if (this.#unkept !== undefined) keepPromises(folder, this.#unkept)
+      if (this.#unkept !== undefined) writeVoteFile(folder, this.#unkept)
     } catch (error) {
       if (this.#failure === undefined)
         log(`election: cannot write the vote log error=${String(error)}`)

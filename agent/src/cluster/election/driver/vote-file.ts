@@ -10,7 +10,7 @@ import {
   type StatementKind,
   type StatementOf,
 } from '../../protocol/statement.ts'
-import type { Ballot, Promises } from '../types.ts'
+import type { Ballot, PersistedVotes } from '../types.ts'
 
 interface Written {
   readonly voters?: string
@@ -24,15 +24,19 @@ interface Written {
 const fileIn = (folder: string): string => join(folder, 'promises')
 
 /** Where those stay that counted until another cluster of the same root took over. */
-export const leftIn = (folder: string): string => join(folder, 'promises.left')
+export const formerVoteFile = (folder: string): string => join(folder, 'promises.left')
 
 /** Returns when they will survive a power cut. */
-export function keepPromises(folder: string, promises: Promises, file = fileIn(folder)): void {
+export function writeVoteFile(
+  folder: string,
+  promises: PersistedVotes,
+  file = fileIn(folder),
+): void {
   makePrivateFolder(folder)
-  writeDurable(file, bytesOfPromises(promises), 0o600)
+  writeDurable(file, encodeVotes(promises), 0o600)
 }
 
-export function bytesOfPromises(promises: Promises): Uint8Array {
+export function encodeVotes(promises: PersistedVotes): Uint8Array {
   const { voters, successor, reset, links, ballots, obeyed } = promises
   const written: Written = {
     ...(voters === undefined ? {} : { voters: textOf(voters) }),
@@ -46,12 +50,12 @@ export function bytesOfPromises(promises: Promises): Uint8Array {
 }
 
 /** As they were kept last. */
-export function keptPromises(folder: string): Promises {
-  return promisesIn(readIfThere(fileIn(folder)), suite)
+export function readVoteFile(folder: string): PersistedVotes {
+  return decodeVotes(readIfThere(fileIn(folder)), suite)
 }
 
 /** Of a file that does not read nothing, but that there was one. */
-export function promisesIn(bytes: Uint8Array | undefined, by: Suite): Promises {
+export function decodeVotes(bytes: Uint8Array | undefined, by: Suite): PersistedVotes {
   const none = { links: [], ballots: new Map(), obeyed: new Map() }
   if (bytes === undefined) return none
   try {

@@ -5,7 +5,7 @@
 import { addressKey } from '../../protocol/encoding/address.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { FLAP_DEAD_MS, PROBATION_MS } from '../state/config.ts'
-import { type Member, type Roster, twinAddresses } from '../state/member-table.ts'
+import { type Member, type MemberTable, twinAddresses } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { MemberState } from '../state/types.ts'
 import type { Suspicions } from './suspicion.ts'
@@ -27,15 +27,15 @@ const AT_ONE_TIME_MS = 15_000
 /** Who has run for less long has not seen anybody come and go: all may have started together. */
 const YOUNG_MS = 60_000
 
-export class Reports {
+export class MemberEvents {
   readonly #runtime: Runtime
-  readonly #roster: Roster
+  readonly #roster: MemberTable
   readonly #suspicions: Suspicions
   readonly #startedMs: number
   readonly #reported = new Map<NodeId, Reported>()
   readonly #touched = new Map<Member, 'updated' | undefined>()
 
-  constructor(runtime: Runtime, roster: Roster, suspicions: Suspicions) {
+  constructor(runtime: Runtime, roster: MemberTable, suspicions: Suspicions) {
     this.#runtime = runtime
     this.#roster = roster
     this.#suspicions = suspicions

@@ -2,7 +2,7 @@
 // anybody is accused. What a probe costs when all is well is one ping and one ack. Not here: what
 // follows from a second strike (suspicion.ts).
 import type { NodeId, ShortId } from '../../protocol/encoding/node-id.ts'
-import type { Storm } from '../state/burst-mode.ts'
+import type { BurstMode } from '../state/burst-mode.ts'
 import {
   ASKED_TO_PING,
   BEAT_EARLY_MS,
@@ -14,8 +14,8 @@ import {
   PROBE_TIMEOUT_MS,
   TRY_AT_MS,
 } from '../state/config.ts'
-import type { Pace } from '../state/local-health.ts'
-import { isHere, type Member, type Roster } from '../state/member-table.ts'
+import type { LocalHealth } from '../state/local-health.ts'
+import { isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import { isUnderstood } from '../state/version.ts'
 
@@ -64,9 +64,9 @@ export interface ProbePort {
 
 export class Prober {
   readonly #runtime: Runtime
-  readonly #roster: Roster
-  readonly #pace: Pace
-  readonly #storm: Storm
+  readonly #roster: MemberTable
+  readonly #pace: LocalHealth
+  readonly #storm: BurstMode
   readonly #port: ProbePort
   /** Those that wait for an answer, by name. */
   readonly #probes = new Map<number, Probe>()
@@ -78,7 +78,13 @@ export class Prober {
   #sequence: number
   #beatMs = Number.NEGATIVE_INFINITY
 
-  constructor(runtime: Runtime, roster: Roster, pace: Pace, storm: Storm, port: ProbePort) {
+  constructor(
+    runtime: Runtime,
+    roster: MemberTable,
+    pace: LocalHealth,
+    storm: BurstMode,
+    port: ProbePort,
+  ) {
     this.#runtime = runtime
     this.#roster = roster
     this.#pace = pace

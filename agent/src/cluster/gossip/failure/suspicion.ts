@@ -3,18 +3,18 @@
 // boot and incarnation. Not here: probes (probe.ts), and the accused's answer
 // (cluster/gossip/state/local-record.ts).
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import type { AccusationBody } from '../../protocol/revocation.ts'
-import type { AccusationStatement } from '../../protocol/statement.ts'
-import type { Storm } from '../state/burst-mode.ts'
+import type { SuspicionBody } from '../../protocol/revocation.ts'
+import type { SuspicionStatement } from '../../protocol/statement.ts'
+import type { BurstMode } from '../state/burst-mode.ts'
 import {
-  ACCUSERS_LEAST,
   CONFIRMING_PROBERS,
-  LONE_ACCUSER_MS,
+  LONE_SUSPICION_MS,
   SECONDED_SHARE,
+  SUSPECTERS_LEAST,
   SUSPICION_FORGOTTEN_MS,
 } from '../state/config.ts'
-import type { Pace } from '../state/local-health.ts'
-import { isHere, type Member, type Roster } from '../state/member-table.ts'
+import type { LocalHealth } from '../state/local-health.ts'
+import { isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 
 interface Suspicion {
@@ -23,7 +23,7 @@ interface Suspicion {
   readonly sinceMs: number
   /** When the accusation came with which there were enough. */
   secondedMs?: number
-  readonly accusations: Map<NodeId, AccusationStatement>
+  readonly accusations: Map<NodeId, SuspicionStatement>
   /** Since when nobody else has been there who could accuse. */
   aloneSinceMs: number | undefined
 }
@@ -39,22 +39,22 @@ export interface SuspicionPort {
 
 const RECHECK_MS = 1000
 const MET_LATELY_MS = 60_000
-const ACCUSERS_MOST = 2 * ACCUSERS_LEAST
+const ACCUSERS_MOST = 2 * SUSPECTERS_LEAST
 
 export class Suspicions {
   readonly #runtime: Runtime
-  readonly #roster: Roster
-  readonly #pace: Pace
+  readonly #roster: MemberTable
+  readonly #pace: LocalHealth
   readonly #port: SuspicionPort
-  readonly #storm: Storm
+  readonly #storm: BurstMode
   readonly #self: NodeId
   readonly #suspicions = new Map<NodeId, Suspicion>()
 
   constructor(
     runtime: Runtime,
-    roster: Roster,
-    pace: Pace,
-    storm: Storm,
+    roster: MemberTable,
+    pace: LocalHealth,
+    storm: BurstMode,
     self: NodeId,
     port: SuspicionPort,
   ) {
@@ -71,7 +71,7 @@ export class Suspicions {
   }
 
   /** Accusations that a member of another view is to be given. */
-  against(member: Member): AccusationStatement[] {
+  against(member: Member): SuspicionStatement[] {
     const suspicion = this.#suspicions.get(member.id)
     return suspicion === undefined ? [] : [...suspicion.accusations.values()]
   }
@@ -82,14 +82,14 @@ export class Suspicions {
   }
 
   /** Takes a verified accusation; says whether it was new. */
-  add(member: Member, accusation: AccusationStatement): boolean {
+  add(member: Member, accusation: SuspicionStatement): boolean {
     const { boot, incarnation, accuser } = accusation.body
     const record = member.record.body
     if (boot !== record.boot || incarnation !== record.incarnation) return false
     const { nowMs } = this.#runtime.moment
     let suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined) {
-      const accusations = new Map<NodeId, AccusationStatement>()
+      const accusations = new Map<NodeId, SuspicionStatement>()
       suspicion = { boot, incarnation, sinceMs: nowMs, accusations, aloneSinceMs: undefined }
       this.#suspicions.set(member.id, suspicion)
       this.#confirmPerhaps(member, accuser)
@@ -101,7 +101,7 @@ export class Suspicions {
     }
     if (accuser !== this.#self && !this.#hasPlace(suspicion, accusation.body)) return false
     suspicion.accusations.set(accuser, accusation)
-    if (this.#accusers(suspicion) >= ACCUSERS_LEAST) suspicion.secondedMs ??= nowMs
+    if (this.#accusers(suspicion) >= SUSPECTERS_LEAST) suspicion.secondedMs ??= nowMs
     this.#schedule(member)
     return true
   }
@@ -114,19 +114,19 @@ export class Suspicions {
     const suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined || member.agreed !== 'dead') return false
     if (suspicion.accusations.has(this.#self)) return false
-    return this.#accusers(suspicion) < ACCUSERS_LEAST
+    return this.#accusers(suspicion) < SUSPECTERS_LEAST
   }
 
   /** Others accuse it already, enough and no later: this changes nothing for who holds theirs. */
-  isSpare(member: Member, { body }: AccusationStatement): boolean {
+  isSpare(member: Member, { body }: SuspicionStatement): boolean {
     const suspicion = this.#suspicions.get(member.id)
-    if (suspicion === undefined || this.#accusers(suspicion) <= ACCUSERS_LEAST) return false
+    if (suspicion === undefined || this.#accusers(suspicion) <= SUSPECTERS_LEAST) return false
     const dates = [...suspicion.accusations.values()].map((one) => one.body.since)
-    return body.since >= (dates.toSorted((a, b) => a - b)[ACCUSERS_LEAST] ?? 0)
+    return body.since >= (dates.toSorted((a, b) => a - b)[SUSPECTERS_LEAST] ?? 0)
   }
 
   /** What we have said of it ourselves. */
-  own(member: Member): AccusationStatement | undefined {
+  own(member: Member): SuspicionStatement | undefined {
     return this.#suspicions.get(member.id)?.accusations.get(this.#self)
   }
 
@@ -183,7 +183,7 @@ export class Suspicions {
       agenda.set(`suspicion ${member.id}`, this.#pace.tiltedUntilMs, () => this.#decide(member))
       return
     }
-    if (this.#accusers(suspicion) >= ACCUSERS_LEAST) {
+    if (this.#accusers(suspicion) >= SUSPECTERS_LEAST) {
       this.#roster.setAgreed(member, 'dead')
       this.#died(member)
       return
@@ -207,7 +207,7 @@ export class Suspicions {
    * heard first: by them a member is forgotten, and who forgets it at another time than others
    * compares views with them in vain until all have.
    */
-  #hasPlace({ accusations }: Suspicion, { accuser, since }: AccusationBody): boolean {
+  #hasPlace({ accusations }: Suspicion, { accuser, since }: SuspicionBody): boolean {
     if (accusations.size < ACCUSERS_MOST) return true
     if (!this.#counts(accuser)) return false
     const byDate = [...accusations.values()].toSorted((a, b) => a.body.since - b.body.since)
@@ -243,7 +243,7 @@ export class Suspicions {
     }
     suspicion.aloneSinceMs ??= nowMs
     const heardMs = member.heardMs ?? Number.NEGATIVE_INFINITY
-    return nowMs - Math.max(suspicion.aloneSinceMs, heardMs) >= LONE_ACCUSER_MS
+    return nowMs - Math.max(suspicion.aloneSinceMs, heardMs) >= LONE_SUSPICION_MS
   }
 
   /** We accuse that one too. */

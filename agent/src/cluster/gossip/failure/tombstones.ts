@@ -5,15 +5,15 @@
 // Its papers stay where they are (cluster/gossip/state/statement-store.ts), as they count. Not
 // here: who is dead (suspicion.ts).
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
-import type { AccusationBody } from '../../protocol/revocation.ts'
+import type { SuspicionBody } from '../../protocol/revocation.ts'
 import {
-  type AccusationStatement,
   makeStatement,
   type RecordStatement,
   type Signer,
+  type SuspicionStatement,
 } from '../../protocol/statement.ts'
 import { partWord } from '../state/checksums.ts'
-import { ASK_FORGOTTEN_MS, DEAD_REMEMBERED_MS, GRAVES_MOST } from '../state/config.ts'
+import { ASK_FORGOTTEN_MS, DEAD_REMEMBERED_MS, TOMBSTONES_MOST } from '../state/config.ts'
 import { isHere, type Member } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { Suspicions } from './suspicion.ts'
@@ -38,7 +38,7 @@ interface Grave extends Life {
   /** When it was asked last whether it is there. */
   askedMs: number
   /** What we say of that life, once somebody has to know. */
-  accusation: AccusationStatement | undefined
+  accusation: SuspicionStatement | undefined
 }
 
 interface GravesOptions extends Signer {
@@ -46,7 +46,7 @@ interface GravesOptions extends Signer {
   readonly deadRememberedMs?: number
 }
 
-export class Graves {
+export class Tombstones {
   readonly #runtime: Runtime
   readonly #suspicions: Suspicions
   readonly #options: GravesOptions
@@ -101,7 +101,7 @@ export class Graves {
     const { nowMs } = this.#runtime.moment
     this.#drop(id)
     for (const [oldest, { endMs }] of this.#graves) {
-      if (endMs > nowMs && this.#graves.size < GRAVES_MOST) break
+      if (endMs > nowMs && this.#graves.size < TOMBSTONES_MOST) break
       this.#drop(oldest)
     }
     const word = partWord(part)
@@ -146,23 +146,19 @@ export class Graves {
   }
 
   /** What we say of the very life that somebody accuses, if it is forgotten here. */
-  about({
-    subject,
-    boot,
-    incarnation,
-  }: Life & { readonly subject: NodeId }): AccusationStatement[] {
+  about({ subject, boot, incarnation }: Life & { readonly subject: NodeId }): SuspicionStatement[] {
     const grave = this.#get(subject)
     const isSame = grave?.boot === boot && grave.incarnation === incarnation
     return isSame ? [this.#accusation(grave)] : []
   }
 
   /** The same for who accuses it as if it had not been dead for a day. */
-  answerTo(accusation: AccusationBody): AccusationStatement[] {
+  answerTo(accusation: SuspicionBody): SuspicionStatement[] {
     return accusation.since > this.#latestS() ? this.about(accusation) : []
   }
 
   /** The same for who still holds it in quarantine, and was never told since when it is silent. */
-  silenceOf(life: Life & { readonly nodeId: NodeId }): AccusationStatement[] {
+  silenceOf(life: Life & { readonly nodeId: NodeId }): SuspicionStatement[] {
     const isQuarantined = this.#get(life.nodeId)?.wasQuarantined === true
     return isQuarantined ? this.about({ ...life, subject: life.nodeId }) : []
   }
@@ -177,7 +173,7 @@ export class Graves {
   }
 
   /** What a member is to answer that came back itself and has told nothing newer yet. */
-  against(member: Member): AccusationStatement[] {
+  against(member: Member): SuspicionStatement[] {
     const { boot, incarnation } = member.record.body
     return this.about({ subject: member.id, boot, incarnation })
   }
@@ -187,12 +183,12 @@ export class Graves {
     return Math.max(this.#dateS() - Math.ceil(this.#rememberedMs / 1000), 0)
   }
 
-  #accusation(grave: Grave): AccusationStatement {
+  #accusation(grave: Grave): SuspicionStatement {
     grave.accusation ??= this.#accuse(grave, Math.min(grave.sinceS, this.#latestS()))
     return grave.accusation
   }
 
-  #accuse({ id, boot, incarnation }: Grave, since: number): AccusationStatement {
+  #accuse({ id, boot, incarnation }: Grave, since: number): SuspicionStatement {
     const body = { accuser: this.#options.nodeId, subject: id, boot, incarnation, since }
     return makeStatement('accusation', body, this.#options, this.#runtime.suite)
   }

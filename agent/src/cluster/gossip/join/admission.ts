@@ -1,7 +1,7 @@
 // Who may be a member, between the book that knows the rules and the core that has the members:
 // asks for what a chain lacks, keeps records of nodes that are not admitted yet, judges dates once
 // and signs receipts. Not here: the rules themselves (cluster/identity/trust/trust-store.ts).
-import type { Book } from '../../identity/trust/trust-store.ts'
+import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import { DIGESTS_MOST } from '../../protocol/message.ts'
 import {
@@ -12,11 +12,11 @@ import {
   type Signer,
   type Statement,
 } from '../../protocol/statement.ts'
-import type { Storm } from '../state/burst-mode.ts'
+import type { BurstMode } from '../state/burst-mode.ts'
 import { PENDING_MOST } from '../state/config.ts'
-import { pointOf, type Roster } from '../state/member-table.ts'
+import { type MemberTable, pointOf } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
-import type { Holdings } from '../state/statement-store.ts'
+import type { StatementStore } from '../state/statement-store.ts'
 import { EarlyReceipts } from './pending-receipts.ts'
 
 export interface AdmissionPort {
@@ -59,12 +59,12 @@ const SETTLED_AFTER_MS = 4000
 
 export class Admission {
   readonly #runtime: Runtime
-  readonly #roster: Roster
-  readonly #holdings: Holdings
-  readonly #book: Book
+  readonly #roster: MemberTable
+  readonly #holdings: StatementStore
+  readonly #book: TrustStore
   readonly #signer: Signer
   readonly #self: NodeId
-  readonly #storm: Storm
+  readonly #storm: BurstMode
   readonly #port: AdmissionPort
   readonly #settledMs: number
   /** When a node was last admitted here. */
@@ -80,10 +80,10 @@ export class Admission {
 
   constructor(
     runtime: Runtime,
-    roster: Roster,
-    holdings: Holdings,
-    options: Signer & { readonly book: Book; readonly nodeId: NodeId },
-    storm: Storm,
+    roster: MemberTable,
+    holdings: StatementStore,
+    options: Signer & { readonly book: TrustStore; readonly nodeId: NodeId },
+    storm: BurstMode,
     port: AdmissionPort,
   ) {
     this.#runtime = runtime

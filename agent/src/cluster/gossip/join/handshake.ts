@@ -6,15 +6,19 @@ import type { Opened } from '../../protocol/datagram.ts'
 import { type Address, isAmong } from '../../protocol/encoding/address.ts'
 import { isRefused } from '../../protocol/encoding/decode-error.ts'
 import { keyOf, type NodeId } from '../../protocol/encoding/node-id.ts'
-import { HELLO_ROOM_BYTES, HELLO_STATEMENTS_MOST, type HelloMessage } from '../../protocol/hello.ts'
+import {
+  HANDSHAKE_ROOM_BYTES,
+  HANDSHAKE_STATEMENTS_MOST,
+  type HandshakeMessage,
+} from '../../protocol/hello.ts'
 import { type BeaconMessage, decodeMessages, encodeMessages } from '../../protocol/message.ts'
 import { isSignedBy, type RecordStatement, type Statement } from '../../protocol/statement.ts'
 import type { Self } from '../state/local-record.ts'
-import { compareRecords, isHere, type Roster } from '../state/member-table.ts'
+import { compareRecords, isHere, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { Discovery } from './discovery-cipher.ts'
 
-export interface GreeterPort {
+export interface HandshakePort {
   isRevoked(id: NodeId): boolean
   /** Is the address one that datagrams reach us at? */
   isOurs(address: Address): boolean
@@ -47,21 +51,21 @@ const ANSWERERS = 8
 const ANSWER_WITHIN_MS = 60
 const NO_ECHO = new Uint8Array(16)
 
-export class Greeter {
+export class Handshake {
   readonly #runtime: Runtime
-  readonly #roster: Roster
+  readonly #roster: MemberTable
   readonly #self: Self
   readonly #clusterId: Uint8Array
   readonly #discovery: Discovery
-  readonly #port: GreeterPort
+  readonly #port: HandshakePort
 
   constructor(
     runtime: Runtime,
-    roster: Roster,
+    roster: MemberTable,
     self: Self,
     clusterId: Uint8Array,
     discovery: Discovery,
-    port: GreeterPort,
+    port: HandshakePort,
   ) {
     this.#runtime = runtime
     this.#roster = roster
@@ -80,7 +84,7 @@ export class Greeter {
 
   /** Says hello to an address, or answers who has asked. */
   hello(to: Address, answer?: Answer): void {
-    const message: HelloMessage = {
+    const message: HandshakeMessage = {
       type: 'hello',
       wantsAnswer: answer === undefined,
       isAnswer: answer !== undefined,
@@ -124,7 +128,7 @@ export class Greeter {
     })
   }
 
-  #hello(message: HelloMessage, salt: Uint8Array, from: Address): void {
+  #hello(message: HandshakeMessage, salt: Uint8Array, from: Address): void {
     const [record] = message.statements
     const reason = this.#reasonAgainst(message, record, salt)
     if (reason !== undefined) return this.#runtime.ignore(reason)
@@ -150,7 +154,7 @@ export class Greeter {
     })
   }
 
-  #reasonAgainst(message: HelloMessage, record: Statement | undefined, salt: Uint8Array) {
+  #reasonAgainst(message: HandshakeMessage, record: Statement | undefined, salt: Uint8Array) {
     if (!this.#port.isOurs(message.sentTo)) return 'not sent to us'
     if (message.isAnswer && Buffer.compare(message.echo, this.#self.salt) !== 0) return 'replay'
     if (record?.kind !== 'record') return 'malformed'
@@ -180,9 +184,9 @@ export class Greeter {
     const receipts = own.filter(({ kind }) => kind === 'receipt')
     const papers = own.filter(({ kind }) => kind !== 'receipt')
     const statements: Statement[] = []
-    let left = HELLO_ROOM_BYTES
+    let left = HANDSHAKE_ROOM_BYTES
     for (const statement of [this.#self.record, ...besides, ...papers, ...another, ...receipts]) {
-      if (statement.bytes.length > left || statements.length === HELLO_STATEMENTS_MOST) continue
+      if (statement.bytes.length > left || statements.length === HANDSHAKE_STATEMENTS_MOST) continue
       statements.push(statement)
       left -= statement.bytes.length
     }

@@ -3,9 +3,9 @@
 // the whole cluster; a beacon to one address is enough, as who hears it answers by a hello. Not
 // here: beacons to all (beacons.ts).
 import { type Address, addressKey } from '../../protocol/encoding/address.ts'
-import type { Storm } from '../state/burst-mode.ts'
+import type { BurstMode } from '../state/burst-mode.ts'
 import { BEAT_EARLY_MS, HEAL_CONTACTS, HEAL_INTERVAL_MS, NEWCOMER_ROUNDS } from '../state/config.ts'
-import { addressOf, isHere, type Member, type Roster } from '../state/member-table.ts'
+import { addressOf, isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 
 /** Of the dead so many are remembered before the living: some of the other half of a split. */
@@ -15,7 +15,7 @@ const DEAD_FIRST = 16
  * Where to look for members after a restart, the most useful first. A power cut may come while the
  * cluster is split, and then nobody else remembers the other half.
  */
-export function placesOfMembers(roster: Roster): Address[] {
+export function addressesOfMembers(roster: MemberTable): Address[] {
   const dead = [...roster.all()].filter(
     (member) => !member.isSelf && !isHere(member) && member.record.body.status === 'here',
   )
@@ -23,7 +23,7 @@ export function placesOfMembers(roster: Roster): Address[] {
   return order.flatMap(({ via, record }) => via ?? record.body.addresses[0] ?? [])
 }
 
-export interface HealPort {
+export interface ReconnectorPort {
   beacon(to: Address): void
   hello(to: Address): void
   /** Dead for so long that it is to be forgotten. */
@@ -31,11 +31,11 @@ export interface HealPort {
   forget(member: Member): void
 }
 
-export class Healer {
+export class Reconnector {
   readonly #runtime: Runtime
-  readonly #roster: Roster
-  readonly #storm: Storm
-  readonly #port: HealPort
+  readonly #roster: MemberTable
+  readonly #storm: BurstMode
+  readonly #port: ReconnectorPort
   readonly #hints: readonly Address[]
   #turn = 0
   /** Since the start, or since other links are there. */
@@ -43,10 +43,10 @@ export class Healer {
 
   constructor(
     runtime: Runtime,
-    roster: Roster,
-    storm: Storm,
+    roster: MemberTable,
+    storm: BurstMode,
     hints: readonly Address[],
-    port: HealPort,
+    port: ReconnectorPort,
   ) {
     this.#runtime = runtime
     this.#roster = roster

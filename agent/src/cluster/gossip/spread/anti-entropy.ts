@@ -12,27 +12,27 @@ import {
 } from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
 import type { Suspicions } from '../failure/suspicion.ts'
-import type { Graves } from '../failure/tombstones.ts'
-import type { Storm } from '../state/burst-mode.ts'
+import type { Tombstones } from '../failure/tombstones.ts'
+import type { BurstMode } from '../state/burst-mode.ts'
 import {
   SYNC_AFTER_MS,
   SYNC_AGAIN_MS,
+  SYNC_BURST_ANSWERS,
+  SYNC_BURST_SLOWNESS,
   SYNC_DIFFERS_MS,
   SYNC_INTERVAL_MS,
   SYNC_PATIENCE_MS,
   SYNC_QUIET_MS,
-  SYNC_STORM_ANSWERS,
-  SYNC_STORM_SLOWNESS,
+  syncBurstLeastMs,
+  syncBurstMostMs,
   syncLatestMs,
-  syncStormLeastMs,
-  syncStormMostMs,
 } from '../state/config.ts'
-import type { Pace } from '../state/local-health.ts'
-import type { Member, Roster } from '../state/member-table.ts'
+import type { LocalHealth } from '../state/local-health.ts'
+import type { Member, MemberTable } from '../state/member-table.ts'
 import { packedBy } from '../state/packing.ts'
 import type { Runtime } from '../state/runtime.ts'
-import type { Holdings } from '../state/statement-store.ts'
-import type { Answers } from './reply-budget.ts'
+import type { StatementStore } from '../state/statement-store.ts'
+import type { ReplyBudget } from './reply-budget.ts'
 
 type Ids = Extract<Message, { type: 'ids' }>
 
@@ -48,13 +48,13 @@ const TAKEN_MS = 350
 
 interface Parts {
   readonly runtime: Runtime
-  readonly answers: Answers
-  readonly roster: Roster
-  readonly holdings: Holdings
+  readonly answers: ReplyBudget
+  readonly roster: MemberTable
+  readonly holdings: StatementStore
   readonly suspicions: Suspicions
-  readonly graves: Graves
-  readonly storm: Storm
-  readonly pace: Pace
+  readonly graves: Tombstones
+  readonly storm: BurstMode
+  readonly pace: LocalHealth
 }
 
 export class Sync {
@@ -243,9 +243,9 @@ export class Sync {
     const { pace, roster, storm } = this.#parts
     const members = roster.count()
     if (!storm.isOn()) return syncLatestMs(members)
-    const wantedMs = Math.max(syncStormLeastMs(members), SYNC_STORM_ANSWERS * this.#answerMs)
-    const slowness = Math.min(pace.seenSlowness, SYNC_STORM_SLOWNESS)
-    return Math.min(wantedMs, syncStormMostMs(members)) * slowness
+    const wantedMs = Math.max(syncBurstLeastMs(members), SYNC_BURST_ANSWERS * this.#answerMs)
+    const slowness = Math.min(pace.seenSlowness, SYNC_BURST_SLOWNESS)
+    return Math.min(wantedMs, syncBurstMostMs(members)) * slowness
   }
 
   #againAfter(delayMs: number): void {

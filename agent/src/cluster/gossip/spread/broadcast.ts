@@ -4,28 +4,28 @@
 // what is new (cluster/gossip/merge.ts), and repair of what was missed (anti-entropy.ts).
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { Statement } from '../../protocol/statement.ts'
-import type { Storm } from '../state/burst-mode.ts'
+import type { BurstMode } from '../state/burst-mode.ts'
 import {
+  BURST_FANOUT,
+  BURST_FEW,
   FANOUT,
   KNOWN_FROM,
   SPREAD_AT_MS,
   SPREAD_INTERVAL_MS,
   SPREAD_MOST,
   STEP_MS,
-  STORM_FANOUT,
-  STORM_FEW,
   spreadLimit,
 } from '../state/config.ts'
-import type { Member, Roster } from '../state/member-table.ts'
+import type { Member, MemberTable } from '../state/member-table.ts'
 import { packed } from '../state/packing.ts'
 import type { Runtime } from '../state/runtime.ts'
 
 /** `urgent` waits never, `usual` in a storm, and `idle` always, for others to go along with. */
-export type Haste = 'urgent' | 'usual' | 'idle'
+export type BroadcastPriority = 'urgent' | 'usual' | 'idle'
 
 interface Rumour {
   readonly statement: Statement
-  readonly haste: Haste
+  readonly haste: BroadcastPriority
   sent: number
   rounds: number
   dueMs: number
@@ -49,13 +49,13 @@ const QUIET: ReadonlySet<Statement['kind']> = new Set(['accusation', 'receipt'])
 /** Datagrams for one member in one round; the rest waits for the next. */
 const DATAGRAMS_MOST = 4
 
-export class Rumours {
+export class Broadcasts {
   readonly #runtime: Runtime
-  readonly #roster: Roster
-  readonly #storm: Storm
+  readonly #roster: MemberTable
+  readonly #storm: BurstMode
   readonly #rumours = new Map<string, Rumour>()
 
-  constructor(runtime: Runtime, roster: Roster, storm: Storm) {
+  constructor(runtime: Runtime, roster: MemberTable, storm: BurstMode) {
     this.#runtime = runtime
     this.#roster = roster
     this.#storm = storm
@@ -109,7 +109,7 @@ export class Rumours {
       const before = SPREAD_AT_MS[rumour.rounds - 1] ?? 0
       const waitMs = next === undefined ? SPREAD_INTERVAL_MS : next - before
       rumour.dueMs = this.#together(rumour, nowMs + waitMs)
-      const most = this.#mayWait(rumour) ? STORM_FANOUT : limit
+      const most = this.#mayWait(rumour) ? BURST_FANOUT : limit
       const isOver = rumour.sent >= most || rumour.rounds > most
       if (isOver) this.#rumours.delete(slotOf(rumour.statement))
     }
@@ -130,7 +130,7 @@ export class Rumours {
    * told it, but where few are there, and receipts: others would sign as well.
    */
   #isKnown(rumour: Rumour): boolean {
-    const areMany = this.#roster.count() > STORM_FEW
+    const areMany = this.#roster.count() > BURST_FEW
     const isToldOnce = areMany && rumour.haste !== 'idle' && this.#storm.isOn()
     return this.#mayWait(rumour) && rumour.heardFrom.size >= (isToldOnce ? 1 : KNOWN_FROM)
   }
@@ -156,7 +156,7 @@ export class Rumours {
     const order = (lacking.length > 0 ? lacking : drawn).toSorted(
       (a, b) => (first.sentTo.get(a.id) ?? 0) - (first.sentTo.get(b.id) ?? 0),
     )
-    return order.slice(0, this.#mayWait(first) ? STORM_FANOUT : FANOUT)
+    return order.slice(0, this.#mayWait(first) ? BURST_FANOUT : FANOUT)
   }
 
   #tell(target: Member, due: readonly Rumour[]): void {
@@ -175,7 +175,7 @@ export class Rumours {
 }
 
 /** Nobody waits for a receipt, as whoever hears of a node looks at its papers itself. */
-function hasteOf({ kind }: Statement): Haste {
+function hasteOf({ kind }: Statement): BroadcastPriority {
   if (kind === 'receipt') return 'idle'
   return URGENT.has(kind) ? 'urgent' : 'usual'
 }

@@ -6,9 +6,9 @@ import type { Suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { BLOB_PART_MOST_BYTES, type BlobPartMessage } from '../../protocol/message.ts'
 import { type BlobName, DETAILS_MOST_BYTES } from '../../protocol/record.ts'
-import { isHere, type Member, type Roster } from '../state/member-table.ts'
+import { isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
-import type { Answers } from './reply-budget.ts'
+import type { ReplyBudget } from './reply-budget.ts'
 
 const TRY_MS = 500
 const TRIES_MOST = 5
@@ -30,17 +30,22 @@ interface Fetching {
   tries: number
 }
 
-export class Blobs {
+export class DetailsFetcher {
   readonly #runtime: Runtime
-  readonly #answers: Answers
-  readonly #roster: Roster
+  readonly #answers: ReplyBudget
+  readonly #roster: MemberTable
   readonly #onBlob: (id: NodeId) => void
   /** The newest of each member, and our own. */
   readonly #held = new Map<NodeId, { digest: string; bytes: Uint8Array }>()
   readonly #wanted = new Set<NodeId>()
   #fetching: Fetching | undefined
 
-  constructor(runtime: Runtime, answers: Answers, roster: Roster, onBlob: (id: NodeId) => void) {
+  constructor(
+    runtime: Runtime,
+    answers: ReplyBudget,
+    roster: MemberTable,
+    onBlob: (id: NodeId) => void,
+  ) {
     this.#runtime = runtime
     this.#answers = answers
     this.#roster = roster

@@ -5,10 +5,10 @@
 import type { Message } from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
 import { ANSWER_DATAGRAMS_MOST, ANSWERS_REFILL_MS, answersMost } from '../state/config.ts'
-import type { Member, Roster } from '../state/member-table.ts'
+import type { Member, MemberTable } from '../state/member-table.ts'
 import { packed } from '../state/packing.ts'
 import type { Runtime } from '../state/runtime.ts'
-import type { Holdings } from '../state/statement-store.ts'
+import type { StatementStore } from '../state/statement-store.ts'
 
 /** What a member has left of its budget at a moment, in datagrams; time fills it up again. */
 interface Budget {
@@ -16,14 +16,14 @@ interface Budget {
   readonly atMs: number
 }
 
-export class Answers {
+export class ReplyBudget {
   readonly #runtime: Runtime
-  readonly #roster: Roster
-  readonly #holdings: Holdings
+  readonly #roster: MemberTable
+  readonly #holdings: StatementStore
   /** Of members that have asked; each is gone with its member. */
   readonly #budgets = new WeakMap<Member, Budget>()
 
-  constructor(runtime: Runtime, roster: Roster, holdings: Holdings) {
+  constructor(runtime: Runtime, roster: MemberTable, holdings: StatementStore) {
     this.#runtime = runtime
     this.#roster = roster
     this.#holdings = holdings

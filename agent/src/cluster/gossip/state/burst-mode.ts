@@ -1,24 +1,24 @@
 // Whether very much is new here, as when a whole room is switched on: then news go in steps, papers
 // that can wait do so, and answers may take longer. Not here: what each part does about it.
 import {
-  AFTER_STORM_MS,
-  STORM_FAST_MOST,
-  STORM_GOES_ON_MS,
-  STORM_MS,
-  STORM_PERIODS,
-  STORM_SLOWNESS,
-  stormFrom,
-  TOLD_OF_STORM_MS,
+  AFTER_BURST_MS,
+  BURST_FAST_MOST,
+  BURST_GOES_ON_MS,
+  BURST_MS,
+  BURST_PERIODS,
+  BURST_SLOWNESS,
+  burstFrom,
+  REPORTED_BURST_MS,
 } from './config.ts'
-import type { Roster } from './member-table.ts'
+import type { MemberTable } from './member-table.ts'
 import type { Runtime } from './runtime.ts'
 
 /** Twice as many as make a storm among most members. */
 const NOTED_MOST = 2048
 
-export class Storm {
+export class BurstMode {
   readonly #runtime: Runtime
-  readonly #roster: Roster
+  readonly #roster: MemberTable
   /** When the newest were noted, enough of them to tell a storm. */
   readonly #newestMs: number[] = []
   /** When the first came of those that came one after another, and for how long they keep us busy. */
@@ -32,17 +32,17 @@ export class Storm {
   /** When each slot of news was last noted there, the oldest first. */
   readonly #notedMs = new Map<string, number>()
 
-  constructor(runtime: Runtime, roster: Roster) {
+  constructor(runtime: Runtime, roster: MemberTable) {
     this.#runtime = runtime
     this.#roster = roster
   }
 
   isOn(): boolean {
     const { nowMs } = this.#runtime.moment
-    const from = stormFrom(this.#roster.count())
+    const from = burstFrom(this.#roster.count())
     if (this.#areNew(from)) this.#wholeMs = nowMs
     // Who has little time reads slowly what it brings: less is enough for it to go on a while.
-    const goesOn = nowMs - this.#wholeMs < STORM_GOES_ON_MS
+    const goesOn = nowMs - this.#wholeMs < BURST_GOES_ON_MS
     const isNow = this.#isTold() || (goesOn && this.#areNew(Math.ceil(from / 4)))
     if (isNow) this.#lastMs = nowMs
     return isNow
@@ -50,12 +50,12 @@ export class Storm {
 
   /** Times as long as usual that rounds take, of probes and of looking for who is lost. */
   get periods(): number {
-    return this.#isOfMany() ? STORM_PERIODS : 1
+    return this.#isOfMany() ? BURST_PERIODS : 1
   }
 
   /** Times as long as usual that answers may take. */
   get slowness(): number {
-    return this.#isOfMany() ? STORM_SLOWNESS : 1
+    return this.#isOfMany() ? BURST_SLOWNESS : 1
   }
 
   #isOfMany(): boolean {
@@ -64,16 +64,16 @@ export class Storm {
 
   /** Few that come at once answer as fast as ever. */
   areMany(): boolean {
-    return this.#isTold() || this.#roster.count() > STORM_FAST_MOST
+    return this.#isTold() || this.#roster.count() > BURST_FAST_MOST
   }
 
   #isTold(): boolean {
-    return this.#runtime.moment.nowMs - this.#toldMs < TOLD_OF_STORM_MS
+    return this.#runtime.moment.nowMs - this.#toldMs < REPORTED_BURST_MS
   }
 
   #areNew(count: number): boolean {
     const first = this.#newestMs[this.#newestMs.length - count]
-    return first !== undefined && this.#runtime.moment.nowMs - first < STORM_MS
+    return first !== undefined && this.#runtime.moment.nowMs - first < BURST_MS
   }
 
   /**
@@ -82,7 +82,7 @@ export class Storm {
    */
   areBusy(): boolean {
     const { nowMs } = this.#runtime.moment
-    if (!this.isOn() && nowMs - this.#lastMs >= AFTER_STORM_MS) return false
+    if (!this.isOn() && nowMs - this.#lastMs >= AFTER_BURST_MS) return false
     return this.#isTold() || nowMs <= this.#busyUntilMs
   }
 
@@ -94,10 +94,10 @@ export class Storm {
   /** Something is new in a slot; each once in a while: who says much of itself is no storm. */
   note(slot: string): void {
     const { nowMs } = this.#runtime.moment
-    if (nowMs - (this.#notedMs.get(slot) ?? Number.NEGATIVE_INFINITY) < STORM_MS) return
+    if (nowMs - (this.#notedMs.get(slot) ?? Number.NEGATIVE_INFINITY) < BURST_MS) return
     this.#notedMs.delete(slot)
     this.#notedMs.set(slot, nowMs)
-    if (nowMs - (this.#newestMs.at(-1) ?? this.#firstMs) > STORM_MS) this.#firstMs = nowMs
+    if (nowMs - (this.#newestMs.at(-1) ?? this.#firstMs) > BURST_MS) this.#firstMs = nowMs
     this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs + (nowMs - this.#firstMs))
     this.#newestMs.push(nowMs)
     if (this.#newestMs.length <= NOTED_MOST) return

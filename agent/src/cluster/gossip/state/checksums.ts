@@ -21,7 +21,7 @@ interface Version {
   readonly word: number
 }
 
-export class Sums {
+export class Checksums {
   readonly #sums: bigint[] = Array.from({ length: BUCKETS }, () => 0n)
   readonly #versions = Array.from({ length: BUCKETS }, () => new Map<ShortId, Version>())
   #total = 0n

@@ -29,7 +29,7 @@ export const LATE_ANSWER_MS = 30_000
 export const HELP_TIMEOUT_MS = 350
 
 /** Accusers it takes; one alone may be the one who is cut off. */
-export const ACCUSERS_LEAST = 2
+export const SUSPECTERS_LEAST = 2
 /** Hearers of an accusation who probe the accused themselves, all in all. */
 export const CONFIRMING_PROBERS = 6
 /**
@@ -45,7 +45,7 @@ export const SUSPICION_LEAST_MS = 1300
  */
 export const SECONDED_SHARE = 1 / 3
 /** A lone accuser holds a node dead in its own view after this time without another to accuse. */
-export const LONE_ACCUSER_MS = 10_000
+export const LONE_SUSPICION_MS = 10_000
 /** An accusation that finds no second accuser is forgotten. */
 export const SUSPICION_FORGOTTEN_MS = 15_000
 
@@ -59,34 +59,34 @@ export function spreadLimit(members: number): number {
   return 4 * Math.ceil(Math.log10(members + 1))
 }
 /**
- * So many news within STORM_MS are a storm, as when a whole room is switched on. Each is then sent
- * once to STORM_FANOUT members, in steps so that datagrams are full, by who has made it or heard it
+ * So many news within BURST_MS are a storm, as when a whole room is switched on. Each is then sent
+ * once to BURST_FANOUT members, in steps so that datagrams are full, by who has made it or heard it
  * from nobody; what is missed is found by comparing.
  */
-export function stormFrom(members: number): number {
+export function burstFrom(members: number): number {
   return 8 + Math.ceil(members / 25)
 }
-export const STORM_MS = 5000
+export const BURST_MS = 5000
 /** For so long it goes on with a quarter as many. */
-export const STORM_GOES_ON_MS = 30_000
-export const AFTER_STORM_MS = 20_000
+export const BURST_GOES_ON_MS = 30_000
+export const AFTER_BURST_MS = 20_000
 /** Who was told of one when it came has seen by then what others are busy with. */
-export const TOLD_OF_STORM_MS = 10_000
+export const REPORTED_BURST_MS = 10_000
 /** Times as long as usual that rounds take in it, of probes and of looking for who is lost, */
-export const STORM_PERIODS = 3
+export const BURST_PERIODS = 3
 /**
  * and that answers may take: where all who start ask one of few machines they take seconds, and who
  * asks again makes them later.
  */
-export const STORM_SLOWNESS = 20
+export const BURST_SLOWNESS = 20
 /** So many that start together have news enough for a storm, and answer as fast as ever. */
-export const STORM_FAST_MOST = 12
-export const STORM_FANOUT = 3
+export const BURST_FAST_MOST = 12
+export const BURST_FANOUT = 3
 /**
  * What always waits, as receipts do, and among no more members than these all, is told on in a
  * storm too, by who has not heard it from KNOWN_FROM others.
  */
-export const STORM_FEW = 8
+export const BURST_FEW = 8
 export const KNOWN_FROM = 3
 /** What may wait goes in steps, together with what comes until then. */
 export const STEP_MS = 250
@@ -113,20 +113,20 @@ export function syncLatestMs(members: number): number {
  * In a storm most news come by comparing. The next time is so many times later than the last answer
  * took, as all may be short of time,
  */
-export const SYNC_STORM_ANSWERS = 30
+export const SYNC_BURST_ANSWERS = 30
 /** but not sooner than this */
-export function syncStormLeastMs(members: number): number {
+export function syncBurstLeastMs(members: number): number {
   return Math.max(300, 10 * members)
 }
 /** nor later than this, as few have little to tell; */
-export function syncStormMostMs(members: number): number {
-  return members > STORM_FAST_MOST ? syncLatestMs(members) : 100 * members
+export function syncBurstMostMs(members: number): number {
+  return members > BURST_FAST_MOST ? syncLatestMs(members) : 100 * members
 }
 /**
  * all of it as many times as others are slow, but no more: who waits longer is the last to know. Of
  * a hundred that started together on two cores one lacked somebody after 30 s without this limit.
  */
-export const SYNC_STORM_SLOWNESS = 2
+export const SYNC_BURST_SLOWNESS = 2
 /**
  * Who has had no news for so long in a storm compares: the others may be done, and otherwise it
  * hears of that only seconds later.
@@ -166,7 +166,7 @@ export const NEWCOMER_ROUNDS = 32
  */
 export const DEAD_REMEMBERED_MS = 24 * 3600 * 1000
 /** Forgotten nodes of which others' word is passed over; more, and that of the oldest is taken. */
-export const GRAVES_MOST = 4096
+export const TOMBSTONES_MOST = 4096
 /** Somebody holds a forgotten node alive: it is asked itself, not more often than this. */
 export const ASK_FORGOTTEN_MS = 10_000
 

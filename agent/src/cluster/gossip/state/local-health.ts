@@ -18,7 +18,7 @@ const BEHIND_DECAY = 0.9
 const LOSS_MATTERS = 0.02
 const ROUND_MS = 200
 
-export class Pace {
+export class LocalHealth {
   #roundTripMs = 1
   #deviationMs = 1
   /** Share of tries that had no answer. */

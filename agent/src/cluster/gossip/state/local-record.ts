@@ -2,12 +2,12 @@
 // is on disk before a record names it. Not here: records of others (member-table.ts).
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
-import { type Address, isPlace, PLACES_MOST } from '../../protocol/encoding/address.ts'
+import { ADDRESSES_MOST, type Address, isUnicast } from '../../protocol/encoding/address.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { RecordBody } from '../../protocol/record.ts'
 import { isRoomFor, makeStatement, type RecordStatement } from '../../protocol/statement.ts'
 import { compareRecords } from './member-table.ts'
-import type { Particulars } from './types.ts'
+import type { LocalFields } from './types.ts'
 import { PROTOCOL } from './version.ts'
 
 export interface SelfOptions {
@@ -18,7 +18,7 @@ export interface SelfOptions {
   readonly salt: Uint8Array
   /** Raised and on disk. */
   readonly boot: number
-  readonly particulars: Particulars
+  readonly particulars: LocalFields
   sign(message: Uint8Array): Uint8Array
 }
 
@@ -36,7 +36,7 @@ export class Self {
   #status: RecordBody['status'] = 'here'
   #leftAt: number | undefined
   #addresses: readonly Address[] = []
-  #particulars: Particulars
+  #particulars: LocalFields
   #record: RecordStatement
   /** Salts of other processes that we have raised our boot above, once each. */
   readonly #overtaken = new Set<string>()
@@ -69,7 +69,7 @@ export class Self {
     return this.#status
   }
 
-  get particulars(): Particulars {
+  get particulars(): LocalFields {
     return this.#particulars
   }
 
@@ -82,13 +82,16 @@ export class Self {
    * hear our beacons from where no router gives them an address.
    */
   setAddresses(addresses: readonly Address[]): boolean {
-    const places = addresses.filter(isPlace)
-    const last = places.slice(PLACES_MOST - 1).at(-1)
-    this.#addresses = [...places.slice(0, PLACES_MOST - 1), ...(last === undefined ? [] : [last])]
+    const places = addresses.filter(isUnicast)
+    const last = places.slice(ADDRESSES_MOST - 1).at(-1)
+    this.#addresses = [
+      ...places.slice(0, ADDRESSES_MOST - 1),
+      ...(last === undefined ? [] : [last]),
+    ]
     return this.#remake()
   }
 
-  setParticulars(particulars: Particulars): boolean {
+  setParticulars(particulars: LocalFields): boolean {
     this.#particulars = particulars
     return this.#remake()
   }

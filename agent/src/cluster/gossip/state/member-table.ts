@@ -7,7 +7,7 @@ import type { Suite } from '../../protocol/crypto/suite.ts'
 import { type Address, isAmong } from '../../protocol/encoding/address.ts'
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import type { RecordStatement } from '../../protocol/statement.ts'
-import { type Part, Sums } from './checksums.ts'
+import { Checksums, type Part } from './checksums.ts'
 import { MEMBERS_MOST } from './config.ts'
 
 /** What all members come to agree on: state 1 is death by accusations, 2 quarantine. */
@@ -41,8 +41,8 @@ export interface Member {
 
 export type Merge = 'new' | 'newer' | 'same' | 'older' | 'bound'
 
-export class Roster {
-  readonly sums = new Sums()
+export class MemberTable {
+  readonly sums = new Checksums()
   readonly #suite: Suite
   readonly #self: NodeId
   readonly #members = new Map<NodeId, Member>()

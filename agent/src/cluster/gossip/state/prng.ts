@@ -3,7 +3,7 @@
 // from.
 
 /** xoshiro128** of Blackman and Vigna (public domain), seeded by splitmix32. */
-export class Dice {
+export class Prng {
   readonly #state: Uint32Array
 
   constructor(seed: number) {

@@ -5,14 +5,14 @@
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import type { Message } from '../../protocol/message.ts'
 import type { Member } from './member-table.ts'
-import type { Dice } from './prng.ts'
-import type { Agenda } from './timers.ts'
+import type { Prng } from './prng.ts'
+import type { Timers } from './timers.ts'
 import type { Effect, Ignored, Moment } from './types.ts'
 
 export interface Runtime {
   readonly suite: Suite
-  readonly dice: Dice
-  readonly agenda: Agenda
+  readonly dice: Prng
+  readonly agenda: Timers
   /** Of the input that is being handled. */
   readonly moment: Moment
   emit(effect: Effect): void

@@ -3,10 +3,10 @@
 // the view. Not here: whether they are good (identity/) and records of members (member-table.ts).
 import { type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import type { Statement } from '../../protocol/statement.ts'
-import { type Part, Sums } from './checksums.ts'
+import { Checksums, type Part } from './checksums.ts'
 
-export class Holdings {
-  readonly sums = new Sums()
+export class StatementStore {
+  readonly sums = new Checksums()
   readonly #byDigest = new Map<string, Statement>()
   readonly #bySubject = new Map<ShortId, Set<Statement>>()
 

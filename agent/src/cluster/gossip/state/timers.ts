@@ -12,7 +12,7 @@ interface Entry {
 const STALE_MOST = 64
 
 /** A heap by time, then by order of entry, so that a run can be repeated to the letter. */
-export class Agenda {
+export class Timers {
   readonly #heap: Entry[] = []
   readonly #current = new Map<string, Entry>()
   #order = 0

@@ -17,7 +17,7 @@ import type {
 } from '../../protocol/statement.ts'
 
 /** What the node tells about itself that the core does not decide. */
-export type Particulars = Omit<
+export type LocalFields = Omit<
   RecordBody,
   | 'nodeId'
   | 'boot'
@@ -54,7 +54,7 @@ export type Input =
   /** `details`: a blob for whoever wants to know more, at most 16 KiB. */
   | {
       readonly kind: 'publish'
-      readonly particulars: Particulars
+      readonly particulars: LocalFields
       readonly details?: Uint8Array
     }
   /** Statements that a person brings: revocations, operators. */

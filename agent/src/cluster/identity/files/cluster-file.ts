@@ -18,9 +18,9 @@ import {
   statementOf,
 } from '../strict-yaml.ts'
 import { ROTATIONS_MOST } from '../trust/chains.ts'
-import { checkLeading, type Papers } from '../trust/verify-chain.ts'
+import { type CertificateChain, verifyChain } from '../trust/verify-chain.ts'
 
-export interface Cluster extends Papers {
+export interface Cluster extends CertificateChain {
   readonly name: string
   readonly discoverySecret: Uint8Array
   /** The A of the overlay's 10.A.0.0/16. */
@@ -44,7 +44,7 @@ export function isName(text: string): boolean {
 }
 
 /** The root key now: that of the last rotation. */
-export function rootOf({ clusterId, rotations }: Papers): Uint8Array {
+export function rootOf({ clusterId, rotations }: CertificateChain): Uint8Array {
   return rotations.at(-1)?.body.rootKey ?? clusterId
 }
 
@@ -59,7 +59,7 @@ export function readCluster(file: string): Cluster {
     rotations: fields.maybe('rotations', listOf(ROTATIONS_MOST, statementOf('rotation'))) ?? [],
     ...servicesIn(fields),
   }
-  checkLeading(fields, cluster)
+  verifyChain(fields, cluster)
   return cluster
 }
 

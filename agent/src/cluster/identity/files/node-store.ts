@@ -31,7 +31,7 @@ export const IDENTITY_FOLDER = '/var/lib/cluster-os/identity'
 export const STATE_FOLDER = '/var/lib/cluster-os/state'
 
 /** The agent sets aside by itself what it remembers of that cluster, once it is of another. */
-export const toLeaveForGood = (folder: string): string =>
+export const howToLeaveCluster = (folder: string): string =>
   `to leave for good, stop the agent and move ${folder} away`
 
 /** What a node needs to know of its cluster before it knows anybody. */
@@ -60,7 +60,7 @@ const HINTS = {
   make: 'free space on its disk, or mount it for writing',
 } as const
 
-export function bytesOfPapers(statements: Iterable<AdmissionStatement>): Buffer {
+export function encodeCertificates(statements: Iterable<AdmissionStatement>): Buffer {
   const parts = [...statements].flatMap(({ bytes }) => [
     Buffer.from([bytes.length >>> 8, bytes.length & 0xff]),
     bytes,
@@ -69,7 +69,10 @@ export function bytesOfPapers(statements: Iterable<AdmissionStatement>): Buffer 
 }
 
 /** What does not read is left out, as any member has it. */
-export function papersIn(bytes: Uint8Array = new Uint8Array(), by: Suite): AdmissionStatement[] {
+export function decodeCertificates(
+  bytes: Uint8Array = new Uint8Array(),
+  by: Suite,
+): AdmissionStatement[] {
   const statements: AdmissionStatement[] = []
   let at = 0
   while (at + 2 <= bytes.length) {
@@ -170,11 +173,11 @@ export class Store {
 
   /** Papers that were kept. */
   statements(): AdmissionStatement[] {
-    return papersIn(this.#read('papers'), suite)
+    return decodeCertificates(this.#read('papers'), suite)
   }
 
   keepStatements(statements: Iterable<AdmissionStatement>): void {
-    const papers = bytesOfPapers(statements)
+    const papers = encodeCertificates(statements)
     if (this.#papers?.equals(papers) === true && this.#entry('papers') !== undefined) return
     this.#write('papers', papers)
     this.#papers = papers

@@ -26,16 +26,16 @@ import {
   wholeNumber,
 } from '../strict-yaml.ts'
 import { ROTATIONS_MOST } from '../trust/chains.ts'
-import { checkLeading, type Papers } from '../trust/verify-chain.ts'
+import { type CertificateChain, verifyChain } from '../trust/verify-chain.ts'
 import { prefix, servicesEntry, servicesIn } from './cluster-file.ts'
-import { type Store, toLeaveForGood } from './node-store.ts'
+import { howToLeaveCluster, type Store } from './node-store.ts'
 
 export interface Wifi {
   readonly ssid: string
   readonly password: string
 }
 
-export interface Seed extends Papers {
+export interface Seed extends CertificateChain {
   readonly discoverySecret: Uint8Array
   /** Of the throw-away key that signs certificates; it is kept nowhere else. */
   readonly admissionSecret: Uint8Array
@@ -101,7 +101,7 @@ function seedOf(fields: Fields): Seed {
     ...(sshKeys.length > 0 && { sshKeys }),
     ...servicesIn(fields),
   }
-  checkLeading(fields, seed, { delegation: seed.delegation })
+  verifyChain(fields, seed, { delegation: seed.delegation })
   const { admissionKey, expectedMembers } = seed.delegation.body
   const expect = fields.maybe('expect', wholeNumber(0, EXPECT_MOST)) ?? 0
   if (expect !== expectedMembers) {
@@ -208,6 +208,6 @@ export function joinBy(store: Store, seed: Seed): NodeId {
 
 function otherCluster(store: Store): ClusterError {
   return new ClusterError('SEED', `the seed is of another cluster than ${store.folder}`, {
-    hint: toLeaveForGood(store.folder),
+    hint: howToLeaveCluster(store.folder),
   })
 }

@@ -35,14 +35,14 @@ export interface Chain {
 export type Refusal = 'signature' | 'rights' | 'key' | 'bound'
 
 /** Why a statement was not taken: others must come first, of these digests if any; or never. */
-export type NotTaken =
+export type NotAccepted =
   | { readonly kind: 'missing'; readonly digests: readonly string[] }
   | { readonly kind: 'refused'; readonly reason: Refusal }
 
 /** Taken, and what is held no more in its place. */
 export type Verdict =
   | { readonly kind: 'new'; readonly dropped: readonly ChainStatement[] }
-  | NotTaken
+  | NotAccepted
 
 /** What others know of chains, by which some are preferred; nothing, where a file is looked at. */
 export interface Others {
@@ -270,12 +270,12 @@ export function isGoodOn({ delegation, operator }: Chain, date: number): boolean
   return [delegation, operator].every(({ body }) => date >= body.notBefore && date <= body.notAfter)
 }
 
-export function refused(reason: Refusal): NotTaken {
+export function refused(reason: Refusal): NotAccepted {
   return { kind: 'refused', reason }
 }
 
 /** Not now: perhaps when these have come, or without digests when something else has. */
-export function missing(...digests: string[]): NotTaken {
+export function missing(...digests: string[]): NotAccepted {
   return { kind: 'missing', digests }
 }
 

@@ -8,16 +8,16 @@ import type { Receipts } from './receipts.ts'
 import type { Revocations } from './revocations.ts'
 
 /** Who has said that a node is a member, and when. */
-export type Word = Pick<ReceiptBody, 'acceptor' | 'date'>
+export type Acceptance = Pick<ReceiptBody, 'acceptor' | 'date'>
 
 interface Judged {
   /** Digest of the delegation. */
   readonly delegation: string
   /** Undefined where we have seen it ourselves. */
-  readonly word: Word | undefined
+  readonly word: Acceptance | undefined
 }
 
-export class NodePapers {
+export class NodeCredentials {
   readonly #self: NodeId
   readonly #chains: Chains
   readonly #receipts: Receipts
@@ -62,7 +62,7 @@ export class NodePapers {
    * From now on its node needs no receipt by this chain. False where there is none, or the word
    * counts no more.
    */
-  trust(id: NodeId, chain: Chain | undefined, word?: Word): boolean {
+  trust(id: NodeId, chain: Chain | undefined, word?: Acceptance): boolean {
     if (chain === undefined || (word !== undefined && this.isLate(word))) return false
     this.#judged.set(id, { delegation: chain.delegation.digest, word })
     return true
@@ -81,7 +81,7 @@ export class NodePapers {
   }
 
   /** Said when its speaker was revoked already. */
-  isLate({ acceptor, date }: Word): boolean {
+  isLate({ acceptor, date }: Acceptance): boolean {
     const revokedAt = this.#revocations.date('node', keyOf(acceptor))
     return revokedAt !== undefined && date >= revokedAt
   }

@@ -2,14 +2,14 @@
 // is kept, the newest by an operator who is one still. Not here: who may be a member
 // (trust-store.ts).
 import type { ConfigStatement, ResetStatement } from '../../protocol/statement.ts'
-import { type Chains, missing, type NotTaken, refused } from './chains.ts'
+import { type Chains, missing, type NotAccepted, refused } from './chains.ts'
 import type { Revocations } from './revocations.ts'
 
 export type Ordered =
   | { readonly kind: 'new'; readonly dropped: readonly ConfigStatement[] }
-  | NotTaken
+  | NotAccepted
 
-export class Orders {
+export class OperatorStatements {
   readonly #chains: Chains
   readonly #revocations: Revocations
   #config: ConfigStatement | undefined
@@ -54,7 +54,7 @@ export class Orders {
     return { kind: 'new', dropped: before === undefined ? [] : [before] }
   }
 
-  #refusalOf(config: ConfigStatement): NotTaken | undefined {
+  #refusalOf(config: ConfigStatement): NotAccepted | undefined {
     const { signer, date } = config.body
     if (!this.#chains.isOperator(signer)) return missing()
     // Whoever has a key that was taken back can put any date on what it signs.

@@ -14,7 +14,7 @@ interface Place {
   readonly most: number
 }
 
-export class Counting {
+export class SeedQuota {
   /** By delegation, in the order of acceptance. */
   readonly #places = new Map<string, Place[]>()
   /** A node has one place, whatever other delegations it knows. */

@@ -3,7 +3,7 @@
 // must not make all seeds look over, so each signer's word has a bound. Not here: our own clock.
 import type { Chains } from './chains.ts'
 import type { Revocations } from './revocations.ts'
-import type { Counting } from './seed-quota.ts'
+import type { SeedQuota } from './seed-quota.ts'
 
 /**
  * So far beyond what others have dated may the root put the date. It is rarely used and is taken
@@ -16,7 +16,7 @@ const ROOT_MOST_S = 86_400
  * can put it forward; what an operator has dated, up to the end of its own paper; and what the
  * root has, up to a day beyond those and the beginning of the newest seed.
  */
-export function newestDate(chains: Chains, revocations: Revocations, counting: Counting): number {
+export function newestDate(chains: Chains, revocations: Revocations, counting: SeedQuota): number {
   const signers = [...revocations.newestDates()].map(([name, date]) => {
     const key = new Uint8Array(Buffer.from(name, 'hex'))
     return { date, isRoot: chains.isRoot(key), end: chains.operatorEnd(key) }

@@ -17,15 +17,15 @@ import {
   Chains,
   isGoodOn,
   missing,
-  type NotTaken,
+  type NotAccepted,
   refused,
 } from './chains.ts'
-import { NodePapers, type Word } from './node-credentials.ts'
-import { Orders } from './operator-statements.ts'
+import { type Acceptance, NodeCredentials } from './node-credentials.ts'
+import { OperatorStatements } from './operator-statements.ts'
 import { Receipts } from './receipts.ts'
 import { readHeld } from './restore.ts'
 import { Revocations } from './revocations.ts'
-import { Counting } from './seed-quota.ts'
+import { SeedQuota } from './seed-quota.ts'
 import { newestDate } from './time-floor.ts'
 
 export type Added =
@@ -36,12 +36,12 @@ export type Added =
       readonly dropped: readonly AdmissionStatement[]
     }
   | { readonly kind: 'known' }
-  | NotTaken
+  | NotAccepted
 
 /** `unjudged`: the papers are good, and nobody who counts has looked at their dates. */
 export type Standing = 'unknown' | 'unjudged' | 'admitted' | 'quarantined' | 'revoked'
 
-export interface BookOptions extends Authority {
+export interface TrustStoreOptions extends Authority {
   readonly self: NodeId
   /** What this node has held before, from its own disk. */
   readonly held: readonly AdmissionStatement[]
@@ -49,8 +49,8 @@ export interface BookOptions extends Authority {
 
 const KNOWN: Added = { kind: 'known' }
 
-export class Book {
-  readonly orders: Orders
+export class TrustStore {
+  readonly orders: OperatorStatements
   readonly #self: NodeId
   /** By digest, all that is held. */
   readonly #held = new Map<string, AdmissionStatement>()
@@ -60,9 +60,9 @@ export class Book {
   /** Whom each member has accepted. */
   readonly #acceptedBy = new Map<NodeId, Set<NodeId>>()
   readonly #revocations = new Revocations()
-  readonly #papers: NodePapers
+  readonly #papers: NodeCredentials
   readonly #admitted = new Set<NodeId>()
-  readonly #counting = new Counting()
+  readonly #counting = new SeedQuota()
   /** Answers since the last change: they are asked for with every datagram. */
   readonly #standings = new Map<NodeId, Standing>()
   /** Nobody has accepted us yet, so whoever does is one of those we came to. */
@@ -70,7 +70,7 @@ export class Book {
   /** What is read from our own disk was taken before. */
   #isReading = true
 
-  constructor(options: BookOptions) {
+  constructor(options: TrustStoreOptions) {
     this.#self = options.self
     this.#isKey = (key) => options.isKey(key)
     this.#chains = new Chains(options, {
@@ -83,8 +83,8 @@ export class Book {
       isTakenBack: (chain) => this.#revocations.isTakenBack(chain),
       isAdmitted: (id) => this.#admitted.has(id),
     })
-    this.#papers = new NodePapers(this.#self, this.#chains, this.#receipts, this.#revocations)
-    this.orders = new Orders(this.#chains, this.#revocations)
+    this.#papers = new NodeCredentials(this.#self, this.#chains, this.#receipts, this.#revocations)
+    this.orders = new OperatorStatements(this.#chains, this.#revocations)
     readHeld(options.held, {
       add: (statement) => this.add(statement).kind,
       admit: (id) => this.standing(id) === 'unjudged' && this.#admit(id, this.chainOf(id)),
@@ -180,7 +180,7 @@ export class Book {
     return this.#admit(id, this.chainOf(id), { acceptor, date })
   }
 
-  #admit(id: NodeId, chain: Chain | undefined, word?: Word): boolean {
+  #admit(id: NodeId, chain: Chain | undefined, word?: Acceptance): boolean {
     const isTrusted = this.#papers.trust(id, chain, word)
     if (isTrusted) this.#spread(id)
     return isTrusted

@@ -8,16 +8,16 @@ import type { Fields } from '../strict-yaml.ts'
 import { type ChainStatement, Chains } from './chains.ts'
 
 /** What a file says of the way from the root to an operator. */
-export interface Papers {
+export interface CertificateChain {
   readonly clusterId: Uint8Array
   readonly rotations: readonly RotationStatement[]
   readonly operator: OperatorStatement
 }
 
 /** Looks at `cluster`, `rotations` and `operator`, and then at more; throws at what is wrong. */
-export function checkLeading(
+export function verifyChain(
   fields: Fields,
-  { clusterId, rotations, operator }: Papers,
+  { clusterId, rotations, operator }: CertificateChain,
   more: Readonly<Record<string, ChainStatement>> = {},
 ): void {
   if (!isStrictKey(clusterId)) throw fields.fail('cluster', 'cluster is no key of a cluster')

@@ -63,18 +63,18 @@ export const address: Codec<Address> = {
 }
 
 /** One that a node can have: not unspecified, not of a group and not the broadcast to all. */
-export function isPlace({ family, host }: Address): boolean {
+export function isUnicast({ family, host }: Address): boolean {
   if (family === 6) return host !== '::' && !host.startsWith('ff')
   const first = Number.parseInt(host, 10)
   return first > 0 && (first < 224 || first > 239) && host !== '255.255.255.255'
 }
 
 /** An address in a record or a beacon, where others will send to. */
-const place: Codec<Address> = checked(address, isPlace, 'address')
+const place: Codec<Address> = checked(address, isUnicast, 'address')
 
-export const PLACES_MOST = 8
+export const ADDRESSES_MOST = 8
 /** Where a node says to be, the best first. */
-export const places: Codec<readonly Address[]> = list(PLACES_MOST, place)
+export const addressList: Codec<readonly Address[]> = list(ADDRESSES_MOST, place)
 
 /** An IPv4 address alone. */
 export const ipv4: Codec<string> = {

@@ -6,21 +6,21 @@ import { ClusterError } from '../../../shared/errors.ts'
 import { type Clock, pause } from '../../../shared/sys/clock.ts'
 import { linesOf } from '../../../shared/sys/lines.ts'
 import type { Peers } from '../../gate/client.ts'
-import { GateRefusal, LATER, type Lane } from '../../gate/stream.ts'
+import { GateRefusal, type GateStream, LATER } from '../../gate/stream.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { TokenView } from '../assignment.ts'
-import type { ActEvent } from '../reports/member-report.ts'
-import { readActEvent } from '../reports/parse.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
+import { readApplyEvent } from '../reports/parse.ts'
 import type { RoleSecret } from '../role-secrets.ts'
 
-export type Settled = Extract<ActEvent, { event: 'settled' }>
+export type ApplyResult = Extract<ApplyEvent, { event: 'settled' }>
 
 /**
  * How a visit ended; `lost` says why there was none, or none that came to its end: `isCut` where
  * the member may be in the midst of it. One that is at work for longer is left so, once: `isNew`.
  */
-export type VisitEnd =
-  | { readonly settled: Settled }
+export type ApplyRequestEnd =
+  | { readonly settled: ApplyResult }
   | { readonly lost: string; readonly isCut: boolean }
   | { readonly isWorking: true; readonly isNew: boolean }
   /** The member applies another role first, and publishes when it has. */
@@ -39,7 +39,7 @@ export interface RoundView {
   readonly newcomers: readonly NodeId[]
 }
 
-export interface Visit {
+export interface ApplyRequest {
   readonly clock: Clock
   readonly peers: Peers
   readonly node: NodeId
@@ -53,7 +53,7 @@ export interface Visit {
   readonly isPressing: boolean
   /** As it is now: members that see another cluster, or another term, are asked again. */
   readonly view: () => Promise<RoundView>
-  readonly onEvent: (event: ActEvent) => void
+  readonly onEvent: (event: ApplyEvent) => void
 }
 
 /** Nobody waits for it any longer once more is due. */
@@ -70,7 +70,7 @@ export const LINE_MOST = 256 * 1024
 /**
  * Throws what `view` does, as this node may have the role no more: one member's word ends nothing.
  */
-export async function visit(options: Visit): Promise<VisitEnd> {
+export async function requestApply(options: ApplyRequest): Promise<ApplyRequestEnd> {
   const { clock, isCheck } = options
   const untilMs = clock.now() + AGREE_LIMIT_MS
   for (;;) {
@@ -95,11 +95,11 @@ interface Refused {
   readonly isCut?: boolean
 }
 
-async function once(options: Visit): Promise<VisitEnd | Refused> {
+async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
   const { peers, node, play, isCheck: check, isPressing: pressing, onEvent } = options
   const { token, basis, secret, isMoreDue, newcomers } = await options.view()
-  let lane: Lane | undefined
-  let settled: Settled | undefined
+  let lane: GateStream | undefined
+  let settled: ApplyResult | undefined
   let refused: Refused | undefined
   let isGone = false
   const cancel = lookAgain(options, {
@@ -119,7 +119,7 @@ async function once(options: Visit): Promise<VisitEnd | Refused> {
     const question = { kind: 'act', token, basis, play, check, pressing, ...shared }
     lane = (await peers.ask(node, question)).lane
     for await (const line of linesOf(lane, LINE_MOST)) {
-      const event = readActEvent(line)
+      const event = readApplyEvent(line)
       if (event?.event === 'settled') settled = event
       else if (event?.event === 'refused') refused = { ...event, refused: event.reason }
       else if (event !== undefined) onEvent(event)
@@ -158,7 +158,7 @@ async function once(options: Visit): Promise<VisitEnd | Refused> {
  * looked at `later`. Of one that is `gone` the connection would stand for up to 20 s.
  */
 function lookAgain(
-  { clock, node, view }: Visit,
+  { clock, node, view }: ApplyRequest,
   found: { later(): void; gone(): void },
 ): () => void {
   const dueMs = clock.now() + PATIENCE_MS

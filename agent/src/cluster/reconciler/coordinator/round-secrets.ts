@@ -7,7 +7,7 @@ import type { Peers } from '../../gate/client.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { TokenView, Work } from '../assignment.ts'
 import { NEVER_ROTATED, type RoleSecret } from '../role-secrets.ts'
-import { agreedSecret } from './shared-secret.ts'
+import { chooseSharedSecret } from './shared-secret.ts'
 
 export type NamedSecrets = Readonly<Record<string, RoleSecret>>
 
@@ -37,7 +37,14 @@ export async function roundSecrets(
       return head['secret']
     }
     const machines = among.map((host) => nodeIn(inventory, host))
-    return agreedSecret({ clock: systemClock, role: work.role, machines, without, ask, signal })
+    return chooseSharedSecret({
+      clock: systemClock,
+      role: work.role,
+      machines,
+      without,
+      ask,
+      signal,
+    })
   }
   const named = new Map<string, Record<string, RoleSecret>>()
   try {

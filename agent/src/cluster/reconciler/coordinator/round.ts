@@ -18,9 +18,9 @@ import { nodeIn } from '../../client/gate-client.ts'
 import type { MemberView } from '../../node/member-view.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { fromEverywhere } from '../input-digest.ts'
-import { type RoleFlags, refusePaused, type View, viewOf, waysTo } from '../member/apply.ts'
+import { type RoleFlags, refusePaused, routesTo, type View, viewOf } from '../member/apply.ts'
 import { publishTargets } from '../member/progress.ts'
-import type { ActEvent } from '../reports/member-report.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
 import {
   openReport,
   type Report,
@@ -28,7 +28,12 @@ import {
   writtenReport,
 } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
-import { type RoundView, type Visit, type VisitEnd, visit } from './request-apply.ts'
+import {
+  type ApplyRequest,
+  type ApplyRequestEnd,
+  type RoundView,
+  requestApply,
+} from './request-apply.ts'
 import { type NamedSecrets, roundSecrets } from './round-secrets.ts'
 import { addDownNodes, type RoundStage, strictStages } from './strict-serial.ts'
 
@@ -81,7 +86,7 @@ export async function coordinateCommand(
     })
   }
   const first = await look()
-  const { peers, nodeOf } = waysTo(first.inventory, first.host)
+  const { peers, nodeOf } = routesTo(first.inventory, first.host)
   // Members end what they do for who does not ask any more.
   context.signal.addEventListener('abort', () => peers.close(), { once: true })
   const members = [...first.inventory.hosts.keys()].map(nodeOf)
@@ -209,7 +214,7 @@ function roundView({ token, basis, work, inventory }: Seen): RoundView {
   return { token, basis, secret: secrecy?.secret, isMoreDue, nodes, newcomers }
 }
 
-interface RoundOptions extends Omit<Visit, 'node' | 'play' | 'onEvent'> {
+interface RoundOptions extends Omit<ApplyRequest, 'node' | 'play' | 'onEvent'> {
   readonly nodeOf: (host: string) => NodeId
   readonly report: Report
   readonly namedFor?: (host: string) => NamedSecrets | undefined
@@ -293,9 +298,9 @@ export class Round {
 
   async #visit(host: string, play: number, hasMore: boolean): Promise<void> {
     const { nodeOf, report, isCheck, namedFor } = this.#options
-    const onEvent = (event: ActEvent): void => report.note(host, event)
+    const onEvent = (event: ApplyEvent): void => report.note(host, event)
     const own = { node: nodeOf(host), play, hasMore, secrets: namedFor?.(host), onEvent }
-    const end = await visit({ ...this.#options, ...own })
+    const end = await requestApply({ ...this.#options, ...own })
     const fate = fateOf(end)
     if (fate !== undefined) this.#lost.set(host, fate)
     if ('lost' in end) report.note(host, { event: 'lost', message: end.lost })
@@ -308,7 +313,7 @@ export class Round {
   }
 }
 
-function fateOf(end: VisitEnd): Fate | undefined {
+function fateOf(end: ApplyRequestEnd): Fate | undefined {
   if ('lost' in end) return end.isCut ? 'cut' : 'lost'
   if ('isWorking' in end) return 'working'
   if ('waiting' in end) return 'waiting'

@@ -9,7 +9,7 @@ import { withEach } from '../../../shared/sys/semaphore.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { type RoleSecret, readRoleSecret } from '../role-secrets.ts'
 
-export interface Agreeing {
+export interface SharedSecretInputs {
   readonly clock: Clock
   readonly role: string
   /** That have the role, and are there. */
@@ -31,7 +31,7 @@ const LIMIT_MS = 45_000
 const AGAIN_MS = 500
 
 /** UNREACHABLE where no machine answers. */
-export async function agreedSecret(agreeing: Agreeing): Promise<RoleSecret> {
+export async function chooseSharedSecret(agreeing: SharedSecretInputs): Promise<RoleSecret> {
   const { clock, role, without, machines, signal } = agreeing
   const untilMs = clock.now() + LIMIT_MS
   for (;;) {
@@ -60,7 +60,7 @@ type Answer = RoleSecret | undefined
 const isSlow = (): Error => new Error('slow')
 
 /** Nobody is waited for once most have said the same. */
-function answersOf({ clock, without, machines, ask }: Agreeing): Promise<Answer[]> {
+function answersOf({ clock, without, machines, ask }: SharedSecretInputs): Promise<Answer[]> {
   const answers: Answer[] = []
   const areAlike = (): boolean => 2 * (mostHeld(answers)?.count ?? 0) > machines.length
   return new Promise((resolve) => {

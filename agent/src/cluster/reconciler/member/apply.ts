@@ -20,12 +20,12 @@ import { utcText } from '../../identity/dates.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH, SHARED_FOLDER } from '../../services/builtin-roles.ts'
 import type { Work } from '../assignment.ts'
-import { basisOf, dataWords, folderDigest, ownBasisOf } from '../input-digest.ts'
-import type { ActEvent } from '../reports/member-report.ts'
+import { dataWords, folderDigest, inputDigestOf, localInputDigestOf } from '../input-digest.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
 import { openReport } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
-import { settleUntilReady } from './await-ready.ts'
-import { Settling, wordsOf } from './converge.ts'
+import { convergeUntilReady } from './await-ready.ts'
+import { Convergence, extraVarsOfWork } from './converge.ts'
 import { publishProgress } from './progress.ts'
 
 export interface ActFlags {
@@ -49,7 +49,7 @@ export async function actCommand(
   flags: ActFlags,
   context: CommandContext,
 ): Promise<number> {
-  const say = (event: ActEvent): void => context.write(`${JSON.stringify(event)}\n`)
+  const say = (event: ApplyEvent): void => context.write(`${JSON.stringify(event)}\n`)
   if (flags.here === true && role !== undefined) return actHere(role, flags, context)
   if (role === undefined || !/^\d+$/.test(flags.play ?? '') || context.stateFolder === undefined) {
     throw new ClusterError('USAGE', 'act is started by the agent, for a coordinator', {
@@ -80,7 +80,7 @@ export async function actCommand(
   }
   const folder = join(context.stateFolder, 'roles', role)
   const settle = (heard: typeof say): Promise<void> =>
-    new Settling({ ...view, folder, play: Number(flags.play), say: heard, context }).settle({
+    new Convergence({ ...view, folder, play: Number(flags.play), say: heard, context }).settle({
       isCheck,
       isPressing: flags.pressing === true,
     })
@@ -88,7 +88,7 @@ export async function actCommand(
   const gated = (heard: typeof say): Promise<void> =>
     program === undefined
       ? settle(heard)
-      : settleUntilReady(settle, heard, { program, clock: systemClock, signal: context.signal })
+      : convergeUntilReady(settle, heard, { program, clock: systemClock, signal: context.signal })
   await (isCheck ? settle(say) : withProgress(view, flags, context, say, gated))
   return 0
 }
@@ -107,8 +107,8 @@ async function withProgress(
   { work, host }: View,
   flags: ActFlags,
   context: CommandContext,
-  say: (event: ActEvent) => void,
-  settle: (say: (event: ActEvent) => void) => Promise<void>,
+  say: (event: ApplyEvent) => void,
+  settle: (say: (event: ApplyEvent) => void) => Promise<void>,
 ): Promise<void> {
   const report = (progress: Parameters<typeof publishProgress>[1]): Promise<void> =>
     publishProgress(work, progress, flags, context)
@@ -143,14 +143,14 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
       hint: 'see why nobody is elected: cluster-os voters',
     })
   }
-  const { peers, nodeOf } = waysTo(inventory, host)
+  const { peers, nodeOf } = routesTo(inventory, host)
   const coordinator = nodeOf(host)
   const begin = { role, term: 0, coordinator, hostname: host, config: work.config }
   const report = openReport(begin, peers, [...inventory.hosts.keys()].map(nodeOf))
   const home = join(context.stateFolder ?? '', 'roles', role)
   const folder = flags.remove === true ? join(home, 'removal') : home
   let exitCode = 0
-  const say = (event: ActEvent): void => {
+  const say = (event: ApplyEvent): void => {
     const isNews = event.event !== 'settled' || event.did === 'ran'
     if (isNews) report.note(host, event)
     if (event.event !== 'settled' || event.failure === undefined) return
@@ -162,7 +162,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   for (const { index: play } of plays) {
     const more = play < plays.length - 1 || exitCode !== 0
     await withProgress(view, { ...flags, more }, context, say, (heard) =>
-      new Settling({ ...view, folder, play, say: heard, context }).settle({
+      new Convergence({ ...view, folder, play, say: heard, context }).settle({
         isPressing: true,
         isHere: true,
       }),
@@ -184,7 +184,7 @@ export function refusePaused({ role, pausedUntilMs }: Work): void {
 }
 
 /** The way to members by their names in the inventory; `self`: this machine's. */
-export function waysTo(inventory: Inventory, self: string) {
+export function routesTo(inventory: Inventory, self: string) {
   const nodeOf = (host: string): NodeId => nodeIn(inventory, host)
   return { nodeOf, peers: peersOf(nodeOf(self)) }
 }
@@ -232,11 +232,17 @@ export async function viewOf(
   }
   const inventory = await loadInventory([LIVE], undefined, membersReader(flags, context))
   const bundle = work.bundle ?? folderDigest(SHARED_FOLDER)
-  const inputs = { bundle, vars: [...wordsOf(work), ...dataWords(work.data)], inventory }
-  const basis = basisOf(inputs)
+  const inputs = { bundle, vars: [...extraVarsOfWork(work), ...dataWords(work.data)], inventory }
+  const basis = inputDigestOf(inputs)
   const host = inventory.groups.get('this_node')?.hosts[0] ?? ''
   const own = [...inputs.vars, ...dataWords(work.localData)]
   // A service's commands often go over the members, so they run again when those change.
   if (work.service?.leader !== undefined) own.push(basis)
-  return { work, inventory, host, basis, ownBasis: ownBasisOf({ ...inputs, vars: own }, host) }
+  return {
+    work,
+    inventory,
+    host,
+    basis,
+    ownBasis: localInputDigestOf({ ...inputs, vars: own }, host),
+  }
 }

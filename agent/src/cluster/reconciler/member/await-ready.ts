@@ -3,14 +3,14 @@
 import { type Clock, pause } from '../../../shared/sys/clock.ts'
 import { runProgram } from '../../../shared/sys/process.ts'
 import { brief } from '../../node/published.ts'
-import type { ActEvent } from '../reports/member-report.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
 
 /** As for the agent's own probes: cluster/rollout/readiness.ts. */
 const OVERDUE_MS = 90_000
 const PROBE_LIMIT_MS = 20_000
 const AGAIN_MS = 1000
 
-type Say = (event: ActEvent) => void
+type Say = (event: ApplyEvent) => void
 
 export interface ReadyGate {
   readonly program: string
@@ -20,12 +20,12 @@ export interface ReadyGate {
 }
 
 /** Runs `settle`, and holds its good end back until the program succeeds or the time is up. */
-export async function settleUntilReady(
+export async function convergeUntilReady(
   settle: (say: Say) => Promise<void>,
   say: Say,
   { program, clock, signal, limitMs = OVERDUE_MS }: ReadyGate,
 ): Promise<void> {
-  let end: Extract<ActEvent, { event: 'settled' }> | undefined
+  let end: Extract<ApplyEvent, { event: 'settled' }> | undefined
   await settle((event) => {
     if (event.event === 'settled' && event.failure === undefined) end = event
     else say(event)

@@ -24,11 +24,23 @@ import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { membersReader } from '../../client/control-client.ts'
 import { MESH } from '../../services/builtin-roles.ts'
 import type { Work } from '../assignment.ts'
-import { afterRun, isQuarantined, keepTried, readTried, restingBy, untoldFile } from '../backoff.ts'
+import {
+  activeBackoff,
+  afterRun,
+  isQuarantined,
+  readRunHistory,
+  unreportedFile,
+  writeRunHistory,
+} from '../backoff.ts'
 import { dataWords } from '../input-digest.ts'
-import { type ActEvent, ActReport, type Tally, type Things } from '../reports/member-report.ts'
+import {
+  type ApplyEvent,
+  ApplyReport,
+  type Tally,
+  type WatchedResources,
+} from '../reports/member-report.ts'
 import type { View } from './apply.ts'
-import { Untold } from './unreported-changes.ts'
+import { UnreportedChanges } from './unreported-changes.ts'
 
 /** Roles queue for the machine: another role's long task is no failure of this one. */
 const LOCK_WAIT_SECONDS = 86_400
@@ -38,7 +50,7 @@ const WATCH = '/usr/lib/cluster-os/watch'
 const WATCH_LIMIT_MS = 30_000
 
 /** The variables of the desired state stand above those of playbooks, as those of -e. */
-export function wordsOf({ vars, secrecy }: Work): string[] {
+export function extraVarsOfWork({ vars, secrecy }: Work): string[] {
   // A word of its own, as journals leave out words with names of secrets.
   const secret = secrecy?.secret && { cluster_os_secret: secrecy.secret.value }
   return [vars, secret].flatMap((said = {}) =>
@@ -48,7 +60,7 @@ export function wordsOf({ vars, secrecy }: Work): string[] {
 
 /** With the digest of the data, so that a stopped run is resumed only with the same data. */
 const runWords = (work: Work): string[] => [
-  ...wordsOf(work),
+  ...extraVarsOfWork(work),
   ...dataWords({ ...work.data, ...work.localData }),
 ]
 
@@ -62,19 +74,19 @@ function readerOf({ data, localData }: Work, context: CommandContext) {
   }
 }
 
-export interface SettlingOptions extends Pick<View, 'work' | 'host' | 'basis' | 'ownBasis'> {
+export interface ConvergenceOptions extends Pick<View, 'work' | 'host' | 'basis' | 'ownBasis'> {
   /** Where this role's runs on this machine are remembered. */
   readonly folder: string
   readonly play: number
   /** What notes how the machine is now; a test has no package. */
   readonly watch?: string
-  readonly say: (event: ActEvent) => void
+  readonly say: (event: ApplyEvent) => void
   /** Sees each event of the engine before the report does. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined
   readonly context: CommandContext
 }
 
-export interface Wishes {
+export interface ConvergeMode {
   /** Look, and no more. */
   readonly isCheck?: boolean
   /** Also where it has failed a moment ago. */
@@ -83,26 +95,30 @@ export interface Wishes {
   readonly isHere?: boolean
 }
 
-export class Settling {
-  readonly #options: SettlingOptions
+export class Convergence {
+  readonly #options: ConvergenceOptions
   readonly #runs: Runs
-  readonly #untold: Untold
+  readonly #untold: UnreportedChanges
 
-  constructor(options: SettlingOptions) {
+  constructor(options: ConvergenceOptions) {
     this.#options = options
     this.#runs = new Runs(options.folder)
-    this.#untold = new Untold(untoldFile(options.folder, options.play), options.say)
+    this.#untold = new UnreportedChanges(unreportedFile(options.folder, options.play), options.say)
   }
 
-  async settle({ isCheck = false, isPressing = false, isHere = false }: Wishes): Promise<void> {
+  async settle({
+    isCheck = false,
+    isPressing = false,
+    isHere = false,
+  }: ConvergeMode): Promise<void> {
     const { basis, ownBasis, folder, say } = this.#options
     if (!isCheck && !isHere) this.#untold.retell()
     const play = String(this.#options.play)
-    const tried = readTried(folder)
+    const tried = readRunHistory(folder)
     // Of a run that nobody can go on with the next one does all.
     const unfinished = this.#runs.unfinished((run) => this.#runs.forget(run))
     const left = unfinished.findLast(this.#isSame())
-    const resting = restingBy(tried, play, basis, systemClock.wall())
+    const resting = activeBackoff(tried, play, basis, systemClock.wall())
     // Users and secrets are in this node's own digest only; a change of them ends the backoff too.
     if (resting?.ownBasis === ownBasis && !isCheck && !isPressing) {
       const { untilMs, reason: failure } = resting
@@ -113,7 +129,7 @@ export class Settling {
     const isKnown = tried.good[play] !== undefined && left === undefined && !this.#owes()
     if (isCheck || isKnown) {
       if (!isCheck) await this.#tellWatch('before')
-      const found: ActEvent[] = []
+      const found: ApplyEvent[] = []
       const look = await this.#run(true, isCheck ? say : (event) => found.push(event))
       // Of one that was broken off nobody knows what it would have found.
       if (!look.isThrough) return
@@ -129,7 +145,7 @@ export class Settling {
     if (!isThrough) return
     this.#forget(unfinished.filter((journal) => journal !== left))
     if (tally.failure === undefined) await this.#watch('keep', things)
-    const often = isQuarantined(readTried(folder).failing[play]) ? { isQuarantined: true } : {}
+    const often = isQuarantined(readRunHistory(folder).failing[play]) ? { isQuarantined: true } : {}
     say({ event: 'settled', did: 'ran', ...tally, ...often })
   }
 
@@ -140,14 +156,14 @@ export class Settling {
   #remember(tally: Tally): void {
     const { basis, ownBasis, folder, play } = this.#options
     const end = { basis, ownBasis, ...tally, atMs: systemClock.wall() }
-    keepTried(folder, afterRun(readTried(folder), String(play), end))
+    writeRunHistory(folder, afterRun(readRunHistory(folder), String(play), end))
   }
 
   /**
    * From now on the machine is looked at for what has moved (agent/package/watch). `still`: nothing
    * had to be done, so that what has moved until now moves by itself.
    */
-  async #watch(verb: 'keep' | 'still', things: Things): Promise<void> {
+  async #watch(verb: 'keep' | 'still', things: WatchedResources): Promise<void> {
     const { work } = this.#options
     const own = this.#watched
     makeFolders(own)
@@ -197,8 +213,8 @@ export class Settling {
   }
 
   /** Resumes the stopped run, or starts again if its files have changed. */
-  async #finish(left: Journal | undefined): Promise<ActReport> {
-    const say = (event: ActEvent): void => this.#untold.tell(event)
+  async #finish(left: Journal | undefined): Promise<ApplyReport> {
+    const say = (event: ApplyEvent): void => this.#untold.tell(event)
     if (left === undefined) return this.#run(false, say)
     try {
       return await this.#run(false, say, left)
@@ -209,9 +225,13 @@ export class Settling {
     }
   }
 
-  async #run(isCheck: boolean, say: (event: ActEvent) => void, left?: Journal): Promise<ActReport> {
+  async #run(
+    isCheck: boolean,
+    say: (event: ApplyEvent) => void,
+    left?: Journal,
+  ): Promise<ApplyReport> {
     const { work, host, play, context, folder } = this.#options
-    const report = new ActReport(isCheck, context.secrets, say)
+    const report = new ApplyReport(isCheck, context.secrets, say)
     const onEvent = (event: RunEvent): void => {
       this.#options.onEvent?.(event)
       report.take(event)

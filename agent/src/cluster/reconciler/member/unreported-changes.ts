@@ -3,14 +3,14 @@
 // in a report at least once. Not here: forgetting them once it has heard
 // (cluster/reconciler/scheduler/apply-handler.ts).
 import { appendPrivate, readTextIfThere } from '../../../shared/sys/files.ts'
-import { type ActEvent, FORESEEN } from '../reports/member-report.ts'
+import { type ApplyEvent, WOULD_CHANGE } from '../reports/member-report.ts'
 import { CHARS_MOST_EACH } from '../reports/round-report.ts'
 
-type TaskEvent = Extract<ActEvent, { event: 'task' }>
+type TaskEvent = Extract<ApplyEvent, { event: 'task' }>
 
-export class Untold {
+export class UnreportedChanges {
   readonly #path: string
-  readonly #say: (event: ActEvent) => void
+  readonly #say: (event: ApplyEvent) => void
   /** What visits before this one have left. */
   readonly #before: readonly TaskEvent[]
   /** Tasks that an earlier run was stopped in the midst of. */
@@ -19,7 +19,7 @@ export class Untold {
   /** Tasks that were told again; undefined where nothing is kept, as no coordinator has asked. */
   #retold: ReadonlySet<string> | undefined
 
-  constructor(path: string, say: (event: ActEvent) => void) {
+  constructor(path: string, say: (event: ApplyEvent) => void) {
     const text = readTextIfThere(path) ?? ''
     this.#path = path
     this.#say = say
@@ -35,15 +35,15 @@ export class Untold {
   }
 
   /** What a look has found: a task that is stopped at work leaves no difference of its own. */
-  foresee(events: readonly ActEvent[]): void {
+  foresee(events: readonly ApplyEvent[]): void {
     for (const event of events) {
-      if (event.event === 'task' && event.status === FORESEEN)
+      if (event.event === 'task' && event.status === WOULD_CHANGE)
         this.#keep(event, CHARS_MOST_EACH / 2)
     }
   }
 
   /** What a run says. */
-  tell(event: ActEvent): void {
+  tell(event: ApplyEvent): void {
     if (event.event === 'again') this.#stopped.add(keyOf(event))
     if (event.event !== 'task' || event.status !== 'changed') return this.#say(event)
     const key = keyOf(event)

@@ -7,7 +7,7 @@ import type { Secrets } from '../../../engine/vault/redaction.ts'
 import type { Plain } from '../../../shared/value/plain-json.ts'
 
 /** How a visit ended: nothing had to be done, something was, or it is not tried again yet. */
-export type ActEvent =
+export type ApplyEvent =
   | { readonly event: 'refused'; readonly reason: string; readonly message: string }
   | ({
       readonly event: 'settled'
@@ -53,13 +53,13 @@ export interface Tally {
 }
 
 /** What tasks have named on the machine, and what is to stay as it is there. */
-export interface Things {
+export interface WatchedResources {
   readonly files: readonly string[]
   readonly units: readonly string[]
 }
 
 /** The status of what a look finds changed. */
-export const FORESEEN = 'would change'
+export const WOULD_CHANGE = 'would change'
 
 const TOLD = ['changed', 'failed', 'unreachable', 'unknown']
 /** Of what a task said; all of it stands in the journal of the member. */
@@ -89,9 +89,9 @@ const PATH = /^\/[^\0\n]+$/
 const UNIT = /^[A-Za-z0-9:_.@\\-]+$/
 
 /** Other members read reports, so `secrets` are removed before any text is shortened. */
-export class ActReport {
+export class ApplyReport {
   readonly #isCheck: boolean
-  readonly #say: (event: ActEvent) => void
+  readonly #say: (event: ApplyEvent) => void
   readonly #secrets: Secrets
   readonly #files = new Set<string>()
   readonly #units = new Set<string>()
@@ -100,7 +100,7 @@ export class ActReport {
   /** All was done that there was to do, or has failed. */
   isThrough = false
 
-  constructor(isCheck: boolean, secrets: Secrets, say: (event: ActEvent) => void) {
+  constructor(isCheck: boolean, secrets: Secrets, say: (event: ApplyEvent) => void) {
     this.#secrets = secrets
     this.#isCheck = isCheck
     this.#say = say
@@ -111,7 +111,7 @@ export class ActReport {
     return { ...this.#counts, ...(failure === undefined ? {} : { failure }) }
   }
 
-  get things(): Things {
+  get things(): WatchedResources {
     return { files: [...this.#files].toSorted(), units: [...this.#units].toSorted() }
   }
 
@@ -143,7 +143,7 @@ export class ActReport {
       event: 'task',
       task,
       id: event.task.id,
-      status: this.#isCheck && status === 'changed' ? FORESEEN : status,
+      status: this.#isCheck && status === 'changed' ? WOULD_CHANGE : status,
       ...(event.isRestored ? { restored: true } : {}),
       ...(isShort(result.diff) ? { diff: withoutSecrets(result.diff) } : {}),
       ...(message === undefined ? {} : { message }),

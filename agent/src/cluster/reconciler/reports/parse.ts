@@ -2,7 +2,7 @@
 // which a line can be, so that nobody's words end the program that reads them. Not here: making
 // them (member-report.ts, round-report.ts) and who has signed them (handlers.ts).
 import * as z from 'zod'
-import type { ActEvent } from './member-report.ts'
+import type { ApplyEvent } from './member-report.ts'
 import type { ReportBegin, ReportEvent } from './round-report.ts'
 
 export type ReportLine =
@@ -74,8 +74,8 @@ const reportLine = z.union([
 ])
 
 /** Undefined for what is none. */
-export function readActEvent(line: string): ActEvent | undefined {
-  return actEvent.safeParse(parsed(line)).data as ActEvent | undefined
+export function readApplyEvent(line: string): ApplyEvent | undefined {
+  return actEvent.safeParse(parsed(line)).data as ApplyEvent | undefined
 }
 
 /** Those lines of a report that are some; the last one may not be whole yet. */
@@ -92,7 +92,7 @@ export function readLine(line: string): ReportLine | undefined {
 const kept = z.object({ run: z.string(), bytes: count })
 
 /** What a member says that it has. */
-export function readKept(text: string): z.infer<typeof kept>[] {
+export function readStored(text: string): z.infer<typeof kept>[] {
   return text.split('\n').flatMap((line) => kept.safeParse(parsed(line)).data ?? [])
 }
 

@@ -5,12 +5,12 @@
 
 import { pause, systemClock } from '../../../shared/sys/clock.ts'
 import type { Peers } from '../../gate/client.ts'
-import type { Lane } from '../../gate/stream.ts'
+import type { GateStream } from '../../gate/stream.ts'
 import { Store } from '../../identity/files/node-store.ts'
 import { runningSettings } from '../../node/settings.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { signReport } from './handlers.ts'
-import type { ActEvent } from './member-report.ts'
+import type { ApplyEvent } from './member-report.ts'
 import { runName } from './run-id.ts'
 
 export interface ReportBegin {
@@ -23,7 +23,7 @@ export interface ReportBegin {
 }
 
 export type ReportEvent =
-  | ActEvent
+  | ApplyEvent
   | { readonly event: 'lost'; readonly message: string }
   /** Others did not wait for it. */
   | { readonly event: 'working' }
@@ -54,7 +54,7 @@ export function openReport(
   let text = ''
   let isOver = false
   const hasRoom = roomForHosts()
-  const lanes = new Set<Lane>()
+  const lanes = new Set<GateStream>()
   const endings: Promise<unknown>[] = []
   let opening: Promise<unknown> | undefined
   /** Told beside what is new. */
@@ -64,7 +64,7 @@ export function openReport(
     text += line
     for (const lane of lanes) lane.write(line)
   }
-  const sign = (lane: Lane): void => {
+  const sign = (lane: GateStream): void => {
     endings.push(new Promise((resolve) => lane.once('close', resolve)))
     lane.end(signatureBy(identity, text))
   }

@@ -19,7 +19,7 @@ const BYTES_MOST_ALL = 10 * BYTES_MOST_EACH
 const FILE_BYTES = 100 * 1000
 const AGE_MOST_MS = 30 * 24 * 3_600_000
 
-export interface KeptReport {
+export interface StoredReport {
   readonly run: string
   readonly path: string
   /** Short id of the member that brought it. */
@@ -28,7 +28,7 @@ export interface KeptReport {
   usedMs: number
 }
 
-const sizeOf = ({ bytes }: KeptReport): number => Math.max(bytes, FILE_BYTES)
+const sizeOf = ({ bytes }: StoredReport): number => Math.max(bytes, FILE_BYTES)
 
 export interface ReportDraft {
   /** Bytes that are there of it. */
@@ -44,7 +44,7 @@ export class ReportFiles {
   readonly #folder: string
   readonly #clock: Clock
   /** By path. */
-  #files: Map<string, KeptReport> | undefined
+  #files: Map<string, StoredReport> | undefined
   #list: string | undefined
 
   constructor(folder: string, clock: Clock) {
@@ -61,7 +61,7 @@ export class ReportFiles {
   }
 
   /** The longest copy of it. */
-  find(run: string): KeptReport | undefined {
+  find(run: string): StoredReport | undefined {
     const copies = [...this.#all().values()].filter((each) => each.run === run)
     return copies.toSorted((a, b) => b.bytes - a.bytes)[0]
   }
@@ -96,7 +96,7 @@ export class ReportFiles {
     }
   }
 
-  #all(): Map<string, KeptReport> {
+  #all(): Map<string, StoredReport> {
     this.#files ??= new Map(
       filesBelow(this.#folder).flatMap(({ path, bytes, usedMs }) => {
         const [owner = '', name = ''] = path.slice(this.#folder.length + 1).split('/')
@@ -108,7 +108,7 @@ export class ReportFiles {
   }
 
   /** The oldest go first; all that is too old goes. */
-  #makeRoom(mostBytes: number, isCounted: (one: KeptReport) => boolean): void {
+  #makeRoom(mostBytes: number, isCounted: (one: StoredReport) => boolean): void {
     const counted = [...this.#all().values()].filter(isCounted)
     const oldestMs = this.#clock.wall() - AGE_MOST_MS
     let total = counted.reduce((sum, one) => sum + sizeOf(one), BYTES_MOST)

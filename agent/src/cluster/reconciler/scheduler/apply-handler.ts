@@ -7,11 +7,11 @@ import { type Clock, systemClock, withLimit } from '../../../shared/sys/clock.ts
 import { fileKind, removeFile } from '../../../shared/sys/files.ts'
 import { streamProgram } from '../../../shared/sys/pipe.ts'
 import type { Calls, CoordinatorCall } from '../../gate/handlers.ts'
-import { GateRefusal, isLeft, type Lane } from '../../gate/stream.ts'
+import { GateRefusal, type GateStream, isLeft } from '../../gate/stream.ts'
 import { asUnit, QUIET, stopUnit } from '../../node/transient-unit.ts'
-import { untoldFile } from '../backoff.ts'
+import { unreportedFile } from '../backoff.ts'
 import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
-import type { Settled } from './in-sync.ts'
+import type { InSyncPlays } from './in-sync.ts'
 
 /** What a task is doing is ended first; see shared/sys/pipe.ts for programs. */
 const STOP_MS = 30_000
@@ -42,9 +42,9 @@ export interface UnitPort {
   readonly stop: (unit: string) => Promise<void>
 }
 
-export interface ActingPort extends UnitPort {
+export interface ApplyHandlerPort extends UnitPort {
   readonly secrets: Pick<RoleSecrets, 'take' | 'giveBack'>
-  readonly settled: Settled
+  readonly settled: InSyncPlays
   /** Where each role has a folder for what is remembered of it. */
   readonly folder: string
   /** What its coordinator had not waited for, or was cut off from, has come to its end. */
@@ -52,7 +52,7 @@ export interface ActingPort extends UnitPort {
 }
 
 /** `{ play, basis, check, secret }`; answers with lines of JSON. */
-export function answerActs(calls: Calls, port: ActingPort): void {
+export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void {
   /** By role: over once all is that it had started. */
   const last = new Map<string, Promise<void>>()
   const answer = async (call: CoordinatorCall): Promise<void> => {
@@ -73,7 +73,7 @@ export function answerActs(calls: Calls, port: ActingPort): void {
   calls.add('act', { for: 'coordinators', answer })
 }
 
-async function act(call: CoordinatorCall, port: ActingPort): Promise<void> {
+async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void> {
   const { ask, lane, token, fenced } = call
   const { play, basis } = ask
   const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < PLAY_MOST
@@ -115,18 +115,18 @@ async function act(call: CoordinatorCall, port: ActingPort): Promise<void> {
   if (hasUntold(call, port) && (await isHeard(lane, port.clock))) removeFile(untoldOf(call, port))
 }
 
-const untoldOf = ({ token, ask }: CoordinatorCall, { folder }: ActingPort): string =>
-  untoldFile(join(folder, token.role), Number(ask['play']))
+const untoldOf = ({ token, ask }: CoordinatorCall, { folder }: ApplyHandlerPort): string =>
+  unreportedFile(join(folder, token.role), Number(ask['play']))
 
 /**
  * Changes that the visit has told or was to tell; see
  * cluster/reconciler/member/unreported-changes.ts.
  */
-const hasUntold = (call: CoordinatorCall, port: ActingPort): boolean =>
+const hasUntold = (call: CoordinatorCall, port: ApplyHandlerPort): boolean =>
   call.ask['check'] !== true && fileKind(untoldOf(call, port)) !== undefined
 
 /** A coordinator says a word when it has read how the play went, and none after a refusal. */
-function isHeard(lane: Lane, clock: Clock): Promise<boolean> {
+function isHeard(lane: GateStream, clock: Clock): Promise<boolean> {
   if (lane.destroyed) return Promise.resolve(false)
   return new Promise((resolve) => {
     const cancel = clock.after(HEARD_MS, () => resolve(false))
@@ -149,7 +149,7 @@ interface AnswerOptions {
  * has left it to its end, by the signal.
  */
 export async function answerByUnit(
-  lane: Lane,
+  lane: GateStream,
   unit: string,
   words: readonly string[],
   port: UnitPort,

@@ -2,11 +2,11 @@
 // looks and changes nothing. Rounds go first: they wait for no plan, and end the one under way. Not
 // here: rounds (rounds.ts), and looking (cluster/reconciler/coordinator/round.ts).
 import type { Call, Calls } from '../../gate/handlers.ts'
-import { Seldom, TOO_SOON } from '../../gate/rate-limit.ts'
-import { GateRefusal, type Lane, type Refusal } from '../../gate/stream.ts'
+import { RateLimit, TOO_SOON } from '../../gate/rate-limit.ts'
+import { GateRefusal, type GateStream, type Refusal } from '../../gate/stream.ts'
 import { answerByUnit, type UnitPort } from './apply-handler.ts'
 
-export interface PlanningPort extends UnitPort {
+export interface DryRunsPort extends UnitPort {
   /** Why there can be no plan of a role now; undefined where there can. */
   readonly refusalOf: (role: string) => Refusal | undefined
 }
@@ -20,14 +20,14 @@ const APART_MS = 3000
 /** As a round's: members that failed or were not reached are told of in its lines. */
 const IS_TOLD = /^ended with [0246]\b/
 
-export class Planning {
-  readonly #port: PlanningPort
-  readonly #lanes = new Map<string, Lane>()
-  readonly #asked: Seldom
+export class DryRuns {
+  readonly #port: DryRunsPort
+  readonly #lanes = new Map<string, GateStream>()
+  readonly #asked: RateLimit
 
-  constructor(calls: Calls, port: PlanningPort) {
+  constructor(calls: Calls, port: DryRunsPort) {
     this.#port = port
-    this.#asked = new Seldom(port.clock, APART_MS)
+    this.#asked = new RateLimit(port.clock, APART_MS)
     calls.add('plan', { for: 'members', answer: (call) => this.#answer(call) })
   }
 

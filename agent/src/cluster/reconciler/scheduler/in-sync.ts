@@ -5,7 +5,7 @@
 /** More than the last line of a unit has where all went well. */
 const TAIL_BYTES = 200
 
-export interface Look {
+export interface SyncCheck {
   /** The one before it went by the same, and ended well. */
   readonly isAgain: boolean
   /** Takes what its unit writes. */
@@ -18,12 +18,12 @@ interface Last {
   tail: string
 }
 
-export class Settled {
+export class InSyncPlays {
   /** The last look, by role and play. */
   readonly #roles = new Map<string, Map<number, Last>>()
 
   /** `by`: a name of all that the look rests on. */
-  begin(role: string, play: number, by: string): Look {
+  begin(role: string, play: number, by: string): SyncCheck {
     const plays = this.#roles.get(role) ?? new Map<number, Last>()
     const before = plays.get(play)
     const look = { by, tail: '' }
@@ -43,7 +43,7 @@ export class Settled {
 }
 
 /**
- * Neither refused, failed, rested nor broken off; see ActEvent in
+ * Neither refused, failed, rested nor broken off; see ApplyEvent in
  * cluster/reconciler/reports/member-report.ts.
  */
 function endsWell(output: string): boolean {

@@ -9,19 +9,19 @@ import type { Elections } from '../../election/driver/driver.ts'
 import type { ElectionEvent, Role } from '../../election/types.ts'
 import type { Gate } from '../../gate/gate.ts'
 import type { Call } from '../../gate/handlers.ts'
-import { Seldom, TOO_SOON } from '../../gate/rate-limit.ts'
+import { RateLimit, TOO_SOON } from '../../gate/rate-limit.ts'
 import { GateRefusal, type Refusal } from '../../gate/stream.ts'
 import type { MemberView } from '../../node/member-view.ts'
-import { Repeating } from '../../node/retry-loop.ts'
+import { RetryLoop } from '../../node/retry-loop.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH } from '../../services/builtin-roles.ts'
 import type { RoleWork, TokenView, Work } from '../assignment.ts'
 import type { Secrecy } from '../role-secrets.ts'
 import type { UnitPort } from './apply-handler.ts'
-import { BUSY, Planning } from './dry-runs.ts'
+import { BUSY, DryRuns } from './dry-runs.ts'
 import type { RoleUnits } from './units.ts'
 
-export interface CoordinatingPort {
+export interface RoundSchedulerPort {
   readonly clock: Clock
   readonly self: NodeId
   readonly gate: Pick<Gate, 'calls' | 'peers'>
@@ -66,18 +66,18 @@ const AUDIT_MS = 15 * 60_000
 const FENCED: Refusal = { refused: 'fenced', message: 'another node coordinates it' }
 const PAUSED: Refusal = { refused: 'paused', message: 'it is paused: cluster-os unpause ROLE' }
 
-export class Coordinating {
-  readonly #port: CoordinatingPort
-  readonly #rounds = new Map<string, Repeating>()
+export class RoundScheduler {
+  readonly #port: RoundSchedulerPort
+  readonly #rounds = new Map<string, RetryLoop>()
   /** What this machine does by itself while nobody can be elected: roles of single nodes. */
-  readonly #lonely = new Map<string, Repeating>()
+  readonly #lonely = new Map<string, RetryLoop>()
   /** Rises with each word that a machine is not as its role has left it. */
   readonly #drifts = new Map<string, number>()
   /** Of members that say so, or ask for a round. */
-  readonly #heard: Seldom
+  readonly #heard: RateLimit
   /** Roles whose next round is to pass over nobody. */
   readonly #pressing = new Set<string>()
-  readonly #planning: Planning
+  readonly #planning: DryRuns
   #audits = 0
   #roles = ''
   #cancelAudit: () => void = () => undefined
@@ -85,9 +85,9 @@ export class Coordinating {
   #cancelPause: () => void = () => undefined
   #isClosed = false
 
-  constructor(port: CoordinatingPort) {
+  constructor(port: RoundSchedulerPort) {
     this.#port = port
-    this.#heard = new Seldom(port.clock, HEARD_MS)
+    this.#heard = new RateLimit(port.clock, HEARD_MS)
     port.gate.calls.add('drifted', {
       for: 'members',
       answer: async (call) => this.#hear(call),
@@ -97,7 +97,7 @@ export class Coordinating {
       answer: async (call) => this.#press(call),
     })
     const refusalOf = (role: string): Refusal | undefined => this.#refusalOf(role)
-    this.#planning = new Planning(port.gate.calls, { ...port.looks, refusalOf })
+    this.#planning = new DryRuns(port.gate.calls, { ...port.looks, refusalOf })
   }
 
   start(): void {
@@ -156,9 +156,9 @@ export class Coordinating {
     }
   }
 
-  #makeLonely(role: string): Repeating {
+  #makeLonely(role: string): RetryLoop {
     const { clock, log, units, canElect } = this.#port
-    return new Repeating({
+    return new RetryLoop({
       clock,
       wanted: () => (canElect() ? undefined : this.#basis(role)),
       run: () => this.#told(role, units.runHere(role)),
@@ -207,7 +207,7 @@ export class Coordinating {
     call.lane.begin({})
   }
 
-  #roundOf({ ask }: Call): { readonly role: string; readonly round: Repeating } {
+  #roundOf({ ask }: Call): { readonly role: string; readonly round: RetryLoop } {
     const role = typeof ask['role'] === 'string' ? ask['role'] : ''
     const round = this.#rounds.get(role)
     if (round === undefined) throw new GateRefusal(FENCED)
@@ -265,7 +265,7 @@ export class Coordinating {
     if (this.#isClosed || this.#rounds.has(role)) return
     const { clock, log, units, elections } = this.#port
     const busy = (isBusy: boolean): void => elections()?.input({ kind: 'busy', role, isBusy })
-    const round = new Repeating({
+    const round = new RetryLoop({
       clock,
       wanted: () => this.#wanted(role),
       run: async () => {

@@ -3,17 +3,17 @@
 // (cluster/gate/members.ts), and IPv6 addresses, which nobody else can have
 // (cluster/identity/mesh-address.ts).
 
-import { ipv4Owners, isOlder, type OverlayNetwork } from '../../gate/members.ts'
+import { ipv4Owners, isOlder, type MeshNetwork } from '../../gate/members.ts'
 import type { Gossip } from '../../gossip/core.ts'
-import { isOverlayIpv4, overlayIpv4 } from '../../identity/mesh-address.ts'
-import type { Book } from '../../identity/trust/trust-store.ts'
+import { isMeshIpv4, meshIpv4 } from '../../identity/mesh-address.ts'
+import type { TrustStore } from '../../identity/trust/trust-store.ts'
 
 /** `own`: what cos0 has, or what was claimed before. */
 export function claimIpv4(
   own: string | undefined,
   gossip: Gossip,
-  book: Book,
-  network: OverlayNetwork,
+  book: TrustStore,
+  network: MeshNetwork,
 ): string {
   const self = gossip.record.body.nodeId
   const owners = ipv4Owners(gossip, book, network)
@@ -21,9 +21,9 @@ export function claimIpv4(
     const owner = owners.get(address)
     return owner !== undefined && isOlder(owner, self, book)
   }
-  if (own !== undefined && isOverlayIpv4(network, own) && !isTaken(own)) return own
+  if (own !== undefined && isMeshIpv4(network, own) && !isTaken(own)) return own
   for (let place = 0; ; place++) {
-    const address = overlayIpv4(network, self, place)
+    const address = meshIpv4(network, self, place)
     if (!isTaken(address)) return address
   }
 }

@@ -10,7 +10,7 @@ import type { Gossip } from '../../gossip/core.ts'
 import { deriveKey } from '../../identity/derive.ts'
 import { Store } from '../../identity/files/node-store.ts'
 import { AGENT_SOCKET, tunnelHosts } from '../../node/live-inventory.ts'
-import { Repeating } from '../../node/retry-loop.ts'
+import { RetryLoop } from '../../node/retry-loop.ts'
 import type { AgentSettings } from '../../node/settings.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
@@ -42,7 +42,7 @@ const AGAIN_MS = 60_000
 /** Who is not heard by then after a start is gone: it is to be looked at again. */
 export const HEARD_MS = 10_000
 
-export function makeMesh(port: MeshPort): Repeating {
+export function makeMesh(port: MeshPort): RetryLoop {
   const { clock, gossip, ipv4Owners, log, mode, isRevoked, known, run } = port
   const startMs = clock.now()
   const areHeard = (): boolean =>
@@ -64,7 +64,7 @@ export function makeMesh(port: MeshPort): Repeating {
     const revoked = [...peers].filter(isRevoked)
     return revoked.length === 0 ? undefined : `without ${revoked.join(' ')}`
   }
-  return new Repeating({
+  return new RetryLoop({
     clock,
     wanted,
     run: run ?? (() => Promise.resolve(false)),
@@ -93,7 +93,7 @@ function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): str
  * a third of a second of work before a machine's first mesh. Only into the unit's own `folder`,
  * which is on no disk and goes with the agent, and only by the agent whose socket is there.
  */
-export function layKey(
+export function writeTunnelKey(
   settings: Pick<AgentSettings, 'mesh' | 'socket' | 'identity'>,
   folder = dirname(AGENT_SOCKET),
 ): void {
