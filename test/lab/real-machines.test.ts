@@ -59,6 +59,11 @@ test("the gate accepts connections after the machine's own SSH was stopped", asy
   await two.read('systemctl start ssh')
 })
 
+test("the gate's sshd has no penalties for a slow member", async () => {
+  const settings = await two.read('sshd -G -f /run/cluster-os-gate/sshd_config')
+  assert.match(settings, /^persourcepenalties no$/m)
+})
+
 test("doctor counts packets from the mesh's network that arrive outside it", async () => {
   const neighbour = (await overlayOf(one)).replace(/\d+\.\d+$/, '255.254')
   await one.read(`ip address add ${neighbour} dev lo; ping -c 1 -W 1 -I ${neighbour} ${two.ipv4}
@@ -115,6 +120,22 @@ test.campaign('become works with sudo-rs, and sudo gets a wrong password only on
     // sudo-rs 0.2.5 takes the end of its input for another, empty password.
     if (program === 'sudo') assert.equal(await one.read('grep -c ^tried /run/tried'), '1')
   }
+})
+
+test.campaign("a link is repointed to and from a folder with uutils' mv", async () => {
+  await one.read(`${INSTALL} rust-coreutils && mkdir -p /srv/a /srv/b && touch /srv/file
+    ln -s /usr/lib/cargo/bin/coreutils/mv /usr/local/bin; ln -s /srv/a /srv/link`)
+  for (const target of ['/srv/b', '/srv/file', '/srv/a']) {
+    const args = `state=link src=${target} dest=/srv/link`
+    const words = [one.name, '-m', 'file', '-a', args, '-i', cluster.started.lab.inventory]
+    const { exitCode, stdout } = await clusterOs(['exec', ...words])
+    assert.equal(exitCode, 0, stdout)
+    assert.equal(
+      await one.read('readlink /srv/link; find /srv/[ab] /srv/.link* -type l; :'),
+      target,
+    )
+  }
+  await one.read('rm /usr/local/bin/mv')
 })
 
 test.campaign('by hand, a name that a host cannot resolve costs only that tunnel', async () => {

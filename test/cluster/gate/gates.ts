@@ -142,6 +142,7 @@ function sshdService(folder: string, address: string, port: number, weaken: Weak
       await answers()
       tellStarted()
     },
+    hasPenalties: async () => false,
     reload: async () => {
       child?.kill('SIGHUP')
       await answers()

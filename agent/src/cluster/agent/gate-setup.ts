@@ -137,6 +137,12 @@ const SYSTEMD: SshdService = {
   start: () => systemctl('restart'),
   reload: () => systemctl('reload-or-restart'),
   stop: () => systemctl('stop'),
+  // An sshd that does not answer gets the configuration that every version accepts.
+  hasPenalties: () =>
+    runProgram(['/usr/sbin/sshd', '-G', '-f', '/dev/null'], { timeoutMs: SYSTEMCTL_MS }).then(
+      ({ stdout }) => /^persourcepenalties /m.test(stdout),
+      () => false,
+    ),
 }
 
 /** Or the gate's start would ask for the agent's, and so cancel a stop that somebody waits for. */

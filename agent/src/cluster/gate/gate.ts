@@ -37,6 +37,8 @@ export interface SshdService {
   /** Other addresses; connections stay. */
   reload(): Promise<void>
   stop(): Promise<void>
+  /** Whether this sshd knows the option PerSourcePenalties. */
+  hasPenalties(): Promise<boolean>
 }
 
 export interface GateOptions extends CallsPort, Omit<SshdOptions, 'addresses'> {
@@ -175,7 +177,8 @@ export class Gate {
     this.#tell(async () => {
       this.#list()
       this.#write(FENCE, Buffer.from(this.#options.fence), 0o600)
-      this.#write(SSHD_CONFIG, Buffer.from(sshdConfig({ ...this.#options, addresses })), 0o600)
+      const config = sshdConfig({ ...this.#options, addresses }, await service.hasPenalties())
+      this.#write(SSHD_CONFIG, Buffer.from(config), 0o600)
       await (before === 0 ? service.start() : service.reload())
     })
   }

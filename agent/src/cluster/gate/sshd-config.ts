@@ -26,7 +26,8 @@ export const SSHD_CONFIG = 'sshd_config'
 export const SOCKET = 'socket'
 export const FENCE = 'fence.nft'
 
-export function sshdConfig(options: SshdOptions): string {
+/** `hasPenalties`: sshd knows PerSourcePenalties, as from OpenSSH 9.8; older ones refuse it. */
+export function sshdConfig(options: SshdOptions, hasPenalties: boolean): string {
   const { folder, addresses, port, interfaceName, account } = options
   const scope = interfaceName === undefined ? '' : ` rdomain ${interfaceName}`
   return [
@@ -37,6 +38,8 @@ export function sshdConfig(options: SshdOptions): string {
     `AllowUsers ${account}`,
     // An agent that somebody has started by hand may have no account for it.
     `PermitRootLogin ${account === 'root' ? 'forced-commands-only' : 'no'}`,
+    // Only members get this far, and one that was slow or not yet listed must not be shut out.
+    ...(hasPenalties ? ['PerSourcePenalties no'] : []),
     ...FIXED,
     '',
   ].join('\n')

@@ -260,13 +260,16 @@ export function makeLink(wish: LinkWish): Change {
   const temporary = `${dirname(wish.path)}/.${basename(wish.path)}.cos-`
   const flag = wish.isHard ? '' : '-s '
   const words = `${flag}-- ${quoteWord(wish.target)} "$t"`
+  const path = pathWord(wish.path)
   return {
     summary: `link ${wish.path} to ${wish.target}`,
     script: [
       `t=${quoteWord(temporary)}$$`,
       `ln ${words} || exit 1`,
       ...ownershipLines('"$t"', wish, wish.identity),
-      `mv -f -T -- "$t" ${pathWord(wish.path)} || { rm -f -- "$t"; exit 1; }`,
+      // The mv of uutils 0.0.30 takes a link to a folder for a folder, and refuses to replace it.
+      `mv -f -T -- "$t" ${path} || { { test -d "$t" || test -d ${path}; } &&`,
+      `  rm -f -- ${path} && mv -f -T -- "$t" ${path}; } || { rm -f -- "$t"; exit 1; }`,
     ].join('\n'),
     effects: [
       {

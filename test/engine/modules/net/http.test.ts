@@ -2,11 +2,21 @@
 // arguments. Method: a server of our own on loopback, and this machine's shell with one client each.
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { once } from 'node:events'
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { rootCertificates } from 'node:tls'
 import { exchange, type Follow } from '../../../../agent/src/engine/modules/net/http.ts'
 import type { HttpRequest } from '../../../../agent/src/engine/modules/net/http-script.ts'
 import { suite } from '../../../harness.ts'
@@ -49,8 +59,8 @@ function answer(url: string, headers: IncomingMessage['headers'], response: Serv
 }
 
 /** A folder of programs with one HTTP client among them. */
-function programs(client: string): string {
-  const own = join(folder, client)
+function programs(client: string, called = client): string {
+  const own = join(folder, called)
   mkdirSync(own)
   const path = (process.env['PATH'] ?? '').split(delimiter)
   const names = 'sh mktemp rm cat date sha1sum sha256sum md5sum wc mv ln cp base64 grep sed printf'
@@ -219,6 +229,37 @@ test('a line break in a header is refused, and begins no other', async () => {
   const headers = [['X', 'a\nY: b']] as const
   await assert.rejects(ask('curl', plain('/x', { headers })), /line break/)
   await assert.rejects(ask('curl', plain('/x\r\nX: y')), /line break/)
+})
+
+/** The name of a folder with python3, and a curl that ends as one does that AppArmor confines. */
+function withConfinedCurl(code: number): string {
+  const script = `#!/bin/sh\necho 'curl: (${code}) refused' >&2; exit ${code}\n`
+  writeFileSync(join(programs('python3', `curl${code}`), 'curl'), script, { mode: 0o755 })
+  return `curl${code}`
+}
+
+test('unix_socket works by curl, by python3, and where curl may not open it', async () => {
+  const unixSocket = join(folder, 'socket')
+  const local = createServer((request, response) => response.end(`local ${request.url}`))
+  await once(local.listen(unixSocket), 'listening')
+  try {
+    for (const client of ['curl', 'python3', withConfinedCurl(7)]) {
+      const told = await ask(client, plain('/a', { unixSocket }))
+      assert.equal(told.body.toString('utf8'), 'local /a', `${client}: ${told.error}`)
+    }
+    assert.match((await ask('wget', plain('/a', { unixSocket }))).error, /needs curl or python3/)
+  } finally {
+    local.close()
+  }
+})
+
+test('python3 reads a CA file that curl may not, and repeats no other failure', async () => {
+  const caPath = join(folder, 'ca.pem')
+  writeFileSync(caPath, rootCertificates.join('\n'))
+  assert.equal((await ask(withConfinedCurl(77), plain('/a', { caPath }))).status, 200)
+  const broken = await ask(withConfinedCurl(56), plain('/a', { caPath }))
+  assert.deepEqual([broken.status, seen], [-1, []])
+  assert.match(broken.error, /\(56\)/)
 })
 
 test.run()

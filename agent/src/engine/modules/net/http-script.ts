@@ -33,7 +33,7 @@ export interface HttpRequest {
 }
 
 /** Stops at redirects as the other clients do, and writes what they write. */
-const PYTHON = `import json, shutil, ssl, sys, urllib.error, urllib.request as u
+const PYTHON = `import http.client, json, shutil, socket, ssl, sys, urllib.error, urllib.request as u
 folder = sys.argv[1]
 w = json.load(open(folder + '/request'))
 class Stay(u.HTTPRedirectHandler):
@@ -45,6 +45,12 @@ class Take(u.HTTPErrorProcessor):
             return super().http_response(request, response)
         return response
     https_response = http_response
+def connect_locally(self: http.client.HTTPConnection) -> None:
+    self.sock = socket.socket(socket.AF_UNIX)
+    self.sock.settimeout(w['timeout'])
+    self.sock.connect(w['socket'])
+if w.get('socket') is not None:
+    http.client.HTTPConnection.connect = connect_locally
 tls = ssl.create_default_context(cafile=w.get('ca'))
 if not w['verify']:
     tls.check_hostname = False
@@ -75,7 +81,7 @@ with open(folder + '/body', 'wb') as out:
     shutil.copyfileobj(r, out)
 `
 
-const PYTHON_LACKS = ['unixSocket'] as const
+const HAS_WGET = 'command -v wget >/dev/null 2>&1 && wget --version 2>/dev/null | grep -q GNU'
 
 export function requestScript(
   request: HttpRequest,
@@ -83,6 +89,10 @@ export function requestScript(
 ): string {
   refuseBreaks(request)
   const folder = quoteWord(request.keepIn ?? '')
+  const needs =
+    request.unixSocket === undefined
+      ? 'the host needs curl, wget or python3'
+      : 'unix_socket needs curl or python3 on the host'
   return [
     '(',
     ...exportLines(environment),
@@ -92,11 +102,11 @@ export function requestScript(
     ...bodyLines(request.body),
     'if command -v curl >/dev/null 2>&1; then',
     curl(request),
-    'elif command -v wget >/dev/null 2>&1 && wget --version 2>/dev/null | grep -q GNU; then',
-    wget(request),
+    ...afterConfinedCurl(request),
+    ...(request.unixSocket === undefined ? [`elif ${HAS_WGET}; then`, wget(request)] : []),
     'elif command -v python3 >/dev/null 2>&1; then',
     python(request),
-    'else echo "the host needs curl, wget or python3" > "$t/errors"; false; fi',
+    `else echo "${needs}" > "$t/errors"; false; fi`,
     'rc=$?; e=$(( $(date +%s) - s ))',
     'sum=$(sha1sum < "$t/body"); sum=${sum%% *}; k=',
     `own=$(${request.algorithm}sum < "$t/body")`,
@@ -179,6 +189,24 @@ function curl(request: HttpRequest): string {
   )
 }
 
+/**
+ * AppArmor's profile keeps curl from most files and sockets, so python3 gets a turn. These exit
+ * codes (no connection, client certificate, CA file) all mean that nothing was sent.
+ */
+function afterConfinedCurl(request: HttpRequest): string[] {
+  const codes = [
+    ...(request.unixSocket === undefined ? [] : [7]),
+    ...(request.clientCert === undefined ? [] : [58]),
+    ...(request.caPath === undefined ? [] : [77]),
+  ]
+  if (codes.length === 0) return []
+  return [
+    `rc=$?; if case $rc in ${codes.join('|')}) command -v python3 >/dev/null;; *) false;; esac; then`,
+    python(request),
+    'else (exit $rc); fi',
+  ]
+}
+
 function option(
   name: string,
   value: string | undefined,
@@ -193,7 +221,6 @@ function needsLength({ method, body }: HttpRequest): boolean {
 }
 
 function wget(request: HttpRequest): string {
-  if (request.unixSocket !== undefined) return lacking('wget')
   const lines = [
     `timeout = ${request.timeoutSeconds}`,
     'tries = 1',
@@ -221,7 +248,6 @@ function wget(request: HttpRequest): string {
 }
 
 function python(request: HttpRequest): string {
-  if (PYTHON_LACKS.some((name) => request[name] !== undefined)) return lacking('python3')
   const wish = {
     url: request.url,
     method: request.method,
@@ -231,7 +257,8 @@ function python(request: HttpRequest): string {
     password: request.password,
     timeout: request.timeoutSeconds,
     verify: request.isVerified,
-    proxy: request.hasProxy,
+    proxy: request.hasProxy && request.unixSocket === undefined,
+    socket: request.unixSocket,
     cert: request.clientCert,
     key: request.clientKey,
     ca: request.caPath,
@@ -240,8 +267,4 @@ function python(request: HttpRequest): string {
     `cat > "$t/request" <<'COS_END'\n${JSON.stringify(wish)}\nCOS_END`,
     `python3 - "$t" 2>"$t/errors" <<'COS_END'\n${PYTHON}COS_END`,
   ].join('\n')
-}
-
-function lacking(client: string): string {
-  return `echo "unix_socket needs curl; the host has ${client}" > "$t/errors"; false`
 }

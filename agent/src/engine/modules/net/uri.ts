@@ -40,7 +40,9 @@ const schema = z.object({
   dest: path().optional().describe('a file or folder of the host to keep the content in'),
   creates: path().optional().describe('nothing is sent when this is there'),
   removes: path().optional().describe('nothing is sent unless this is there'),
-  unix_socket: path().optional().describe('the socket of a server on the host; needs curl'),
+  unix_socket: path()
+    .optional()
+    .describe('the socket of a server on the host; needs curl or python3'),
   unsafe_writes: unsafeWrites(),
   ...attributeParams,
 })
