@@ -5,12 +5,16 @@
   gather_facts: false
   tasks:
     - name: Find its units
-      stat: {path: /etc/systemd/system/cluster-os-jupyterhub.timer}
+      stat: {path: /etc/systemd/system/cluster-os-jupyterhub.path}
       register: jupyterhub_unit
 
     - name: Stop its units
       systemd: {name: "{{ item }}", state: stopped, enabled: false}
-      loop: [cluster-os-jupyterhub.timer, cluster-os-jupyterhub.service, cluster-os-jupyterhub-gate.socket]
+      loop:
+        - cluster-os-jupyterhub.path
+        - cluster-os-jupyterhub.timer
+        - cluster-os-jupyterhub.service
+        - cluster-os-jupyterhub-gate.socket
       when: jupyterhub_unit.stat.exists
 
     - name: Delete the hub and the notebooks

@@ -5,3 +5,5 @@ playbook: playbooks/environments.yml
 remove: playbooks/environments-remove.yml
 ready: tasks/environments/ready
 publish: tasks/environments/publish
+rerun_on_publish: false
+rerun_on_roles: false

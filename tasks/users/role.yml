@@ -2,4 +2,5 @@
 name: users
 version: 1.0.0
 playbook: playbooks/users.yml
+rerun_on_roles: false
 users: true

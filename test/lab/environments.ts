@@ -1,9 +1,11 @@
 // What the tests of environments do as an operator, on a node that has the operator's key.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { VersionState } from '../../agent/src/cli/environments/state.ts'
+import { $ } from '../../lab/command.ts'
 import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
 import { put } from './agents.ts'
@@ -33,6 +35,25 @@ export async function buildHere(
   return out
 }
 
+/** The files of the environments that a lab with all services needs. */
+const SOURCES = {
+  demo: 'examples/environments/demo.yml',
+  'role.kubernetes': 'tasks/kubernetes/upstream/environment.yml',
+  'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
+}
+export type KnownEnvironment = keyof typeof SOURCES
+
+/** Built once for each text of its file and of the builder. Gives the packed file's path. */
+export async function packedFile(name: KnownEnvironment): Promise<string> {
+  const text = readFileSync(join(ROOT, SOURCES[name]), 'utf8')
+  const builder = readFileSync(join(ROOT, 'tasks/environments/cluster_env/build.py'))
+  const version = createHash('sha256').update(text).update(builder).digest('hex').slice(0, 10)
+  const folder = join(ROOT, '.cache/packed-environments', version)
+  const file = join(folder, `${name}.env`)
+  mkdirSync(folder, { recursive: true })
+  return existsSync(file) ? file : buildHere(folder, name, text, version)
+}
+
 export class Environments {
   readonly node: TestNode
   readonly #signing: string
@@ -53,6 +74,15 @@ export class Environments {
   async operated(words: string): Promise<void> {
     const { exitCode, stderr } = await this.operate(`${words} --wait --timeout 15m`)
     assert.equal(exitCode, 0, stderr)
+  }
+
+  /** As in a room without internet. */
+  async addPacked(...names: readonly KnownEnvironment[]): Promise<void> {
+    for (const name of names) {
+      await $`docker cp ${await packedFile(name)} ${this.node.container}:/root/packed.env`
+      const { exitCode, stderr } = await this.operate(`env add ${name} /root/packed.env`)
+      assert.equal(exitCode, 0, stderr)
+    }
   }
 
   async write(text: string): Promise<string> {

@@ -1,6 +1,5 @@
 // (Campaign.) Kubernetes and the hub lose nodes, power and their quorum.
 import assert from 'node:assert/strict'
-import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { labSuite } from '../harness.ts'
 import { membersOn, untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
@@ -19,12 +18,12 @@ let operator: Environments
 
 test.before(async () => {
   cluster = await Cluster.start(4, 'users,environments,kubernetes,jupyterhub')
-  await trustLikeThisMachine(cluster.started.nodes)
   await cluster.join(...nodesAt(cluster.started, 4, 1, 2, 3))
   operator = await Environments.on(cluster.first, cluster)
-  await cluster.ready('users')
+  await cluster.ready('mesh')
   const file = await operator.write('vars: {kubernetes_replace_after: 90}\nusers: {demo: {}}\n')
   assert.equal((await operator.operate(`config apply ${file}`)).exitCode, 0)
+  await operator.addPacked('role.kubernetes', 'role.jupyter')
   await kubernetes.converge(operator.node)
 })
 

@@ -2,12 +2,11 @@
 // and notebooks run on it and on SLURM with the same environment and the same home. It needs both
 // cores of a small machine for itself.
 import assert from 'node:assert/strict'
-import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { labSuite } from '../harness.ts'
 import { overlayOf, put, untilThere } from './agents.ts'
 import { logIn, openBrowser, runCell, screenshot, startNotebook, stopNotebook } from './browser.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { batch, Environments, example, outputOf } from './environments.ts'
+import { batch, Environments, outputOf } from './environments.ts'
 import { asDemo, untilState } from './jobs.ts'
 import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
@@ -33,16 +32,12 @@ let operator: Environments
 
 test.before(async () => {
   cluster = await Cluster.start(4, 'all')
-  await trustLikeThisMachine(cluster.started.nodes)
   await cluster.join(...nodesAt(cluster.started, 3, 1, 2))
   operator = await Environments.on(cluster.first, cluster)
   await cluster.ready('mesh')
+  await operator.addPacked('role.kubernetes', 'role.jupyter', 'demo')
   await put(operator.node, Buffer.from(PASSWORD), '/root/demo-password')
-  const changes = [
-    'user add demo --user-password-file /root/demo-password',
-    'user add other',
-    `env add demo ${await operator.write(example('demo.yml'))}`,
-  ]
+  const changes = ['user add demo --user-password-file /root/demo-password', 'user add other']
   for (const words of changes) assert.equal((await operator.operate(words)).exitCode, 0)
   await kubernetes.converge(operator.node)
 })

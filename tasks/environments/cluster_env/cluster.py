@@ -9,12 +9,12 @@ from typing import Any
 
 from .common import PLATFORM
 
-NAME = re.compile(r"[a-z][a-z0-9_-]{0,31}")
+NAME = re.compile(r"(role\.)?[a-z][a-z0-9_-]{0,31}")
 VERSION = re.compile(r"[0-9a-f]{10}")
 SHA256 = re.compile(r"[0-9a-f]{64}")
 # Other roles put the recipes of their own environments here, as NAME.json.
 RECIPES = Path("/var/lib/cluster-os-environments/roles")
-# No user's environment has a dot in its name.
+# An environment of the configuration that has such a name replaces the role's recipe.
 OF_ROLE = "role."
 INSTALLED = ("mounted", "unpacked")
 # So many nodes try a build that fails for a reason that may be their own.
@@ -67,16 +67,15 @@ class Peer:
 
 
 class Cluster:
-    def __init__(self, wanted: dict[str, Any]) -> None:
+    def __init__(self, wanted: dict[str, Any], members: dict[str, Any]) -> None:
         self.node: str = wanted["node"]
         self.artifacts = Path(wanted["artifacts"])
         self.variables = {
             key: value for key, value in mapping(wanted["variables"]).items() if key.isidentifier()
         }
-        others = sorted(set(wanted["up"]) - {self.node})
-        published = mapping(wanted["published"])
-        self.peers = [Peer(name, published[name]) for name in others if published.get(name)]
-        self.has_heard_all = len(self.peers) == len(others)
+        others = sorted(set(members) - {self.node})
+        self.peers = [Peer(name, members[name]) for name in others if members[name]]
+        self.has_heard_all = self.node in members and len(self.peers) == len(others)
         self.mistakes: list[str] = []
         # The newest version first, then the one before.
         self.environments: dict[str, list[Version]] = {}
@@ -97,7 +96,7 @@ class Cluster:
             ]
         for path in sorted(RECIPES.glob("*.json")):
             name, version = OF_ROLE + path.stem, hashlib.sha256(path.read_bytes()).hexdigest()[:10]
-            self.environments[name] = [Version(name, version, str(path), None)]
+            self.environments.setdefault(name, [Version(name, version, str(path), None)])
 
     def _alike(self) -> list[Peer]:
         return [peer for peer in self.peers if peer.platform == PLATFORM]

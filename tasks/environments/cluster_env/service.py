@@ -1,6 +1,5 @@
 """cluster-os-environments.service: brings this node to what the playbook has written down."""
 
-import contextlib
 import hashlib
 import json
 import os
@@ -10,14 +9,14 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import install
+from . import agent, install
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, Cluster, Version
 from .common import ENVS, PLATFORM, BuildError, write_file
 
 STATE = Path("/var/lib/cluster-os-environments")
 RUN = Path("/run/cluster-os-environments")
-BUSY_S, IDLE_S = 0.5, 300
+BUSY_S, IDLE_S = 1, 15
 # A node that has not heard from all others waits this long before it builds.
 LISTEN_S = 20
 RETRY_S = 600
@@ -65,7 +64,7 @@ class Service:
     def step(self) -> bool:
         """True while something is under way."""
         wanted = (STATE / "wanted.json").read_bytes()
-        cluster = Cluster(json.loads(wanted))
+        cluster = Cluster(json.loads(wanted), agent.read_members(RUN / "members.json"))
         self.collect_build(cluster)
         standings = {
             version.key: self.settle(cluster, version, is_newest=version is versions[0])
@@ -84,9 +83,9 @@ class Service:
         ]
         write_file(RUN / "seen", hashlib.sha256(wanted).hexdigest())
         if any(changed):
-            refresh()
+            agent.ask("refresh")
         states = {standing.state for standing in standings.values()}
-        return self.builder is not None or bool(states & {"waiting", "fetching"})
+        return code == WORKING or self.builder is not None or bool(states & {"waiting", "fetching"})
 
     def collect_build(self, cluster: Cluster) -> None:
         builder = self.builder
@@ -257,15 +256,6 @@ def verdict(
         if code != READY and not name.startswith(OF_ROLE):
             found.append((code, f"{name}: {note}"))
     return max(found, key=lambda each: each[0], default=(READY, ""))
-
-
-def refresh() -> None:
-    """What `cluster-os role environments refresh` does, without starting Node."""
-    with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as agent:
-        agent.settimeout(10)
-        agent.connect("/run/cluster-os/agent.sock")
-        agent.sendall(b'{"ask":"refresh","role":"environments"}\n')
-        agent.recv(4096)
 
 
 def remove_all() -> None:

@@ -2,7 +2,7 @@
   file: {path: /var/lib/cluster-os-environments/roles, state: directory, mode: '0755'}
 
 - name: Ask the role environments for the programs
-  copy: {src: programs.json, dest: /var/lib/cluster-os-environments/roles/kubernetes.json, mode: '0644'}
+  template: {src: programs.json.j2, dest: /var/lib/cluster-os-environments/roles/kubernetes.json, mode: '0644'}
   notify: Wake the role environments
 
 - name: Configure containerd

@@ -2,7 +2,6 @@
 //
 //   node test/bench/kubernetes/bench.ts ROUNDS ROWS [--write]
 import { setTimeout as sleep } from 'node:timers/promises'
-import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import { until } from '../../lab/agents.ts'
 import { Cluster } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
@@ -128,10 +127,10 @@ const ROWS: readonly Row[] = [
 ]
 
 try {
-  await trustLikeThisMachine(cluster.started.nodes)
   await cluster.join(...cluster.started.nodes)
   operator = await Environments.on(last, cluster)
-  await cluster.ready('users')
+  await cluster.ready('mesh')
+  await operator.addPacked('role.kubernetes', 'role.jupyter')
   await operator.operate('user add demo')
   await converge(last)
   await runRows('## Kubernetes and notebooks', ROWS)

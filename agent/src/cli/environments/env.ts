@@ -42,7 +42,8 @@ const OWN_FLAGS = {
   wait: CHANGES,
   timeout: CHANGES,
 }
-const NAME = /^[a-z][a-z0-9_-]{0,31}$/
+/** `role.NAME` replaces the environment that a role would have the nodes build. */
+const NAME = /^(?:role\.)?[a-z][a-z0-9_-]{0,31}$/
 /** What a node can publish about them is limited. */
 const ENVIRONMENTS_MOST = 12
 

@@ -28,7 +28,7 @@ export async function readPacked(path: string): Promise<Packed | undefined> {
       (await file.read(Buffer.alloc(length), 0, length, position)).buffer.toString('latin1')
     if ((await read(0, SQUASHFS.length)) !== SQUASHFS) return undefined
     const trailer = await read(Math.max(0, fileBytes(path) - TRAILER_BYTES), TRAILER_BYTES)
-    const about = /^\{"name": "([\w-]+)", "version": "([0-9a-f]{10})", "platform": "([\w-]+)"\} +$/
+    const about = /^\{"name": "([\w.-]+)", "version": "([0-9a-f]{10})", "platform": "([\w-]+)"\} +$/
     const [, name, version = '', platform = ''] = about.exec(trailer.slice(MAGIC.length)) ?? []
     if (trailer.startsWith(MAGIC) && name !== undefined) return { name, version, platform }
     throw new ClusterError('ENVIRONMENT', `${path} is cut off, or is not from env build`, {

@@ -112,11 +112,14 @@ export class RoleInputs {
    * Adds to this node's report. A node may learn of a configuration or a value after the
    * coordinator has visited it; `inputs` then changes, which starts another round.
    */
-  report(work: RoleWork, own: RoleReport): RoleReport {
+  report(work: RoleWork, own: RoleReport, works: readonly RoleWork[]): RoleReport {
     const watched = work.service?.isRerunOnPublish === false ? {} : this.variables(work)
     if (work.service === undefined && Object.keys(watched).length === 0) return own
     const on = [...this.#port.desired().roles.values()].map((each) => [each.isOff, each.group])
-    const seen = JSON.stringify([work.version, on, watched, this.obstacle(work) === undefined])
+    // A wait for a new version of an earlier role may begin and end within one round.
+    const earlier = works.filter(({ role }) => work.service?.after.includes(role))
+    const versions = [work, ...earlier].map(({ version }) => version)
+    const seen = JSON.stringify([versions, on, watched, this.obstacle(work) === undefined])
     const inputs = createHash('sha256').update(seen).digest('hex').slice(0, 8)
     const report = { ...own, ...this.values.report(work.role), inputs }
     const missing = this.values.artifacts(work.role).find((each) => !this.artifacts.has(each))

@@ -15,7 +15,7 @@ import { isPresent, type MemberView, memberViews } from '../node/member-view.ts'
 import { briefOf, type Published, type RoleReport, type Targets } from '../node/published.ts'
 import type { AgentSettings } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
-import { type Placement, place, reportOf } from '../placement/placement.ts'
+import { type PlacedMember, type Placement, place, reportOf } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleWork, TokenView, Work } from '../reconciler/assignment.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
@@ -197,7 +197,11 @@ export class Services {
         isPresent(each) && (state === 'waiting' || (state === 'failed' && version === work.version))
       )
     })
-    const ids = (service?.after.length ?? 0) > 0 ? waiting.map(({ id }) => id) : []
+    const hasOrder = (service?.after.length ?? 0) > 0
+    const isWaiting = (each: PlacedMember): boolean => reportOf(each, role)?.state === 'waiting'
+    // Every member would refuse the round.
+    if (hasOrder && members.filter(isPresent).every(isWaiting)) return undefined
+    const ids = hasOrder ? waiting.map(({ id }) => id) : []
     return [inputs.nodeData(work, this.#view()), this.#port.secrets.of(role).without, ids, seen]
   }
 
@@ -347,7 +351,7 @@ export class Services {
       const own = obstacle
         ? { version: work.version ?? '', ...obstacle }
         : this.progress.report(role, work)
-      const full = work ? this.#inputs.report(work, own) : own
+      const full = work ? this.#inputs.report(work, own, works) : own
       return [role, { ...full, ...this.#leaders.report(role), ...(targets ? { targets } : {}) }]
     })
     const all = {

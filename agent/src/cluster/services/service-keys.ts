@@ -37,6 +37,8 @@ export interface ServiceSpec {
   readonly publish?: string
   /** False: a change of published values starts no round. */
   readonly isRerunOnPublish?: boolean
+  /** False: the playbook reads no group that a node's roles or a leader make. */
+  readonly isRerunOnRoles?: boolean
   /** A program that returns when this node has no more work. */
   readonly drain?: string
   /** A playbook that runs when the role is switched off. */

@@ -327,6 +327,16 @@ test('nobody has a round of a role that this node does not coordinate', async ()
   assert.equal(bench.units.length, 1)
 })
 
+test("a change of a node's roles starts no round of a role that does not read them", async () => {
+  Object.assign(bench.work[1] ?? {}, { service: { isRerunOnRoles: false } })
+  await bench.elected('web', 'db')
+  bench.units.length = 0
+  Object.assign(bench.members[0] ?? {}, { roles: ['k8s-node'] })
+  bench.coordinating.membersChanged()
+  await bench.clock.pass(5000)
+  assert.deepEqual(bench.units, ['web runs'])
+})
+
 test('reports of drift do not use up the connection to the coordinator', async () => {
   const room = await openRoom(1)
   try {

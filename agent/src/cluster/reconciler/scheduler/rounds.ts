@@ -321,13 +321,15 @@ export class RoundScheduler {
     if (work === undefined || work.pausedUntilMs !== undefined) return undefined
     const inputs = this.#port.services === undefined ? [] : this.#port.services.roundInputs(work)
     if (inputs === undefined) return undefined
+    const ignoresRoles = role === MESH || work.service?.isRerunOnRoles === false
+    const isRolesRead = !ignoresRoles || work.group !== undefined
     const members = this.#port.members().map((member) => {
       const { id, state, hostname, addresses, roles, wireguardKey, overlayIpv4, details } = member
       const { gpus, labels } = details ?? {}
-      const own = [member.name, member.groups, labels]
+      const own = [member.name, labels, isRolesRead ? [roles, member.groups] : []]
       const isThere = state === 'alive' || state === 'suspect'
       const hasGpu = (gpus?.length ?? 0) > 0
-      return [id, isThere, hostname, addresses, roles, wireguardKey, overlayIpv4, hasGpu, own]
+      return [id, isThere, hostname, addresses, wireguardKey, overlayIpv4, hasGpu, own]
     })
     // Another version of the desired state is no reason where it says the same of this role.
     const { config: _, ...wish } = work
