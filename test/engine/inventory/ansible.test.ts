@@ -1,4 +1,4 @@
-// Goal: an inventory means here what it means to Ansible. Method: the answers of ansible-core 2.14
+// Goal: an inventory means here what it means to Ansible. Method: the answers of ansible-core 2.19
 // to some forty inventories, kept as data by generate.py; each is read from files again.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'

@@ -72,6 +72,25 @@ test('vaults open under the readings of Ansible and of earlier releases', async 
 test('exec takes its arguments as JSON', async () => {
   const words = ['exec', 'all', '-i', 'h,', '-c', 'local', '-m', 'debug', '-a', '{"msg": "a b"}']
   assert.match((await command(words)).stdout, /"?a b"?/)
+  const numbers = [...words.slice(0, -1), '{"msg":[1e2,"1e2"]}']
+  assert.match((await command(numbers)).stdout, /\[\s*100,\s*"1e2"\s*\]/)
+})
+
+test('an empty delegate_to fails the task', async () => {
+  const { rows } = await runTasks([{ ping: {}, delegate_to: "{{ '' }}" }])
+  assert.match(rows[0]?.msg ?? '', /delegate_to is empty/)
+})
+
+test('host_pattern_mismatch lets a play name an unknown group', async () => {
+  const plays = [{ hosts: 'h:absent', tasks: [{ ping: {} }] }]
+  const run = (word: string) =>
+    runLocal({ plays, settings: `[inventory]\nhost_pattern_mismatch = ${word}\n` })
+  assert.equal((await runLocal({ plays })).exitCode, 65)
+  const [warned, silent] = [await run('warning'), await run('ignore')]
+  assert.deepEqual([warned.rows[0]?.status, silent.rows[0]?.status], ['ok', 'ok'])
+  assert.match(warned.stderr, /no host or group matches "absent"/)
+  assert.doesNotMatch(silent.stderr, /absent/)
+  assert.match((await run('never')).stderr, /host_pattern_mismatch cannot be "never"/)
 })
 
 test('any_errors_fatal, tags and no_log of ansible.cfg are obeyed', async () => {

@@ -156,6 +156,13 @@ export const SETTINGS: readonly Row[] = [
     about: 'false makes an unknown name in notify a warning',
   },
   {
+    name: 'host_pattern_mismatch',
+    flag: 'patternMismatch',
+    kind: 'text',
+    section: 'inventory',
+    about: 'warning or ignore lets a play name an unknown host or group',
+  },
+  {
     name: 'collections_path',
     flag: 'collectionsPath',
     formerly: 'defaults.collections_paths',
@@ -234,6 +241,5 @@ export const NOT_READ: Readonly<Record<string, string>> = {
   'defaults.gather_subset': 'write gather_subset on the play',
   'inventory.ignore_extensions': 'the default extensions are skipped',
   'inventory.ignore_patterns': 'name the inventory files one by one',
-  'inventory.host_pattern_mismatch': 'an unknown name in a pattern is always an error',
   'defaults.fact_caching': 'facts are gathered anew in each run',
 }

@@ -86,7 +86,13 @@ function limited(pattern: string, { limit }: ExecFlags, inventory: Inventory): s
 /** `-a` takes a JSON object as well as key=value words or a command. */
 function argumentsText(args: ExecArguments): string {
   const isObject = typeof args === 'string' && /^\s*\{/.test(args) && isJson(args)
-  return isObject ? args.replaceAll(/[\r\n\t]/g, ' ') : JSON.stringify(args)
+  if (!isObject) return JSON.stringify(args)
+  // YAML 1.1 reads 1e3 as a text unless it is tagged.
+  return args
+    .replaceAll(/[\r\n\t]/g, ' ')
+    .replaceAll(/"(?:\\.|[^"\\])*"|-?[\d.]+[eE][-+]?\d+/g, (word) =>
+      word.startsWith('"') ? word : ` !!float ${word}`,
+    )
 }
 
 /** Written out as YAML, so that places of mistakes point into what was typed. */

@@ -49,6 +49,7 @@ export const KEPT_FLAGS = [
   'managed',
   'noLog',
   'operator',
+  'patternMismatch',
   'privateKey',
   'privateRoleVars',
   'probe',

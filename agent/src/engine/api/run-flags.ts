@@ -70,6 +70,7 @@ export interface Flags {
   readonly shell?: string
   readonly privateRoleVars?: boolean
   readonly errorOnMissingHandler?: string
+  readonly patternMismatch?: string
   readonly collectionsPath?: string
   readonly defaultModule?: string
   readonly becomeExe?: string
@@ -150,6 +151,7 @@ export async function runOptions(
     verbosity: flags.verbosity,
     isForcingHandlers: flags.forceHandlers === true,
     isMissingHandlerIgnored: isNo(flags.errorOnMissingHandler),
+    patternMismatch: patternMismatchOf(flags),
     taskLimitMs: taskLimitOf(flags),
     signal: context.signal,
     ask: context.ask,
@@ -161,6 +163,13 @@ export async function runOptions(
         ? { names: flags.probe ?? [] }
         : undefined,
   }
+}
+
+function patternMismatchOf({ patternMismatch: word }: Flags): RunOptions['patternMismatch'] {
+  if (word === undefined || word === 'error' || word === 'warning' || word === 'ignore') return word
+  throw new ClusterError('SETTINGS', `host_pattern_mismatch cannot be ${JSON.stringify(word)}`, {
+    hint: 'one of error, warning, ignore',
+  })
 }
 
 /** None unless it is asked for, as in Ansible, where 0 is the word for it. */

@@ -17,6 +17,7 @@ import { chooseItems, type TagChoice, tasksIn } from '../playbook/tags.ts'
 import { startAt } from '../run/includes/start-at-task.ts'
 import { warnOfIncludes } from '../run/includes/static-includes.ts'
 import type { RunOptions } from '../run/options.ts'
+import { matchPlayPattern } from '../run/play-hosts.ts'
 import { runPlaybook } from '../run/playbook-run.ts'
 import type { CommandContext } from './context.ts'
 import { executorsFor } from './executors.ts'
@@ -268,7 +269,7 @@ export function checkPatterns(playbook: Playbook, options: Omit<RunOptions, 'rep
     })
   }
   if (!hasAllHosts(playbook)) return
-  for (const play of playbook.plays) hostsOf(play, options)
+  for (const play of playbook.plays) hostsOf(playbook, play, options)
 }
 
 /** Hosts and groups that tasks make are known when the play comes. */
@@ -287,10 +288,11 @@ function patternOf(play: Play): string {
   return names.join(',')
 }
 
-function hostsOf(play: Play, { inventory, limit }: Omit<RunOptions, 'report'>): string[] {
+function hostsOf({ sources }: Playbook, play: Play, options: Omit<RunOptions, 'report'>): string[] {
+  const { inventory, limit } = options
   const names = listOf(play.hosts).map(({ value }) => value)
   if (!names.every((name) => typeof name === 'string')) return []
-  const hosts = matchPattern(inventory, names.join(','), play.hosts.at)
+  const hosts = matchPlayPattern(names.join(','), play, options, sources)
   if (limit === undefined) return hosts
   const chosen = new Set(matchPattern(inventory, limit, undefined))
   return hosts.filter((host) => chosen.has(host))
@@ -306,7 +308,7 @@ function listing(playbook: Playbook, flags: RunFlags, options: Omit<RunOptions, 
       ({ action }) => action.value !== 'meta' && action.value !== 'gather_facts',
     )
     if (flags.listHosts === true) {
-      const hosts = hostsOf(play, options)
+      const hosts = hostsOf(playbook, play, options)
       lines.push(`    hosts (${hosts.length}):`, ...hosts.map((host) => `      ${host}`))
     }
     if (flags.listTasks === true) {

@@ -48,6 +48,7 @@ export interface Aging {
   readonly min?: number | undefined
   readonly max?: number | undefined
   readonly warn?: number | undefined
+  readonly inactive?: number | undefined
 }
 
 export interface GroupState {

@@ -89,10 +89,10 @@ export function parseUser(answer: ExecResult): UserState | null {
 }
 
 function parseAging(shadow: string): Aging {
-  const [, , , min, max, warn, , expires] = shadow
+  const [, , , min, max, warn, inactive, expires] = shadow
     .split(':')
     .map((field) => (/^\d+$/.test(field) ? Number(field) : undefined))
-  return { expires, min, max, warn }
+  return { expires, min, max, warn, inactive }
 }
 
 /** Reads `getent group`. */

@@ -2,7 +2,7 @@
 // roles that cluster members apply do not, as every member would get another answer.
 import { basename, dirname, join, resolve } from 'node:path'
 import { accountHome, environment, homeFolder } from '../../shared/sys/env.ts'
-import { fileIdentity, fileKind, isLink, realPath } from '../../shared/sys/files.ts'
+import { fileIdentity, fileKind, isLink, readFile, realPath } from '../../shared/sys/files.ts'
 import type { Unknown } from '../../shared/value/value.ts'
 import type { PlannedFiles } from '../playbook/files/check-mode-files.ts'
 import type { TemplateContext } from '../template/runtime/context.ts'
@@ -26,6 +26,8 @@ const TESTS: Readonly<Record<string, (path: string, other: string) => boolean>> 
   link_exists: (path) => isLink(path) || fileKind(path) !== undefined,
   mount: isMount,
   same_file: isSameFile,
+  vaulted_file: (path) =>
+    fileKind(path) === 'file' && readFile(path).toString('latin1', 0, 15) === '$ANSIBLE_VAULT;',
 }
 
 /** As Python's realpath: the part of the path that does not exist stays as it is. */

@@ -4,6 +4,7 @@ import { ClusterError, type Position } from '../../shared/errors.ts'
 import { decodeAs } from '../../shared/text/codecs.ts'
 import { type ConfigSections, parseConfig } from '../../shared/text/config-parser.ts'
 import { refuseRawBytes } from '../../shared/text/encoding.ts'
+import { boundText, spend } from '../../shared/value/budget.ts'
 import { str, typeError } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { warn } from '../../shared/warnings.ts'
@@ -84,12 +85,15 @@ function csvfile(call: LookupCall): Value {
 }
 
 export const INI_OPTIONS =
-  'type file section re default encoding case_sensitive allow_no_value allow_none'.split(' ')
+  'type file section re default encoding case_sensitive allow_no_value allow_none interpolation'.split(
+    ' ',
+  )
 
 function ini(call: LookupCall): Value {
   return call.terms.flatMap((term): Value[] => {
     const { key, text, options } = readTerm(term, call, INI_OPTIONS)
-    const isOn = (option: string): boolean => /^(?:true|yes|1|on)$/i.test(text(option, 'false'))
+    const isOn = (option: string, otherwise = 'false'): boolean =>
+      /^(?:true|yes|1|on)$/i.test(text(option, otherwise))
     const isCaseKept = isOn('case_sensitive')
     const isProperties = text('type', 'ini') === 'properties'
     const file = text('file', 'ansible.ini')
@@ -102,12 +106,31 @@ function ini(call: LookupCall): Value {
     if (!isOn('allow_no_value') && !isOn('allow_none')) refuseBare(sections, call.at)
     const section = sections.get(name)
     const otherwise: Value = options.get('default') ?? ''
-    const all = new Map([...(section ?? [])].map(([entry, { value }]) => [entry, value]))
+    const written = new Map([...(section ?? [])].map(([entry, { value }]) => [entry, value]))
+    const all = isOn('interpolation', 'true') ? interpolated(written, isCaseKept) : written
     if (isOn('re')) return matching(all, key)
     if (section === undefined) return [otherwise]
     const found = all.get(isCaseKept ? key : key.toLowerCase())
     return [found === undefined ? otherwise : found]
   })
+}
+
+type IniSection = ReadonlyMap<string, string | null>
+
+/** As deep as configparser follows references. */
+const INTERPOLATION_DEPTH = 10
+
+/** `%(name)s` is another entry and `%%` is `%`. What configparser would refuse stays as written. */
+function interpolated(section: IniSection, isCaseKept: boolean): IniSection {
+  const expand = (text: string, depth: number): string =>
+    text.replaceAll(/%%|%\(([^)]+)\)s/g, (written, name: string | undefined) => {
+      if (name === undefined) return '%'
+      spend()
+      const other = section.get(isCaseKept ? name : name.toLowerCase())
+      const isKnown = typeof other === 'string' && depth < INTERPOLATION_DEPTH
+      return isKnown ? boundText(expand(other, depth + 1)) : written
+    })
+  return new Map([...section].map(([name, value]) => [name, value && expand(value, 0)]))
 }
 
 function refuseBare(sections: ConfigSections, where: Position): void {
@@ -122,7 +145,7 @@ function refuseBare(sections: ConfigSections, where: Position): void {
   }
 }
 
-function matching(section: ReadonlyMap<string, string | null>, key: string): Value[] {
+function matching(section: IniSection, key: string): Value[] {
   let pattern: RegExp
   try {
     pattern = new RegExp(`^(?:${key})`)

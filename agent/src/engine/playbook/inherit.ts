@@ -23,13 +23,17 @@ export function inheritable(outer: KeywordValues, inner: KeywordValues): Keyword
   const merged = new Map(outer)
   for (const [name, placed] of inner) {
     const inheritance = inheritanceOf(name)
-    if (inheritance === 'override') merged.set(name, placed)
+    if (inheritance === 'override') merged.set(name, overriding(placed, outer.get(name)))
     if (inheritance !== 'extend' || name === 'tags' || name === 'when') continue
     const before = merged.get(name)
     const all = [...listOf(before), ...listOf(placed)].map(({ value }) => value)
     merged.set(name, { value: all, at: placed.at })
   }
   return merged
+}
+
+function overriding(placed: Placed, outer: Placed | undefined): Placed {
+  return outer !== undefined && placed.value instanceof Template ? { ...placed, outer } : placed
 }
 
 function inheritanceOf(name: string): string {

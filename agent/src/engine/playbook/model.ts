@@ -15,6 +15,8 @@ export interface Placed<T = Value> {
   readonly nameAt?: Position
   /** Where the items of a list are written. */
   readonly itemsAt?: readonly Position[]
+  /** The inherited keyword that this template overrides, which counts if it renders to `omit`. */
+  readonly outer?: Placed
 }
 
 export type KeywordValues = ReadonlyMap<string, Placed>

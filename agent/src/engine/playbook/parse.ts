@@ -74,7 +74,7 @@ function parsePlay(play: MappingNode): PlayNode {
   const hosts = keywords.get('hosts')
   if (hosts === undefined) throw shape(play.at, NO_HOSTS, 'add "hosts: all"')
   if (listOf(hosts).every(({ value }) => value === null || value === '')) {
-    throw shape(hosts.at, 'hosts is empty', 'name a host or group, for instance "hosts: all"')
+    throw shape(play.at, 'hosts is empty', 'name a host or group, for instance "hosts: all"')
   }
   return { kind: 'play', at: play.at, keywords, roles, sections }
 }

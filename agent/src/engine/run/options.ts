@@ -43,6 +43,8 @@ export interface RunOptions {
   readonly isForcingHandlers: boolean
   /** A name in `notify` that no handler has is a warning. */
   readonly isMissingHandlerIgnored?: boolean | undefined
+  /** What an unknown name in a play's `hosts` is, if the settings say so. */
+  readonly patternMismatch?: 'error' | 'warning' | 'ignore' | undefined
   /** The longest that a single task may take on a host, in milliseconds; undefined for no limit. */
   readonly taskLimitMs: number | undefined
   readonly signal: AbortSignal

@@ -1,7 +1,7 @@
 // Which hosts a play is for, and in which batches: what can be said of a playbook before it runs.
 // Not here: running it (playbook-run.ts), and patterns (inventory/).
-import { ClusterError } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
+import { warn } from '../../shared/warnings.ts'
 import { matchPattern } from '../inventory/inventory.ts'
 import { listOf } from '../playbook/inherit.ts'
 import type { Playbook } from '../playbook/load.ts'
@@ -23,7 +23,8 @@ export function stagesOf(playbook: Playbook, options: RunOptions): readonly Stag
   return playbook.plays.map((play) => {
     const hosts = hostsOfPlay(world, play)
     if (hosts.length === 0) return { play, batches: [] }
-    return { play, batches: batchesOf(play, ordered(play, hosts), playScope(world, play, hosts)) }
+    const scope = playScope(world, play, hosts)
+    return { play, batches: batchesOf(play, ordered(play, hosts, scope), scope) }
   })
 }
 
@@ -33,21 +34,28 @@ export function hostsOfPlay(world: World, play: Play): string[] {
   const names = listOf(play.hosts)
     .flatMap(({ value }) => scope.render(value))
     .map((name) => str(name))
-  const hosts = matched(world, names.join(','), play)
+  const hosts = matchPlayPattern(names.join(','), play, world.options, world.sources)
   if (limit === undefined) return hosts
   const chosen = new Set(matchPattern(inventory, limit, undefined))
   return hosts.filter((host) => chosen.has(host))
 }
 
-/** A group that tasks might have made, and have not, has no hosts. */
-function matched(world: World, pattern: string, play: Play): string[] {
-  try {
-    return matchPattern(world.options.inventory, pattern, play.hosts.at)
-  } catch (error) {
-    const isMissing = error instanceof ClusterError && error.code === 'PATTERN'
-    if (isMissing && world.sources.makesHosts) return []
-    throw error
+/**
+ * An unknown name is an error, unless tasks might have made it or `host_pattern_mismatch` allows it.
+ * Then it has no hosts, and the rest of the pattern counts.
+ */
+export function matchPlayPattern(
+  pattern: string,
+  { hosts: { at } }: Play,
+  options: Pick<RunOptions, 'inventory' | 'patternMismatch'>,
+  sources: Playbook['sources'],
+): string[] {
+  const { inventory, patternMismatch = sources.makesHosts ? 'warning' : 'error' } = options
+  if (patternMismatch === 'error') return matchPattern(inventory, pattern, at)
+  const onMissing = (name: string): void => {
+    if (patternMismatch === 'warning') warn(`no host or group matches "${name}"`, at)
   }
+  return matchPattern({ onMissing, ...inventory }, pattern, at)
 }
 
 /** What keywords of the play itself may name: its variables and those of the command line. */

@@ -7,7 +7,7 @@ import { str } from '../../shared/value/python.ts'
 import { listOf } from '../playbook/inherit.ts'
 import type { Play } from '../playbook/model.ts'
 import { ORDERS, type Policy, STRATEGIES, type Strategy } from '../playbook/steps.ts'
-import { isYes } from '../vars/render-keyword.ts'
+import { isYes, keywordText, keywordValue } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import type { BatchRun } from './batch-run.ts'
 import type { RunOptions } from './options.ts'
@@ -18,10 +18,7 @@ export function policyOf(
   scope: VariableScope,
   batchRun: BatchRun,
 ): Policy {
-  const word = (name: string): string | undefined => {
-    const placed = play.keywords.get(name)
-    return placed === undefined ? undefined : str(scope.render(placed.value))
-  }
+  const word = (name: string): string | undefined => keywordText(play.keywords.get(name), scope)
   const percentage = word('max_fail_percentage')
   const fatal = word('any_errors_fatal')
   const forced = word('force_handlers')
@@ -47,9 +44,9 @@ function strategyOf(play: Play, word: string): Strategy {
 }
 
 /** The hosts of a play in the order that `order` wishes. */
-export function ordered(play: Play, hosts: readonly string[]): string[] {
+export function ordered(play: Play, hosts: readonly string[], scope: VariableScope): string[] {
   const placed = play.keywords.get('order')
-  const wish = placed === undefined || placed.value === null ? 'inventory' : placed.value
+  const wish = keywordText(placed, scope) ?? 'inventory'
   switch (ORDERS.find((name) => name === wish)) {
     case 'inventory':
       return [...hosts]
@@ -83,9 +80,11 @@ export function batchesOf(
   scope: VariableScope,
 ): readonly (readonly string[])[] {
   const serial = play.keywords.get('serial')
-  if (serial === undefined) return [hosts]
-  const rendered = { value: scope.render(serial.value), at: serial.at }
-  const sizes = listOf(rendered).map(({ value, at }) => batchSize(str(value), hosts.length, at))
+  const given = keywordValue(serial, scope)
+  if (serial === undefined || given === undefined) return [hosts]
+  const sizes = listOf({ value: given, at: serial.at }).map(({ value, at }) =>
+    batchSize(str(value), hosts.length, at),
+  )
   const batches: string[][] = []
   for (let start = 0; start < hosts.length; ) {
     const size = sizes[Math.min(batches.length, sizes.length - 1)] ?? hosts.length

@@ -136,7 +136,8 @@ class PlaybookRun {
       return { batches: before.batches, owed, isNew: false }
     }
     // Hosts that were lost keep their places in the batches, as in Ansible.
-    const batches = batchesOf(play, ordered(play, all), playScope(this.#world, play, all))
+    const scope = playScope(this.#world, play, all)
+    const batches = batchesOf(play, ordered(play, all, scope), scope)
     const owed = await this.#debts(play, hosts)
     journal?.beginPlay({ at: this.#id(play), batches, owed: Object.fromEntries(owed) })
     return { batches, owed, isNew: true }

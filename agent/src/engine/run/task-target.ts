@@ -2,10 +2,11 @@
 // what of the variables, keywords and defaults has the word
 // (engine/run/targets/connection-settings.ts), connecting (engine/run/targets/connection-pool.ts).
 
+import { ClusterError } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'
 import type { Task } from '../playbook/model.ts'
-import { render } from '../template/template.ts'
+import { keywordValue } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import type { World } from './run-state.ts'
 import type { Reach } from './targets/connection-pool.ts'
@@ -52,8 +53,13 @@ export class TaskReach {
 
   #delegate(own: VariableScope): string | undefined {
     const placed = this.#task.keywords.get('delegate_to')
-    if (placed === undefined || placed.value === null) return undefined
-    return str(render(placed.value, own.context))
+    const name = keywordValue(placed, own)
+    if (name === undefined || placed?.value === null) return undefined
+    if (name !== null && name !== '') return str(name)
+    throw new ClusterError('TEMPLATE_TYPE', 'delegate_to is empty', {
+      where: placed?.at,
+      hint: 'use default(omit) where the task is not to be delegated',
+    })
   }
 
   reach(host: string, own: VariableScope, scope = this.#scopes.target(host)): Reach {

@@ -7,6 +7,7 @@ import { addHost, addToGroup } from '../inventory/add-host.ts'
 import type { Vars } from '../inventory/inventory.ts'
 import type { Outcome } from '../modules/common/module.ts'
 import type { Task } from '../playbook/model.ts'
+import { keywordTruth } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import { isMadeByHost } from '../vars/untrusted.ts'
 import type { World } from './run-state.ts'
@@ -104,9 +105,9 @@ export function keptOf(options: {
   delegated: string | undefined
 }): Kept[] {
   const { outcome, task, scope, host, delegated } = options
-  const isForOther = task.keywords.get('delegate_facts')?.value === true
-  const owner = isForOther && delegated !== undefined ? delegated : host
-  const isOnce = task.keywords.get('run_once')?.value === true
+  const isForOther = delegated !== undefined && keywordTruth(task, 'delegate_facts', scope)
+  const owner = isForOther ? delegated : host
+  const isOnce = keywordTruth(task, 'run_once', scope)
   // What belongs to another host, because it was done there, is no business of the batch.
   const hosts = isOnce && owner === host ? options.batch : [owner]
   const kept: Kept[] = []

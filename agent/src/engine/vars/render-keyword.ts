@@ -2,20 +2,34 @@
 // there are (engine/playbook/keywords.ts) and what they do.
 import { ClusterError } from '../../shared/errors.ts'
 import { truth as isTrue, str } from '../../shared/value/python.ts'
-import { Unknown } from '../../shared/value/value.ts'
-import type { Task } from '../playbook/model.ts'
+import { OMIT, Unknown, type Value } from '../../shared/value/value.ts'
+import type { Placed, Task } from '../playbook/model.ts'
 import { render } from '../template/template.ts'
 import { truth } from './controller-access.ts'
 import type { VariableScope } from './scope.ts'
 
+/** A keyword, rendered. `omit` gives the inherited value, or undefined as if it were not written. */
+export function keywordValue(placed: Placed | undefined, scope: VariableScope): Value | undefined {
+  if (placed === undefined) return undefined
+  const value = render(placed.value, scope.context)
+  return value === OMIT ? keywordValue(placed.outer, scope) : value
+}
+
+/** A keyword that is a text, rendered; undefined if it is not given or has no value. */
+export function keywordText(placed: Placed | undefined, scope: VariableScope): string | undefined {
+  const value = keywordValue(placed, scope)
+  return value === undefined || value === null ? undefined : str(value)
+}
+
 /** A keyword that is a number, rendered. */
 export function keywordNumber(task: Task, name: string, scope: VariableScope): number | undefined {
   const placed = task.keywords.get(name)
-  if (placed === undefined) return undefined
-  const value = Number(str(render(placed.value, scope.context)))
+  const text = keywordText(placed, scope)
+  if (text === undefined) return undefined
+  const value = Number(text)
   if (Number.isFinite(value)) return value
   throw new ClusterError('TEMPLATE_TYPE', `${name} is not a number`, {
-    where: placed.at,
+    where: placed?.at,
     hint: `give ${name} a number`,
   })
 }
@@ -30,7 +44,8 @@ export function keywordTruth(
   const placed = task.keywords.get(name)
   if (placed === undefined) return otherwise
   if (typeof placed.value === 'boolean') return placed.value
-  const value = render(placed.value, scope.context)
+  const value = keywordValue(placed, scope)
+  if (value === undefined) return otherwise
   if (value instanceof Unknown) return true
   return typeof value === 'string' ? isYes(value) : isTrue(value)
 }

@@ -44,3 +44,10 @@
   params: { name: a }
   state: { programs: [] }
   expect: { status: failed, message: memory has neither dnf nor yum }
+- name: takes best as the opposite of nobest
+  params: { name: jq, best: false }
+  state:
+    asks:
+      - { match: "rpm -q", stdout: "n jq\n" }
+      - { match: "--assumeno install jq", rc: 1, stdout: "Installing:\n jq      x86_64   1.7-2.el9   appstream   180 k\n\nOperation aborted.\n" }
+  expect: { status: changed, script: ["dnf --nobest -y install jq"] }

@@ -1,7 +1,7 @@
 // group: groups of the host.
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
-import { quoteWord, quoteWords } from '../../connection/quote.ts'
+import { quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
 import type { GroupState } from '../../host/host.ts'
 import { defineModule, known } from '../common/module.ts'
@@ -13,6 +13,9 @@ const schema = z.object({
   gid: int().optional().describe('its number'),
   system: bool().default(false).describe('number it among the groups of the system'),
   non_unique: bool().default(false).describe('its number may be another one’s too'),
+  gid_min: int().optional().describe('lowest number that a new group may get'),
+  gid_max: int().optional().describe('highest number that a new group may get'),
+  force: bool().default(false).describe('remove it even if it is the primary group of an account'),
   local: bool().default(false).describe('accepted; groups are made in the files of the host'),
 })
 
@@ -32,7 +35,7 @@ export const group = defineModule({
     if (params.state === 'absent') {
       if (state === null) return { result: base }
       const effects = [{ kind: 'group', name, state: null } as const]
-      const script = `groupdel -- ${quoteWord(name)}`
+      const script = quoteWords(['groupdel', ...(params.force ? ['-f'] : []), '--', name])
       return { changes: [{ summary: `remove the group ${name}`, script, effects }], result: base }
     }
     const result = { ...base, system: params.system }
@@ -58,6 +61,8 @@ function create(params: Params, host: string): Change {
   if (params.gid !== undefined) words.push('-g', String(params.gid))
   if (params.non_unique) words.push('-o')
   if (params.system) words.push('-r')
+  if (params.gid_min !== undefined) words.push('-K', `GID_MIN=${params.gid_min}`)
+  if (params.gid_max !== undefined) words.push('-K', `GID_MAX=${params.gid_max}`)
   const later = new Unknown('the host numbers new groups', host)
   const state: GroupState = { name: params.name, gid: params.gid ?? later, members: [] }
   return {

@@ -10,6 +10,7 @@ interface AgingParams {
   readonly password_expire_max?: number | undefined
   readonly password_expire_min?: number | undefined
   readonly password_expire_warn?: number | undefined
+  readonly password_expire_account_disable?: number | undefined
 }
 
 const DAY_SECONDS = 86_400
@@ -31,6 +32,7 @@ export function planAging(
   set('-m', params.password_expire_min, now.min)
   set('-M', params.password_expire_max, now.max)
   set('-W', params.password_expire_warn, now.warn)
+  set('-I', params.password_expire_account_disable, now.inactive ?? -1)
   if (words.length === 0) return []
   const state = { ...account, aging: agingAfter(params, now) }
   return [
@@ -48,6 +50,7 @@ function agingAfter(params: AgingParams, now: Aging): Aging {
     min: params.password_expire_min ?? now.min,
     max: params.password_expire_max ?? now.max,
     warn: params.password_expire_warn ?? now.warn,
+    inactive: params.password_expire_account_disable ?? now.inactive,
   }
 }
 

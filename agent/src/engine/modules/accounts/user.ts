@@ -16,6 +16,8 @@ const schema = z.object({
     .default('present')
     .describe('whether there is such an account'),
   uid: int().optional().describe('its number'),
+  uid_min: int().optional().describe('lowest number that a new account may get'),
+  uid_max: int().optional().describe('highest number that a new account may get'),
   group: text().optional().describe('its primary group'),
   groups: words().optional().describe('its other groups'),
   append: bool().default(false).describe('groups are added to those it is in'),
@@ -45,6 +47,9 @@ const schema = z.object({
   password_expire_max: int().optional().describe('days after which a password has to be changed'),
   password_expire_min: int().optional().describe('days before which it may not be changed'),
   password_expire_warn: int().optional().describe('days of warning before it has to be'),
+  password_expire_account_disable: int()
+    .optional()
+    .describe('days after the password expires until the account is disabled; -1 is never'),
   local: bool().default(false).describe('accepted; accounts are made in the files of the host'),
 })
 
@@ -183,6 +188,8 @@ async function create(params: Params, host: Host): Promise<Change> {
   option('-d', params.home)
   option('-s', params.shell)
   if (params.umask !== undefined) list.push('-K', `UMASK=${params.umask}`)
+  if (params.uid_min !== undefined) list.push('-K', `UID_MIN=${params.uid_min}`)
+  if (params.uid_max !== undefined) list.push('-K', `UID_MAX=${params.uid_max}`)
   option('-k', params.create_home ? params.skeleton : undefined)
   if (params.non_unique) list.push('-o')
   if (params.system) list.push('-r')

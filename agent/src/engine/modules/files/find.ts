@@ -3,6 +3,7 @@
 // (engine/modules/common/walk.ts).
 import { posix } from 'node:path'
 import * as z from 'zod'
+import { decodeAs } from '../../../shared/text/codecs.ts'
 import { globPattern } from '../../../shared/value/glob.ts'
 import type { Host } from '../../host/host.ts'
 import { compileRegex, matchAll } from '../../template/runtime/regex.ts'
@@ -28,7 +29,11 @@ const schema = z.object({
   depth: int().optional().describe('how many folders deep, with recurse'),
   hidden: bool().default(false).describe('names that begin with a dot too'),
   follow: bool().default(false).describe('go into folders behind links too'),
-  get_checksum: bool().default(false).describe('SHA-1 of each file'),
+  get_checksum: bool().default(false).describe('digest of each file'),
+  checksum_algorithm: choice(['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'])
+    .default('sha1')
+    .describe('kind of the digest'),
+  encoding: text().optional().describe('encoding of the files that contains reads; UTF-8 if none'),
   mode: mode().optional().describe('permission bits that the files have'),
   exact_mode: bool().default(true).describe('no other bits than those of mode'),
   limit: int().optional().describe('stop when so many are found'),
@@ -40,7 +45,14 @@ export const find = defineModule({
   name: 'find',
   summary: 'Find files by name, age, size or content.',
   params: schema,
-  aliases: { path: 'paths', name: 'paths', pattern: 'patterns', exclude: 'excludes' },
+  aliases: {
+    path: 'paths',
+    name: 'paths',
+    pattern: 'patterns',
+    exclude: 'excludes',
+    checksum: 'checksum_algorithm',
+    checksum_algo: 'checksum_algorithm',
+  },
   effect: 'reads',
   returns: {
     files: 'those that fit, each with the fields of stat',
@@ -159,7 +171,9 @@ function isNamed({ patterns, excludes, use_regex: isRegex }: Params, name: strin
 async function holds(params: Params, host: Host, { path, state }: Entry): Promise<boolean> {
   if (params.contains === undefined || params.file_type !== 'file') return true
   if (state.type !== 'file') return false
-  const content = known(await host.read(path))?.toString('utf8') ?? ''
+  const bytes = known(await host.read(path)) ?? Buffer.alloc(0)
+  const content =
+    params.encoding === undefined ? bytes.toString('utf8') : decodeAs(bytes, params.encoding)
   const regex = compileRegex(params.contains)
   if (params.read_whole_file) return matchAll(regex, content, 1).length > 0
   return linesOf(content).some((line) => matchAll(regex, line, 1)[0]?.index === 0)
@@ -168,5 +182,5 @@ async function holds(params: Params, host: Host, { path, state }: Entry): Promis
 async function fieldsOf(params: Params, host: Host, { path, state }: Entry) {
   const { exists: _, ...fields } = statFields(path, state)
   if (!params.get_checksum || state.type !== 'file') return fields
-  return { ...fields, checksum: await host.checksum(path, 'sha1') }
+  return { ...fields, checksum: await host.checksum(path, params.checksum_algorithm) }
 }

@@ -18,13 +18,14 @@ import {
   type ModuleContext,
   type Outcome,
 } from '../common/module.ts'
-import { bool, choice, path, raw, text, unsafeWrites, words } from '../common/params.ts'
+import { bool, choice, int, path, raw, text, unsafeWrites, words } from '../common/params.ts'
 import { exchange, type Follow, type HttpAnswer } from './http.ts'
 import { answerWords, checkUrl, httpParams, requestOf } from './http-params.ts'
 import type { HttpRequest } from './http-script.ts'
 
 const schema = z.object({
   ...httpParams,
+  timeout: int().default(30).describe('seconds without an answer'),
   method: text().default('GET').describe('GET, POST, PUT, ...'),
   body: raw().optional().describe('the body: a text, or a structure with body_format'),
   body_format: choice(['raw', 'json', 'form-urlencoded'])

@@ -37,6 +37,9 @@ export const aptSchema = z.object({
   install_recommends: bool().optional().describe('install what packages recommend'),
   default_release: text().optional().describe('release to take packages from'),
   dpkg_options: text().default('force-confdef,force-confold').describe('options for dpkg'),
+  auto_install_module_deps: bool()
+    .default(true)
+    .describe('accepted; nothing is needed on the host'),
   force_apt_get: bool().default(false).describe('accepted; apt-get is always used'),
   allow_downgrade: bool().default(false).describe('a lower version may replace a higher one'),
   allow_change_held_packages: bool().default(false).describe('packages on hold may change'),

@@ -28,6 +28,7 @@ export const dnfSchema = z.object({
   allow_downgrade: bool().default(false).describe('a lower version may replace a higher one'),
   allowerasing: bool().default(false).describe('packages in the way may be removed'),
   nobest: bool().default(false).describe('a version that is not the best will do'),
+  best: bool().optional().describe('only the best version will do; false is nobest'),
   skip_broken: bool().default(false).describe('leave out what cannot be installed'),
   installroot: text().default('/').describe('folder that is the root of the system'),
   releasever: text().optional().describe('release to take packages from'),
@@ -287,7 +288,8 @@ function line(params: DnfParams, tool: string, verbs: readonly string[]): string
   when(params.installroot !== '/', `--installroot=${params.installroot}`)
   when(params.disable_gpg_check, '--nogpgcheck')
   when(params.allowerasing, '--allowerasing')
-  when(params.nobest, '--nobest')
+  when(params.best === true, '--best')
+  when(params.nobest || params.best === false, '--nobest')
   when(params.skip_broken, '--skip-broken')
   when(params.download_only, '--downloadonly')
   when(params.cacheonly, '--cacheonly')

@@ -42,6 +42,7 @@ export const alternatives = defineModule({
   name: 'alternatives',
   summary: 'Choose the program that a common name stands for.',
   params: schema,
+  aliases: { slaves: 'subcommands' },
   effect: 'changes',
   returns: { msg: 'what was done' },
   examples: `- alternatives:

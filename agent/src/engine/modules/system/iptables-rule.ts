@@ -23,7 +23,7 @@ export const iptablesSchema = z.object({
   state: choice(['present', 'absent']).default('present').describe('whether the rule is there'),
   action: choice(['append', 'insert']).default('append').describe('where a new rule stands'),
   rule_num: text().optional().describe('place of a rule that is inserted'),
-  ip_version: choice(['ipv4', 'ipv6']).default('ipv4').describe('which filter'),
+  ip_version: choice(['ipv4', 'ipv6', 'both']).default('ipv4').describe('which filter'),
   protocol: text().optional().describe('tcp, udp, icmp ...; ! before a value means all others'),
   source: text().optional().describe('address, network or name'),
   destination: text().optional().describe('address, network or name'),

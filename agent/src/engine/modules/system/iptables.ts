@@ -45,15 +45,28 @@ export const iptables = defineModule({
   probe: async (params, { host }) => {
     const refused = refuse(params)
     if (refused !== undefined) return { failure: refused }
-    const program = params.ip_version === 'ipv6' ? 'ip6tables' : 'iptables'
-    const tool = await findProgram(host, [program])
-    if (tool === undefined) return missingProgram(program)
-    const rule = ruleWords(params)
-    if (params.flush) return flush(params, tool, host)
-    if (params.policy !== undefined) return setPolicy(params, tool, host)
-    return planRule(params, rule, tool, host)
+    if (params.ip_version !== 'both') return planFamily(params, host)
+    const outcomes = [
+      await planFamily({ ...params, ip_version: 'ipv4' }, host),
+      await planFamily({ ...params, ip_version: 'ipv6' }, host),
+    ]
+    return (
+      outcomes.find(({ failure }) => failure !== undefined) ?? {
+        changes: outcomes.flatMap(({ changes = [] }) => changes),
+        result: fields(params),
+      }
+    )
   },
 })
+
+async function planFamily(params: Params, host: Host): Promise<Outcome> {
+  const program = params.ip_version === 'ipv6' ? 'ip6tables' : 'iptables'
+  const tool = await findProgram(host, [program])
+  if (tool === undefined) return missingProgram(program)
+  if (params.flush) return flush(params, tool, host)
+  if (params.policy !== undefined) return setPolicy(params, tool, host)
+  return planRule(params, ruleWords(params), tool, host)
+}
 
 function refuse(params: Params): string | undefined {
   if (params.flush && params.policy !== undefined) {

@@ -22,6 +22,8 @@ const schema = z.object({
   state: choice(['present', 'absent']).default('present').describe('whether it is there'),
   exclusive: bool().default(true).describe('lines of the option with other values go'),
   no_extra_spaces: bool().default(false).describe('no blanks around ='),
+  ignore_spaces: bool().default(false).describe('keep a line that differs only in blanks around ='),
+  modify_inactive_option: bool().default(true).describe('replace a commented line of the option'),
   allow_no_value: bool().default(false).describe('the option may stand without a value'),
   create: bool().default(true).describe('make the file when there is none'),
   backup: bool().default(false).describe('keep the old file beside the new one'),
@@ -99,6 +101,8 @@ interface Wish {
   readonly isExclusive: boolean
   readonly mayLackValue: boolean
   readonly sign: string
+  readonly isSpacingKept: boolean
+  readonly areCommentsKept: boolean
 }
 
 function spelled(params: Params, own: (word: string) => string): Wish {
@@ -110,6 +114,8 @@ function spelled(params: Params, own: (word: string) => string): Wish {
     isExclusive: params.exclusive,
     mayLackValue: params.allow_no_value,
     sign: params.no_extra_spaces ? '=' : ' = ',
+    isSpacingKept: params.ignore_spaces,
+    areCommentsKept: !params.modify_inactive_option,
   }
 }
 
@@ -210,7 +216,7 @@ class Edit {
     const pattern = new RegExp(`^[ \\t]*([#;]?)[ \\t]*${name}[ \\t]*(?:=|$)[ \\t]*(.*)$`)
     return this.lines.slice(this.#start, this.#end).flatMap((line, index) => {
       const match = pattern.exec(line.replace(/\r?\n$/, ''))
-      if (match === null) return []
+      if (match === null || (match[1] !== '' && this.#wish.areCommentsKept)) return []
       return [{ at: this.#start + index, isComment: match[1] !== '', value: match[2] ?? '' }]
     })
   }
@@ -226,7 +232,9 @@ class Edit {
   }
 
   #write(at: number, line: string): boolean {
-    if (this.lines[at] === line) return false
+    const compared = (text = ''): string =>
+      this.#wish.isSpacingKept ? text.replace(/[ \t]*=[ \t]*/, '=').trimStart() : text
+    if (compared(this.lines[at]) === compared(line)) return false
     this.lines[at] = line
     return true
   }

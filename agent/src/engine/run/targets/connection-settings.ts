@@ -3,14 +3,13 @@
 import { ClusterError } from '../../../shared/errors.ts'
 import { userName } from '../../../shared/sys/env.ts'
 import { str } from '../../../shared/value/python.ts'
-import type { Value } from '../../../shared/value/value.ts'
+import { OMIT } from '../../../shared/value/value.ts'
 import { splitWords } from '../../connection/shell-split.ts'
 import type { SshWishes } from '../../connection/ssh-options.ts'
 import type { Become } from '../../connection/transport.ts'
 import { LOCAL_NAMES } from '../../inventory/inventory.ts'
 import type { Task } from '../../playbook/model.ts'
-import { render } from '../../template/template.ts'
-import { isYes, keywordTruth } from '../../vars/render-keyword.ts'
+import { isYes, keywordText, keywordTruth } from '../../vars/render-keyword.ts'
 import type { VariableScope } from '../../vars/scope.ts'
 import type { Reach } from './connection-pool.ts'
 
@@ -75,14 +74,11 @@ export function reachOf(options: {
   const variable = (names: readonly string[]): string | undefined => {
     for (const name of names) {
       const value = scope.connection(name)
-      if (value !== undefined && value !== null) return str(value)
+      if (value !== undefined && value !== null && value !== OMIT) return str(value)
     }
     return undefined
   }
-  const keyword = (name: string): string | undefined => {
-    const value: Value | undefined = task.keywords.get(name)?.value
-    return value === undefined || value === null ? undefined : str(render(value, own.context))
-  }
+  const keyword = (name: string): string | undefined => keywordText(task.keywords.get(name), own)
   const isImplicitLocal = !options.isInInventory && LOCAL_NAMES.has(host)
   // As if the inventory had it with a variable of its own, which wins over keywords.
   const implied = isImplicitLocal ? 'local' : undefined
@@ -151,11 +147,7 @@ function becomeOf(
   const { task, own, defaults } = options
   const said = variable(REACH.become)
   const isWanted =
-    said === undefined
-      ? task.keywords.has('become')
-        ? keywordTruth(task, 'become', own)
-        : defaults.become
-      : isYes(said)
+    said === undefined ? keywordTruth(task, 'become', own, defaults.become) : isYes(said)
   if (!isWanted) return undefined
   const method =
     variable(REACH.becomeMethod) ?? keyword('become_method') ?? defaults.becomeMethod ?? 'sudo'

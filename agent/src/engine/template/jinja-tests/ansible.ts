@@ -160,6 +160,7 @@ export const ANSIBLE_TESTS: Tests = {
   is_dir: path('directory'),
   file: path('file'),
   is_file: path('file'),
+  vaulted_file: path('vaulted_file'),
   link: path('link'),
   is_link: path('link'),
   exists: path('exists'),

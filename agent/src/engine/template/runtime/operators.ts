@@ -19,6 +19,7 @@ import {
   Undefined,
   type Value,
 } from '../../../shared/value/value.ts'
+import { asWritten } from '../../../shared/value/written-text.ts'
 import { formatPercent } from './format.ts'
 import { timeDifference } from './time.ts'
 
@@ -29,6 +30,11 @@ export function add(a: Value, b: Value): Value {
   if (Array.isArray(a) && Array.isArray(b) && a instanceof Tuple === b instanceof Tuple) {
     checkListLength(a.length + b.length)
     return a instanceof Tuple ? tuple([...a, ...b]) : [...a, ...b]
+  }
+  // Beside a text, a list or dict that was read from text is that text.
+  if (typeof a === 'string' || typeof b === 'string') {
+    const [left, right] = [asWritten(a), asWritten(b)]
+    if (typeof left === 'string' && typeof right === 'string') return boundText(left + right)
   }
   const [x, y] = numbers('+', a, b)
   if (typeof x === 'number' && typeof y === 'number' && bothInts(x, y)) {

@@ -2,6 +2,7 @@
 import { isFloat, numeric } from '../../../shared/value/number.ts'
 import { typeError, typeName, undefinedError } from '../../../shared/value/python.ts'
 import { Tuple, Undefined, type Value } from '../../../shared/value/value.ts'
+import { writtenText } from '../../../shared/value/written-text.ts'
 import { tuple } from './operators.ts'
 import { characters } from './text.ts'
 
@@ -17,6 +18,8 @@ export function slice(target: Value, start: Value, stop: Value, step: Value): Va
     return pick(characters(target), start, stop, step).join('')
   }
   if (!Array.isArray(target)) {
+    const written = writtenText(target)
+    if (written !== undefined) return slice(written, start, stop, step)
     if (target instanceof Undefined) throw undefinedError(target)
     throw typeError(`'${typeName(target)}' cannot be sliced`)
   }
