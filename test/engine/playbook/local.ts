@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { runCli } from '../../../agent/src/cli/program.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { runCommand } from '../../../agent/src/engine/api/run.ts'
+import { runLocalPlay } from '../../../agent/src/engine/api/local-play.ts'
+import { makeReport } from '../../../agent/src/engine/api/reporter.ts'
 import { makePaint } from '../../../agent/src/engine/output/color.ts'
 import { formatError } from '../../../agent/src/engine/output/error.ts'
 import { Secrets } from '../../../agent/src/engine/vault/redaction.ts'
@@ -61,13 +62,30 @@ async function runIn(folder: string, trial: LocalTrial): Promise<LocalTried> {
   const args = (trial.args ?? []).map((word) => word.replace('FOLDER', folder))
   const settings = trial.settings === undefined ? undefined : join(folder, 'ansible.cfg')
   if (settings !== undefined) writeFileSync(settings, trial.settings ?? '')
-  const flags = { inventory: [join(folder, 'hosts.yml')], output, verbosity: 0, play: 0 }
   const said =
     trial.isMember === true
-      ? await inProcess((context) => runCommand([join(folder, 'play.yml')], flags, context))
+      ? await inProcess((context) => runAsMember(folder, output, context))
       : await command([...words, '--output', output, ...args], settings)
   const isReport = output === 'json' && said.stdout.startsWith('{')
   return { ...said, rows: isReport ? rowsOf(said.stdout, said.stderr) : [] }
+}
+
+function runAsMember(folder: string, output: string, context: CommandContext): Promise<number> {
+  const at = { file: 'members', line: 1, column: 1 }
+  return runLocalPlay(
+    {
+      playbook: join(folder, 'play.yml'),
+      play: 0,
+      host: 'h',
+      readInventory: async (draft) => draft.addHost('h', 'ungrouped', undefined, at),
+      extraVars: [JSON.stringify({ folder })],
+      isCheck: false,
+      stateFolder: join(folder, 'state'),
+      lock: { waitSeconds: 60, folder: join(folder, 'lock') },
+      onEvent: makeReport(output, 0, context).report,
+    },
+    context,
+  )
 }
 
 /** `cluster-os inventory` on an inventory of its own. */
