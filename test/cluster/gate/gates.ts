@@ -137,6 +137,8 @@ function sshdService(folder: string, address: string, port: number, weaken: Weak
       if (isRoot()) mkdirSync('/run/sshd', { recursive: true, mode: 0o755 })
       // The folder of temporary files is everybody's; on nodes the modes are looked at.
       const words = ['-D', '-e', '-f', config, '-o', 'StrictModes=no']
+      // Or bash runs this user's .bashrc at each login, which can wait for a lock (pyenv's does).
+      words.push('-o', `SetEnv=HOME=${folder}`)
       child = spawn('/usr/sbin/sshd', words, { stdio: ['ignore', 'ignore', 'pipe'] })
       child.stderr?.on('data', (chunk: Buffer) => (said += chunk.toString('utf8')))
       await answers()
