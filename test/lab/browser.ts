@@ -33,6 +33,9 @@ export async function logIn(browser: Browser, url: string, user: string, passwor
 export async function startNotebook(page: Page, place: string, kernel: string): Promise<void> {
   await page.selectOption('#where', { label: place })
   await page.getByRole('button', { name: 'Start' }).click()
+  // The workspace in the shared home would open the last server's notebook, not the launcher.
+  await page.waitForURL(/\/user\/[^/]+\/lab/)
+  await page.goto(page.url().replace(/\/lab.*/, '/lab?reset'))
   await page.locator(`.jp-LauncherCard[data-category=Notebook][title="${kernel}"]`).click()
   await page.getByText(`${kernel} | Idle`).waitFor()
 }

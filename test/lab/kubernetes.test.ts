@@ -156,6 +156,8 @@ test("the hub has the cluster's certificate, and acts for ordinary users only", 
 test('a fourth node joins as a worker, and a Service answers from every node', async () => {
   const [late] = nodesAt(cluster.started, 4) as [TestNode]
   await cluster.join(late)
+  await cluster.untilService('kubernetes', ({ nodes }) => nodes === 4)
+  await kubernetes.converge(operator.node)
   await cluster.ready('kubernetes')
   assert.equal((await kubernetes.serversOf(cluster)).length, 3)
   assert.match(await late.read('kubectl get node node4 --no-headers'), / Ready +<none>/)
