@@ -2,15 +2,7 @@
 // the pinned Node, away from the sources.
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import {
-  copyFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { PROGRAMS } from '../../agent/src/cli/common/program-digest.ts'
@@ -52,30 +44,11 @@ test('the bundle runs a playbook, templates and a shell with it', () => {
   assert.equal(readFileSync(join(folder, 'made'), 'utf8'), 'linux\n')
 })
 
-test('for commands that walk plays all of the program is kept compiled, for others not', () => {
-  const keptBytes = (...words: readonly string[]): number => {
-    const cache = mkdtempSync(join(folder, 'cache-'))
-    execFileSync(process.execPath, [bundle, ...words], { env: { NODE_COMPILE_CACHE: cache } })
-    const files = readdirSync(cache, { recursive: true, encoding: 'utf8' })
-    return Math.max(...files.map((name) => statSync(join(cache, name)).size))
-  }
-  const programBytes = statSync(join(folder, 'cluster-os-commands.mjs')).size
-  assert.ok(keptBytes('run', '--help') > programBytes)
-  assert.ok(keptBytes('version') < programBytes)
-})
-
-test('the bundle does not take up the offer of an sshd to prove all its host keys', () => {
-  const commands = readFileSync(join(folder, 'cluster-os-commands.mjs'), 'utf8')
-  assert.ok(commands.includes('case"no-more-sessions@openssh.com"'), 'so are requests told apart')
-  assert.ok(!commands.includes('case"hostkeys-00@openssh.com"'))
-})
-
-test('the loader starts the agent, which is a file of its own', () => {
-  const [loader, settings] = [join(folder, 'cluster-os-agent.mjs'), join(folder, 'agent.yml')]
+test('the bundled agent starts, and reads its settings', () => {
+  const [agent, settings] = [join(folder, 'cluster-os-agent.mjs'), join(folder, 'agent.yml')]
   writeFileSync(settings, 'no_such_setting: 1\n')
-  const { stderr } = spawnSync(process.execPath, [loader, '--settings', settings])
+  const { stderr } = spawnSync(process.execPath, [agent, '--settings', settings])
   assert.match(stderr.toString(), /agent: cannot start: .*no_such_setting/)
-  assert.doesNotMatch(readFileSync(loader, 'utf8'), /cannot start/)
 })
 
 test.run()

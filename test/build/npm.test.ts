@@ -22,11 +22,7 @@ test('the tarball has the bundle and the playbooks, and no sources or tests', ()
     { files: { path: string }[] },
   ]
   const paths = files.map(({ path }) => path)
-  for (const path of [
-    'dist/cluster-os-commands.mjs',
-    'dist/cluster-os-package.mjs',
-    'playbooks/site.yml',
-  ]) {
+  for (const path of ['dist/cluster-os.mjs', 'dist/cluster-os-package.mjs', 'playbooks/site.yml']) {
     assert.ok(paths.includes(path), path)
   }
   assert.deepEqual(

@@ -1,6 +1,5 @@
-// The agent's process, behind agent-loader.ts: a program of its own, so that a machine that only
-// takes part does not carry the whole command line in memory. Not here: what the agent does
-// (daemon/).
+// The agent's process. It is a program of its own, so that a node does not keep the whole command
+// line in memory.
 import { parseArgs } from 'node:util'
 import { agentCommand } from '../cli/node/agent.ts'
 import { runningSettings, SETTINGS_FILE } from '../cluster/node/settings.ts'

@@ -5,12 +5,7 @@ import { dirname, join } from 'node:path'
 import { fileKind, readFile } from '../../shared/sys/files.ts'
 
 /** The programs of a package, in the order in which they are summed: sorted, as in its archive. */
-export const PROGRAMS = [
-  'cluster-os-agent.mjs',
-  'cluster-os-commands.mjs',
-  'cluster-os-daemon.mjs',
-  'cluster-os.mjs',
-] as const
+export const PROGRAMS = ['cluster-os-agent.mjs', 'cluster-os.mjs'] as const
 
 /** SHA-256 in hexadecimal digits of all programs, or of the only one; undefined for a checkout. */
 export function programDigest(program: string): string | undefined {

@@ -33,11 +33,6 @@ export function runInBursts(): void {
   set([...OPTIMISE_LATE, '--semi-space-growth-factor=1', '--always-sparkplug'])
 }
 
-/** What is loaded from now on is compiled whole, not each function at its first call. */
-export function compileEagerly(): void {
-  set(['--no-lazy'])
-}
-
 /**
  * Without this `process.exit`, and an uncaught error, can hang for ever and deaf to signals: Node
  * waits for a compiler's thread that waits for the main one to collect garbage (nodejs/node issue
