@@ -13,43 +13,43 @@ export NAME
 help:
 	@sed -n 's/^# \([a-z-]*\): \(.*\)/  \1\t\2/p' $(MAKEFILE_LIST) | expand -t 18
 
-# setup: install the pinned packages when they are missing or differ from the lock file
+# setup: install the packages of the lock file, if needed
 setup:
 	@node agent/setup.mjs
 
-# check: format, lint, types and the repository's own rules
+# check: check formatting, lint, types and the repository's own rules
 check: setup
 	@$(RUNTIME) test/check.ts
 
-# format: write every file as the formatter wants it
+# format: format all files
 format: setup
 	@node_modules/.bin/biome check --write .
 
-# test: everything that needs no nodes; FILE=path and NAME='words of a test' choose
+# test: run the tests that need no nodes; select with FILE=path or NAME='words of a title'
 test: setup
 	@$(RUNTIME) test/run.ts $(if $(NAME),--name "$$NAME") $(FILE)
 
-# test-cluster: the tests on real nodes in Docker; FILE= and NAME= choose
+# test-cluster: run the tests on nodes in Docker; select with FILE= or NAME=
 test-cluster: setup
 	@$(RUNTIME) test/run.ts --lab $(if $(NAME),--name "$$NAME") $(FILE)
 
-# verify: check, test and test-cluster, with one total
+# verify: run check, test and test-cluster
 verify: setup
 	@$(RUNTIME) test/verify.ts
 
-# docs: write the pages that are made from the code, docs/reference/modules
+# docs: regenerate the reference pages in docs/reference
 docs: setup
 	@$(RUNTIME) agent/docs.ts
 
-# build: the command line and the agent, bundled in dist/
+# build: bundle the command line and the agent into dist/
 build: setup
 	@$(RUNTIME) agent/build.ts
 
-# node: the package of a node, dist/cluster-os_VERSION_ARCH.deb; ARCH=arm64
+# node: build the node package, dist/cluster-os_VERSION_ARCH.deb; ARCH=arm64
 node: setup
 	@$(RUNTIME) agent/package.ts $(or $(ARCH),amd64)
 
-# clean: remove what was built
+# clean: remove dist/
 clean:
 	@rm -rf dist
 

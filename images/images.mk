@@ -3,15 +3,15 @@ BASE ?= ubuntu2404
 
 .PHONY: image release test-vm
 
-# image: the node image and its installer, in dist/image; BASE=ubuntu2404 or debian13, PIN=an earlier manifest
+# image: build the node image and its installer, in dist/image; BASE=ubuntu2404 or debian13, PIN=an earlier manifest
 image: setup
 	@$(RUNTIME) images/build.ts '$(BASE)' '$(PIN)'
 
-# release: packages, image, installer, bill of materials and checksums, in dist/release; BASE=, PIN=, KEY=a GnuPG key that signs
+# release: build packages, image, installer, bill of materials and checksums, in dist/release; BASE=, PIN=, KEY=a GnuPG key that signs
 release: setup
 	@$(RUNTIME) images/release.ts '$(BASE)' '$(PIN)' '$(KEY)'
 
-# test-vm: install and boot the debian13 image in QEMU; FILE= and NAME= choose, KEEP=1 tests the image that is there
+# test-vm: install and boot the debian13 image in QEMU; select with FILE= or NAME=; KEEP=1 reuses the built image
 test-vm: setup
 	@test -e dist/image/debian13/SHA256SUMS -a -n '$(KEEP)' || $(RUNTIME) images/build.ts debian13
 	@$(RUNTIME) test/run.ts --lab --limit 14400 $(if $(NAME),--name "$$NAME") $(or $(FILE),test/lab/vm)

@@ -242,7 +242,7 @@ export async function awaitMembers(
       const again =
         out.length === 0 || nodes.length === 1
           ? ''
-          : `; who was revoked stays out, until it is made anew: docker rm -f ${out.join(' ')}; make up`
+          : `; a revoked node stays out until it is recreated: docker rm -f ${out.join(' ')}; make up`
       throw new ClusterError('LAB', `not every agent lists all: ${lists.join('; ')}`, {
         hint: `make logs shows their journals; cluster-os doctor on a node says more${again}`,
       })

@@ -13,7 +13,7 @@ LAB_NODE := $(if $(filter command line environment,$(origin NODE)),$(NODE))
 
 .PHONY: up down shell logs
 
-# up: start a lab cluster and run its selftest; NODES=as many as there are or 3, SERVICES=none, LAB_BASE=debian13, BY=hand
+# up: start a lab cluster and run its selftest; NODES=3 (or the current number), SERVICES=none, LAB_BASE=debian13, BY=hand
 up: setup
 	$(if $(filter command line,$(origin NODE)),$(error NODE chooses one node of those that run; how many there are: make up NODES=$(NODE)))
 	@$(LAB) up "$(NODES)" $(LAB_BASE) $(BY) $(SERVICES)
@@ -22,10 +22,10 @@ up: setup
 down: setup
 	@$(LAB) down
 
-# shell: a root shell on a node; NODE=1
+# shell: open a root shell on a node; NODE=1
 shell: setup
 	@$(LAB) shell $(or $(LAB_NODE),1)
 
-# logs: the ends of the nodes' journals; NODE=2 for one
+# logs: print the last lines of the nodes' journals; NODE=2 for one
 logs: setup
 	@$(LAB) logs $(LAB_NODE)

@@ -4,14 +4,14 @@ SEED ?= 7
 
 .PHONY: campaign sim elections
 
-# campaign: the long trials; SUITE=faults, engine, sim, members or fuzz, FILE=path, NAME='words of one', SEED=7, COUNT=all, WRITE=1
+# campaign: run the long tests; SUITE=faults, engine, sim, members or fuzz, FILE=path, NAME='words of a title', SEED=7, COUNT=all, WRITE=1
 campaign: setup
 	@SUITE=$(SUITE) FILE='$(FILE)' COUNT=$(or $(COUNT),all) SEED=$(SEED) $(RUNTIME) test/lab/campaign.ts $(if $(WRITE),--write)
 
-# sim: simulated clusters under drawn faults; SEED=7 the first, N=64 how many, TICKS=2000 of 100 ms
+# sim: simulate clusters under random faults; SEED=7 the first seed, N=64 seeds, TICKS=2000 of 100 ms
 sim: setup
 	@SEED=$(SEED) COUNT=$(or $(N),64) TICKS=$(or $(TICKS),2000) $(RUNTIME) test/run.ts --limit 10800 --name 'keep every promise' test/cluster/sim/sim.test.ts
 
-# elections: simulated elections under drawn faults; SEED=7, N=64, TICKS=1500 of 100 ms
+# elections: simulate elections under random faults; SEED=7, N=64, TICKS=1500 of 100 ms
 elections: setup
 	@SEED=$(SEED) COUNT=$(or $(N),64) TICKS=$(or $(TICKS),1500) $(RUNTIME) test/run.ts --limit 10800 --name 'keep every promise' test/cluster/election/sim.test.ts

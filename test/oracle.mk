@@ -8,14 +8,14 @@ WITH_ORACLE := PATH="$(ORACLE)/bin:$$PATH"
 $(ORACLE)/installed: test/oracle-requirements.txt
 	@python3 -m venv $(ORACLE) && $(ORACLE)/bin/pip install --quiet -r $< && touch $@
 
-# oracle: ask ansible-core again for all answers that tests keep; WORDS='a b' only some playbooks
+# oracle: record ansible-core's results again for the tests to compare with; WORDS='a b' only some playbooks
 oracle: setup $(ORACLE)/installed
 	@cd test/engine/playbook/oracle && $(WITH_ORACLE) python3 generate.py $(WORDS)
 	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/template/oracle/generate.py)
 	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/inventory/generate.py)
 	@$(if $(WORDS),:,$(MAKE) --no-print-directory oracle-modules)
 
-# oracle-modules: the answers about modules, on a fresh node
+# oracle-modules: record the results of modules, on a fresh node
 oracle-modules: $(ORACLE)/installed
 	@$(MAKE) --no-print-directory down up NODES=1
 	@$(WITH_ORACLE) python3 test/engine/modules/oracle/generate.py .cache/lab/inventory.yml

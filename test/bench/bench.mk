@@ -5,7 +5,7 @@ BENCH_SUITE := $(filter membership slurm environments kubernetes,$(SUITE))
 
 .PHONY: bench
 
-# bench: time playbooks and transfers beside peers, or SUITE=transfer, membership, slurm, environments or kubernetes; ROUNDS=5 ROWS='a b' WRITE=1
+# bench: time playbooks and transfers against other tools, or SUITE=transfer, membership, slurm, environments or kubernetes; ROUNDS=5 ROWS='a b' WRITE=1
 bench: setup build
 ifneq ($(SUITE),transfer)
 	@$(RUNTIME) test/bench/$(if $(BENCH_SUITE),$(BENCH_SUITE)/bench.ts,bench.ts) $(ROUNDS) \

@@ -63,7 +63,7 @@ test('a role that its members could not run is told where, and not written', asy
 
 /** Words, what is said, what is typed at the prompt; none of it changes a file. */
 const REFUSED: [words: string, said: RegExp, ...answers: string[]][] = [
-  ['bundle', /bundle cannot do nothing/],
+  ['bundle', /bundle needs an action/],
   ['bundle biuld x', /bundle cannot biuld/],
   ['bundle build', /needs the folder of a role/],
   ['bundle build HOME/none', /none is not a folder/],
@@ -72,10 +72,10 @@ const REFUSED: [words: string, said: RegExp, ...answers: string[]][] = [
   [`bundle build ${MOTD} --json`, /build has no --json/],
   ['bundle sign', /needs a file/],
   [`bundle sign HOME/none ${WITH}`, /cannot read .*none/],
-  [`bundle sign HOME/pw ${WITH}`, /this is no bundle/],
+  [`bundle sign HOME/pw ${WITH}`, /this is not a bundle/],
   ['bundle sign HOME/role.bundle', /password does not open/, 'wrong password'],
   [`bundle sign HOME/role.bundle --cluster x ${WITH}`, /is no cluster x/],
-  ['bundle push HOME/pw', /this is no bundle/],
+  ['bundle push HOME/pw', /this is not a bundle/],
   ['bundle push HOME/role.bundle --settings HOME/alone.yml', /in no cluster/],
   ['bundle push HOME/role.bundle --settings HOME/agent.yml', /not signed by an operator/],
   ['bundle list --settings HOME/alone.yml', /in no cluster/],

@@ -109,7 +109,7 @@ test('what cannot be applied is refused before a password is asked for', async (
   const signed = lab('config', '1.yml')
   writeFileSync(at('changed.yml'), `${readFileSync(signed, 'utf8').trimEnd()}\nroles: {}\n`)
   for (const [words, said] of [
-    ['', /config cannot do nothing/],
+    ['', /config needs an action/],
     ['aply HOME/good.yml', /cannot aply/],
     ['apply', /needs a file/],
     ['apply HOME/none.yml', /none\.yml/],
@@ -158,7 +158,7 @@ test('a floor that was set is neither lowered nor left out', async () => {
   ] as const) {
     write('lower.yml', withRole(text, more))
     const { message } = await failed(`config apply HOME/lower.yml --socket ${agent.socket}`)
-    assert.equal(message, `the floor of web is 1.2.0, and the document has ${has}`)
+    assert.equal(message, `the floor (minimum version) of web is 1.2.0, and the document has ${has}`)
   }
   write('higher.yml', withRole(text, ', floor: 1.10.0'))
   await config(`apply HOME/higher.yml ${WITH}`)

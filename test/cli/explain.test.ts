@@ -142,7 +142,7 @@ test('what a template needs is told with its own places', async () => {
 test('groups that win by their names alone are warned of', async () => {
   const { value, warnings } = await explain('tied')
   assert.equal(value, 'red')
-  assert.match(warnings[0], /red and blue are equals: red wins by its name alone/)
+  assert.match(warnings[0], /red and blue have equal precedence: red wins by its name alone/)
   assert.deepEqual((await explain('level')).warnings, [])
 })
 
@@ -213,7 +213,7 @@ test('a variable that tasks of a role alone see is told as they see it', async (
   assert.deepEqual([seen.value, seen.roles, seen.error], [1, [], undefined])
   const other = await explain('of_included', playbook, '--task', 'Inside')
   assert.equal(other.exitCode, 2)
-  assert.match(other.error, /known to tasks of a role alone, and the named task is none of them$/)
+  assert.match(other.error, /visible only inside a role, and the named task is outside it$/)
   assert.equal(other.roles[0].layer, 'defaults of the role included')
 })
 
@@ -247,11 +247,11 @@ test('a variable that a task alone sets is told with the task', async () => {
 /** Where the user to log in as comes from, with one in the settings. */
 async function layersOf(...words: string[]): Promise<string[]> {
   const { layers } = await explainIn({ ANSIBLE_REMOTE_USER: 'eve' }, 'ansible_user', ...words)
-  return layers.map((layer: string) => layer.replace(/(by itself) .*/, '$1'))
+  return layers.map((layer: string) => layer.replace(/(default of ssh) .*/, '$1'))
 }
 
 test('who has the word about a connection is told, down to ssh_config', async () => {
-  const ssh = 'ssh_config, or what ssh takes by itself'
+  const ssh = 'ssh_config, or the default of ssh'
   const setting = 'setting remote_user ANSIBLE_REMOTE_USER eve'
   const playbook = join(folder, 'roles.yml')
   const keyword = 'keyword remote_user roles.yml:4:16 ann'
@@ -262,7 +262,7 @@ test('who has the word about a connection is told, down to ssh_config', async ()
   assert.deepEqual(await layersOf('-e', 'ansible_ssh_user=x'), [variable, setting, ssh])
   assert.equal((await explain('ansible_become_user')).value, 'root')
   const nobody = await explain('ansible_password')
-  assert.deepEqual([nobody.error, nobody.exitCode], ['nothing says ansible_password', 2])
+  assert.deepEqual([nobody.error, nobody.exitCode], ['ansible_password is not set', 2])
   const password = await explain('ansible_password', '-e', 'ansible_ssh_password=x')
   assert.match(password.layers[0], /^extra vars, as ansible_ssh_password /)
 })

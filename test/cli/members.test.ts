@@ -199,7 +199,7 @@ test('member tells where its machine is in the overlay', async () => {
     ['node-f', 'fd00::6'],
   ]) {
     const said = await withAgent((socket) => done(`member ${name} --socket ${socket}`))
-    assert.match(said, new RegExp(`^overlay +${where}$`, 'm'))
+    assert.match(said, new RegExp(`^mesh +${where}$`, 'm'))
   }
 })
 

@@ -55,7 +55,7 @@ const REFUSED: [words: string, said: RegExp, ...answers: string[]][] = [
   [`cluster init --name x --password-file HOME/open`, /other users can read/],
   [`cluster init --name x --password-file HOME/long`, /not one line/],
   [`cluster init --name x --password-file HOME/none`, /cannot read .*none/],
-  ['cluster', /cluster cannot do nothing/],
+  ['cluster', /cluster needs an action/],
   ['cluster rotate', /cluster cannot rotate/],
   [`cluster rotate-root --here ${WITH}`, /rotate-root has no --here/],
   [`cluster rotate-root --cluster x ${WITH}`, /is no cluster x/],
@@ -148,7 +148,7 @@ test('with several clusters one has to be named', async () => {
 test('a folder that others may enter is not used', async () => {
   chmodSync(lab(), 0o755)
   const error = await failed('seed list')
-  assert.match(error.message, /not a folder for its owner alone/)
+  assert.match(error.message, /not a private folder/)
   assert.match(error.hint ?? '', /chmod 700/)
 })
 

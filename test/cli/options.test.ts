@@ -167,7 +167,7 @@ for (const [command, options] of Object.entries(OPTIONS)) {
 
 test('help tells no default for what is switched off', async () => {
   const { stdout } = await callCli(['run', '--help'])
-  assert.match(stdout, /--no-lease +let other runs/)
+  assert.match(stdout, /--no-lease +do not lock the hosts/)
   assert.doesNotMatch(stdout, /default: true/)
 })
 
@@ -195,8 +195,8 @@ const REFUSED: readonly (readonly [words: string, said: RegExp])[] = [
   ['exec all --force-handlers', /no flag --force-handlers/],
   ['inventory --limit all', /--limit is not supported/],
   ['inventory --vars', /--vars is for --graph/],
-  ['inventory --graph --yaml', /a graph is no YAML/],
-  ['inventory --graph --list', /do not go together/],
+  ['inventory --graph --yaml', /--graph cannot print YAML/],
+  ['inventory --graph --list', /exclude each other/],
   ['inventory web', /web is for --graph/],
   ['inventory --list --export', /--export is not supported/],
   ['explain var x --host localhost --play 1', /--play needs the playbook/],

@@ -172,8 +172,8 @@ test('plan tells of each member what its coordinator would have it do', async ()
   assert.equal(exitCode, 3)
   assert.equal(
     stdout,
-    `motd, as node1 would have it done:
-  as they should be: node1
+    `motd, planned by node1:
+  up to date: node1
   node2: 1 would change, 0 unknown
     would change: Greet\\x9b31m
     --- /etc/motd
@@ -190,20 +190,20 @@ test('plan tells who could not be asked, and ends with 4', async () => {
   planned = [on('node3', { event: 'lost', message: 'no way' }), on('__proto__', looked), END]
   const { exitCode, stdout } = await callWith('plan')
   assert.equal(exitCode, 4)
-  assert.match(stdout, /node3: could not be asked\n {4}not done: no way/)
-  assert.match(stdout, /^idle[^]*not told: nobody coordinates it$/m)
+  assert.match(stdout, /node3: unreachable\n {4}not done: no way/)
+  assert.match(stdout, /^idle[^]*incomplete: it has no coordinator$/m)
   planned = WOULD_CHANGE
   const broken = await callWith('plan --role motd --json')
   assert.equal(broken.exitCode, 4)
   const [plan] = JSON.parse(broken.stdout) as { failure: string; hosts: { node2: object } }[]
-  assert.match(plan?.failure ?? '', /before it had told all/)
+  assert.match(plan?.failure ?? '', /ended early/)
   assert.ok(plan?.hosts.node2)
 })
 
 test('plan refuses flags that need a playbook, or need none', async () => {
   for (const [words, said] of [
     ['plan -o x', /needs a playbook for --out/],
-    ['plan site.yml --role motd', /--role is for what the cluster does by itself/],
+    ['plan site.yml --role motd', /--role is for planning the cluster's roles/],
     ['plan --role mtd', /runs no role mtd/],
   ] as const) {
     assert.match(String((await callWith(words)).error), said)
@@ -295,7 +295,7 @@ test('lines that no coordinator writes break nothing', async () => {
 })
 
 test('resume has the coordinator of a role go on', async () => {
-  assert.match((await callWith('resume motd')).stdout, /at it; see: cluster-os logs -f motd/)
+  assert.match((await callWith('resume motd')).stdout, /starts a round; see: cluster-os logs -f motd/)
   assert.match(String((await callWith('resume idle')).error), /nobody coordinates it/)
   assert.deepEqual(resumed, ['motd', 'idle'])
 })

@@ -208,7 +208,7 @@ test('an ansible.cfg in a folder that all may write in is passed over', () => {
     chmodSync(folder, 0o777)
     const { flags, warnings } = settle({})
     assert.equal(flags.forks, undefined)
-    assert.match(warnings, /all may write in this folder/)
+    assert.match(warnings, /this folder is world-writable/)
   } finally {
     process.chdir(before)
   }

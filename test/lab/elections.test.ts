@@ -80,7 +80,7 @@ test('two clusters of one seed that began apart become one, and say whose histor
   await untilAgreed(large, 3, DEADLINE_MS)
   await heal()
   await untilAgreed(lab.nodes, undefined, DEADLINE_MS)
-  const words = 'another cluster of this root counts now'
+  const words = 'another cluster with this root key takes precedence'
   for (const one of large) assert.equal(await lastSaid(one, words), 0, one.name)
   for (const one of small) {
     const said = await one.read(`journalctl -u cluster-os -o cat | grep '${words}'`)

@@ -57,7 +57,7 @@ test('an imported image runs on every node', async () => {
   await node.read(
     `${ctr} tag ${from} ${to} && ${ctr} export /root/app.tar ${to} && ${ctr} rm ${to}`,
   )
-  assert.match((await operator.operate('image import /etc/hosts')).stderr, /no OCI or Docker/)
+  assert.match((await operator.operate('image import /etc/hosts')).stderr, /not an OCI or Docker/)
   await operator.operated('image import /root/app.tar')
   const server = await someServer()
   for (const { name } of cluster.up) {

@@ -98,6 +98,6 @@ await new Promise<void>((resolve) => {
   })
 })
 if (exitCode === SIGPIPE_CODE) {
-  process.stderr.write('nobody reads the output: what ran on the hosts was ended\n')
+  process.stderr.write('the output was closed: the tasks on the hosts were stopped\n')
 }
 process.exit(signalCode ?? exitCode)

@@ -20,7 +20,7 @@ const JOIN: readonly Option[] = [
   ['--no-wait', 'return when they are members, before their services are ready'],
   TIMEOUT,
   ...CONNECTION.filter(([flags]) => /--user|--private-key|--ssh-common|-pass$/.test(flags)),
-  ['-f, --forks <count>', 'so many machines are installed at a time (20)'],
+  ['-f, --forks <count>', 'number of machines to install in parallel (20)'],
   ...VAULT,
   ['-v, --verbose', 'show the results of tasks'],
   ...SIGNING,
@@ -55,7 +55,7 @@ export function addOperateRows(
   flagsOf: (values: Values) => Flags,
   context: CommandContext,
 ): void {
-  add('join [...hosts]', 'Make machines members, over SSH', JOIN, async (words, values) =>
+  add('join [...hosts]', 'Join machines to the cluster over SSH', JOIN, async (words, values) =>
     (await import('./operate/join.ts')).joinCommand(words, flagsOf(values), context),
   )
   add('deploy [folder]', 'Run a role on the cluster, or update it', DEPLOY, async (words, values) =>

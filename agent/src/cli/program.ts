@@ -124,12 +124,12 @@ function addRuns(add: Add, context: CommandContext): void {
   })
   add(
     'plan [...playbooks]',
-    'Predict a run, as a file to apply',
+    'Predict a run, and save it as a plan',
     OPTIONS.plan,
     async (words, values) =>
       (await load.plan()).planCommand(words, settled<PlanFlags>(values, context), context),
   )
-  add('apply [plan]', 'Do what a plan says, or refuse', OPTIONS.apply, async (words, values) =>
+  add('apply [plan]', 'Apply a saved plan, unless it is stale', OPTIONS.apply, async (words, values) =>
     (await load.apply()).applyCommand(words[0], settled<ApplyFlags>(values, context), context),
   )
   add(
@@ -172,8 +172,8 @@ function addCommands(add: Add, context: CommandContext): void {
         context,
       ),
   )
-  const listen: Option = ['--listen', 'on the socket that systemd hands over, for several']
-  add('executor', 'Walk plays on this host for a controller', [listen], async (_words, values) =>
+  const listen: Option = ['--listen', 'serve several controllers on the socket that systemd passes']
+  add('executor', 'Run plays on this host for a controller (internal)', [listen], async (_words, values) =>
     (await load.executor()).executorCommand(
       { isListening: values['listen'] === true },
       process.argv[1] ?? '',
@@ -191,7 +191,7 @@ function addAuthoring(
   context: CommandContext,
   commands: () => readonly CommandRow[],
 ): void {
-  add('lint [...files]', 'Find mistakes without any host', OPTIONS.lint, async (words, values) =>
+  add('lint [...files]', 'Check playbooks without connecting to hosts', OPTIONS.lint, async (words, values) =>
     (await load.lint()).lintCommand(words, settled<LintFlags>(values, context), context),
   )
   add(
@@ -220,7 +220,7 @@ function addAuthoring(
     [],
     async (words) => (await load.completion()).completionCommand(words[0], context),
   )
-  add('complete [...words]', 'What may stand next; completion scripts ask it', [], async (words) =>
+  add('complete [...words]', 'Print candidates for the completion scripts (internal)', [], async (words) =>
     (await load.completion()).completeCommand(words, commands(), context),
   )
 }
@@ -374,7 +374,7 @@ function unknownCommand(word: string, cli: CAC): ClusterError {
 
 /** ansible-playbook begins with its playbook, and ansible with a pattern. */
 function commandHint(word: string): string {
-  if (/\.ya?ml$/.test(word)) return `a playbook is run by: cluster-os run ${word}`
+  if (/\.ya?ml$/.test(word)) return `to run a playbook: cluster-os run ${word}`
   const general = 'see: cluster-os --help'
-  return word.startsWith('-') ? general : `${general}; a module on hosts: cluster-os exec ${word}`
+  return word.startsWith('-') ? general : `${general}; to run a module: cluster-os exec ${word}`
 }

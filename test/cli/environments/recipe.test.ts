@@ -79,12 +79,12 @@ const MISTAKES: readonly (readonly [text: string, line: number, message: RegExp]
   ['dependencies:\n  - pip: [a]\n', 2, /no conda packages/],
   ['dependencies:\n  - python\n  - pip:\n    - -e .\n', 4, /cannot be locked/],
   ['dependencies:\n  - python\n  - pip: ["a @ git+https://x/a"]\n', 3, /cannot be locked/],
-  ['dependencies:\n  - python\n  - pip: [-r missing.txt]\n', 3, /missing.txt is not there/],
-  ['dependencies:\n  - python: 3.12\n', 2, /is no dependency/],
-  ['dependencies: [a]\nvariables: {"A;B": c}\n', 2, /no variable name/],
+  ['dependencies:\n  - python\n  - pip: [-r missing.txt]\n', 3, /missing.txt does not exist/],
+  ['dependencies:\n  - python: 3.12\n', 2, /is not a dependency/],
+  ['dependencies: [a]\nvariables: {"A;B": c}\n', 2, /not a valid variable name/],
   ['@EXPLICIT\nhttps://x/noarch/a-1-0.conda\n', 2, /has no hash/],
-  ['numpy==2.0\nscipy\n', 1, /no conda environment/],
-  ['', 1, /no conda environment/],
+  ['numpy==2.0\nscipy\n', 1, /not a conda environment/],
+  ['', 1, /not a conda environment/],
 ]
 
 for (const [text, line, message] of MISTAKES) {
@@ -112,7 +112,7 @@ test('passwords and tokens in addresses are noticed', () => {
 })
 
 test('a packed file that is cut off is refused', async () => {
-  await assert.rejects(readPacked(written('hsqs....')), /is cut off/)
+  await assert.rejects(readPacked(written('hsqs....')), /is truncated/)
   assert.equal(await readPacked(written('name: a')), undefined)
 })
 

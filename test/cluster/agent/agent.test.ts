@@ -137,7 +137,7 @@ const CANNOT: readonly [string, Partial<AgentSettings>, object][] = [
     { socket: '/nowhere/agent.sock' },
     {
       code: 'PORT',
-      message: /\/nowhere\/agent\.sock: its folder is not there \(setting socket\)/,
+      message: /\/nowhere\/agent\.sock: its folder does not exist \(setting socket\)/,
       hint: /make its folder/,
     },
   ],

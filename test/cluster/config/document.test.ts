@@ -80,7 +80,7 @@ const MISTAKES: readonly [string, string, RegExp][] = [
   ['a number as key', 'vars: {a: {1: 2}}', /^1:12 the key 1 is not/],
   ['a vault', 'vars: {a: !vault x}', /^1:\d+ !vault has no meaning/],
   ['more roles than one node can coordinate', manyRoles(15), /^16:3 at most 15 roles can be on/],
-  ['two documents', 'vars: {}\n---\nvars: {}', /^3:1 desired state is one document/],
+  ['two documents', 'vars: {}\n---\nvars: {}', /^3:1 the configuration must be one YAML document/],
   ['a large document', `# ${'x'.repeat(256 * 1024)}`, /^1:1 the document has more than 256 KiB/],
 ]
 

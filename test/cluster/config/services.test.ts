@@ -101,7 +101,7 @@ for (const [text, message] of [
   ['strict_serial: 1', /true or false/],
   ['after: [web]', /cannot come after itself/],
   ['secrets: {key: {rotate: daily}}', /on-revoke or never/],
-  ['ready: ../outside', /no path of a file/],
+  ['ready: ../outside', /not the path of a file/],
 ] as const) {
   test(`refused in role.yml: ${text.replace('\n', ', ')}`, () =>
     assert.throws(() => parseRoleFile(`name: web\nversion: 1.0.0\n${text}\n`, 'role.yml'), {

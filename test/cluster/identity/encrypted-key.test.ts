@@ -58,7 +58,7 @@ test('a wrong password is said to be one', () => {
 })
 
 test('a root key is no operator key, even where the file says so', () => {
-  assert.match(refusedBy(text, PASSWORD, 'operator').message, /no operator key/)
+  assert.match(refusedBy(text, PASSWORD, 'operator').message, /expected operator, got root/)
   const renamed = text.replace('kind: root', 'kind: operator')
   assert.match(refusedBy(renamed, PASSWORD, 'operator').message, /does not open/)
 })

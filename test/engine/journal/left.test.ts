@@ -121,7 +121,7 @@ test('who kills the command of a checkout has killed the run', async () => {
   // Its streams are closed only when the engine has gone too.
   await killAt(tried, start(tried, RUN, { main: LAUNCHER }), /"kind":"start"/)
   assert.deepEqual(lines(tried, 'log'), [])
-  assert.match((await call(tried, ['resume', '--list'])).out, /1 under way/)
+  assert.match((await call(tried, ['resume', '--list'])).out, /1 in progress/)
 })
 
 test('resume without a name goes on with runs of its own folder only', async () => {
@@ -133,7 +133,7 @@ test('resume without a name goes on with runs of its own folder only', async () 
   const elsewhere = { cwd: join(tried.folder, 'other') }
   const refused = await start(tried, ['resume'], elsewhere).ended
   assert.equal(refused.code, 1, refused.err)
-  assert.match(refused.err, /no unfinished run was begun in this folder/)
+  assert.match(refused.err, /no unfinished run was started in this folder/)
   const listed = await start(tried, ['resume', '--list', '--all'], elsewhere).ended
   assert.ok(listed.out.includes(join(tried.folder, 'play.yml')), listed.out)
   assert.equal((await call(tried, ['resume'])).code, 0)

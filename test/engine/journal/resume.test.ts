@@ -205,7 +205,7 @@ test('runs are listed and forgotten; check mode leaves none', async () => {
   const [run = ''] = listed.out.split(' ')
   assert.match(
     listed.out,
-    /^\d{8}-\d{6}-[0-9a-f]{6} {2}.* 2 done, \d under way {2}\/.*\/play.yml\n$/,
+    /^\d{8}-\d{6}-[0-9a-f]{6} {2}.* 2 done, \d in progress {2}\/.*\/play.yml\n$/,
   )
   for (const words of [
     ['resume', ''],
@@ -235,7 +235,7 @@ for (const [signal, exitCode] of [
   })
 }
 
-test('what later runs have done is not resumed unless it is named', async () => {
+test('what later runs have superseded is not resumed unless it is named', async () => {
   const tried = place({ 'play.yml': OWING })
   await killAt(tried, start(tried, RUN), /"kind":"done".*"change"/)
   const [run = ''] = (await call(tried, ['resume', '--list'])).out.split(' ')
@@ -247,9 +247,9 @@ test('what later runs have done is not resumed unless it is named', async () => 
   assert.equal((await call(tried, RUN)).code, 0)
   assert.match(
     (await call(tried, ['resume', '--list'])).out,
-    /play\.yml {2}\(done since by .*\)\n$/,
+    /play\.yml {2}\(superseded by .*\)\n$/,
   )
-  assert.match((await call(tried, ['resume'])).err, /later runs have done/)
+  assert.match((await call(tried, ['resume'])).err, /later runs have superseded/)
   assert.match((await call(tried, ['resume', run, '--force'])).err, /^resuming /)
 })
 
@@ -264,7 +264,7 @@ test('runs of other folders are listed with --all alone', async () => {
   assert.equal((await call(tried, ['resume', '--all'])).code, 1)
 })
 
-test('a run that is still going is not resumed', async () => {
+test('a run that is still running is not resumed', async () => {
   const tried = place({
     'play.yml': `
 - hosts: a
@@ -283,10 +283,10 @@ test('a run that is still going is not resumed', async () => {
   })
   const [name = ''] = readdirSync(tried.runs)
   const refused = await call(tried, ['resume', name.replace('.jsonl', '')])
-  assert.match(refused.err, /is still going/)
+  assert.match(refused.err, /is still running/)
   going.child.kill('SIGTERM')
   assert.equal((await going.ended).code, 143)
-  assert.match((await call(tried, ['resume', '--list'])).out, /1 under way/)
+  assert.match((await call(tried, ['resume', '--list'])).out, /1 in progress/)
 })
 
 test('a run whose output nobody reads any more ends as by a signal, and can be resumed', async () => {
@@ -309,7 +309,7 @@ test('a run whose output nobody reads any more ends as by a signal, and can be r
   })
   const said = await run.ended
   assert.equal(said.code, 141, said.err)
-  assert.match(said.err, /nobody reads the output/)
+  assert.match(said.err, /the output was closed/)
   const pid = Number(lines(tried, 'pid')[0])
   assert.equal(processStamp(pid), undefined)
   assert.deepEqual(lines(tried, 'last'), [])

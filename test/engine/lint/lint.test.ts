@@ -202,7 +202,7 @@ test('a clean playbook has no findings', async () => {
 test('our own playbooks are clean', async () => {
   const { stdout, exitCode } = await callCli(['lint', 'playbooks', 'tasks'])
   assert.equal(exitCode, 0)
-  assert.match(stdout, /nothing to complain about/)
+  assert.match(stdout, /no problems found/)
 })
 
 const commented = (comment: string) =>

@@ -86,7 +86,7 @@ test('view shows, decrypt and encrypt write and keep the mode', async () => {
 test('rekey gives all files the new password, or none where one does not open', async () => {
   const again = ['--new-vault-password-file', at('new')]
   const tried = await vault('rekey', ...again, at('v.yml'), at('p.yml'))
-  assert.match(String(tried.error), /p\.yml is no vault/)
+  assert.match(String(tried.error), /p\.yml is not a vault/)
   assert.equal(readFileSync(at('v.yml'), 'utf8'), WHOLE)
   await vault('rekey', ...again, at('v.yml'))
   const envelope = readEnvelope(readFileSync(at('v.yml'), 'utf8'))
@@ -94,7 +94,7 @@ test('rekey gives all files the new password, or none where one does not open', 
 })
 
 for (const [what, words, message] of [
-  ['an action that does not exist', ['encrpt', 'f'], /vault cannot encrpt/],
+  ['an action that does not exist', ['encrpt', 'f'], /vault has no action encrpt/],
   ['a secret among the arguments', ['encrypt-string', 'geheim'], /no secret as an argument/],
   ['a file that is a vault already', ['encrypt', 'v.yml'], /is a vault already/],
   [
@@ -134,7 +134,7 @@ test('what was done with which file is said beside the output, and no secret', a
   assert.equal(elsewhere.stderr, `decrypted: ${path} into ${at('open.yml')}\n`)
   assert.equal((await vault('decrypt', path)).stderr, `decrypted: ${path}\n`)
   const again = await vault('create', path)
-  assert.match(String(again.error), /is there already/)
+  assert.match(String(again.error), /already exists/)
 })
 
 test('EDITOR is read by a shell: its program and its arguments may be quoted', async () => {

@@ -108,7 +108,7 @@ export const CLUSTER_OPTIONS = {
     SOCKET,
   ],
   user: [
-    ['--uid <number>', 'add: the uid (one that follows from the name)'],
+    ['--uid <number>', 'add: the uid (derived from the name)'],
     ['--groups <names>', 'add: further groups, a,b; those that a node lacks are created'],
     ['--comment <text>', 'add: the full name'],
     ['--shell <path>', 'add: the login shell (/bin/bash)'],
@@ -127,7 +127,7 @@ export const CLUSTER_OPTIONS = {
   env: [
     ['--channel <old=new>', 'add, build: replace a channel; may be repeated'],
     ['--cuda <version>', "add, build: the CUDA version of the nodes' drivers"],
-    ['--rebuild', 'add: solve again, though the file is the same'],
+    ['--rebuild', 'add: solve again even if the file is unchanged'],
     ['--lock', 'show: print the lock of the version in use'],
     ['--out <file>', 'build: the file to write (NAME-VERSION.env)'],
     ['--id <version>', 'build: the version, to match the build for another architecture'],

@@ -152,7 +152,7 @@ export function actionOf<T extends string>(
   const found = actions.find((each) => each === action)
   if (found !== undefined) return found
   const close = action === undefined ? undefined : nearest(action, actions)
-  throw new ClusterError('USAGE', `${command} cannot ${action ?? 'do nothing'}`, {
+  throw new ClusterError('USAGE', `${command} ${action === undefined ? 'needs an action' : `has no action ${action}`}`, {
     hint: close === undefined ? `one of ${actions.join(', ')}` : `did you mean ${close}?`,
   })
 }

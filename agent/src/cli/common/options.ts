@@ -46,7 +46,7 @@ export const INVENTORY: readonly Option[] = [
 ]
 
 const LIMIT: readonly Option[] = [
-  ['-l, --limit <pattern>', 'only these of the hosts: names, groups, patterns, or @FILE'],
+  ['-l, --limit <pattern>', 'only these hosts: names, groups, patterns, or @FILE'],
 ]
 
 export const VAULT: readonly Option[] = [
@@ -56,19 +56,19 @@ export const VAULT: readonly Option[] = [
 ]
 
 export const CONNECTION: readonly Option[] = [
-  ['-c, --connection <type>', 'ssh, or local for this machine itself'],
+  ['-c, --connection <type>', 'ssh, or local for this machine'],
   ['-u, --user <name>', 'log in as this user'],
-  ['--private-key <file>', 'file of the private key to log in with'],
-  ['--ssh-common-args <args>', 'more options of ssh, such as "-o ProxyJump=gate"'],
+  ['--private-key <file>', 'private key file to log in with'],
+  ['--ssh-common-args <args>', 'extra ssh options, such as "-o ProxyJump=gate"'],
   ['-k, --ask-pass', 'ask for the SSH password'],
-  ['-b, --become', 'work as another user on the hosts, by sudo unless told otherwise'],
+  ['-b, --become', 'run tasks as another user, with sudo by default'],
   ['--become-user <name>', 'the user to become (root)'],
   ['--become-method <method>', 'sudo, su or doas'],
-  ['-K, --ask-become-pass', 'ask for the password that sudo or su wants'],
-  ['-T, --timeout <seconds>', 'a host that is not connected within this is unreachable (10)'],
+  ['-K, --ask-become-pass', 'ask for the sudo or su password'],
+  ['-T, --timeout <seconds>', 'connection timeout (10)'],
   [
     '--task-timeout <seconds>',
-    'a task without timeout: that takes longer on a host fails (no limit)',
+    'time limit for tasks that set no timeout (no limit)',
   ],
 ]
 
@@ -80,7 +80,7 @@ const EXTRA: readonly Option[] = [
 ]
 
 const PACE: readonly Option[] = [
-  ['-f, --forks <count>', 'so many hosts are worked on at a time (20)'],
+  ['-f, --forks <count>', 'number of hosts to run in parallel (20)'],
 ]
 
 const DIFF: Option = ['-D, --diff', 'show what changes in files, line by line']
@@ -91,7 +91,7 @@ const TRYING: readonly Option[] = [
 ]
 
 const FORCING: readonly Option[] = [
-  ['--force-handlers', 'hosts that fail still run the handlers that they have notified'],
+  ['--force-handlers', 'run notified handlers even on hosts that fail'],
 ]
 
 const SHOWING: readonly Option[] = [
@@ -106,12 +106,12 @@ export const KEPT: Readonly<Record<string, string>> = Object.fromEntries(
     '--become --become-user --become-method --force-handlers --roles-path --operator --cluster'
   )
     .split(' ')
-    .map((flag) => [flag, 'as in the plan, which has it: another one is refused']),
+    .map((flag) => [flag, 'taken from the plan; a different value is refused']),
 )
 
 export const PLAYBOOK: readonly Option[] = [
   ['-t, --tags <tags>', 'only tasks with one of these tags, a,b; may be repeated'],
-  ['--skip-tags <tags>', 'no tasks with one of these tags; may be repeated'],
+  ['--skip-tags <tags>', 'skip tasks with one of these tags; may be repeated'],
 ]
 
 const STRICT: Option = [
@@ -120,44 +120,44 @@ const STRICT: Option = [
 ]
 
 const ROLES: readonly Option[] = [
-  ['--roles-path <folders>', 'where roles are looked for beside the playbook, with : between'],
+  ['--roles-path <folders>', 'more folders to search for roles, separated by :'],
 ]
 
 const EXPLAIN: readonly Option[] = [
-  ['--host <name>', 'the host whose value is wanted; needed'],
-  ['--play <play>', 'number or name of the play; the first unless --task says more'],
+  ['--host <name>', 'the host to show the value for (required)'],
+  ['--play <play>', 'number or name of the play (the first, or that of --task)'],
   ['--task <text>', 'as seen by the first task with this in its name'],
   ['--output <format>', 'text or json'],
 ]
 
 const LINT: readonly Option[] = [
-  ['--fix', 'mend what can be mended safely'],
+  ['--fix', 'apply the safe fixes'],
   ['--list-rules', 'list the rules'],
-  ['--skip-rule <rules>', 'pass these rules over; may be repeated'],
-  ['--enable-rule <rules>', 'rules that are off otherwise; may be repeated'],
+  ['--skip-rule <rules>', 'skip these rules; may be repeated'],
+  ['--enable-rule <rules>', 'enable rules that are off by default; may be repeated'],
   ['--output <format>', 'text or json'],
 ]
 
 const STEERING: readonly Option[] = [
-  ['--step', 'ask before each task: no, yes, or go on without asking'],
-  ['--start-at-task <pattern>', 'begin with the first task of this name; * fits anything'],
-  ['--retry', 'only the hosts at which the last run of the playbook failed'],
-  ['--profile', 'tell at the end how long tasks took'],
+  ['--step', 'ask before each task: no, yes, or continue without asking'],
+  ['--start-at-task <pattern>', 'start at the first task of this name; * is a wildcard'],
+  ['--retry', 'only the hosts on which the last run of the playbook failed'],
+  ['--profile', 'print the duration of tasks at the end'],
 ]
 
 const HOLDING: readonly Option[] = [
-  ['--wait-lease <seconds>', 'wait so long for hosts that another run holds (0)'],
-  ['--no-lease', 'let other runs work on the same hosts at the same time'],
+  ['--wait-lease <seconds>', 'how long to wait for hosts that another run has locked (0)'],
+  ['--no-lease', 'do not lock the hosts against other runs'],
 ]
 
 export const OWING: readonly Option[] = [
-  ['--no-pending-handlers', 'forget the handlers that the last run has left'],
+  ['--no-pending-handlers', 'discard the handlers that the last run left pending'],
 ]
 
 const BY_GATE: readonly Option[] = [
-  ['--operator', 'with -i cluster: log in by the operator key in ~/.cluster-os'],
+  ['--operator', 'with -i cluster: log in with the operator key in ~/.cluster-os'],
   ...saying(WHOSE, {
-    '--cluster': 'with --operator: the cluster, where ~/.cluster-os has several',
+    '--cluster': 'with --operator: the cluster, if ~/.cluster-os has several',
     '--password-file': 'with --operator: file with the password of its key',
   }),
 ]
@@ -177,7 +177,7 @@ const LISTING: readonly Option[] = [
   ['--list-tasks', 'list the tasks and run nothing'],
   ['--list-hosts', 'list the hosts and run nothing'],
   ['--list-tags', 'list the tags and run nothing'],
-  ['--syntax-check', 'read everything and run nothing'],
+  ['--syntax-check', 'check the playbook and run nothing'],
 ]
 
 export const TELLING: readonly Option[] = [
@@ -185,7 +185,7 @@ export const TELLING: readonly Option[] = [
 ]
 
 const PREDICTING: readonly Option[] = [
-  ['--run-probes', 'also run commands that only look, by `changed_when: false` or program'],
+  ['--run-probes', 'also run read-only commands (`changed_when: false`, or a known program)'],
   ['--probe <task>', 'also run the command of the task of this name; may be repeated'],
 ]
 
@@ -203,7 +203,7 @@ export const OPTIONS = {
     ...OWING,
     ...saying(TELLING, { '--detailed-exitcode': 'with --check: exit code 3 if anything changes' }),
     ...saying(PREDICTING, {
-      '--run-probes': 'with --check: run commands that only look, by `changed_when` or program',
+      '--run-probes': 'with --check: also run read-only commands',
     }),
     STRICT,
     ...LISTING,
@@ -213,15 +213,15 @@ export const OPTIONS = {
     ...REACHING,
     DIFF,
     ...FORCING,
-    ['-v, --verbose', 'show what stays as it is too'],
+    ['-v, --verbose', 'also show unchanged tasks'],
     ...PLAYBOOK,
     ...ROLES,
     STRICT,
     ...TELLING,
     ...PREDICTING,
     ['-o, --out <file>', 'write the plan there, for apply'],
-    ['--role <name>', 'without a playbook: of this role only'],
-    ['--json', 'without a playbook: for programs'],
+    ['--role <name>', 'without a playbook: only this role'],
+    ['--json', 'without a playbook: print JSON'],
     SOCKET,
   ],
   apply: saying(
@@ -233,17 +233,17 @@ export const OPTIONS = {
       ...PLAYBOOK,
       ...ROLES,
       ...HOLDING,
-      ['--allow-unknown', 'run tasks of which the plan could not tell what they do, too'],
+      ['--allow-unknown', 'also run tasks whose effect the plan could not predict'],
     ],
-    { ...KEPT, '--extra-vars': 'the variables of the plan again, which has only their digests' },
+    { ...KEPT, '--extra-vars': 'repeat the variables of the plan; it stores only their digests' },
   ),
   resume: [
-    ['--list', 'list the runs of this folder that were stopped'],
+    ['--list', 'list the interrupted runs of this folder'],
     ['--all', 'with --list: of all folders'],
     ['--forget <run>', 'remove the journal of a run'],
-    ['--force', 'go on although files or the inventory have changed'],
+    ['--force', 'continue even if files or the inventory have changed'],
     ...SHOWING,
-    ...saying(EXTRA, { '--extra-vars': 'secret variables of the run again; the others are kept' }),
+    ...saying(EXTRA, { '--extra-vars': 'repeat the secret variables of the run; the others are stored' }),
     ...HOLDING.slice(0, 1),
     SOCKET,
   ],
@@ -257,31 +257,31 @@ export const OPTIONS = {
     ...HOLDING,
   ],
   facts: [
-    ['--filter <patterns>', 'only facts of these names; * fits anything'],
+    ['--filter <patterns>', 'only facts of these names; * is a wildcard'],
     ['-a, --args <args>', 'names of facts, or arguments of setup as in a task'],
     ...REACHING,
     ...SHOWING,
   ],
   inventory: [
-    ['--list', 'all of it, as JSON (the default)'],
+    ['--list', 'the whole inventory, as JSON (the default)'],
     ['--graph', 'the groups as a tree'],
     ['--host <name>', 'the variables of one host'],
     ['--vars', 'with --graph: variables of hosts and groups too'],
     ['-y, --yaml', 'YAML instead of JSON'],
-    ['--playbook-dir <folder>', 'group_vars and host_vars of playbooks lie there (this folder)'],
+    ['--playbook-dir <folder>', 'also read group_vars and host_vars from there (this folder)'],
     ...INVENTORY,
     ...VAULT,
   ],
   vault: [
     ...VAULT,
-    ['--encrypt-vault-id <label>', 'encrypt, edit, encrypt-string: the vault id that is used'],
+    ['--encrypt-vault-id <label>', 'encrypt, edit, encrypt-string: the vault id to encrypt with'],
     ['--new-vault-password-file <file>', 'rekey: file or program with the new password'],
     ['--new-vault-id <id>', 'rekey: LABEL@FILE with the new password'],
-    ['--output <file>', 'encrypt, decrypt, encrypt-string: write there, - for the terminal'],
+    ['--output <file>', 'encrypt, decrypt, encrypt-string: write there, - for standard output'],
     ['-n, --name <name>', 'encrypt-string: the name of the variable'],
   ],
   version: [['--digest', 'SHA-256 of this program']],
   lint: [...LINT, ...EXTRA, ...ROLES, ...VAULT],
   explain: [...EXPLAIN, ...INVENTORY, ...VAULT, ...REACH, ...EXTRA, ...ROLES],
-  doc: [['-l, --list', 'all of them, with what they are for']],
+  doc: [['-l, --list', 'list all modules, actions and keywords']],
 } as const satisfies Record<string, readonly Option[]>

@@ -55,7 +55,7 @@ function ansiblePath(context: CommandContext, home: string | undefined): string 
   if (fileKind(ANSIBLE) === 'file') {
     // Anybody could have put it there, with programs to start in it.
     if (((fileMode('.') ?? 0) & WRITABLE_BY_ALL) === 0) return ANSIBLE
-    const why = 'all may write in this folder'
+    const why = 'this folder is world-writable'
     context.writeError(`warning: ${resolve(ANSIBLE)} is not read: ${why}\n`)
   }
   const places = [

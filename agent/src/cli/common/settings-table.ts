@@ -30,11 +30,11 @@ export const SETTINGS: readonly Row[] = [
     name: 'forks',
     flag: 'forks',
     kind: 'text',
-    about: 'hosts worked on at a time (20; Ansible 5)',
+    about: 'hosts to run in parallel (20; Ansible 5)',
   },
   { name: 'remote_user', flag: 'user', kind: 'text', about: 'log in as this user' },
   { name: 'private_key_file', flag: 'privateKey', kind: 'path', about: 'key to log in with' },
-  { name: 'timeout', flag: 'timeout', kind: 'text', about: 'seconds that connecting may take' },
+  { name: 'timeout', flag: 'timeout', kind: 'text', about: 'connection timeout in seconds' },
   {
     name: 'task_timeout',
     flag: 'taskTimeout',
@@ -48,9 +48,9 @@ export const SETTINGS: readonly Row[] = [
     flag: 'hostKeyChecking',
     kind: 'text',
     isOfSsh: true,
-    about: 'false takes any key of a host, unless it is revoked; also in [ssh_connection]',
+    about: 'false accepts any host key that is not revoked; also in [ssh_connection]',
   },
-  { name: 'roles_path', flag: 'rolesPath', kind: 'paths', about: 'where roles are looked for' },
+  { name: 'roles_path', flag: 'rolesPath', kind: 'paths', about: 'folders to search for roles' },
   { name: 'gathering', flag: 'gathering', kind: 'text', about: 'implicit, explicit or smart' },
   {
     name: 'ansible_managed',
@@ -58,7 +58,7 @@ export const SETTINGS: readonly Row[] = [
     kind: 'text',
     about: 'text of {{ ansible_managed }} in templates',
   },
-  { name: 'become', flag: 'become', kind: 'yes', ...BECOME, about: 'work as another user' },
+  { name: 'become', flag: 'become', kind: 'yes', ...BECOME, about: 'run tasks as another user' },
   { name: 'become_user', flag: 'becomeUser', kind: 'text', ...BECOME, about: 'the user to become' },
   { name: 'become_method', flag: 'becomeMethod', kind: 'text', ...BECOME, about: 'sudo, su, doas' },
   {
@@ -66,21 +66,21 @@ export const SETTINGS: readonly Row[] = [
     flag: 'askBecomePass',
     kind: 'yes',
     ...BECOME,
-    about: 'ask for the password of sudo',
+    about: 'ask for the sudo password',
   },
   {
     name: 'ssh_args',
     flag: 'sshArgs',
     kind: 'text',
     ...SSH,
-    about: 'options in the spelling of ssh; those of kept connections mean nothing here',
+    about: 'ssh options; ControlMaster and related options are ignored',
   },
   {
     name: 'ssh_common_args',
     flag: 'sshCommonArgs',
     kind: 'text',
     ...SSH,
-    about: 'options in the spelling of ssh',
+    about: 'ssh options',
   },
   {
     name: 'vault_password_file',
@@ -94,7 +94,7 @@ export const SETTINGS: readonly Row[] = [
     flag: 'vaultId',
     isAdded: true,
     kind: 'ids',
-    about: 'LABEL@FILE, with commas between',
+    about: 'LABEL@FILE, separated by commas',
   },
   {
     name: 'ask_vault_pass',
@@ -167,7 +167,7 @@ export const SETTINGS: readonly Row[] = [
     flag: 'collectionsPath',
     formerly: 'defaults.collections_paths',
     kind: 'paths',
-    about: 'where the roles and playbooks of collections are looked for',
+    about: 'folders to search for the roles and playbooks of collections',
   },
   {
     name: 'module_name',
@@ -180,7 +180,7 @@ export const SETTINGS: readonly Row[] = [
     flag: 'becomeExe',
     kind: 'text',
     ...BECOME,
-    about: 'the program to become with',
+    about: 'the program for privilege escalation',
   },
   {
     name: 'become_flags',
@@ -194,7 +194,7 @@ export const SETTINGS: readonly Row[] = [
     flag: 'sshExtraArgs',
     kind: 'text',
     ...SSH,
-    about: 'more options in the spelling of ssh',
+    about: 'extra ssh options',
   },
   {
     name: 'run_tags',
@@ -214,15 +214,15 @@ export const SETTINGS: readonly Row[] = [
     isAdded: true,
     about: 'added to --skip-tags',
   },
-  { name: 'lint_skip', flag: 'skipRule', kind: 'text', about: 'rules that lint passes over' },
-  { name: 'lint_enable', flag: 'enableRule', kind: 'text', about: 'rules that lint has off' },
+  { name: 'lint_skip', flag: 'skipRule', kind: 'text', about: 'rules that lint skips' },
+  { name: 'lint_enable', flag: 'enableRule', kind: 'text', about: 'rules that lint enables, which are off by default' },
 ]
 
 /** Settings of ansible.cfg that change what a playbook means and are not read. */
 export const NOT_READ: Readonly<Record<string, string>> = {
   'defaults.error_on_undefined_vars': 'an undefined name is always an error',
-  'defaults.jinja2_native': 'values keep their types always',
-  'defaults.inject_facts_as_vars': 'facts are variables always',
+  'defaults.jinja2_native': 'values always keep their types',
+  'defaults.inject_facts_as_vars': 'facts are always variables',
   'defaults.library': 'modules in Python cannot be loaded',
   'defaults.filter_plugins': 'plugins in Python cannot be loaded',
   'defaults.lookup_plugins': 'plugins in Python cannot be loaded',
@@ -241,5 +241,5 @@ export const NOT_READ: Readonly<Record<string, string>> = {
   'defaults.gather_subset': 'write gather_subset on the play',
   'inventory.ignore_extensions': 'the default extensions are skipped',
   'inventory.ignore_patterns': 'name the inventory files one by one',
-  'defaults.fact_caching': 'facts are gathered anew in each run',
+  'defaults.fact_caching': 'facts are not cached between runs',
 }

@@ -160,7 +160,7 @@ function refuseMerge(setting: Setting | undefined): void {
   if (setting === undefined || setting.text !== 'merge') return
   throw new ClusterError('SETTINGS', 'hash_behaviour merge is not supported', {
     where: setting.at,
-    hint: 'use the filter combine where two dicts are to be one',
+    hint: 'merge dicts with the filter combine',
   })
 }
 

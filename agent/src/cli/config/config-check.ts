@@ -89,7 +89,7 @@ function refuseLowerFloor({ name, floor }: DesiredRole, { floors }: ConfigView):
   const now = floor === undefined ? 'none' : floor
   throw new ClusterError(
     'DESIRED',
-    `the floor of ${name} is ${before}, and the document has ${now}`,
+    `the floor (minimum version) of ${name} is ${before}, and the document has ${now}`,
     {
       hint: `write "floor: ${before}"; to roll back, release the older files under a higher version: docs/cluster/roles.md`,
     },

@@ -87,7 +87,7 @@ function show(
 ): void {
   const shown = which === undefined ? view.documents.at(-1) : versionOf(which, view)
   if (json === true) context.write(`${JSON.stringify(shown ?? null, null, 2)}\n`)
-  else context.write(shown?.text ?? '# nobody has configured this cluster\n')
+  else context.write(shown?.text ?? '# this cluster has no configuration yet\n')
 }
 
 /** What a file would change; what has changed since a version; or what the last one has changed. */

@@ -56,11 +56,11 @@ async function change(
 ): Promise<void> {
   const view = await activeConfig(flags, context)
   const text = view.documents.at(-1)?.text ?? ''
-  const said = withServices(parseDesired(text, 'the desired state'), view.services ?? []).roles.get(
+  const said = withServices(parseDesired(text, 'the configuration'), view.services ?? []).roles.get(
     role,
   )
   if (said === undefined) {
-    throw new ClusterError('USAGE', `the desired state has no role ${role}`, {
+    throw new ClusterError('USAGE', `the configuration has no role ${role}`, {
       hint: 'see: cluster-os config show',
     })
   }

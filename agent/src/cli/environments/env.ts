@@ -64,9 +64,9 @@ export async function envCommand(
     throw usage(`env ${act} needs a name${takesFile ? ' and a file' : ''}`, example)
   }
   if (name !== undefined && !NAME.test(name)) {
-    throw usage(`"${name}" is no name of an environment`, 'lowercase letters, digits, - and _')
+    throw usage(`"${name}" is not a valid environment name`, 'lowercase letters, digits, - and _')
   }
-  if (file !== undefined && fileKind(file) !== 'file') throw usage(`${file} is no file`, example)
+  if (file !== undefined && fileKind(file) !== 'file') throw usage(`${file} is not a file`, example)
   if (act === 'build') return build(name ?? '', file ?? '', flags, context)
   const view = await activeConfig(flags, context)
   const all = environmentsIn(view.documents.at(-1)?.text ?? '')
@@ -114,7 +114,7 @@ function recipeOf(file: string, { channel = [], cuda = '' }: EnvFlags, context: 
     if (from !== undefined && to !== undefined) return [from, to]
     throw usage(`--channel ${word} is not OLD=NEW`, 'for instance: --channel defaults=conda-forge')
   })
-  if (!/^(?:\d+(?:\.\d+)*)?$/.test(cuda)) throw usage(`--cuda ${cuda} is no version`, '--cuda 12.4')
+  if (!/^(?:\d+(?:\.\d+)*)?$/.test(cuda)) throw usage(`--cuda ${cuda} is not a valid version`, '--cuda 12.4')
   const notes = new Set<string>()
   const recipe = readRecipe(file, { replacements, cuda, note: (line) => notes.add(line) })
   for (const line of notes) context.writeError(`${escapeLine(line)}\n`)
@@ -172,7 +172,7 @@ function addRecipe(recipe: Recipe, flags: EnvFlags, context: CommandContext): Pr
 
 function rolledBack({ name, entries: [newest, previous], versions }: Before): readonly Entry[] {
   if (newest === undefined || previous === undefined) {
-    throw usage(`${name} has no earlier version`, `to take it off: cluster-os env remove ${name}`)
+    throw usage(`${name} has no earlier version`, `to remove it: cluster-os env remove ${name}`)
   }
   return versions[0]?.state === 'failed' ? [previous] : [previous, newest]
 }
@@ -218,7 +218,7 @@ async function build(
 ): Promise<number> {
   const { id: version = newVersion(), out = `${name}-${version}.env` } = flags
   if (!/^[0-9a-f]{10}$/.test(version)) {
-    throw usage(`--id ${version} is no version`, "take it from the other architecture's file")
+    throw usage(`--id ${version} is not a valid version`, "take it from the other architecture's file")
   }
   if (fileKind(out) !== undefined) throw usage(`${out} exists`, 'name another file with --out')
   if (fileKind(dirname(resolve(out))) !== 'folder') {

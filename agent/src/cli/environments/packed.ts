@@ -31,7 +31,7 @@ export async function readPacked(path: string): Promise<Packed | undefined> {
     const about = /^\{"name": "([\w.-]+)", "version": "([0-9a-f]{10})", "platform": "([\w-]+)"\} +$/
     const [, name, version = '', platform = ''] = about.exec(trailer.slice(MAGIC.length)) ?? []
     if (trailer.startsWith(MAGIC) && name !== undefined) return { name, version, platform }
-    throw new ClusterError('ENVIRONMENT', `${path} is cut off, or is not from env build`, {
+    throw new ClusterError('ENVIRONMENT', `${path} is truncated, or is not from env build`, {
       hint: 'copy it again',
     })
   } finally {

@@ -64,7 +64,7 @@ function readLock(text: string, file: string, { replacements }: RecipeOptions): 
     }
     if (line === '' || line.startsWith('#') || line === '@EXPLICIT') continue
     const [whole, hash] = LOCK_LINE.exec(line) ?? []
-    if (whole === undefined) throw bad(at, 'this is no package of a lock', 'write URL#SHA256')
+    if (whole === undefined) throw bad(at, 'this line is not a package URL', 'write URL#SHA256')
     if (hash === undefined) {
       throw bad(at, 'this package has no hash', 'export with: conda list --explicit --sha256')
     }
@@ -81,7 +81,7 @@ function readEnvironment(text: string, file: string, options: RecipeOptions): Pa
   const start = { file, line: 1, column: 1 }
   if (root?.kind !== 'mapping' || second !== undefined) {
     const hint = 'give an environment.yml, an @EXPLICIT lock, or a file from cluster-os env build'
-    throw bad(second?.at ?? start, 'this is no conda environment', hint)
+    throw bad(second?.at ?? start, 'this is not a conda environment', hint)
   }
   for (const { key } of root.entries.filter((entry) => !KEYS.includes(entry.key.text))) {
     const close = nearest(key.text, KEYS)
@@ -135,7 +135,7 @@ function scalarOf(node: YamlNode, what: string): ScalarNode {
 
 function readVariable({ key, value }: MappingEntry): [string, string] {
   if (/^[A-Za-z_]\w*$/.test(key.text)) return [key.text, scalarOf(value, 'a variable').text]
-  throw bad(key.at, `"${key.text}" is no variable name`, 'use letters, digits and underscores')
+  throw bad(key.at, `"${key.text}" is not a valid variable name`, 'use letters, digits and underscores')
 }
 
 function readDependencies(items: readonly YamlNode[]): { specs: ScalarNode[]; pip: string[] } {
@@ -149,7 +149,7 @@ function readDependencies(items: readonly YamlNode[]): { specs: ScalarNode[]; pi
         const lines = itemsOf(value, 'pip').map((node) => scalarOf(node, 'a pip requirement'))
         pip.push(...lines.flatMap(({ text, at }) => pipLines(text, at)))
       } else if (system === undefined) {
-        throw bad(key.at, `"${key.text}:" is no dependency`, 'write NAME=VERSION, or a pip: list')
+        throw bad(key.at, `"${key.text}:" is not a dependency`, 'write NAME=VERSION, or a pip: list')
       } else if (system === 'linux' || system === 'unix')
         specs.push(scalarOf(value, 'a dependency'))
     }
@@ -163,7 +163,7 @@ function pipLines(line: string, at: Position, depth = 0): string[] {
   if (included !== undefined) {
     const file = resolve(dirname(at.file), included)
     if (fileKind(file) !== 'file')
-      throw bad(at, `${included} is not there`, 'put it beside this file')
+      throw bad(at, `${included} does not exist`, 'put it beside this file')
     if (depth >= INCLUDES_MOST) throw bad(at, `${included} includes itself`, 'remove this line')
     const lines = readText(file)
       .replace(/^\uFEFF/, '')

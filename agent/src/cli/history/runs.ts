@@ -74,7 +74,7 @@ async function list(rounds: Rounds, flags: RunsFlags, context: CommandContext): 
     run,
     role,
     coordinator,
-    String(term),
+    term === 0 ? 'local' : String(term),
     String(changed),
     failed.join(' ') || '-',
     missed.join(' ') || '-',

@@ -74,7 +74,7 @@ export async function imageCommand(
   }
   const { stdout } = await runProgram(['tar', '-tf', file], { timeoutMs: LIST_MS })
   if (!/^(?:\.\/)?(?:index|manifest)\.json$/m.test(stdout)) {
-    throw new ClusterError('USAGE', `${file} is no OCI or Docker image archive`, { hint })
+    throw new ClusterError('USAGE', `${file} is not an OCI or Docker image archive`, { hint })
   }
   const view = await activeConfig(flags, context)
   const text = view.documents.at(-1)?.text ?? ''

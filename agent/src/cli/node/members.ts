@@ -132,7 +132,7 @@ function memberRows(members: readonly MemberView[]): string[][] {
     member.roles.join(',') || '-',
     isPresent(member) ? member.health.join(', ') || 'healthy' : '-',
   ])
-  return [['NAME', 'NODE', 'STATE', 'ADDRESS', 'ROLES', 'STATUS'], ...rows]
+  return [['NAME', 'NODE', 'STATE', 'ADDRESS', 'NODE-ROLES', 'STATUS'], ...rows]
 }
 
 function detailRows(member: MemberView): string[][] {
@@ -152,11 +152,11 @@ function detailRows(member: MemberView): string[][] {
     ['status', member.health.join(', ') || 'healthy'],
     ['start', `${member.boot}.${member.incarnation}`],
     ['addresses', member.addresses.join(' ') || '-'],
-    ['overlay', [member.overlayIpv4 ?? [], member.overlayIpv6].flat().join(' ')],
+    ['mesh', [member.overlayIpv4 ?? [], member.overlayIpv6].flat().join(' ')],
     ...(member.twinAddresses === undefined
       ? []
       : [['also at', `${member.twinAddresses.join(' ')}: two machines use its identity`]]),
-    ['roles', member.roles.join(', ') || '-'],
+    ['node roles', member.roles.join(', ') || '-'],
     ['coordinator', member.mayCoordinate ? 'eligible' : 'not eligible'],
     ['cpu', `${details?.cpu?.cores ?? '?'} x ${details?.cpu?.model ?? '?'}`],
     ['memory', size(details?.memory?.bytes)],

@@ -22,7 +22,7 @@ export async function rolesCommand(flags: RolesFlags, context: CommandContext): 
     const head = ['ROLE', 'COORDINATOR', 'TERM', 'LEASE', 'SINCE', 'WHY', 'PAUSED UNTIL']
     const voters = view.voters.map((voter) => `${nameOf(voter)}${voter.isHere ? '' : ' (gone)'}`)
     context.write(`${table([head, ...view.roles.map(rowOf)])}\n`)
-    context.write(`Voters: ${escapeLine(voters.join(', ') || 'nobody yet')}\n`)
+    context.write(`Voters: ${escapeLine(voters.join(', ') || 'none yet')}\n`)
   }
   return 0
 }

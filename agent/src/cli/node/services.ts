@@ -63,7 +63,7 @@ export function waitLimitMs({ wait, timeout }: WaitFlags): number {
   if (timeout === undefined) return Number.POSITIVE_INFINITY
   const seconds = /^\d+$/.test(timeout) ? Number(timeout) : parseDuration(timeout)
   if (wait === true && seconds !== undefined) return 1000 * seconds
-  const message = wait === true ? `--timeout ${timeout} is no time` : '--timeout needs --wait'
+  const message = wait === true ? `--timeout ${timeout} is not a duration` : '--timeout needs --wait'
   throw new ClusterError('USAGE', message, { hint: 'for instance: --wait --timeout 10m' })
 }
 
@@ -133,7 +133,7 @@ export async function awaitConverged(
       say(`details: cluster-os logs ${role}`)
     }
     if (failed.length === 0)
-      say('the cluster has not converged yet, and goes on; see: cluster-os status')
+      say('the cluster has not converged yet, and keeps trying; see: cluster-os status')
     return failed.length > 0 ? EXIT_CODES.failed : EXIT_CODES.late
   }
   return Number(context.signal.reason) || 130

@@ -198,7 +198,7 @@ async function awaitMembers(
   }
   if (new Set(members.filter(isPresent).map(({ agentDigest }) => agentDigest)).size > 1) {
     context.writeError(
-      'the nodes have different packages, and apply no role until that ends: cluster-os upgrade\n',
+      'the nodes have different packages, and apply no role until they match: cluster-os upgrade\n',
     )
     return 4
   }

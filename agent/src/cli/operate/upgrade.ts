@@ -61,7 +61,7 @@ export async function upgradeCommand(
   const order = upgradeOrder(members, await askOnce<Status>({ ask: 'status' }, flags, context))
   const down = members.filter(({ state }) => state === 'dead').map(memberName)
   context.write(`order: ${escapeLine(order.map(memberName).join(', '))}\n`)
-  if (down.length > 0) context.write(`down, and left out: ${escapeLine(down.join(', '))}\n`)
+  if (down.length > 0) context.write(`down, and skipped: ${escapeLine(down.join(', '))}\n`)
   if (flags.check === true) return 0
   const keys = operatorFolder(flags, context)
   const { secret } = await operatorHand(keys, keys.cluster(), flags, context)

@@ -32,7 +32,7 @@ export async function votersCommand(
 ): Promise<number> {
   if (action === 'reset') return resetVoters(flags, context)
   if (action !== undefined) {
-    throw new ClusterError('USAGE', `voters cannot ${action}`, {
+    throw new ClusterError('USAGE', `voters has no action ${action}`, {
       hint: 'cluster-os voters lists them; cluster-os voters reset --to NODE names others',
     })
   }

@@ -28,7 +28,7 @@ export async function applyCommand(
   context: CommandContext,
 ): Promise<number> {
   if (file === undefined) {
-    throw new ClusterError('USAGE', 'apply needs the file of a plan', {
+    throw new ClusterError('USAGE', 'apply needs a plan file', {
       hint: NEW_PLAN_HINT,
     })
   }
@@ -109,7 +109,7 @@ function refuseFailing(plan: Plan): void {
       .map((step) => `${host}: ${step.name}: ${step.reason ?? step.status}`),
   )
   throw new ClusterError('PLAN_REFUSED', `the plan fails:${list(failing)}`, {
-    hint: 'mend that and make a new plan',
+    hint: 'fix that and make a new plan',
   })
 }
 
@@ -122,8 +122,8 @@ function refuseUnknown(plan: Plan): void {
       .map((step) => `${host}: ${step.name}: ${step.reason ?? 'unknown'}`),
   )
   if (open.length === 0) return
-  throw new ClusterError('PLAN_REFUSED', `the plan does not know what these do:${list(open)}`, {
-    hint: 'run them as they come with --allow-unknown, or plan with --run-probes',
+  throw new ClusterError('PLAN_REFUSED', `the plan cannot predict these tasks:${list(open)}`, {
+    hint: 'run them anyway with --allow-unknown, or plan with --run-probes',
   })
 }
 
@@ -134,7 +134,7 @@ function refuseUnreachable(now: Plan): void {
       .map((step) => `${host}: ${step.reason ?? 'unreachable'}`),
   )
   if (lost.length === 0) return
-  throw new ClusterError('UNREACHABLE', `nothing was changed, for hosts are away:${list(lost)}`, {
+  throw new ClusterError('UNREACHABLE', `nothing was changed; unreachable hosts:${list(lost)}`, {
     hint: 'apply the plan again when they are back',
   })
 }
@@ -145,8 +145,8 @@ function refuseMoved(moved: readonly Moved[]): void {
     const whose = task === undefined || task === '' ? '' : ` (task ${task})`
     return `${where}: ${what}${whose}: was ${before}, is ${now}`
   })
-  throw new ClusterError('PLAN_STALE', `nothing was changed, for this has moved:${list(told)}`, {
-    hint: 'look at what moved, and make a new plan',
+  throw new ClusterError('PLAN_STALE', `nothing was changed; the plan is stale:${list(told)}`, {
+    hint: 'review these differences, and make a new plan',
   })
 }
 

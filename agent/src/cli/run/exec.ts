@@ -39,7 +39,7 @@ export async function execCommand(
   args: ExecArguments = flags.args ?? '',
 ): Promise<number> {
   if (pattern === undefined) {
-    throw new ClusterError('USAGE', 'exec needs a pattern of hosts', {
+    throw new ClusterError('USAGE', 'exec needs a host pattern', {
       hint: 'cluster-os exec all -m ping -i inventory.yml',
     })
   }

@@ -65,7 +65,7 @@ async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promis
   const { role, coordinator } = view
   const hosts = new Map<string, HostPlan>()
   if (coordinator === undefined) {
-    return { role, coordinator: '-', failure: 'nobody coordinates it', hosts }
+    return { role, coordinator: '-', failure: 'it has no coordinator', hosts }
   }
   const plan = { role, coordinator: coordinator.hostname || coordinator.id, hosts }
   const untilMs = systemClock.now() + BUSY_LIMIT_MS
@@ -79,7 +79,7 @@ async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promis
         if (line?.kind === 'event') note(hosts, line)
         isWhole ||= line?.kind === 'end'
       }
-      return isWhole ? plan : { ...plan, failure: 'it ended before it had told all' }
+      return isWhole ? plan : { ...plan, failure: 'the dry run ended early' }
     } catch (error) {
       if (!(error instanceof GateRefusal || error instanceof ClusterError)) throw error
       const isBusy = error instanceof GateRefusal && error.reason === 'busy'
@@ -115,13 +115,13 @@ function textOf({ role, coordinator, failure, hosts }: RolePlan): string {
   const quiet = all.filter(
     ([, { events, failure }]) => events.length === 0 && failure === undefined,
   )
-  const lines = [`${role}, as ${coordinator} would have it done:`]
-  if (failure !== undefined) lines.push(`  not told: ${failure}`)
-  if (quiet.length > 0) lines.push(`  as they should be: ${quiet.map(([host]) => host).join(' ')}`)
+  const lines = [`${role}, planned by ${coordinator}:`]
+  if (failure !== undefined) lines.push(`  incomplete: ${failure}`)
+  if (quiet.length > 0) lines.push(`  up to date: ${quiet.map(([host]) => host).join(' ')}`)
   for (const [host, own] of all.filter((each) => !quiet.includes(each))) {
     const { changed, unknown, events, failure, lost } = own
     const counts = `${changed} would change, ${unknown} unknown`
-    lines.push(`  ${host}: ${lost === undefined ? counts : 'could not be asked'}`)
+    lines.push(`  ${host}: ${lost === undefined ? counts : 'unreachable'}`)
     const told = events.map(tellEvent)
     if (failure !== undefined && !isTold(failure, events)) told.push(`would fail: ${failure}`)
     lines.push(...told.map((text) => `    ${text.replaceAll('\n', '\n    ')}`))

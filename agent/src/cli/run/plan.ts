@@ -86,7 +86,7 @@ export async function planCommand(
     writePlan(resolve(flags.out), plan)
     // With unknowns apply asks for that word first.
     const more = holds(plan, 'unknown') ? ' --allow-unknown' : ''
-    context.write(`written to ${flags.out}; carry it out: cluster-os apply ${flags.out}${more}\n`)
+    context.write(`written to ${flags.out}; to apply it: cluster-os apply ${flags.out}${more}\n`)
   }
   if (plan.exitCode !== 0) return plan.exitCode
   return flags.detailedExitcode === true && holds(plan, 'changed') ? CHANGES_EXIT_CODE : 0
@@ -106,7 +106,7 @@ function refuseMixed(files: readonly string[], flags: PlanFlags): void {
       hint: 'cluster-os plan site.yml -i inventory.yml -o site.plan',
     })
   }
-  throw new ClusterError('USAGE', `${flag} is for what the cluster does by itself`, {
+  throw new ClusterError('USAGE', `${flag} is for planning the cluster's roles`, {
     hint: 'leave the playbook out',
   })
 }

@@ -40,7 +40,7 @@ export async function resumeCommand(
     return 0
   }
   if (flags.all === true && flags.list !== true) {
-    throw new ClusterError('USAGE', '--all is told of a list', {
+    throw new ClusterError('USAGE', '--all needs --list', {
       hint: 'use: cluster-os resume --list --all',
     })
   }
@@ -69,7 +69,7 @@ async function resumeRole(
   context: CommandContext,
 ): Promise<number> {
   await askOnce({ ask: 'resume', role }, flags, context)
-  context.write(`the coordinator of ${role} is at it; see: cluster-os logs -f ${role}\n`)
+  context.write(`the coordinator of ${role} starts a round; see: cluster-os logs -f ${role}\n`)
   return 0
 }
 
@@ -79,16 +79,16 @@ function chosen(runs: Runs, run: string | undefined): Journal {
   }
   const journal = runs.read(run)
   if (journal.stamps.some(isAlive)) {
-    throw new ClusterError('JOURNAL', `the run ${run} is still going`, {
+    throw new ClusterError('JOURNAL', `the run ${run} is still running`, {
       hint: 'wait for it, or stop it first',
     })
   }
   if (journal.exitCode === undefined) return journal
   throw new ClusterError(
     'JOURNAL',
-    `the run ${run} is through, with exit code ${journal.exitCode}`,
+    `the run ${run} has finished, with exit code ${journal.exitCode}`,
     {
-      hint: 'start it again with run: what was done stays done',
+      hint: 'to repeat it, use cluster-os run',
     },
   )
 }
@@ -101,12 +101,12 @@ function latest(runs: Runs): Journal {
   const found = here.findLast((journal) => runs.supersededBy(journal) === undefined)
   if (found !== undefined) return found
   if (here.length === 0) {
-    throw new ClusterError('JOURNAL', 'no unfinished run was begun in this folder', {
+    throw new ClusterError('JOURNAL', 'no unfinished run was started in this folder', {
       hint: 'see: cluster-os resume --list --all, and give the id of the run',
     })
   }
-  throw new ClusterError('JOURNAL', 'later runs have done what unfinished ones had to do', {
-    hint: 'there is nothing to resume; to go on all the same give an id of: cluster-os resume --list',
+  throw new ClusterError('JOURNAL', 'later runs have superseded the unfinished ones', {
+    hint: 'to resume one anyway, give its id from: cluster-os resume --list',
   })
 }
 
@@ -118,7 +118,7 @@ function listing(runs: Runs, isOfAll: boolean): string {
   const chosen = all.filter(({ begin }) => isOfAll || begin.folder === workFolder())
   const lines = chosen.map((journal) => {
     const later = runs.supersededBy(journal)
-    return `${describe(journal)}${later === undefined ? '' : `  (done since by ${later})`}\n`
+    return `${describe(journal)}${later === undefined ? '' : `  (superseded by ${later})`}\n`
   })
   return [...damaged, ...lines].join('')
 }
@@ -134,5 +134,5 @@ function describe(journal: Journal): string {
   const started = new Date(begin.atMs).toISOString()
   const files = begin.playbooks.map((file) => escapeLine(resolve(begin.folder, file)))
   const playbooks = files.join(' ')
-  return `${run}  ${started}  ${doneCount} done, ${openCount} under way  ${playbooks}`
+  return `${run}  ${started}  ${doneCount} done, ${openCount} in progress  ${playbooks}`
 }

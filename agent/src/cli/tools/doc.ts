@@ -70,20 +70,20 @@ function writeList(
 }
 
 const INHERITED: Readonly<Record<Keyword['inheritance'], string>> = {
-  none: 'It is for its own place alone.',
-  override: 'What stands within inherits it; the innermost counts.',
-  extend: 'What stands within inherits it and adds to it.',
+  none: 'It is not inherited.',
+  override: 'Nested blocks and tasks inherit it; the innermost value wins.',
+  extend: 'Nested blocks and tasks inherit it and add to it.',
 }
 
 /** The page of a keyword, in Markdown. */
 function keywordPage(keyword: Keyword): string {
   const { name, summary, levels, type, choices, inheritance, isIgnored } = keyword
   const words = choices === undefined ? '' : `: ${choices.join(', ')}`
-  const ignored = isIgnored === true ? '\nIt is read and has no effect.\n' : ''
+  const ignored = isIgnored === true ? '\nIt is accepted and has no effect.\n' : ''
   return [
     `# ${name}\n\n${summary[0]?.toUpperCase()}${summary.slice(1)}. ${INHERITED[inheritance]}\n`,
     ignored,
-    `\n| stands on | takes |\n|---|---|\n| ${levels.join(', ')} | ${type}${words} |\n`,
+    `\n| allowed on | takes |\n|---|---|\n| ${levels.join(', ')} | ${type}${words} |\n`,
     name === 'loop_control' ? `\n${loopControlTable()}` : '',
   ].join('')
 }
@@ -95,10 +95,9 @@ function loopControlTable(): string {
 
 const KEYWORDS_PAGE = `# Keywords
 
-What may stand in plays, blocks, tasks, handlers and at roles. \`cluster-os doc NAME\` has each by
-itself, and what Ansible has and is not here is refused by name. A keyword counts for its own place;
-one that is marked *inner wins* is inherited by all that stands within, where the innermost counts,
-and one that is marked *adds up* is inherited and added to.
+The keywords of plays, blocks, tasks, handlers and roles. \`cluster-os doc NAME\` shows one of them.
+Ansible's other keywords are [refused](#refused) by name. Nested blocks and tasks inherit a keyword
+only if it is marked: with *inner wins* the innermost value applies, and with *adds up* all do.
 
 `
 
@@ -108,7 +107,7 @@ export function keywordsPage(): string {
   const rows = keywordRows().map(({ name, levels, type, choices, inheritance, ...more }) => {
     const isWith = name === 'with'
     const stands = levels.length === LEVEL_COUNT ? 'everywhere' : levels.join(', ')
-    const summary = more.isIgnored === true ? `read, without effect: ${more.summary}` : more.summary
+    const summary = more.isIgnored === true ? `accepted, without effect: ${more.summary}` : more.summary
     const cells = [
       isWith ? 'with_LOOKUP' : name,
       isWith ? 'task, handler' : stands,
@@ -119,7 +118,7 @@ export function keywordsPage(): string {
     return `| ${cells.join(' | ')} |\n`
   })
   const refused = [...UNSUPPORTED].map(([name, hint]) => `- \`${name}\`: ${hint}\n`)
-  const head = '| keyword | stands on | takes | | what it is |\n|---|---|---|---|---|\n'
+  const head = '| keyword | allowed on | takes | inheritance | meaning |\n|---|---|---|---|---|\n'
   const loops = `\n## loop_control\n\n${loopControlTable()}`
   return `${KEYWORDS_PAGE}${head}${rows.join('')}${loops}\n## Refused\n\n${refused.join('')}`
 }
@@ -140,10 +139,10 @@ export function actionPage(action: PlayAction): string {
 }
 
 const EFFECTS: Readonly<Record<Module['effect'], string>> = {
-  none: 'Works on the controller and asks nothing of the host.',
-  reads: 'Only reads the host; check mode runs it as it is.',
-  changes: 'Changes only what is not as wanted; check mode predicts it.',
-  runs: 'Runs or waits for something; check mode does not, and calls the result unknown.',
+  none: 'Runs on the controller, without connecting to the host.',
+  reads: 'Read-only; it also runs in check mode.',
+  changes: 'Idempotent; check mode predicts its changes.',
+  runs: 'Check mode does not run it, and reports the result as unknown.',
 }
 
 /** A module's page, in Markdown. */

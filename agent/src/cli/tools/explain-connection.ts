@@ -75,7 +75,7 @@ export function reachLayers(name: string, reached: Reached, context: CommandCont
       scope.findAll(other).map((found) => ({ ...found, layer: `${found.layer}, as ${other}` })),
     )
   if (way.names === REACH.connection && reached.isImplicitLocal) {
-    layers.push({ layer: 'this machine, which no inventory names', origin: '', value: 'local' })
+    layers.push({ layer: 'the implicit localhost', origin: '', value: 'local' })
   }
   const placed = way.keyword === undefined ? undefined : keywords?.get(way.keyword)
   if (placed !== undefined) {
@@ -94,7 +94,7 @@ export function reachLayers(name: string, reached: Reached, context: CommandCont
   }
   if (way.ssh !== undefined) {
     const value = way.ssh(sshOptions(host, scope, flags))
-    layers.push({ layer: 'ssh_config, or what ssh takes by itself', origin: '', value })
+    layers.push({ layer: 'ssh_config, or the default of ssh', origin: '', value })
   }
   if (way.otherwise !== undefined) {
     layers.push({ layer: 'default', origin: '', value: way.otherwise })

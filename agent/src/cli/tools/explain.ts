@@ -212,10 +212,10 @@ function missing(
 ): string {
   if (setter !== undefined) return `${name} is set while the playbook runs, by ${setter}`
   if (ofRoles.length > 0) {
-    return `${name} is known to tasks of a role alone, and the named task is none of them`
+    return `${name} is visible only inside a role, and the named task is outside it`
   }
   if (isFact(name)) return `${name} is a fact, gathered by: cluster-os facts ${host}`
-  if (isReachVariable(name)) return `nothing says ${name}`
+  if (isReachVariable(name)) return `${name} is not set`
   const close = nearest(name, scope.names())
   return `${name} is not defined${close === undefined ? '' : `; did you mean ${close}?`}`
 }
@@ -282,7 +282,7 @@ function ties(found: readonly Found[], inventory: Inventory): string[] {
       second.priority === first.priority &&
       kindOf(other.layer) === kindOf(winner.layer)
     if (!isTie) return []
-    const why = `the groups ${first.name} and ${second.name} are equals`
+    const why = `the groups ${first.name} and ${second.name} have equal precedence`
     return [`${why}: ${first.name} wins by its name alone; give one an ansible_group_priority`]
   })
 }

@@ -53,7 +53,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'rotate-root': 'replace the root key',
   },
   seed: {
-    'create [NAME]': 'write a file with which machines join',
+    'create [NAME]': 'write a join token for new machines',
     list: 'list the seeds of this operator',
     'revoke NAME': 'stop a seed from admitting machines',
   },
@@ -81,7 +81,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
   operator: {
     'add NAME': 'create another operator key, with the root key',
     list: 'list the operators',
-    'revoke NAME': 'withdraw an operator key',
+    'revoke NAME': 'revoke an operator key',
   },
   statement: { 'add FILE...': 'submit statements that were signed without a contact' },
   role: {
@@ -92,15 +92,15 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'add NAME FILE': 'add a version from an environment.yml, a lock or a packed file',
     list: 'list the environments and their versions',
     'show NAME': 'its state on each node',
-    'rollback NAME': 'return to the version before',
-    'remove NAME': 'take it off the nodes',
+    'rollback NAME': 'return to the previous version',
+    'remove NAME': 'remove it from the nodes',
     'build NAME FILE': 'build a packed file on this machine',
   },
   artifact: { 'add FILE': 'store a file, and print its SHA-256', list: 'list those of a node' },
   image: { 'import FILE': 'give an OCI or Docker archive to every node of Kubernetes' },
   kubernetes: {
     snapshot: "save this server's etcd now",
-    recover: 'make this server the only one, when most are gone for good',
+    recover: 'make this server the only one, when the majority is permanently lost',
     purge: "delete this node's data, once the role is off",
   },
   voters: { reset: 'replace the voters by those of --to, when too many are gone' },
@@ -110,7 +110,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'decrypt FILE...': 'decrypt files in place',
     'view FILE...': 'print their content',
     'edit FILE': 'change it in $EDITOR',
-    'rekey FILE...': 'give them another password',
+    'rekey FILE...': 'change their password',
     'encrypt-string': 'encrypt one value for a YAML file',
   },
 }

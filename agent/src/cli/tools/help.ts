@@ -13,7 +13,7 @@ export interface HelpRow {
 
 const FIRST_STEPS = [
   ['cluster-os cluster init', 'create the keys'],
-  ['cluster-os join root@host1 root@host2', 'make machines members'],
+  ['cluster-os join root@host1 root@host2', 'join machines to the cluster'],
   ['cluster-os status', 'see the cluster'],
   ['cluster-os deploy roles/motd', 'run a role on it'],
 ] as const

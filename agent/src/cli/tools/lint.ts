@@ -127,11 +127,11 @@ function asText(
   const read = `${files} ${files === 1 ? 'file' : 'files'}`
   const told =
     findings.length === 0
-      ? 'nothing to complain about'
+      ? 'no problems found'
       : `errors: ${count('error')}, warnings: ${count('warning')}, infos: ${count('info')}`
-  const done = mended === 0 ? '' : `; mended: ${mended}`
+  const done = mended === 0 ? '' : `; fixed: ${mended}`
   const fixable = findings.filter(({ edit }) => edit !== undefined).length
-  const more = fixable === 0 ? '' : `; --fix mends ${fixable} of them`
+  const more = fixable === 0 ? '' : `; --fix fixes ${fixable} of them`
   return `${parts.join('')}${read}: ${told}${done}${more}\n`
 }
 
@@ -166,17 +166,17 @@ const PAGE = `# Lint
     cluster-os lint .  --fix
     cluster-os lint site.yml --output json
 
-\`lint\` needs no host. It tells every mistake that a run would refuse, in all files that
-a playbook brings in, and not only the first; then what the rules below find. Files of tasks, roles
-and variables may be given by themselves or as folders.
+\`lint\` connects to no host. It reports every error that would stop a run, in all files that a
+playbook includes, and then the findings of the rules below. It also takes task files, roles,
+variable files and folders.
 
-It ends with 2 when there is an error, otherwise with 0. \`--fix\` mends what can be mended without
-changing what the playbook means; all other bytes of the file stay, and a file is written whole or
-not at all. Names of rules are ansible-lint's where it has the rule.
+The exit code is 2 if there is an error, otherwise 0. \`--fix\` applies the fixes that keep the
+playbook's meaning. It leaves all other bytes unchanged, and writes each file atomically. Rules that
+ansible-lint also has carry the same names.
 
-A rule is passed over with \`--skip-rule RULE\`, for good with \`lint_skip: [RULE, RULE]\` in
-\`cluster-os.yml\`, and on one line with a comment, \`# noqa RULE\`. Rules that are off are asked for
-with \`--enable-rule RULE\` or \`lint_enable\`. A mistake cannot be passed over.
+Skip a rule with \`--skip-rule RULE\`, permanently with \`lint_skip: [RULE, RULE]\` in
+\`cluster-os.yml\`, or on one line with the comment \`# noqa RULE\`. Enable a rule that is off with
+\`--enable-rule RULE\` or \`lint_enable\`. Errors that would stop a run cannot be skipped.
 
 `
 

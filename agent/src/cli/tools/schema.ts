@@ -111,7 +111,7 @@ function importSchema(): Schema {
   const own = Object.fromEntries(
     names.map((name) => [name, keywordSchema(findKeyword(name, 'play') as Keyword)]),
   )
-  const file = { type: 'string', description: 'the playbook whose plays stand here' }
+  const file = { type: 'string', description: 'the playbook to import' }
   const spellings = ['import_playbook', 'ansible.builtin.import_playbook']
   const files = Object.fromEntries(spellings.map((name) => [name, file]))
   return {

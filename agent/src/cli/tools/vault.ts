@@ -56,8 +56,8 @@ const ACTIONS: Readonly<Record<(typeof VAULT_ACTIONS)[number], Act>> = {
   create: async (files, work) => {
     const there = files.find((path) => fileKind(path) !== undefined)
     if (there !== undefined) {
-      throw new ClusterError('VAULT', `${there} is there already`, {
-        hint: 'change it with edit, or seal it with encrypt',
+      throw new ClusterError('VAULT', `${there} already exists`, {
+        hint: 'change it with edit, or encrypt it with encrypt',
       })
     }
     for (const path of files) await edit(path, work)
@@ -78,7 +78,7 @@ const ACTIONS: Readonly<Record<(typeof VAULT_ACTIONS)[number], Act>> = {
     for (const { path, content, label } of found) {
       const kept = work.flags.newVaultId === undefined ? label : labelOf(by)
       put(path, sealed(content, by, kept), work)
-      tell('encrypted anew', path, work)
+      tell('rekeyed', path, work)
     }
   },
   'encrypt-string': encryptString,
@@ -137,7 +137,7 @@ function refuseStray(action: string, flags: VaultFlags): void {
 
 function unknownAction(action: string | undefined): ClusterError {
   const close = action === undefined ? undefined : nearest(action, VAULT_ACTIONS)
-  return new ClusterError('USAGE', `vault cannot ${action ?? 'do nothing'}`, {
+  return new ClusterError('USAGE', `vault ${action === undefined ? 'needs an action' : `has no action ${action}`}`, {
     hint: close === undefined ? `one of ${VAULT_ACTIONS.join(', ')}` : `did you mean ${close}?`,
   })
 }
@@ -146,8 +146,8 @@ function unknownAction(action: string | undefined): ClusterError {
 function twice(ask: CommandContext['askSecret']): CommandContext['askSecret'] {
   return async (question) => {
     const first = await ask(`New ${question[0]?.toLowerCase()}${question.slice(1)}`)
-    if ((await ask('The same once more: ')) === first) return first
-    throw new ClusterError('VAULT', 'the two passwords are not the same', { hint: 'try again' })
+    if ((await ask('Confirm password: ')) === first) return first
+    throw new ClusterError('VAULT', 'the passwords do not match', { hint: 'try again' })
   }
 }
 
@@ -176,7 +176,7 @@ function opened(path: string, { keyring }: Work): Opened {
   if (isVault(content)) {
     return keyring.open(content.toString('latin1'), { file: path, line: 1, column: 1 })
   }
-  throw new ClusterError('VAULT', `${path} is no vault`, {
+  throw new ClusterError('VAULT', `${path} is not a vault`, {
     hint: 'encrypt it first: cluster-os vault encrypt',
   })
 }
@@ -223,7 +223,7 @@ async function edit(path: string, work: Work): Promise<void> {
     // Read by a shell, as git does it: programs and arguments may be quoted.
     const code = await runOnTerminal(['/bin/sh', '-c', `${editor} "$@"`, editor, draft])
     if (code !== 0) {
-      throw new ClusterError('VAULT', `${editor} ended with ${code}; ${path} is as it was`, {
+      throw new ClusterError('VAULT', `${editor} ended with ${code}; ${path} is unchanged`, {
         hint: 'set EDITOR to an editor that is installed and stays in the foreground',
       })
     }

@@ -44,7 +44,7 @@ async function login(call: Call, port: LoginsPort): Promise<void> {
   const { input, output, ending } = streamProgram(port.command(key))
   const look = (): void => {
     if (port.isByOperator(call)) cancel = port.clock.after(LOOK_MS, look)
-    else lane.refuse({ refused: 'rights', message: 'its key is no operator’s any more' })
+    else lane.refuse({ refused: 'rights', message: 'its operator key is no longer valid' })
   }
   let cancel = port.clock.after(LOOK_MS, look)
   // Whichever side ends first, the other hears of it.

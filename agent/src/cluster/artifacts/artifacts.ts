@@ -274,5 +274,5 @@ export class Artifacts {
 function nameIn(ask: Call['ask']): string {
   const { sha256 } = ask
   if (typeof sha256 === 'string' && SHA256.test(sha256)) return sha256
-  throw new GateRefusal({ refused: 'unknown', message: 'that is no SHA-256' })
+  throw new GateRefusal({ refused: 'unknown', message: 'that is not a SHA-256' })
 }

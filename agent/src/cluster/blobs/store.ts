@@ -161,7 +161,7 @@ export class Blobs {
         written += bytes.length
         if (written > held.bytes) {
           await drop()
-          throw new GateRefusal({ refused: 'size', message: 'it is longer than was said' })
+          throw new GateRefusal({ refused: 'size', message: 'it is longer than announced' })
         }
         try {
           await file.appendFile(bytes)
@@ -175,11 +175,11 @@ export class Blobs {
       finish: async () => {
         if (written < held.bytes) {
           await close()
-          throw new GateRefusal({ refused: 'size', message: 'it is shorter than was said' })
+          throw new GateRefusal({ refused: 'size', message: 'it is shorter than announced' })
         }
         if (hash.digest('hex') !== digest) {
           await drop()
-          throw new GateRefusal({ refused: 'digest', message: 'its bytes have another SHA-256' })
+          throw new GateRefusal({ refused: 'digest', message: 'its SHA-256 does not match' })
         }
         await settle(file, held.path, path)
         await close()

@@ -55,7 +55,7 @@ export async function fetchBlob(
     const draft = await blobs.draft(self, digest, bytes)
     if (draft.from === from) return await receive(lane, draft, clock)
     await draft.leave()
-    throw new GateRefusal({ refused: 'busy', message: 'what was here of it has changed' })
+    throw new GateRefusal({ refused: 'busy', message: 'the partial download has changed' })
   } finally {
     lane.destroy()
   }
@@ -152,7 +152,7 @@ async function* still(lane: GateStream, clock: Clock): AsyncGenerator<Buffer> {
 }
 
 const isStill = (): Error =>
-  new GateRefusal({ refused: 'slow', message: 'nothing came for a minute' })
+  new GateRefusal({ refused: 'slow', message: 'no data arrived for a minute' })
 
 function sizeIn(value: unknown): number {
   if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number

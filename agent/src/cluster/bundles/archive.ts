@@ -65,7 +65,7 @@ function entriesOf(line: string): readonly Entry[] {
     throw broken('it has no index', cause)
   }
   if (Array.isArray(index) && index.every(isEntry)) return index
-  throw broken('its index is no list of files')
+  throw broken('its index is not a list of files')
 }
 
 function isEntry(entry: unknown): entry is Entry {
@@ -81,7 +81,7 @@ function checkPaths(paths: readonly string[]): void {
   for (const [at, path] of paths.entries()) {
     if (!isPath(path)) throw badPath(path)
     if (at > 0 && path <= (paths[at - 1] ?? ''))
-      throw broken(`${path} is there twice, or not in order`)
+      throw broken(`${path} is listed twice, or out of order`)
     const names = path.split('/')
     for (let depth = 1; depth < names.length; depth++) folders.add(names.slice(0, depth).join('/'))
   }

@@ -75,7 +75,7 @@ function roleOf(files: readonly TreeFile[], place: string): RoleFile {
   const named = [role.playbook, role.watch, ...own.map(({ path }) => path)]
   const missing = named.find((path) => path !== undefined && !find(path))
   if (missing !== undefined) {
-    throw new ClusterError('BUNDLE', `${place} names ${missing}, which is not there`, {
+    throw new ClusterError('BUNDLE', `${place} names ${missing}, which does not exist`, {
       hint: 'write it: paths begin at the folder of the role, and the playbook is site.yml by default',
     })
   }
@@ -93,7 +93,7 @@ export function readBundle(bytes: Uint8Array): Bundle {
   const files = unpackFiles(packed)
   const role = roleOf(files, ROLE_FILE)
   if (role.name !== header.name || role.version !== header.version) {
-    throw broken(`it says that it is ${header.name} ${header.version}, and its role file does not`)
+    throw broken(`its header says ${header.name} ${header.version}, but its role file differs`)
   }
   return { digest: sha256(bytes), header, role, files }
 }
@@ -123,7 +123,7 @@ export function isSignedFor(
 export function unpackBundle({ files }: Bundle, folder: string): void {
   const there = entryAt(folder)
   if (there !== undefined && there.kind !== 'folder') {
-    throw new ClusterError('BUNDLE', `${folder} is a link or a file, and no folder`, {
+    throw new ClusterError('BUNDLE', `${folder} is a link or a file, not a folder`, {
       hint: 'remove it',
     })
   }
@@ -135,7 +135,7 @@ function split(bytes: Uint8Array): { header: Header; packed: Buffer } {
   const { header, end } = readHeader(all)
   const packed = all.subarray(end)
   if (packed.length === header.bytes && sha256(packed) === header.sha256) return { header, packed }
-  throw broken('its bytes are not those that were built')
+  throw broken('it was changed after it was built')
 }
 
 function withHeader(header: Header, packed: Buffer): Buffer {

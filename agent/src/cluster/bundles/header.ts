@@ -129,7 +129,7 @@ function objectOf(line: string): Record<string, unknown> {
 }
 
 function noBundle(): ClusterError {
-  return new ClusterError('BUNDLE', 'this is no bundle', {
+  return new ClusterError('BUNDLE', 'this is not a bundle', {
     hint: 'cluster-os bundle build FOLDER makes one',
   })
 }

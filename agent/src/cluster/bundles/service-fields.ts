@@ -49,7 +49,7 @@ const ITEMS_MOST = 16
 export const path: FieldReader<string> = (node, fail) => {
   const text = plainText(node, fail)
   if (isPath(text)) return text
-  throw fail('is no path of a file in the folder')
+  throw fail('is not the path of a file in the folder')
 }
 
 export const yesOrNo: FieldReader<boolean> = (node, fail) => {

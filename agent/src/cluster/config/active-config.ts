@@ -137,7 +137,7 @@ export class DesiredState {
     }
     if (this.#current === undefined) return undefined
     return (
-      `the operator who signed the desired state, version ${this.#current.version}, was revoked, and new ` +
+      `the operator who signed the configuration, version ${this.#current.version}, was revoked, and new ` +
       'members do not get it: apply it again with another key, see cluster-os config'
     )
   }
@@ -152,7 +152,7 @@ export class DesiredState {
     )
     if (other === undefined || !isTwice) return undefined
     return (
-      `another document was signed as version ${other.version} of the desired state too, by ` +
+      `another document was signed as version ${other.version} of the configuration too, by ` +
       `${this.#port.nameOf(other.signer)} on ${utcText(other.date)}, and is ignored; this happens when two ` +
       'clusters meet: members that had it still show it, see cluster-os config history'
     )
@@ -257,7 +257,7 @@ export class DesiredState {
 
   #fail(version: number, error: unknown): void {
     const reason = error instanceof Error ? error.message : String(error)
-    const failure = `the desired state, version ${version}, cannot be activated here: ${reason}`
+    const failure = `configuration version ${version} cannot be activated here: ${reason}`
     // It is tried again and again.
     if (failure !== this.#failure) this.#port.log(`config: ${failure}`)
     this.#failure = failure

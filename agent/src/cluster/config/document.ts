@@ -65,7 +65,7 @@ export function parseDesired(text: string, file: string): Desired {
     throw bad(start, `the document has more than ${DOCUMENT_MOST_BYTES / 1024} KiB`, hint)
   }
   const [root, second] = parseYaml(text, file)
-  if (second !== undefined) throw bad(second.at, 'desired state is one document')
+  if (second !== undefined) throw bad(second.at, 'the configuration must be one YAML document')
   const definitions = entriesOf(root, 'the document').find(({ key }) => key.text === 'groups')
   const groups = definitions === undefined ? {} : readGroups(definitions.value, 'groups')
   const said = readKeys(root, 'the document', {
@@ -193,7 +193,7 @@ function readPlain(node: YamlNode): Plain {
   if (node.kind === 'mapping') {
     const entries = node.entries.map(({ key, value }): [string, Plain] => {
       if (typeof key.value === 'string') return [key.value, readPlain(value)]
-      throw bad(key.at, `the key ${key.text} is not read as a text`, 'quote it')
+      throw bad(key.at, `the key ${key.text} is not read as a string`, 'quote it')
     })
     return Object.fromEntries(entries)
   }

@@ -28,7 +28,7 @@ const told = ({ roles, vars }: Desired): string =>
 /** There are many ways to write YAML, and what is signed must mean what was asked for. */
 function isSameBut(text: string, changed: string, role: string, until?: string): boolean {
   // A service that is on by default is not in the text yet.
-  const before = withServices(parseDesired(text, 'the desired state'), [role])
+  const before = withServices(parseDesired(text, 'the configuration'), [role])
   const pausedUntilMs = until === undefined ? undefined : Date.parse(until)
   const roles = [...before.roles].map(([name, said]) => {
     return [name, name === role ? { ...said, pausedUntilMs } : said] as const

@@ -164,7 +164,7 @@ export class Peers {
         this.#opening.delete(id)
       }
     }
-    const reason = reasons.join('; ') || 'it is no member, or this node has no gate'
+    const reason = reasons.join('; ') || 'it is not a member, or this node has no gate'
     throw new ClusterError('UNREACHABLE', `${id}: cannot connect to its gate (SSH): ${reason}`, {
       hint: 'is it alive (cluster-os members), and does its mesh address answer a ping?',
       where: { host: id },

@@ -79,7 +79,7 @@ function read(text: string, file: string, kind: SealedKind) {
   const fields = parseFields(text, file, KIND)
   const found = fields.get('kind', plainText)
   if (found !== kind) {
-    throw fields.fail('kind', `${file} is no ${kind} key, but one of kind ${found}`, {
+    throw fields.fail('kind', `${file} is the wrong kind of key: expected ${kind}, got ${found}`, {
       hint: `name the file of the ${kind} key`,
     })
   }

@@ -117,7 +117,7 @@ export function parseFields(text: string, file: string, kind: FileKind): Fields 
 export function fieldsOf(file: string, kind: FileKind): Fields {
   const text = readShortText(file, FILE_MOST_BYTES)
   if (text !== undefined) return parseFields(text, file, kind)
-  throw new ClusterError(kind.code, `${file} is no ${kind.what}: it is no file, or too long`, {
+  throw new ClusterError(kind.code, `${file} is not a ${kind.what}: it is not a regular file, or too long`, {
     hint: kind.hint,
   })
 }
@@ -165,7 +165,7 @@ export function bytesOf(length: number): FieldReader<Uint8Array> {
 export const keyText: FieldReader<Uint8Array> = (node, fail) => {
   const id = parseNodeId(plainText(node, fail))
   if (id !== undefined) return keyOf(id)
-  throw fail('is no key: ed25519: and 64 lowercase hexadecimal digits')
+  throw fail('is not a key: ed25519: and 64 lowercase hexadecimal digits')
 }
 
 export function statementOf<K extends StatementKind>(
@@ -173,8 +173,8 @@ export function statementOf<K extends StatementKind>(
 ): FieldReader<Extract<Statement, { kind: K }>> {
   return (node, fail) => {
     const statement = decodeStatement(base64(CERTIFICATE_MAX_BYTES)(node, fail), suite)
-    if (isRefused(statement)) throw fail(`is no statement: ${statement.refused}`)
-    if (statement.kind !== kind) throw fail(`is a ${statement.kind} and no ${kind}`)
+    if (isRefused(statement)) throw fail(`is not a statement: ${statement.refused}`)
+    if (statement.kind !== kind) throw fail(`is a ${statement.kind}, not of kind ${kind}`)
     return statement as Extract<Statement, { kind: K }>
   }
 }

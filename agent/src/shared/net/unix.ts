@@ -89,11 +89,11 @@ function makeRoom(path: string): void {
 
 function cannotListen(path: string, cause: unknown): ClusterError {
   const isBare = !existsSync(dirname(path))
-  const reason = isBare ? 'its folder is not there' : (cause as Error).message
+  const reason = isBare ? 'its folder does not exist' : (cause as Error).message
   return new ClusterError('PORT', `cannot listen on the socket ${path}: ${reason}`, {
     hint: isBare
       ? 'make its folder'
-      : (readOnlyHint(path, cause) ?? 'look at its folder and what stands there'),
+      : (readOnlyHint(path, cause) ?? 'check its folder, and any file at that path'),
     cause,
   })
 }

@@ -88,7 +88,7 @@ function unwritable(path: string, cause: unknown): ClusterError {
     EFBIG: 'it is larger than files may be here',
   }
   return new ClusterError('JOURNAL', `cannot write ${path}: ${reasons[code ?? ''] ?? message}`, {
-    hint: 'make room, then go on where the run was stopped: cluster-os resume',
+    hint: 'free space, then continue the run: cluster-os resume',
     cause,
   })
 }

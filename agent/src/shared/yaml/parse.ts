@@ -270,7 +270,7 @@ class Builder {
     const value = readScalar(text, core)
     if (value === undefined) {
       const hint = 'quote it if it is a text'
-      throw this.#fail(event.valueStart, `"${text}" looks like a number or date and is none`, hint)
+      throw this.#fail(event.valueStart, `"${text}" looks like a number or date but is not valid`, hint)
     }
     return value
   }

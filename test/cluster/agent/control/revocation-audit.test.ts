@@ -36,7 +36,7 @@ async function tunnelBy(script: string): Promise<string> {
 const CASES: readonly [string, string, string][] = [
   ['to members alone are nothing of it', 'echo KEY', ''],
   ['to nobody are nothing of it', 'true', ''],
-  ['to somebody else are told', 'echo KEY; echo X', 'a peer that is no member: X'],
+  ['to somebody else are told', 'echo KEY; echo X', 'a peer that is not a member: X'],
   ['that cannot be listed are told', 'echo no >&2; exit 1', 'cannot be checked: no'],
   ['whose list has no end are told', 'kill $$', 'cannot be checked: it ended with null'],
 ]

@@ -97,7 +97,7 @@ test('a role is not handed to who cannot take it, and the reason is told', () =>
   stage.world.kill(gone)
   stage.pass(30_000)
   assert.match(elections.move('mesh', gone.id) ?? '', /is dead and cannot take mesh$/)
-  assert.equal(elections.move('mesh', well.id), 'nobody coordinates mesh')
+  assert.equal(elections.move('mesh', well.id), 'mesh has no coordinator')
   stage.bookOf(0).mayCoordinate = () => false
   assert.match(elections.move('mesh', well.id) ?? '', /may not coordinate/)
 })

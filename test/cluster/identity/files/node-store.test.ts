@@ -339,12 +339,12 @@ test('a folder that others may enter, or that is a link, is not used', () => {
   whole()
   chmodSync(folder, 0o750)
   const error = thrown(() => new Store(folder))
-  assert.match(error.message, /not a folder for its owner alone/)
+  assert.match(error.message, /not a private folder/)
   assert.match(error.hint ?? '', /chmod 700/)
   chmodSync(folder, 0o700)
   const link = join(folder, '..', 'link')
   symlinkSync(folder, link)
-  assert.match(thrown(() => new Store(link)).message, /not a folder for its owner alone/)
+  assert.match(thrown(() => new Store(link)).message, /not a private folder/)
 })
 
 test('a draft that a kill has left is overwritten, whatever it is', () => {
@@ -362,7 +362,7 @@ test("a folder that is another user's is told as such, with what to do", () => {
   else chmodSync(folder, 0)
   try {
     const error = thrown(() => new Store(folder).seed())
-    assert.match(error.message, /permission denied|for its owner alone|only its owner/)
+    assert.match(error.message, /permission denied|not a private folder|only its owner/)
     assert.ok(error.hint)
     const deep = thrown(() => new Store(join(folder, 'identity')))
     assert.match(deep.message, /cannot read .*permission denied/)
@@ -382,7 +382,7 @@ if (process.getuid?.() === 0) {
     chownSync(join(folder, 'seed'), 65_534, 0)
     assert.match(thrown(() => new Store(folder).seed()).message, /only its owner may read/)
     chownSync(folder, 65_534, 0)
-    assert.match(thrown(() => new Store(folder)).message, /not a folder for its owner alone/)
+    assert.match(thrown(() => new Store(folder)).message, /not a private folder/)
   })
 } else {
   test.skip("a folder or file that is another user's is not used", 'only root can give files away')

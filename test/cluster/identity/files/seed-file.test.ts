@@ -112,10 +112,10 @@ const STRUCTURE: [what: string, spoil: (text: string) => string, said: RegExp, a
 
 /** The value of a name, another one, what is said, and the column where it differs from the usual. */
 const VALUES: [name: string, value: string, said: RegExp, column?: number][] = [
-  ['cluster', nodeIdOf(CLUSTER_ID).toUpperCase(), /no key/],
-  ['cluster', `ed25519:01${'00'.repeat(31)}`, /no key/],
-  ['cluster', `ed25519:${'ff'.repeat(32)}`, /no key/],
-  ['cluster', `ed25519:02${'00'.repeat(31)}`, /no key of a cluster/],
+  ['cluster', nodeIdOf(CLUSTER_ID).toUpperCase(), /not a key/],
+  ['cluster', `ed25519:01${'00'.repeat(31)}`, /not a key/],
+  ['cluster', `ed25519:${'ff'.repeat(32)}`, /not a key/],
+  ['cluster', `ed25519:02${'00'.repeat(31)}`, /not a valid cluster key/],
   ['cluster', nodeIdOf(otherId), /does not lead to the cluster: signature/],
   ['discovery', 'AAAA', /3 bytes and not 32/],
   ['discovery', base64(secret('x')).slice(0, -1), /not in base64/],
@@ -125,8 +125,8 @@ const VALUES: [name: string, value: string, said: RegExp, column?: number][] = [
   ['discovery', '!vault a', /is a text/, 19],
   ['admission', base64(secret('another')), /not the key that the delegation names/],
   ['admission', base64(publicKeyOf(ADMISSION)), /not the key that the delegation names/],
-  ['operator', base64(delegation.bytes), /is a delegation and no operator/],
-  ['operator', base64(operator.bytes.subarray(1)), /is no statement/],
+  ['operator', base64(delegation.bytes), /is a delegation, not of kind operator/],
+  ['operator', base64(operator.bytes.subarray(1)), /is not a statement/],
   ['operator', base64(new Uint8Array(641)), /more than 640 bytes/],
   ['operator', turned(operator.bytes), /operator does not lead to the cluster: signature/],
   ['operator', base64(otherOperator.bytes), /delegation does not lead to the cluster/],
@@ -209,7 +209,7 @@ test('an operator key that signs, and is not strict, leads nowhere', () => {
   // The identity point: with it a signature fits every message.
   const bytes = new Uint8Array(operator.bytes)
   bytes.set([1, ...new Uint8Array(31)], 3)
-  assert.match(spoiltBy(withValue('operator', base64(bytes))).message, /no statement: key/)
+  assert.match(spoiltBy(withValue('operator', base64(bytes))).message, /not a statement: key/)
 })
 
 test('a delegation that allows more joins than its signature says is refused', () => {
@@ -243,10 +243,10 @@ test('no error shows the line of the file, as it may be the secret', () => {
 test('a folder, and a file that is too long, are no seeds and are not read', () => {
   const folder = mkdtempSync(join(tmpdir(), 'seed-'))
   try {
-    assert.throws(() => readSeed(folder), /is no seed/)
+    assert.throws(() => readSeed(folder), /is not a seed/)
     const file = join(folder, 'seed.yml')
     writeFileSync(file, Buffer.alloc(100_000))
-    assert.throws(() => readSeed(file), /is no seed: it is no file, or too long/)
+    assert.throws(() => readSeed(file), /is not a seed: it is not a regular file, or too long/)
     assert.throws(() => readSeed(join(folder, 'none.yml')), /no such file/)
   } finally {
     rmSync(folder, { recursive: true })

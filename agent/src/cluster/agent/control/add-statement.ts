@@ -67,7 +67,7 @@ function reasonOf({ kind }: AdmissionStatement, added: NotAccepted): string {
 }
 
 export const UNKNOWN_OPERATOR =
-  'is not known here yet: first add operator.statement, which lies beside the key of that operator'
+  'is not known here yet: first add operator.statement, from the folder of that operator'
 
 const MISSING: Readonly<Record<AdmissionStatement['kind'], string>> = {
   operator: 'its signer is not known here',
@@ -80,7 +80,7 @@ const MISSING: Readonly<Record<AdmissionStatement['kind'], string>> = {
 }
 
 const RIGHTS: Readonly<Partial<Record<AdmissionStatement['kind'], string>>> = {
-  certificate: 'its seed lets nobody coordinate',
+  certificate: 'its seed allows no coordinators',
   receipt: 'its signer was revoked by then, or what it accepts was not valid on that date',
   revocation: 'another operator can be revoked with the root key only',
   config: 'the operator who signed it was revoked, or had no right to on its date',

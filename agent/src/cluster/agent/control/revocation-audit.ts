@@ -86,15 +86,15 @@ async function tracesOf(node: NodeId, port: TracesPort): Promise<Traces> {
     ].join(', '),
     election: [
       ...(voters.some(({ id }) => id === node) ? ['it votes'] : []),
-      ...held.map((role) => `it has ${role}`),
+      ...held.map((role) => `it coordinates ${role}`),
     ].join(', '),
   }
 }
 
 function tunnelOf(foreign: readonly string[], key: string | undefined): string {
   if (foreign.length === 0) return ''
-  if (foreign.length === 1 && foreign[0] === key) return 'it has one'
-  return `a peer that is no member: ${foreign.join(' ')}`
+  if (foreign.length === 1 && foreign[0] === key) return 'its tunnel is up'
+  return `a peer that is not a member: ${foreign.join(' ')}`
 }
 
 interface Found {

@@ -137,7 +137,7 @@ export class Elections {
     }
     const isOurs = this.core.leaseUntilMs(role) !== undefined
     const coordinator = isOurs ? this.#self : this.core.mandates.of(role)?.body.coordinator
-    if (coordinator === undefined) return `nobody coordinates ${role}`
+    if (coordinator === undefined) return `${role} has no coordinator`
     if (coordinator === to) return `${this.#nameOf(to)} coordinates ${role} already`
     if (!isOurs) {
       return `${role} is handed over on the node that coordinates it: ${this.#nameOf(coordinator)}`
@@ -245,7 +245,7 @@ export class Elections {
         return `election: this node coordinates ${event.role} term=${event.mandate.body.term}`
       case 'ended':
         if (event.reason === 'lost') this.#lost.add(event.role)
-        return `election: this node coordinates ${event.role} no more reason=${event.reason}`
+        return `election: this node no longer coordinates ${event.role} reason=${event.reason}`
       case 'mandate': {
         const { role, term, coordinator } = event.mandate.body
         const isFenced = this.#lost.delete(role) && coordinator !== this.#self
@@ -256,7 +256,7 @@ export class Elections {
         return `election: there are ${event.voters.body.voters.length} voters`
       case 'history':
         return (
-          'election: another cluster of this root counts now; the old vote log is in ' +
+          'election: another cluster with this root key takes precedence; the old vote log is in ' +
           `${this.#setAside(event.left)} history=${event.now}`
         )
     }

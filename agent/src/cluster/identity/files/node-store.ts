@@ -32,7 +32,7 @@ export const STATE_FOLDER = '/var/lib/cluster-os/state'
 
 /** The agent sets aside by itself what it remembers of that cluster, once it is of another. */
 export const howToLeaveCluster = (folder: string): string =>
-  `to leave for good, stop the agent and move ${folder} away`
+  `to leave permanently, stop the agent and move ${folder} away`
 
 /** What a node needs to know of its cluster before it knows anybody. */
 export interface Membership {
@@ -237,7 +237,7 @@ export class Store {
     if (entry === undefined) return
     const isOurs = entry.kind === 'folder' && entry.uid === ownUid()
     if (isOurs && (entry.mode & 0o077) === 0) return
-    throw new ClusterError('IDENTITY', `${this.folder} is not a folder for its owner alone`, {
+    throw new ClusterError('IDENTITY', `${this.folder} is not a private folder`, {
       hint: `it holds the secret of this node: chmod ${FOLDER_MODE.toString(8)} ${this.folder}`,
     })
   }

@@ -39,7 +39,7 @@ export class OperatorFolder {
     const entry = entryAt(path)
     if (entry === undefined) return
     if (entry.kind === 'folder' && (entry.mode & 0o077) === 0 && entry.uid === ownUid()) return
-    throw new ClusterError('ADMISSION', `${path} is not a folder for its owner alone`, {
+    throw new ClusterError('ADMISSION', `${path} is not a private folder`, {
       hint: `it holds keys: chmod 700 ${path}`,
     })
   }
@@ -126,7 +126,7 @@ function readPaper<K extends StatementKind>(
   if (!isRefused(statement) && statement.kind === kind) {
     return statement as Extract<Statement, { kind: K }>
   }
-  throw new ClusterError('ADMISSION', `${file} is damaged: it is no ${kind}`, {
+  throw new ClusterError('ADMISSION', `${file} is damaged: it is not a valid ${kind}`, {
     hint: 'restore it from a copy, or remove it',
   })
 }

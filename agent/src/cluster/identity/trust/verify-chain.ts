@@ -20,7 +20,7 @@ export function verifyChain(
   { clusterId, rotations, operator }: CertificateChain,
   more: Readonly<Record<string, ChainStatement>> = {},
 ): void {
-  if (!isStrictKey(clusterId)) throw fields.fail('cluster', 'cluster is no key of a cluster')
+  if (!isStrictKey(clusterId)) throw fields.fail('cluster', 'cluster is not a valid cluster key')
   const chains = new Chains({ clusterId, suite, isKey: isStrictKey })
   const check = (name: string, statement: ChainStatement) => {
     const verdict = chains.add(statement)

@@ -109,5 +109,5 @@ async function showReport({ ask, lane }: Call, { files }: ReportsPort): Promise<
 
 function runIn(value: unknown): string {
   if (typeof value === 'string' && isRunName(value)) return value
-  throw new GateRefusal({ refused: 'unknown', message: 'that is the name of no run' })
+  throw new GateRefusal({ refused: 'unknown', message: 'that is not a run id' })
 }

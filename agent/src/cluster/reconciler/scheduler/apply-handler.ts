@@ -87,7 +87,7 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void>
     typeof basis !== 'string' ||
     !BASIS.test(basis)
   ) {
-    throw new GateRefusal({ refused: 'unknown', message: 'that is no play of a role' })
+    throw new GateRefusal({ refused: 'unknown', message: 'that is not a play of a role' })
   }
   const unit = `cluster-os-act-${token.role}`
   await port.stop(unit)

@@ -177,7 +177,7 @@ export class RoundScheduler {
     const { gate, elections } = this.#port
     const coordinator = elections()?.core.mandates.of(role)?.body.coordinator
     if (!this.#port.canElect()) this.#lonely.get(role)?.again()
-    if (coordinator === undefined) return `nobody coordinates ${role}`
+    if (coordinator === undefined) return `${role} has no coordinator`
     try {
       const { lane } = await gate.peers.ask(coordinator, { kind, role })
       // An answer that nobody reads would keep its stream, and a connection has only a few.
