@@ -158,7 +158,10 @@ test('a floor that was set is neither lowered nor left out', async () => {
   ] as const) {
     write('lower.yml', withRole(text, more))
     const { message } = await failed(`config apply HOME/lower.yml --socket ${agent.socket}`)
-    assert.equal(message, `the floor (minimum version) of web is 1.2.0, and the document has ${has}`)
+    assert.equal(
+      message,
+      `the floor (minimum version) of web is 1.2.0, and the document has ${has}`,
+    )
   }
   write('higher.yml', withRole(text, ', floor: 1.10.0'))
   await config(`apply HOME/higher.yml ${WITH}`)

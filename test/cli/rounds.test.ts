@@ -295,7 +295,10 @@ test('lines that no coordinator writes break nothing', async () => {
 })
 
 test('resume has the coordinator of a role go on', async () => {
-  assert.match((await callWith('resume motd')).stdout, /starts a round; see: cluster-os logs -f motd/)
+  assert.match(
+    (await callWith('resume motd')).stdout,
+    /starts a round; see: cluster-os logs -f motd/,
+  )
   assert.match(String((await callWith('resume idle')).error), /nobody coordinates it/)
   assert.deepEqual(resumed, ['motd', 'idle'])
 })

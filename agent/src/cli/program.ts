@@ -129,8 +129,12 @@ function addRuns(add: Add, context: CommandContext): void {
     async (words, values) =>
       (await load.plan()).planCommand(words, settled<PlanFlags>(values, context), context),
   )
-  add('apply [plan]', 'Apply a saved plan, unless it is stale', OPTIONS.apply, async (words, values) =>
-    (await load.apply()).applyCommand(words[0], settled<ApplyFlags>(values, context), context),
+  add(
+    'apply [plan]',
+    'Apply a saved plan, unless it is stale',
+    OPTIONS.apply,
+    async (words, values) =>
+      (await load.apply()).applyCommand(words[0], settled<ApplyFlags>(values, context), context),
   )
   add(
     'resume [run]',
@@ -173,12 +177,16 @@ function addCommands(add: Add, context: CommandContext): void {
       ),
   )
   const listen: Option = ['--listen', 'serve several controllers on the socket that systemd passes']
-  add('executor', 'Run plays on this host for a controller (internal)', [listen], async (_words, values) =>
-    (await load.executor()).executorCommand(
-      { isListening: values['listen'] === true },
-      process.argv[1] ?? '',
-      context,
-    ),
+  add(
+    'executor',
+    'Run plays on this host for a controller (internal)',
+    [listen],
+    async (_words, values) =>
+      (await load.executor()).executorCommand(
+        { isListening: values['listen'] === true },
+        process.argv[1] ?? '',
+        context,
+      ),
   )
   add('version', 'Print the version', OPTIONS.version, (_words, values) =>
     versionCommand({ digest: values['digest'] === true }, process.argv[1] ?? '', context),
@@ -191,8 +199,12 @@ function addAuthoring(
   context: CommandContext,
   commands: () => readonly CommandRow[],
 ): void {
-  add('lint [...files]', 'Check playbooks without connecting to hosts', OPTIONS.lint, async (words, values) =>
-    (await load.lint()).lintCommand(words, settled<LintFlags>(values, context), context),
+  add(
+    'lint [...files]',
+    'Check playbooks without connecting to hosts',
+    OPTIONS.lint,
+    async (words, values) =>
+      (await load.lint()).lintCommand(words, settled<LintFlags>(values, context), context),
   )
   add(
     'explain [...words]',
@@ -220,8 +232,11 @@ function addAuthoring(
     [],
     async (words) => (await load.completion()).completionCommand(words[0], context),
   )
-  add('complete [...words]', 'Print candidates for the completion scripts (internal)', [], async (words) =>
-    (await load.completion()).completeCommand(words, commands(), context),
+  add(
+    'complete [...words]',
+    'Print candidates for the completion scripts (internal)',
+    [],
+    async (words) => (await load.completion()).completeCommand(words, commands(), context),
   )
 }
 

@@ -93,7 +93,11 @@ const FOLDERS: [what: string, files: Record<string, string>, said: RegExp][] = [
   ['a name with a space', { 'a b': '' }, /cannot have a file "a b"/],
   ['a name that is no ASCII', { 'ä/b': '' }, /cannot have a file "ä/],
   ['a path of 201 characters', { [`${'a'.repeat(99)}/${'b'.repeat(101)}`]: '' }, /cannot have/],
-  ['no playbook', { 'role.yml': `${ROLE}playbook: other.yml\n` }, /names other.yml, which does not exist/],
+  [
+    'no playbook',
+    { 'role.yml': `${ROLE}playbook: other.yml\n` },
+    /names other.yml, which does not exist/,
+  ],
   ['no watch', { 'role.yml': `${ROLE}watch: look\n` }, /names look, which does not exist/],
   ['a watch that cannot run', { 'role.yml': `${ROLE}watch: look\n`, look: '' }, /cannot be run/],
 ]
@@ -253,7 +257,7 @@ const FORGED: [
   ['a path with a NUL', () => path('a\0b'), /cannot have a file/],
   ['a path of nothing', () => path(''), /cannot have a file/],
   ['a path with two slashes', () => path('a//b'), /cannot have a file/],
-  ['a file that is listed twice', () => path('role.yml'), /is listed twice/],
+  ['a file that is there twice', () => path('role.yml'), /is listed twice/],
   ['files out of order', () => path('z'), /out of order/],
   [
     'a file that is a folder too',
@@ -274,7 +278,12 @@ const FORGED: [
     () => container(Array.from({ length: 5000 }, (_, at) => [`f${1e4 + at}`, 0, 0])),
     /at most 4096 files/,
   ],
-  ['another name than its role', () => container(FILES, ROLE, 'x'), /its header says/, { name: 'x' }],
+  [
+    'another name than its role',
+    () => container(FILES, ROLE, 'x'),
+    /its header says/,
+    { name: 'x' },
+  ],
   ['another format', () => container(FILES, ROLE, 'x'), /format 2/, { format: 2 }],
   ['a field that nobody knows', () => container(FILES, ROLE, 'x'), /not a bundle/, { more: 1 }],
   ['an object for a name', () => path('a'), /not a bundle/, { name: { toString: 1 } }],

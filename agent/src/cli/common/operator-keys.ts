@@ -152,9 +152,13 @@ export function actionOf<T extends string>(
   const found = actions.find((each) => each === action)
   if (found !== undefined) return found
   const close = action === undefined ? undefined : nearest(action, actions)
-  throw new ClusterError('USAGE', `${command} ${action === undefined ? 'needs an action' : `has no action ${action}`}`, {
-    hint: close === undefined ? `one of ${actions.join(', ')}` : `did you mean ${close}?`,
-  })
+  throw new ClusterError(
+    'USAGE',
+    `${command} ${action === undefined ? 'needs an action' : `has no action ${action}`}`,
+    {
+      hint: close === undefined ? `one of ${actions.join(', ')}` : `did you mean ${close}?`,
+    },
+  )
 }
 
 /** Throws for a flag that means nothing to this action; flags of no row are for all. */

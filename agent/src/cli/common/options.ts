@@ -66,10 +66,7 @@ export const CONNECTION: readonly Option[] = [
   ['--become-method <method>', 'sudo, su or doas'],
   ['-K, --ask-become-pass', 'ask for the sudo or su password'],
   ['-T, --timeout <seconds>', 'connection timeout (10)'],
-  [
-    '--task-timeout <seconds>',
-    'time limit for tasks that set no timeout (no limit)',
-  ],
+  ['--task-timeout <seconds>', 'time limit for tasks that set no timeout (no limit)'],
 ]
 
 /** Those of them that say how a host is reached, and need nobody to type a secret. */
@@ -79,9 +76,7 @@ const EXTRA: readonly Option[] = [
   ['-e, --extra-vars <vars>', 'variables: key=value, JSON, YAML or @FILE; may be repeated'],
 ]
 
-const PACE: readonly Option[] = [
-  ['-f, --forks <count>', 'number of hosts to run in parallel (20)'],
-]
+const PACE: readonly Option[] = [['-f, --forks <count>', 'number of hosts to run in parallel (20)']]
 
 const DIFF: Option = ['-D, --diff', 'show what changes in files, line by line']
 
@@ -243,7 +238,9 @@ export const OPTIONS = {
     ['--forget <run>', 'remove the journal of a run'],
     ['--force', 'continue even if files or the inventory have changed'],
     ...SHOWING,
-    ...saying(EXTRA, { '--extra-vars': 'repeat the secret variables of the run; the others are stored' }),
+    ...saying(EXTRA, {
+      '--extra-vars': 'repeat the secret variables of the run; the others are stored',
+    }),
     ...HOLDING.slice(0, 1),
     SOCKET,
   ],

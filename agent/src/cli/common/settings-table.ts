@@ -215,7 +215,12 @@ export const SETTINGS: readonly Row[] = [
     about: 'added to --skip-tags',
   },
   { name: 'lint_skip', flag: 'skipRule', kind: 'text', about: 'rules that lint skips' },
-  { name: 'lint_enable', flag: 'enableRule', kind: 'text', about: 'rules that lint enables, which are off by default' },
+  {
+    name: 'lint_enable',
+    flag: 'enableRule',
+    kind: 'text',
+    about: 'rules that lint enables, which are off by default',
+  },
 ]
 
 /** Settings of ansible.cfg that change what a playbook means and are not read. */

@@ -114,7 +114,8 @@ function recipeOf(file: string, { channel = [], cuda = '' }: EnvFlags, context: 
     if (from !== undefined && to !== undefined) return [from, to]
     throw usage(`--channel ${word} is not OLD=NEW`, 'for instance: --channel defaults=conda-forge')
   })
-  if (!/^(?:\d+(?:\.\d+)*)?$/.test(cuda)) throw usage(`--cuda ${cuda} is not a valid version`, '--cuda 12.4')
+  if (!/^(?:\d+(?:\.\d+)*)?$/.test(cuda))
+    throw usage(`--cuda ${cuda} is not a valid version`, '--cuda 12.4')
   const notes = new Set<string>()
   const recipe = readRecipe(file, { replacements, cuda, note: (line) => notes.add(line) })
   for (const line of notes) context.writeError(`${escapeLine(line)}\n`)
@@ -218,7 +219,10 @@ async function build(
 ): Promise<number> {
   const { id: version = newVersion(), out = `${name}-${version}.env` } = flags
   if (!/^[0-9a-f]{10}$/.test(version)) {
-    throw usage(`--id ${version} is not a valid version`, "take it from the other architecture's file")
+    throw usage(
+      `--id ${version} is not a valid version`,
+      "take it from the other architecture's file",
+    )
   }
   if (fileKind(out) !== undefined) throw usage(`${out} exists`, 'name another file with --out')
   if (fileKind(dirname(resolve(out))) !== 'folder') {

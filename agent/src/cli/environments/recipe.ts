@@ -135,7 +135,11 @@ function scalarOf(node: YamlNode, what: string): ScalarNode {
 
 function readVariable({ key, value }: MappingEntry): [string, string] {
   if (/^[A-Za-z_]\w*$/.test(key.text)) return [key.text, scalarOf(value, 'a variable').text]
-  throw bad(key.at, `"${key.text}" is not a valid variable name`, 'use letters, digits and underscores')
+  throw bad(
+    key.at,
+    `"${key.text}" is not a valid variable name`,
+    'use letters, digits and underscores',
+  )
 }
 
 function readDependencies(items: readonly YamlNode[]): { specs: ScalarNode[]; pip: string[] } {
@@ -149,7 +153,11 @@ function readDependencies(items: readonly YamlNode[]): { specs: ScalarNode[]; pi
         const lines = itemsOf(value, 'pip').map((node) => scalarOf(node, 'a pip requirement'))
         pip.push(...lines.flatMap(({ text, at }) => pipLines(text, at)))
       } else if (system === undefined) {
-        throw bad(key.at, `"${key.text}:" is not a dependency`, 'write NAME=VERSION, or a pip: list')
+        throw bad(
+          key.at,
+          `"${key.text}:" is not a dependency`,
+          'write NAME=VERSION, or a pip: list',
+        )
       } else if (system === 'linux' || system === 'unix')
         specs.push(scalarOf(value, 'a dependency'))
     }

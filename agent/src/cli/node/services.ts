@@ -63,7 +63,8 @@ export function waitLimitMs({ wait, timeout }: WaitFlags): number {
   if (timeout === undefined) return Number.POSITIVE_INFINITY
   const seconds = /^\d+$/.test(timeout) ? Number(timeout) : parseDuration(timeout)
   if (wait === true && seconds !== undefined) return 1000 * seconds
-  const message = wait === true ? `--timeout ${timeout} is not a duration` : '--timeout needs --wait'
+  const message =
+    wait === true ? `--timeout ${timeout} is not a duration` : '--timeout needs --wait'
   throw new ClusterError('USAGE', message, { hint: 'for instance: --wait --timeout 10m' })
 }
 

@@ -107,7 +107,8 @@ export function keywordsPage(): string {
   const rows = keywordRows().map(({ name, levels, type, choices, inheritance, ...more }) => {
     const isWith = name === 'with'
     const stands = levels.length === LEVEL_COUNT ? 'everywhere' : levels.join(', ')
-    const summary = more.isIgnored === true ? `accepted, without effect: ${more.summary}` : more.summary
+    const summary =
+      more.isIgnored === true ? `accepted, without effect: ${more.summary}` : more.summary
     const cells = [
       isWith ? 'with_LOOKUP' : name,
       isWith ? 'task, handler' : stands,

@@ -68,7 +68,8 @@ function refuseMixed(group: string | undefined, flags: InventoryFlags): void {
   if ([list, isGraph, host].filter((each) => each !== undefined).length > 1) {
     refuse('--list, --graph and --host exclude each other', 'give one of them')
   }
-  if (isGraph === true && yaml === true) refuse('--graph cannot print YAML', 'leave out --yaml or --graph')
+  if (isGraph === true && yaml === true)
+    refuse('--graph cannot print YAML', 'leave out --yaml or --graph')
   if (isGraph === true) return
   if (vars === true) refuse('--vars is for --graph', 'variables are shown without it')
   if (group !== undefined) refuse(`${group} is for --graph`, `--graph ${group}, or --host ${group}`)

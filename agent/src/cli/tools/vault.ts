@@ -137,9 +137,13 @@ function refuseStray(action: string, flags: VaultFlags): void {
 
 function unknownAction(action: string | undefined): ClusterError {
   const close = action === undefined ? undefined : nearest(action, VAULT_ACTIONS)
-  return new ClusterError('USAGE', `vault ${action === undefined ? 'needs an action' : `has no action ${action}`}`, {
-    hint: close === undefined ? `one of ${VAULT_ACTIONS.join(', ')}` : `did you mean ${close}?`,
-  })
+  return new ClusterError(
+    'USAGE',
+    `vault ${action === undefined ? 'needs an action' : `has no action ${action}`}`,
+    {
+      hint: close === undefined ? `one of ${VAULT_ACTIONS.join(', ')}` : `did you mean ${close}?`,
+    },
+  )
 }
 
 /** A new password is typed twice, as nobody sees it. */

@@ -117,9 +117,13 @@ export function parseFields(text: string, file: string, kind: FileKind): Fields 
 export function fieldsOf(file: string, kind: FileKind): Fields {
   const text = readShortText(file, FILE_MOST_BYTES)
   if (text !== undefined) return parseFields(text, file, kind)
-  throw new ClusterError(kind.code, `${file} is not a ${kind.what}: it is not a regular file, or too long`, {
-    hint: kind.hint,
-  })
+  throw new ClusterError(
+    kind.code,
+    `${file} is not a ${kind.what}: it is not a regular file, or too long`,
+    {
+      hint: kind.hint,
+    },
+  )
 }
 
 /** A text as it is written, whatever YAML would make of it. */

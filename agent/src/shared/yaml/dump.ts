@@ -153,7 +153,10 @@ function scalarText(value: Value): [text: string, type: ScalarType] {
     if (!isFloat(value)) return [numberText(value), 'int']
     return [floatYaml(toNumber(value), numberText(value)), 'float']
   }
-  throw new ClusterError('TEMPLATE_TYPE', `yaml cannot represent a value of type ${typeName(value)}`)
+  throw new ClusterError(
+    'TEMPLATE_TYPE',
+    `yaml cannot represent a value of type ${typeName(value)}`,
+  )
 }
 
 /** YAML 1.1 wants a point before an exponent: `1e+17` is written `1.0e+17`. */

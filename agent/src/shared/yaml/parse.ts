@@ -270,7 +270,11 @@ class Builder {
     const value = readScalar(text, core)
     if (value === undefined) {
       const hint = 'quote it if it is a text'
-      throw this.#fail(event.valueStart, `"${text}" looks like a number or date but is not valid`, hint)
+      throw this.#fail(
+        event.valueStart,
+        `"${text}" looks like a number or date but is not valid`,
+        hint,
+      )
     }
     return value
   }
