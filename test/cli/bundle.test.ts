@@ -64,7 +64,7 @@ test('a role that its members could not run is told where, and not written', asy
 /** Words, what is said, what is typed at the prompt; none of it changes a file. */
 const REFUSED: [words: string, said: RegExp, ...answers: string[]][] = [
   ['bundle', /bundle needs an action/],
-  ['bundle biuld x', /bundle cannot biuld/],
+  ['bundle biuld x', /bundle has no action biuld/],
   ['bundle build', /needs the folder of a role/],
   ['bundle build HOME/none', /none is not a folder/],
   ['bundle build HOME', /there is no .*role.yml/],

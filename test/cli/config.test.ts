@@ -33,7 +33,7 @@ async function untilInForce(version: number): Promise<ConfigView> {
 }
 
 test('what is applied is shown, in force, in the history, and different from what was', async () => {
-  assert.match(await config('show'), /^# nobody/)
+  assert.match(await config('show'), /^# this cluster has no configuration/)
   write('one.yml', 'vars: {zone: north}\n')
   assert.match(
     await config(`apply HOME/one.yml ${WITH}`),
@@ -110,7 +110,7 @@ test('what cannot be applied is refused before a password is asked for', async (
   writeFileSync(at('changed.yml'), `${readFileSync(signed, 'utf8').trimEnd()}\nroles: {}\n`)
   for (const [words, said] of [
     ['', /config needs an action/],
-    ['aply HOME/good.yml', /cannot aply/],
+    ['aply HOME/good.yml', /has no action aply/],
     ['apply', /needs a file/],
     ['apply HOME/none.yml', /none\.yml/],
     ['apply HOME/bad.yml', /cannot have "rolls"/],
