@@ -298,7 +298,8 @@ test('the page about settings has every option of OpenSSH that counts, and no ot
   for (const [letter, key] of Object.entries(LETTERS)) {
     assert.equal(rows.find((row) => row.key === key)?.letter, letter)
   }
-  const [, silent = ''] = /^These arguments are ignored silently: .* and\n(.*?)\.\n\n/ms.exec(page) ?? []
+  const [, silent = ''] =
+    /^These arguments are ignored silently: .* and\n(.*?)\.\n\n/ms.exec(page) ?? []
   assert.deepEqual(silent.toLowerCase().split(/,\s/), [...WITHOUT_EFFECT])
 })
 
