@@ -154,7 +154,7 @@ test('a document that this program does not understand leaves what was in force'
     await node.hears(configOf(version + 1, text))
     assert.equal(node.state.current?.version, 1)
   }
-  assert.match(node.state.warning ?? '', /version 3, cannot be activated here/)
+  assert.match(node.state.warning ?? '', /version 3 cannot be activated here/)
   assert.deepEqual(node.changes, [1])
 })
 

@@ -243,7 +243,7 @@ test('what later runs have superseded is not resumed unless it is named', async 
   assert.equal((await call(tried, [...RUN, '--limit', 'a'])).code, 0)
   // Another value from outside is other work.
   assert.equal((await call(tried, [...RUN, '-e', 'version=1'])).code, 0)
-  assert.ok(!(await call(tried, ['resume', '--list'])).out.includes('done since'))
+  assert.ok(!(await call(tried, ['resume', '--list'])).out.includes('superseded by'))
   assert.equal((await call(tried, RUN)).code, 0)
   assert.match(
     (await call(tried, ['resume', '--list'])).out,
