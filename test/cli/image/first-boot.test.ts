@@ -2,6 +2,7 @@
 // on Windows. Method: the command line, with a folder as the root.
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { suite } from '../../harness.ts'
 import { at, done, failed, WITH, withHome } from '../operator.ts'
 
@@ -53,6 +54,23 @@ test("the operator's key is added to root's, once", async () => {
   await done(APPLY)
   await done(APPLY)
   assert.equal(read('root/.ssh/authorized_keys'), `ssh-rsa AAAA earlier\n${KEY}\n`)
+})
+
+test('a key file gives the same keys with any line ends and encoding', async () => {
+  const keys = [KEY, 'ssh-rsa AAAA jörg@desk']
+  for (const [end, encoding] of [
+    ['\r', 'utf8'],
+    ['\r\n', 'utf16le'],
+  ] as const) {
+    writeFileSync(at('key.pub'), `\ufeff${keys.join(end)}${end}`, encoding)
+    await done(`${CREATE} --force --ssh-key HOME/key.pub`)
+    assert.deepEqual(readSeed(at(SEED)).sshKeys, keys)
+  }
+})
+
+test('a password that YAML reads as a comment gets the hint to quote it', async () => {
+  writeFileSync(at(SEED), edit('wifi:\n  ssid: home\n  password: #1password'))
+  assert.match((await failed(APPLY)).hint ?? '', /in single quotes/)
 })
 
 test('mistakes in flags and in the seed are named', async () => {

@@ -9,6 +9,7 @@ import { hashPassword } from '../../engine/template/filters/password.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { randomFraction } from '../../shared/sys/random.ts'
+import { textLines } from '../../shared/text/encoding.ts'
 import { actionOf, operatorFolder, refuseStray } from '../common/operator-keys.ts'
 import { USER_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
@@ -144,8 +145,7 @@ export function keysIn(file: string): string[] {
       hint: `name the public one: ${file}.pub`,
     })
   }
-  return text
-    .split('\n')
+  return textLines(text)
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'))
 }

@@ -131,7 +131,8 @@ const wifi: FieldReader<Wifi | 'off'> = (node, fail) => {
       'write: wifi: {ssid: NAME, password: PASSWORD}',
     )
   }
-  const fields = new Fields(node, { ...KIND, what: 'wifi', names: ['ssid', 'password'] })
+  const hint = "write both in single quotes: wifi: {ssid: 'NAME', password: 'PASSWORD'}"
+  const fields = new Fields(node, { ...KIND, what: 'wifi', hint, names: ['ssid', 'password'] })
   return { ssid: fields.get('ssid', ssid), password: fields.get('password', passphrase) }
 }
 
