@@ -6,7 +6,9 @@ ORACLE := $(CURDIR)/.cache/oracle
 WITH_ORACLE := PATH="$(ORACLE)/bin:$$PATH"
 
 $(ORACLE)/installed: test/oracle-requirements.txt
-	@python3 -m venv $(ORACLE) && $(ORACLE)/bin/pip install --quiet -r $< && touch $@
+	@/usr/bin/python3 -m venv $(ORACLE) && $(ORACLE)/bin/pip install --quiet --no-compile -r $<
+	@# Compiling the collections too would take longer than all the rest.
+	@$(ORACLE)/bin/python -m compileall -q -x ansible_collections $(ORACLE)/lib && touch $@
 
 # oracle: record ansible-core's results again for the tests to compare with; WORDS='a b' only some playbooks
 oracle: setup $(ORACLE)/installed
@@ -16,7 +18,5 @@ oracle: setup $(ORACLE)/installed
 	@$(if $(WORDS),:,$(MAKE) --no-print-directory oracle-modules)
 
 # oracle-modules: record the results of modules, on a fresh node
-oracle-modules: $(ORACLE)/installed
-	@$(MAKE) --no-print-directory down up NODES=1
-	@$(WITH_ORACLE) python3 test/engine/modules/oracle/generate.py .cache/lab/inventory.yml
-	@$(MAKE) --no-print-directory down
+oracle-modules: setup
+	@$(RUNTIME) test/engine/modules/oracle/ask.ts

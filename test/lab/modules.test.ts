@@ -6,7 +6,6 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
 import {
   differences,
@@ -17,6 +16,7 @@ import {
   wrongVerdicts,
 } from '../engine/modules/oracle/compare.ts'
 import { labSuite } from '../harness.ts'
+import { ensureAnsible } from '../oracle.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
 
@@ -42,7 +42,7 @@ let predicted: ReadonlyMap<string, Told>
 let ours: ReadonlyMap<string, Told>
 
 test.before(async () => {
-  await ensurePrograms({ ansible: 'ansible' })
+  await ensureAnsible()
   lab = await startNodes(1)
   const play = ['run', join(FOLDER, 'all.yml'), '-i', lab.lab.inventory, '--output', 'json']
   predicted = tasksOf((await clusterOs([...play, '--check'])).stdout)

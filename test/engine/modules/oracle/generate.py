@@ -42,6 +42,9 @@ def stable(action, result):
         kept = {}
     if "stat" in kept:
         kept["stat"] = {key: kept["stat"][key] for key in STAT if key in kept["stat"]}
+    if isinstance(kept.get("status"), dict):
+        # A unit's properties before the task, most of them times, ids and counters.
+        kept.pop("status")
     if action in ("raw", "script"):
         # The words of the SSH client, which name the node.
         kept.pop("stderr_lines", None)
