@@ -3,10 +3,10 @@
 // choose which and how many; `make campaign` runs 500.
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { compareBoth } from '../engine/playbook/random/both.ts'
 import { type Trial, trials } from '../engine/playbook/random/plays.ts'
 import { isCampaign, labSuite } from '../harness.ts'
+import { ensureAnsible } from '../oracle.ts'
 import { tellTried } from '../tried.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 
@@ -54,7 +54,7 @@ test(`${COUNT} random plays mean the same to ansible-core`, async () => {
 })
 
 test.before(async () => {
-  await ensurePrograms({ 'ansible-playbook': 'ansible' })
+  await ensureAnsible()
 })
 
 test.run()

@@ -25,11 +25,8 @@ export async function compareBoth({ plays, args }: Trial): Promise<void> {
     const entry = { name: 'random', playbook: 'book.yml' }
     assert.deepEqual(lines(narrowed(mine, theirs, entry), entry), lines(theirs, entry))
     assert.equal(mine.rc, theirs.rc, 'exit code')
-    // We count an include_role as ok, like 2.19; Debian 12's ansible-core 2.14 does not.
-    const includesRole = JSON.stringify(plays).includes('"include_role"')
     for (const [host, counts] of Object.entries(theirs.stats)) {
       for (const [name, count] of Object.entries(counts)) {
-        if (name === 'ok' && includesRole) continue
         assert.equal(mine.stats[host]?.[name], count, `${name} of ${host} in the recap`)
       }
     }
@@ -42,7 +39,6 @@ async function askAnsible(folder: string, args: readonly string[]): Promise<Answ
   const env = {
     ...process.env,
     ANSIBLE_STDOUT_CALLBACK: 'ansible.posix.json',
-    ANSIBLE_JINJA2_NATIVE: '1',
     ANSIBLE_PYTHON_INTERPRETER: '/usr/bin/python3',
     ANSIBLE_PIPELINING: '1',
   }

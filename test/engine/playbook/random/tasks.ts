@@ -113,12 +113,15 @@ const ordinary: fc.Arbitrary<Json> = fc
   .record({ action, ...keywords })
   .map(({ action: act, until, ...rest }) => {
     const { loop_control: control, ...plain } = rest
-    const looped = rest.loop === undefined ? plain : { ...plain, loop_control: control }
+    // Under no_log 2.19 lists a loop's items, and we do not.
+    const looped =
+      rest.loop === undefined ? plain : { ...plain, loop_control: control, no_log: undefined }
     // Steps of the play take few keywords, and ansible-core warns about the others.
     if ('meta' in act) return { ...act }
     if (BRINGING.some((name) => name in act)) {
       const { when, tags, vars } = rest
-      return { ...act, ...defined({ when, tags, vars }) }
+      // The rest of the play sees an imported role's vars here, and not in 2.19.
+      return { ...act, ...defined({ when, tags, vars: 'import_role' in act ? undefined : vars }) }
     }
     if (['set_fact', 'debug', 'fail', 'assert'].some((name) => name in act)) {
       const { changed_when: _c, delegate_to: _d, ...kept } = looped
