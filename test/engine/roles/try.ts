@@ -15,6 +15,7 @@ import { basename, join, resolve } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
 import { type Ran, type Started, startNodes } from '../../lab/nodes.ts'
 import { access, launch, type Row, rowsOf } from '../../lab/trial.ts'
+import { ensureAnsible } from '../../oracle.ts'
 import { differences, type State, stateOf } from './state.ts'
 
 const RUN_LIMIT_MS = 900_000
@@ -22,7 +23,7 @@ const RUN_LIMIT_MS = 900_000
 type Call = Ran & { readonly ms: number }
 
 function call(program: string, args: readonly string[], cwd: string): Promise<Call> {
-  const own = { ANSIBLE_HOST_KEY_CHECKING: 'True', ANSIBLE_STDOUT_CALLBACK: 'json' }
+  const own = { ANSIBLE_HOST_KEY_CHECKING: 'True', ANSIBLE_STDOUT_CALLBACK: 'ansible.posix.json' }
   return launch(program, args, { cwd, env: { ...process.env, ...own }, timeout: RUN_LIMIT_MS })
     .ended
 }
@@ -175,6 +176,7 @@ async function serve(folders: readonly string[]) {
 
 const folders = process.argv.slice(2).map((word) => resolve(word))
 if (folders.length === 0) throw new Error('usage: node test/engine/roles/try.ts FOLDER...')
+await ensureAnsible()
 const { server, address } = await serve(folders)
 for (const folder of folders) {
   console.log(`\n${basename(folder)}`)
