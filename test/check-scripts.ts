@@ -10,6 +10,7 @@ const FOLDERS = [
   'examples',
   'images',
   'test/fixtures/bundles/counter',
+  'test/bench/kubernetes',
   ':!tasks/wireguard',
 ]
 const TOOLS = join(ROOT, '.cache/python-tools')

@@ -16,6 +16,12 @@ export interface Row {
   readonly measure: () => Promise<Pair>
 }
 
+export async function seconds(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now()
+  await work()
+  return (performance.now() - startMs) / 1000
+}
+
 /** Seconds that a script takes on the node itself. */
 export async function timed(node: TestNode, script: string): Promise<number> {
   const wrapped = `cd /tmp; start=$(date +%s%N); { ${script}; } >/dev/null && echo $(($(date +%s%N) - start))`

@@ -11,7 +11,7 @@ import { untilThere } from '../../lab/agents.ts'
 import { Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
 import { buildHere, Environments, example } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
-import { type Pair, type Row, runRows, timed } from '../ratios.ts'
+import { type Pair, type Row, runRows, seconds, timed } from '../ratios.ts'
 
 const VERSION = '0123456789'
 const PREFIX = `/opt/cluster-os/envs/demo/${VERSION}`
@@ -29,12 +29,6 @@ let spreads = 0
 const sent: Pair[] = []
 
 const onAll = (script: string) => Promise.all(nodes.map((node) => node.read(script)))
-
-async function seconds(work: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now()
-  await work()
-  return (performance.now() - startMs) / 1000
-}
 
 const counter = async () => Number(await first.read('cat /sys/class/net/cos0/statistics/tx_bytes'))
 

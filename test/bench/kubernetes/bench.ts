@@ -1,4 +1,5 @@
-// `make bench SUITE=kubernetes`: notebooks, the idle agent and a server's death, with all services on.
+// `make bench SUITE=kubernetes`: founding; then notebooks, a server's death and the idle agent, with
+// all services on.
 //
 //   node test/bench/kubernetes/bench.ts ROUNDS ROWS [--write]
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,14 +9,18 @@ import { Environments } from '../../lab/environments.ts'
 import { converge, podNodes } from '../../lab/kubernetes.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { type Pair, type Row, runRows, timed } from '../ratios.ts'
+import { founding } from './founding.ts'
 
+const SERVICES = ['users', 'slurm', 'shared', 'environments', 'kubernetes', 'jupyterhub']
 const BIN = '$(echo /opt/cluster-os/envs/role.jupyter/*/bin)'
 const IDLE_S = 120
 const MOVED_MS = 900_000
 
-const cluster = await Cluster.start(3, 'all')
-const [first, , last] = cluster.started.nodes as [TestNode, TestNode, TestNode]
+const cluster = await Cluster.start(3, 'environments')
+const nodes = cluster.started.nodes as [TestNode, TestNode, TestNode]
+const [first, , last] = nodes
 let operator: Environments
+let founded: Pair
 
 async function notebook(where: string): Promise<Pair> {
   const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
@@ -79,8 +84,7 @@ let idled: Promise<readonly [Pair, Pair]> | undefined
 
 /** Once, and last: it switches the services off. */
 function idleBoth(): Promise<readonly [Pair, Pair]> {
-  const roles = ['users', 'slurm', 'shared', 'environments', 'kubernetes', 'jupyterhub']
-  const off = `roles: {${roles.map((role) => `${role}: {state: off}`).join(', ')}}\n`
+  const off = `roles: {${SERVICES.map((role) => `${role}: {state: off}`).join(', ')}}\n`
   idled ??= (async () => {
     const on = await idle()
     await operator.operated(`config apply ${await operator.write(off)}`)
@@ -93,6 +97,14 @@ const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 3 } as const
 const ALONE = { peer: 'the mesh alone', prepare: async () => void (await idleBoth()) } as const
 
 const ROWS: readonly Row[] = [
+  {
+    id: 'ready',
+    title: 'three servers are Ready',
+    peer: 'kubeadm and units, by a script',
+    unit: 's',
+    target: 1.5,
+    measure: async () => founded,
+  },
   {
     id: 'pod',
     title: 'a notebook starts in a pod',
@@ -127,10 +139,15 @@ const ROWS: readonly Row[] = [
 ]
 
 try {
-  await cluster.join(...cluster.started.nodes)
+  await cluster.join(...nodes)
   operator = await Environments.on(last, cluster)
   await cluster.ready('mesh')
-  await operator.addPacked('role.kubernetes', 'role.jupyter')
+  await operator.operate('config set vars.kubernetes_distribution upstream')
+  await operator.addPacked('role.kubernetes')
+  await cluster.ready('environments')
+  founded = await founding(nodes, operator)
+  await operator.addPacked('role.jupyter')
+  for (const role of SERVICES) await operator.operate(`config set roles.${role}.state on --no-wait`)
   await operator.operate('user add demo')
   await converge(last)
   await runRows('## Kubernetes and notebooks', ROWS)
