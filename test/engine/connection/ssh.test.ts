@@ -160,7 +160,7 @@ test('a host key that changed is told as such, with how to forget the old one', 
         code: 'HOST_KEY',
         message: `h: the host key of 127.0.0.1 CHANGED: ${what} ${known}:2`,
         hint:
-          'somebody may be listening in between, or the host was installed anew; only if you know ' +
+          'the connection may be intercepted, or the host was reinstalled; only if you know ' +
           `that it was: ssh-keygen -R '${name}' -f '${known}'`,
       })
     }

@@ -63,7 +63,7 @@ export function changedKeyError(options: SshOptions, what: string): ClusterError
   const message = `the host key of ${options.address} CHANGED: ${what} ${origins}`
   return new ClusterError('HOST_KEY', `${options.name}: ${message}`, {
     hint:
-      'somebody may be listening in between, or the host was installed anew; only if you know ' +
+      'the connection may be intercepted, or the host was reinstalled; only if you know ' +
       `that it was: ${removals.join('; ')}`,
     where: { host: options.name },
   })

@@ -49,7 +49,7 @@ export class Seal {
       return Buffer.concat([cipher.update(body), cipher.final()]).toString('utf8')
     } catch (cause) {
       throw new ClusterError('JOURNAL', 'an entry of the journal cannot be opened', {
-        hint: 'the key beside the journals is another, or the file was changed: start anew',
+        hint: 'journal.key was replaced, or the journal was changed: start a new run',
         cause,
       })
     }

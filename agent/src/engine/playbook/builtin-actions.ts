@@ -17,7 +17,7 @@ export const META_WORDS: Readonly<Record<string, string>> = {
   clear_facts: 'forget the facts of the host',
   clear_host_errors: 'take hosts that failed back into the next play',
   refresh_inventory: 'read the inventory again, for the plays that follow',
-  reset_connection: 'connect to the host anew',
+  reset_connection: 'reconnect to the host',
   noop: 'do nothing',
 }
 

@@ -99,7 +99,7 @@ function read(text: string, where: Position): Envelope {
     if (!(error instanceof BadEnvelope)) throw error
     throw new ClusterError('VAULT', `this vault cannot be read: ${error.message}`, {
       where,
-      hint: 'copy it again from where it was made, or encrypt the content anew',
+      hint: 'copy it again from where it was made, or encrypt the content again',
     })
   }
 }

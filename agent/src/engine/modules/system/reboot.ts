@@ -22,7 +22,7 @@ const schema = z.object({
   boot_time_command: text()
     .default('cat /proc/sys/kernel/random/boot_id')
     .describe('a command that prints something else after each boot'),
-  reboot_command: text().optional().describe('the command that starts the host anew'),
+  reboot_command: text().optional().describe('the command that reboots the host'),
 })
 
 type Params = z.output<typeof schema>
@@ -32,7 +32,7 @@ const SLEEP_SECONDS = 1
 
 export const reboot = defineModule({
   name: 'reboot',
-  summary: 'Start the host anew and wait until it is back.',
+  summary: 'Reboot the host and wait until it is back.',
   params: schema,
   aliases: {
     pre_reboot_delay_sec: 'pre_reboot_delay',
@@ -41,7 +41,7 @@ export const reboot = defineModule({
     connect_timeout_sec: 'connect_timeout',
   },
   effect: 'runs',
-  returns: { rebooted: 'whether it was started anew', elapsed: 'seconds it took' },
+  returns: { rebooted: 'whether it has rebooted', elapsed: 'seconds it took' },
   examples: `- reboot:
     reboot_timeout: 900`,
   notes: ['A local connection is refused: it would take the controller down.'],
@@ -77,7 +77,7 @@ async function carryOut(params: Params, host: Host, connection: Connection): Pro
   const refused = await send(command, host)
   if (refused !== undefined) {
     return {
-      failure: `the command that starts the host anew failed: ${refused}`,
+      failure: `the reboot command failed: ${refused}`,
       result: told(false),
     }
   }
@@ -90,7 +90,7 @@ async function carryOut(params: Params, host: Host, connection: Connection): Pro
     return now.rc === 0 && !now.stdout.equals(before.stdout)
   })
   if (back !== 'back') {
-    const failure = `the host was not started anew within ${params.reboot_timeout} seconds: ${back}`
+    const failure = `the host did not reboot within ${params.reboot_timeout} seconds: ${back}`
     return { failure, result: told(false) }
   }
   await connection.pause(params.post_reboot_delay * 1000)

@@ -24,7 +24,7 @@ const systemdSchema = z.object({
   enabled: bool().optional().describe('whether it starts at boot'),
   masked: bool().optional().describe('whether it cannot be started at all'),
   daemon_reload: bool().default(false).describe('have systemd read unit files first'),
-  daemon_reexec: bool().default(false).describe('have systemd start itself anew first'),
+  daemon_reexec: bool().default(false).describe('re-execute systemd first'),
   no_block: bool().default(false).describe('do not wait until it has started or stopped'),
   force: bool().default(false).describe('replace links when enabling'),
   scope: choice(['system', 'user', 'global']).default('system').describe('whose unit it is'),
