@@ -26,7 +26,7 @@ async function notebook(where: string): Promise<Pair> {
   const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
   const { stderr } = await last.sh(`${BIN}/python -IB ${script} demo ${where} pass`)
   const lab = `${BIN}/jupyter-lab --no-browser --port 8899 --LabApp.news_url=None --LabApp.extension_manager=readonly`
-  const start = `systemd-run --quiet --collect --unit by-hand --uid demo --working-directory '~' ${lab}`
+  const start = `systemd-run --quiet --collect --unit by-hand --uid demo --working-directory ~demo ${lab}`
   const peer = await timed(
     last,
     `${start}; until busybox wget -qO- http://127.0.0.1:8899/api 2>&-; do sleep 0.1; done`,
