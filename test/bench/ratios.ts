@@ -53,11 +53,16 @@ function write(heading: string, all: readonly Row[], lines: ReadonlyMap<string, 
   writeFileSync(PAGE, replaceSection(page, heading, text))
 }
 
+export function isChosen(id: string): boolean {
+  const chosen = process.argv[3] ?? ''
+  return chosen === '' || chosen.split(' ').includes(id)
+}
+
 /** The command line is `ROUNDS ROWS [--write]`. */
 export async function runRows(heading: string, all: readonly Row[]): Promise<void> {
-  const [rounds = '5', chosen = ''] = process.argv.slice(2)
+  const rounds = process.argv[2] ?? '5'
   const lines = new Map<string, string>()
-  for (const row of all.filter(({ id }) => chosen === '' || chosen.split(' ').includes(id))) {
+  for (const row of all.filter(({ id }) => isChosen(id))) {
     await row.prepare?.()
     const pairs: Pair[] = []
     for (let round = 0; round < Number(rounds); round++) pairs.push(await row.measure())

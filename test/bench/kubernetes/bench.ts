@@ -8,7 +8,7 @@ import { Cluster } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
 import { converge, podNodes } from '../../lab/kubernetes.ts'
 import type { TestNode } from '../../lab/nodes.ts'
-import { type Pair, type Row, runRows, timed } from '../ratios.ts'
+import { isChosen, type Pair, type Row, runRows, timed } from '../ratios.ts'
 import { founding } from './founding.ts'
 
 const SERVICES = ['users', 'slurm', 'shared', 'environments', 'kubernetes', 'jupyterhub']
@@ -16,7 +16,7 @@ const BIN = '$(echo /opt/cluster-os/envs/role.jupyter/*/bin)'
 const IDLE_S = 120
 const MOVED_MS = 900_000
 
-const cluster = await Cluster.start(3, 'environments')
+const cluster = await Cluster.start(3, isChosen('ready') ? 'environments' : 'all')
 const nodes = cluster.started.nodes as [TestNode, TestNode, TestNode]
 const [first, , last] = nodes
 let operator: Environments
@@ -38,6 +38,7 @@ async function notebook(where: string): Promise<Pair> {
 /** The peer's pod tolerates our taint, so only Kubernetes' own defaults move it. */
 async function death(): Promise<Pair> {
   const others = 'node2 node3'
+  await revive()
   await last.read(
     `kubectl delete deployment ours peer --ignore-not-found; kubectl cordon ${others}`,
   )
@@ -60,10 +61,13 @@ async function death(): Promise<Pair> {
     await until(`${name} moves`, MOVED_MS, hasMoved)
     return (performance.now() - startMs) / 1000
   }
-  const pair = [await moved('ours'), await moved('peer')] as const
+  return [await moved('ours'), await moved('peer')]
+}
+
+async function revive(): Promise<void> {
+  if (cluster.up.includes(first)) return
   await cluster.restart(first)
   await cluster.ready('kubernetes')
-  return pair
 }
 
 /** Of the agent's own process: milliseconds of CPU a second, and resident MiB. */
@@ -86,6 +90,7 @@ let idled: Promise<readonly [Pair, Pair]> | undefined
 function idleBoth(): Promise<readonly [Pair, Pair]> {
   const off = `roles: {${SERVICES.map((role) => `${role}: {state: off}`).join(', ')}}\n`
   idled ??= (async () => {
+    await revive()
     const on = await idle()
     await operator.operated(`config apply ${await operator.write(off)}`)
     return [on, await idle()] as const
@@ -142,12 +147,15 @@ try {
   await cluster.join(...nodes)
   operator = await Environments.on(last, cluster)
   await cluster.ready('mesh')
-  await operator.operate('config set vars.kubernetes_distribution upstream')
   await operator.addPacked('role.kubernetes')
-  await cluster.ready('environments')
-  founded = await founding(nodes, operator)
+  if (isChosen('ready')) {
+    await operator.operate('config set vars.kubernetes_distribution upstream')
+    founded = await founding(nodes, operator)
+    for (const role of SERVICES) {
+      await operator.operate(`config set roles.${role}.state on --no-wait`)
+    }
+  }
   await operator.addPacked('role.jupyter')
-  for (const role of SERVICES) await operator.operate(`config set roles.${role}.state on --no-wait`)
   await operator.operate('user add demo')
   await converge(last)
   await runRows('## Kubernetes and notebooks', ROWS)
