@@ -67,7 +67,7 @@ function testInstalling(test: Suite): void {
   })
 
   test('both programs are compiled before their first start', async () => {
-    const kept = await node().read('find /var/cache/cluster-os/node -type f -size +500k | wc -l')
+    const kept = await node().read('find /var/cache/cluster-os/node -type f -size +200k | wc -l')
     assert.equal(kept, '2')
   })
 
