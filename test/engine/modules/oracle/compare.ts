@@ -49,10 +49,14 @@ export function differences(
     const told = ours.get(task)
     if (statusOf(told) !== status) return [`${task}: status`]
     return Object.entries(values)
-      .filter(([name, value]) => !covers(told?.[name], value))
+      .filter(([name, value]) => !isDpkgOutput(value) && !covers(told?.[name], value))
       .map(([name]) => `${task}: ${name}`)
   })
 }
+
+/** It counts the files of the node's image, which differ with the state of Debian's archive. */
+const isDpkgOutput = (value: unknown): boolean =>
+  JSON.stringify(value).includes('(Reading database')
 
 /** Whether ours says all that is wanted; it may say more within a dict. */
 function covers(ours: unknown, wanted: unknown): boolean {
