@@ -25,7 +25,7 @@ async function environments(subject: Subject): Promise<Verdict> {
   const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   const seen: string[] = []
   for (const [name, entries] of environmentsIn(documents.at(-1)?.text ?? '')) {
-    // A role's own environment is no module, and only the role's nodes have it.
+    // A role's own environment is not offered as a module.
     if (name.startsWith('role.')) continue
     const used = versionStates(name, entries, members).find(({ state }) => state === 'in use')
     const without = used?.nodes.filter((node) => !isInstalled(node)).map(({ node }) => node)
