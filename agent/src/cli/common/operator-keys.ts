@@ -24,7 +24,6 @@ import { systemClock } from '../../shared/sys/clock.ts'
 import { entryAt } from '../../shared/sys/durable-write.ts'
 import { homeFolder } from '../../shared/sys/env.ts'
 import { fileKind, listFolder } from '../../shared/sys/files.ts'
-import { nearest } from '../../shared/value/did-you-mean.ts'
 import { openWithPassword } from './password-prompt.ts'
 
 export interface OperatingFlags extends Flags, AskFlags {
@@ -141,43 +140,6 @@ export function expiryOf(flags: OperatingFlags, standard: string): number {
   throw new ClusterError('USAGE', `--expires ${text} is not a duration`, {
     hint: 'write 90s, 15m, 12h, 7d or 52w, at most 100 years',
   })
-}
-
-/** One of the actions that a command has, or USAGE. */
-export function actionOf<T extends string>(
-  command: string,
-  action: string | undefined,
-  actions: readonly T[],
-): T {
-  const found = actions.find((each) => each === action)
-  if (found !== undefined) return found
-  const close = action === undefined ? undefined : nearest(action, actions)
-  throw new ClusterError(
-    'USAGE',
-    `${command} ${action === undefined ? 'needs an action' : `has no action ${action}`}`,
-    {
-      hint: close === undefined ? `one of ${actions.join(', ')}` : `did you mean ${close}?`,
-    },
-  )
-}
-
-/** Throws for a flag that means nothing to this action; flags of no row are for all. */
-export function refuseStray(
-  command: string,
-  rows: Readonly<Record<string, readonly string[]>>,
-  flags: object,
-): void {
-  const action = command.split(' ').at(-1) ?? ''
-  for (const [name, value] of Object.entries(flags)) {
-    const actions = Object.hasOwn(rows, name) ? rows[name] : undefined
-    // cac gives true for a --no- flag that was not typed.
-    if (actions === undefined || value === undefined || actions.includes(action)) continue
-    if (['coordinate', 'wifi'].includes(name) && value === true) continue
-    const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
-    throw new ClusterError('USAGE', `${command} has no --${flag}`, {
-      hint: `it is for ${actions.join(', ')}`,
-    })
-  }
 }
 
 /** How a key stands, in one word. */

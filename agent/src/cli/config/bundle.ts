@@ -25,15 +25,9 @@ import { lintRole } from '../../engine/lint/bundle.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { readFile, writeAtomic } from '../../shared/sys/files.ts'
-import {
-  actionOf,
-  nowS,
-  type OperatingFlags,
-  operatorFolder,
-  operatorHand,
-  refuseStray,
-} from '../common/operator-keys.ts'
+import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { BUNDLE_ACTIONS } from '../common/options.ts'
+import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
 import { findingText } from '../tools/lint.ts'
 import { pushBundle } from './bundle-push.ts'

@@ -29,7 +29,6 @@ import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { randomBuffer } from '../../shared/sys/random.ts'
 import {
-  actionOf,
   CLOCK_SLACK_S,
   clustersFolder,
   expiryOf,
@@ -37,12 +36,12 @@ import {
   type OperatingFlags,
   operatorFolder,
   placeOf,
-  refuseStray,
   rootHand,
   tellHandOut,
 } from '../common/operator-keys.ts'
 import { CLUSTER_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
+import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { networksInUse } from './networks-in-use.ts'
 
 export interface ClusterFlags extends OperatingFlags {

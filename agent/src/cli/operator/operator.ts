@@ -18,20 +18,19 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import {
-  actionOf,
   CLOCK_SLACK_S,
   expiryOf,
   handOut,
   nowS,
   type OperatingFlags,
   operatorFolder,
-  refuseStray,
   rootHand,
   stateOf,
   tellHandOut,
 } from '../common/operator-keys.ts'
 import { OPERATOR_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
+import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { newSecret } from './cluster.ts'
 import { revocationDate } from './revocation-date.ts'
 

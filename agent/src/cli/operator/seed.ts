@@ -30,7 +30,6 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import {
-  actionOf,
   CLOCK_SLACK_S,
   expiryOf,
   handOut,
@@ -39,11 +38,11 @@ import {
   operatorFolder,
   operatorHand,
   placeOf,
-  refuseStray,
   stateOf,
 } from '../common/operator-keys.ts'
 import { SEED_ACTIONS } from '../common/options.ts'
 import { secretLine } from '../common/password-prompt.ts'
+import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { keysIn } from '../config/user.ts'
 import { newSecret } from './cluster.ts'
 import { revocationDate } from './revocation-date.ts'

@@ -13,8 +13,8 @@ import { fileKind, readFile, withPrivateFolder, writeAtomic } from '../../shared
 import { runOnTerminal } from '../../shared/sys/process.ts'
 import { randomBuffer } from '../../shared/sys/random.ts'
 import { readInput } from '../../shared/sys/terminal.ts'
-import { nearest } from '../../shared/value/did-you-mean.ts'
 import { VAULT_ACTIONS } from '../common/options.ts'
+import { actionOf, refuseStray } from '../common/subcommands.ts'
 
 export interface VaultFlags extends Flags {
   readonly encryptVaultId?: string
@@ -91,14 +91,13 @@ export async function vaultCommand(
   flags: VaultFlags,
   context: CommandContext,
 ): Promise<number> {
-  const name = VAULT_ACTIONS.find((each) => each === action?.replace('_', '-'))
-  if (name === undefined) throw unknownAction(action)
+  const name = actionOf('vault', action?.replace('_', '-'), VAULT_ACTIONS)
   if (files.length === 0 && name !== 'encrypt-string') {
     throw new ClusterError('USAGE', `vault ${name} needs a file`, {
       hint: `cluster-os vault ${name} secrets.yml`,
     })
   }
-  refuseStray(name, flags)
+  refuseStray(`vault ${name}`, OWN_FLAGS, flags)
   if (flags.output !== undefined && files.length > 1) {
     throw new ClusterError('USAGE', '--output takes one file', { hint: 'name one file at a time' })
   }
@@ -116,34 +115,13 @@ export async function vaultCommand(
   return 0
 }
 
-/** Flags that mean something to some actions only. */
+/** Flags that only some actions take. */
 const OWN_FLAGS = {
-  encryptVaultId: ['--encrypt-vault-id', 'create', 'encrypt', 'edit', 'encrypt-string'],
-  newVaultPasswordFile: ['--new-vault-password-file', 'rekey'],
-  newVaultId: ['--new-vault-id', 'rekey'],
-  name: ['--name', 'encrypt-string'],
-  output: ['--output', 'encrypt', 'decrypt', 'encrypt-string'],
-} as const
-
-function refuseStray(action: string, flags: VaultFlags): void {
-  for (const [name, [flag, ...actions]] of Object.entries(OWN_FLAGS)) {
-    const isGiven = flags[name as keyof typeof OWN_FLAGS] !== undefined
-    if (!isGiven || actions.some((each) => each === action)) continue
-    throw new ClusterError('USAGE', `vault ${action} has no ${flag}`, {
-      hint: `it is for ${actions.join(', ')}`,
-    })
-  }
-}
-
-function unknownAction(action: string | undefined): ClusterError {
-  const close = action === undefined ? undefined : nearest(action, VAULT_ACTIONS)
-  return new ClusterError(
-    'USAGE',
-    `vault ${action === undefined ? 'needs an action' : `has no action ${action}`}`,
-    {
-      hint: close === undefined ? `one of ${VAULT_ACTIONS.join(', ')}` : `did you mean ${close}?`,
-    },
-  )
+  encryptVaultId: ['create', 'encrypt', 'edit', 'encrypt-string'],
+  newVaultPasswordFile: ['rekey'],
+  newVaultId: ['rekey'],
+  name: ['encrypt-string'],
+  output: ['encrypt', 'decrypt', 'encrypt-string'],
 }
 
 /** A new password is typed twice, as nobody sees it. */
