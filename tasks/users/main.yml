@@ -76,7 +76,7 @@
   loop: "{{ users_wanted }}"
   loop_control: {label: "{{ item.name }}"}
 
-- name: Have sshd read the keys
+- name: Configure sshd to read the keys
   copy:
     dest: /etc/ssh/sshd_config.d/cluster-os-users.conf
     content: |

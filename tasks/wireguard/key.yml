@@ -2,7 +2,7 @@
 # from the node's identity and that its record names, whatever key was there before; without one it
 # is made once. Only public halves are compared. wg gets keys through pipes, because Ubuntu's
 # AppArmor profile lets it open files in /etc/wireguard only.
-- name: Make the folder for the key
+- name: Create the key folder
   file:
     path: "{{ mesh_folder }}"
     state: directory
@@ -11,7 +11,7 @@
     mode: '0700'
 
 # A member's record says it already where the inventory is that of the cluster.
-- name: Compare the key with that of the node
+- name: Compare the key with the node identity
   shell: | # noqa risky-shell-pipe
     own={{ cluster_os_wireguard_key | default('') | quote }}
     test -n "$own" || own=$(cluster-os id 2>/dev/null | sed -n 's/^wireguard *//p')
@@ -20,14 +20,14 @@
   changed_when: false
   register: mesh_lacking
 
-- name: Take away the key of another identity
+- name: Remove a key of another identity
   file:
     path: "{{ mesh_folder }}/cos0.key"
     state: absent
   when: mesh_lacking.stdout | length > 0
 
 # A running agent has laid it ready, which saves the start of a program.
-- name: Make the private key on the host
+- name: Create the private key
   shell: | # noqa risky-shell-pipe
     set -e
     umask 077

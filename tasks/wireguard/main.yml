@@ -1,6 +1,6 @@
 # The mesh on one host: programs, a key that is made here and stays here, addresses, the peers, and
 # a unit that brings cos0 up at boot. Everything that others gave is checked before it is used.
-- name: Check what the inventory says
+- name: Validate the inventory variables
   assert:
     that:
       - item.value | string is match(item.pattern)
@@ -51,7 +51,7 @@
 # The public half, routes that the overlay would hide, whether the unit is new or has lost its
 # interface, and the peers known until now. Where IPv6 was switched off no new interface would come
 # up, so the old one is kept for its IPv4.
-- name: Ask the host
+- name: Read the key, routes and unit state
   shell: | # noqa risky-shell-pipe
     set -e
     if test -e {{ mesh_folder }}/cos0.key; then
@@ -74,7 +74,7 @@
   changed_when: false
   register: mesh_probe
 
-- name: Check that the overlay hides no route of the host
+- name: Check that the overlay overlaps no route of the host
   assert:
     that: mesh_overlaps | length == 0
     fail_msg: >-
@@ -94,7 +94,7 @@
   notify: Restart cos0
 
 # Where check mode did not make the key there is nothing to say about peers yet.
-- name: Meet the peers
+- name: Configure the peers
   when: mesh_key.stdout | length > 0
   block:
     - name: Check the public key
@@ -105,7 +105,7 @@
           by wg pubkey, and is {{ mesh_public_key | to_json }}
         quiet: true
 
-    - name: Tell the others
+    - name: Publish the peer entry
       set_fact:
         mesh_peer: "{{ mesh_stanza }}"
 
@@ -119,7 +119,7 @@
       register: mesh_peers
       notify: Reload cos0
 
-- name: Install the program behind the unit
+- name: Install cos0-mesh
   copy:
     src: cos0-mesh
     dest: /usr/local/sbin/cos0-mesh
@@ -147,7 +147,7 @@
   register: mesh_service
 
 # Afterwards, as it has systemd read all its units anew: more work than all other tasks together.
-- name: Have cos0 come up at boot
+- name: Enable cos0 at boot
   systemd:
     name: cos0.service
     enabled: true

@@ -12,9 +12,9 @@ const test = labSuite('lab/check', { costSeconds: 15, timeoutMs: LAB_LIMIT_MS })
  * yet, a package that is not installed yet, or a command that must not run may stand here.
  */
 const UNKNOWN: Readonly<Record<string, string>> = {
-  'Make the private key on the host': 'a command that must not run',
+  'Create the private key': 'a command that must not run',
   'Check the public key': 'the key is not made yet',
-  'Tell the others': 'the key is not made yet',
+  'Publish the peer entry': 'the key is not made yet',
   'Write the peers': 'the key is not made yet',
   'Compare the tunnels with the file': 'the key is not made yet',
 }

@@ -69,7 +69,7 @@ test("the project's own site: planned, applied, and nothing is left to plan", as
   assert.equal(first.exitCode, 3, said(first))
   const refused = await clusterOs(['apply', own])
   assert.equal(refused.exitCode, 65, said(refused))
-  assert.match(refused.stderr, /Make the private key on the host/)
+  assert.match(refused.stderr, /Create the private key/)
   const applied = await clusterOs(['apply', own, '--allow-unknown'])
   assert.equal(applied.exitCode, 0, said(applied))
   const second = await clusterOs(words)

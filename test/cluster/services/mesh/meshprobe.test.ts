@@ -17,7 +17,8 @@ const tasks = readFileSync(
   resolve(import.meta.dirname, '../../../../tasks/wireguard/main.yml'),
   'utf8',
 )
-const [, written = ''] = /- name: Ask the host\n.*\n((?: {4}.*\n)+)/.exec(tasks) ?? []
+const [, written = ''] =
+  /- name: Read the key, routes and unit state\n.*\n((?: {4}.*\n)+)/.exec(tasks) ?? []
 const script = written
   .replaceAll('{{ mesh_folder }}', folder)
   .replaceAll('{{ mesh_network }}', '77')

@@ -43,15 +43,15 @@ async function make(vars: object = {}, ...args: string[]): Promise<[string, stri
       },
     ],
     // The folder is root's on a host.
-    args: ['--start-at-task', 'Compare the key with that of the node', ...args],
+    args: ['--start-at-task', 'Compare the key with the node identity', ...args],
   })
   assert.equal(exitCode, 0, stdout + stderr)
   const changed = rows.filter(({ status }) => status === 'changed').map(({ task }) => task)
   return [readFileSync(join(folder, 'cos0.key'), 'utf8').trim(), changed]
 }
 
-const MADE = 'Make the private key on the host'
-const TAKEN = 'Take away the key of another identity'
+const MADE = 'Create the private key'
+const TAKEN = 'Remove a key of another identity'
 
 test('a host without an identity makes a key once', async () => {
   program('cluster-os', 'echo there is no identity >&2; exit 1')
