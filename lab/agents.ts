@@ -24,6 +24,7 @@ import { type Lab, ROOT } from './site.ts'
 const DIST = join(ROOT, 'dist')
 const MAIN = join(ROOT, 'agent/src/bin/cli.ts')
 const SEED = '/etc/cluster-os/seed.yml'
+const JOINED = '/var/lib/cluster-os/identity/cluster'
 
 /** The newest file of these decides whether the package is built anew. */
 const SOURCES = ['agent', 'docs', 'playbooks', 'tasks']
@@ -171,6 +172,17 @@ export function putSeed(container: string, seed: string): Promise<void> {
 async function put(container: string, text: string, path: string): Promise<void> {
   const command = `umask 077; mkdir -p /etc/cluster-os && cat > ${path}`
   await $({ input: text })`docker exec -i ${container} sh -c ${command}`
+}
+
+/** Nodes that have not joined. A member would keep a new seed, and `status` would warn of it. */
+export async function nonMembers(nodes: readonly NodeDescription[]): Promise<NodeDescription[]> {
+  const found = await Promise.all(
+    nodes.map(async (node) => {
+      const asked = await $({ nothrow: true })`docker exec ${node.container} test -e ${JOINED}`
+      return asked.exitCode === 0 ? [] : [node]
+    }),
+  )
+  return found.flat()
 }
 
 const SHARED = 'usr/share/cluster-os/'

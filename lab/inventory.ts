@@ -1,4 +1,4 @@
-// The inventory of a lab, in Ansible's YAML: the same file serves our engine and Debian's ansible.
+// The inventory of a lab, in Ansible's YAML: the same file serves our engine and Ansible.
 import { writeFileSync } from 'node:fs'
 import type { NodeDescription } from './node.ts'
 import type { Lab } from './site.ts'

@@ -11,6 +11,7 @@ import {
   lastListedMs,
   lastStartMs,
   nodesWithout,
+  nonMembers,
   Operator,
   putSeed,
 } from './agents.ts'
@@ -137,10 +138,11 @@ async function runByAgent(
     say(`installing the agent on ${lacking.map(({ name }) => name).join(', ')}`)
     // What was made for nodes that are gone has its name for good.
     const seed = operator.seed(`up-${Date.now()}`)
+    const joining = await nonMembers(lacking)
     // Seeds last, as machines are switched on with their package: else the first agents make a
     // mesh of two while the others unpack on the same processors, and must make it again.
     await Promise.all(lacking.map(({ container }) => installAgent(container, deb, undefined, true)))
-    await Promise.all(lacking.map(({ container }) => putSeed(container, seed)))
+    await Promise.all(joining.map(({ container }) => putSeed(container, seed)))
   }
   const meshedMs = await awaitCluster(nodes)
   if (lacking.length > 0) await tellTimes(nodes, meshedMs)
