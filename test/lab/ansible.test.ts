@@ -1,13 +1,13 @@
 // Goal: our playbooks stay Ansible's. Method: one pair of nodes is made by us and looked at by
-// Debian's ansible through `cluster-os inventory --list`, another pair the other way round.
+// Ansible through `cluster-os inventory --list`, another pair the other way round.
 import assert from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'
 import { pingAll } from '../../lab/pings.ts'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
+import { ensureAnsible } from '../oracle.ts'
 import { runSite, SITE } from './engine.ts'
 import { LAB_LIMIT_MS, type Ran, type Started, startNodes } from './nodes.ts'
 
@@ -18,7 +18,7 @@ const PAIR = 2
 let lab: Started
 
 test.before(async () => {
-  await ensurePrograms({ 'ansible-playbook': 'ansible' })
+  await ensureAnsible()
   lab = await startNodes(PAIR)
 })
 
@@ -55,7 +55,7 @@ async function forget(): Promise<void> {
   )
 }
 
-test("on a mesh made by us Debian's ansible changes nothing", async () => {
+test('on a mesh made by us Ansible changes nothing', async () => {
   const made = await runSite(lab.lab.inventory)
   assert.equal(made.exitCode, 0, made.stdout + made.stderr)
   const { exitCode, changed, stdout, stderr } = await ansible(listing())

@@ -1,18 +1,18 @@
-// Goal: ansible-vault reads what we seal and we read what it seals. Method: Debian's ansible-vault
+// Goal: ansible-vault reads what we seal and we read what it seals. Method: ansible-vault
 // as a black box, both ways, with and without a vault id.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
+import { ensureAnsible } from '../oracle.ts'
 
 const test = labSuite('lab/vault', { costSeconds: 4, timeoutMs: 300_000 })
 
 test.before(async () => {
-  await ensurePrograms({ 'ansible-vault': 'ansible' })
+  await ensureAnsible()
 })
 
 const PROGRAM = [process.execPath, join(ROOT, 'agent/src/bin/cli.ts'), 'vault']
