@@ -5,7 +5,7 @@ import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { keyText } from '../../shared/value/plain-json.ts'
 import { authored, isDict, Template, type Value } from '../../shared/value/value.ts'
-import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
+import type { MappingEntry, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { toValue } from '../../shared/yaml/value.ts'
 import {
   type ArgumentMistake,
@@ -91,16 +91,26 @@ function knownWords(level: Level): string[] {
 }
 
 /** `action: copy src=a dest=b`, or a mapping with the module among its arguments. */
-function oldSpelling(entry: { key: ScalarNode; value: YamlNode }) {
+function oldSpelling(entry: MappingEntry): MappingEntry & { readonly name: string } {
   const { key, value } = entry
   if (value.kind === 'mapping') {
     const named = value.entries.find((argument) => argument.key.text === 'module')
-    const entries = value.entries.filter((argument) => argument !== named)
+    const entries = value.entries
+      .filter((argument) => argument !== named)
+      .flatMap((each) =>
+        each.key.text === 'args' && each.value.kind === 'mapping' ? each.value.entries : [each],
+      )
     const name = named?.value.kind === 'scalar' ? named.value.text : ''
-    return { key: { ...key, at: named?.value.at ?? key.at }, name, value: { ...value, entries } }
+    if (named !== undefined && entries.length === 0) return oldSpelling({ key, value: named.value })
+    return {
+      key: { ...key, at: named?.value.at ?? key.at },
+      name: moduleOf(name),
+      value: { ...value, entries },
+    }
   }
   const text = value.kind === 'scalar' ? value.text : ''
-  const [, name = '', space = '', rest = ''] = /^(\S+)(\s*)([\s\S]*)$/.exec(text) ?? []
+  const [, name = '', space = '', rest = ''] =
+    /^((?:\{\{.*?\}\}|\S)+)(\s*)([\s\S]*)$/.exec(text) ?? []
   if (value.kind !== 'scalar' || name === '') {
     throw new ClusterError('PLAYBOOK_SHAPE', `${key.text} names no module`, {
       where: value.at,
@@ -108,7 +118,18 @@ function oldSpelling(entry: { key: ScalarNode; value: YamlNode }) {
     })
   }
   const at = { ...value.at, column: value.at.column + name.length + space.length }
-  return { key: { ...key, at: value.at }, name, value: { ...value, text: rest, value: rest, at } }
+  return {
+    key: { ...key, at: value.at },
+    name: moduleOf(name),
+    value: { ...value, text: rest, value: rest, at },
+  }
+}
+
+/** The fact that names the host's package manager: older roles write it for `package`. */
+const PKG_MGR_FACT = /^\{\{\s*ansible_(?:pkg_mgr|facts(?:\.pkg_mgr|\[["']pkg_mgr["']\]))\s*\}\}$/
+
+function moduleOf(name: string): string {
+  return PKG_MGR_FACT.test(name) ? 'package' : name
 }
 
 function twoActions(source: ActionSource, first: ScalarNode, second: ScalarNode): ClusterError {
@@ -134,6 +155,12 @@ function unknownAction(key: ScalarNode, name: string, level: Level): ClusterErro
     return new ClusterError('KEYWORD_UNSUPPORTED', `${name} is not supported`, {
       where: key.at,
       hint: refused,
+    })
+  }
+  if (name.includes('{{')) {
+    return new ClusterError('KEYWORD_UNSUPPORTED', `a template cannot name the module: ${name}`, {
+      where: key.at,
+      hint: 'write one task for each module, with `when`',
     })
   }
   if (MISSING_MODULES.has(name.split('.').at(-1) ?? name)) {

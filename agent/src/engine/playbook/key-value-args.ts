@@ -69,8 +69,9 @@ export function parseKeyValues(text: string, at: Position, names?: readonly stri
       named.set(match[1] as string, { value: bareValue(match[2] as string, place), at: place })
       // What stands behind it goes with it.
       if (word.offset + word.text.length + word.space.length === text.length) free = free.trimEnd()
-    } else if (isContinued(word)) {
-      free = `${free.replace(/ $/, '')}${word.space.slice(1)}`
+    } else if (word.text === '\\') {
+      // It continues the line, also where folded YAML has made a space of the line break.
+      free = `${free.replace(/ $/, '')}${word.space.replace(/^\n/, '') || ' '}`
     } else if (names === undefined) {
       throw new ClusterError('MODULE_ARGUMENT', `cannot read ${JSON.stringify(word.text)}`, {
         where: moved(at, text, word.offset),
@@ -87,11 +88,6 @@ export function parseKeyValues(text: string, at: Position, names?: readonly stri
 function freeText(written: string, decoded: string): string {
   if (!decoded.includes('=') || /[^\\]=/.test(decoded)) return written
   return decoded.replaceAll('\\=', '=')
-}
-
-/** A backslash at the end of a line: the next line belongs to it. */
-function isContinued({ text, space }: Word): boolean {
-  return text === '\\' && space.startsWith('\n')
 }
 
 /** A word as it stands, its quotes taken off, and its name where it has one. */

@@ -226,7 +226,9 @@ function keywordValue(keyword: Keyword, node: YamlNode): Placed {
   if (keyword.type === 'conditions') return { value: conditions(node), at: node.at }
   if (keyword.name === 'module_defaults') checkDefaults(node)
   if (keyword.name === 'loop_control') checkLoopControl(node)
-  const value = toValue(node, { templates: true })
+  const written = toValue(node, { templates: true })
+  // An alias among tags stands for a list of them.
+  const value = keyword.name === 'tags' && Array.isArray(written) ? written.flat() : written
   const isLater = value instanceof Template || value === null
   const wrong = isLater ? undefined : typeMistake(keyword, value, node)
   if (wrong !== undefined) {

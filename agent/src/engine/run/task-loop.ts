@@ -12,6 +12,7 @@ import type { VariableScope } from '../vars/scope.ts'
 import { combineItems, dictOf, type TaskResult, unknownResult, withFlags } from './events/result.ts'
 import type { LoopRecord } from './journal-loop.ts'
 import type { Attempt } from './module-run.ts'
+import { TaskTimeout } from './task-timeout.ts'
 
 /** What a task needs from the run around it. */
 export interface TaskEnvironment {
@@ -56,14 +57,15 @@ export async function runTaskLoop(environment: TaskEnvironment): Promise<TaskRes
         break
       continue
     }
-    const special = withLast(task, loopVariables(control, items, index), results)
+    const variables = loopVariables(control, items, index)
+    const special = withLast(task, variables, results)
     if (index > 0 && control.pauseSeconds > 0) {
       await pause(systemClock, control.pauseSeconds * 1000)
     }
     const result = await runItem(environment, special)
     const label =
       control.label === undefined ? item : labelOf(control.label, environment.scope(special))
-    const named = { ...result, item: { label }, value: withItem(result.value, control.name, item) }
+    const named = { ...result, item: { label }, value: withLoop(result.value, variables) }
     results.push(named)
     loop.finish(index, named)
     environment.progress({ kind: 'item', result: named, left: items.length - index - 1 })
@@ -109,9 +111,11 @@ function labelOf(label: Value, scope: VariableScope): Value {
   return render(label, scope.context)
 }
 
-function withItem(value: Value, name: string, item: Value): Value {
+/** The result of an item holds the item, its index and the other variables of the loop. */
+function withLoop(value: Value, variables: ReadonlyMap<string, Value>): Value {
   if (!isDict(value)) return value
-  return new Map(value).set(name, item).set('ansible_loop_var', name)
+  // `ansible_loop` may list all items, which every result would repeat.
+  return new Map([...value, ...[...variables].filter(([name]) => name !== 'ansible_loop')])
 }
 
 /** One run: conditions, then the module, as often as until wants it. */
@@ -301,6 +305,7 @@ export function errorResult(
   const fields: Record<string, unknown> = { msg: placed.message, changed: false }
   if (isLost) fields['unreachable'] = true
   else fields['failed'] = true
+  if (error instanceof TaskTimeout) fields['timedout'] = { period: error.seconds }
   if (placed.hint !== undefined) fields['hint'] = placed.hint
   if (where !== undefined) fields['where'] = `${where.file}:${where.line}:${where.column}`
   return {

@@ -4,6 +4,17 @@
 import { ClusterError } from '../../shared/errors.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 
+export class TaskTimeout extends ClusterError {
+  readonly seconds: number
+
+  constructor(seconds: number) {
+    super('TIMEOUT', `the task took longer than ${seconds} s`, {
+      hint: 'what it had started was ended; raise the time with `timeout:` or --task-timeout',
+    })
+    this.seconds = seconds
+  }
+}
+
 export class Patience {
   readonly #clock: Clock
   readonly #limitMs: number
@@ -64,8 +75,6 @@ export class Patience {
   }
 
   #exceeded(): ClusterError {
-    return new ClusterError('TIMEOUT', `the task took longer than ${this.#limitMs / 1000} s`, {
-      hint: 'what it had started was ended; raise the time with `timeout:` or --task-timeout',
-    })
+    return new TaskTimeout(this.#limitMs / 1000)
   }
 }

@@ -82,7 +82,9 @@ function renderTemplate({ source, origin }: Template, context: TemplateContext):
     const found = program.value(frame)
     if (found instanceof Undefined && found.isEmpty) return ''
     const value = finished(found)
-    return typeof value === 'string' ? withNewlines(value, source) : value
+    if (typeof value === 'string') return withNewlines(value, source)
+    const written = source.endsWith('\n') ? writtenText(value) : undefined
+    return written === undefined ? value : readLiteral(withNewlines(written, source))
   })
 }
 

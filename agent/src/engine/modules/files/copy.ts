@@ -4,13 +4,13 @@ import { basename, dirname, join, posix } from 'node:path'
 import * as z from 'zod'
 import { LARGE_FILE_BYTES } from '../../../shared/sys/large-files.ts'
 import { encodeText } from '../../../shared/text/encoding.ts'
-import { toPlain } from '../../../shared/value/plain-json.ts'
 import { str } from '../../../shared/value/python.ts'
 import { Unknown, type Value } from '../../../shared/value/value.ts'
 import { writtenText } from '../../../shared/value/written-text.ts'
 import type { Change } from '../../host/change.ts'
 import type { Content } from '../../host/file-changes.ts'
 import type { FileState, Host } from '../../host/host.ts'
+import { toJson } from '../../template/filters/data.ts'
 import { attributeParams, modeText } from '../common/file-attributes.ts'
 import {
   type ContentWish,
@@ -96,19 +96,12 @@ function contentText(content: unknown): string {
   if (content === null) return ''
   const written = writtenText(content)
   if (written !== undefined) return written
-  if (typeof content === 'object') return pythonJson(toPlain(content as Value))
+  if (typeof content === 'object') return toJson(content as Value, JSON_STYLE)
   return str(content as Value)
 }
 
-/** JSON with Python's separators: a space after each comma and colon. */
-function pythonJson(plain: unknown): string {
-  if (Array.isArray(plain)) return `[${plain.map(pythonJson).join(', ')}]`
-  if (plain !== null && typeof plain === 'object') {
-    const members = Object.entries(plain)
-    return `{${members.map(([key, value]) => `${JSON.stringify(key)}: ${pythonJson(value)}`).join(', ')}}`
-  }
-  return JSON.stringify(plain)
-}
+/** The defaults of Python's json.dumps. */
+const JSON_STYLE = { indent: undefined, item: ', ', key: ': ', sort: false, ascii: true }
 
 async function planRemote(params: Params, src: string, context: ModuleContext): Promise<Outcome> {
   const { host } = context

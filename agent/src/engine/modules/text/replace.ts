@@ -1,8 +1,9 @@
 // replace: every place of a file that a regular expression matches.
 import * as z from 'zod'
+import { decodeAs, encodeAs } from '../../../shared/text/codecs.ts'
 import { compileRegex, expand, type Match, matchAll } from '../../template/runtime/regex.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
-import { choice, path, text } from '../common/params.ts'
+import { path, text } from '../common/params.ts'
 import {
   backupField,
   backupFinish,
@@ -18,7 +19,9 @@ const schema = z.object({
   replace: text().default('').describe('what stands there instead; groups as \\1 or \\g<name>'),
   after: text().optional().describe('only below the first match of this expression'),
   before: text().optional().describe('only above the first match of this expression'),
-  encoding: choice(['utf-8']).default('utf-8').describe('files that are no UTF-8 stay as they are'),
+  encoding: text()
+    .default('utf-8')
+    .describe('encoding of the file; with utf-8, invalid bytes are kept'),
   ...editParams,
 })
 
@@ -49,8 +52,9 @@ export const replace = defineModule({
     }
     const content = known(await context.host.read(params.path)) ?? Buffer.alloc(0)
     const encoding = encodingOf(content)
-    const own = (words: string): string => inEncoding(words, encoding)
-    const text = content.toString(encoding)
+    const isUtf8 = /^utf[-_]?8$/i.test(params.encoding)
+    const own = (words: string): string => (isUtf8 ? inEncoding(words, encoding) : words)
+    const text = isUtf8 ? content.toString(encoding) : decodeAs(content, params.encoding)
     const part = partOf(params, text, own)
     if (part === undefined) {
       const place = 'Pattern for before/after params did not match the given file'
@@ -62,7 +66,11 @@ export const replace = defineModule({
     const plan = await planEdit(context, {
       ...params,
       state,
-      content: Buffer.from(after, encoding),
+      content: isUtf8
+        ? Buffer.from(after, encoding)
+        : after === text
+          ? content
+          : encodeAs(after, params.encoding),
       hasBackup: params.backup,
       message: `${matches.length} replacements made`,
     })
