@@ -29,7 +29,7 @@ const FILES: [file: string, text: string, place: string, message: string, hint: 
   ['h.ini', '[g]\nh1\n[g:vars]\nansible_group_priority=high\n', '4:1', 'whole number', 'default'],
   ['h.yml', 'web:\n  host:\n    h1:\n', '2:3', 'cannot have "host"', '"hosts"'],
   ['h.yml', 'web:\n  hosts:\n    - h1\n', '3:5', 'is a list, not a mapping', 'with a colon'],
-  ['h.yml', 'web:\n  hosts: h1\n', '2:10', 'is a plain value', 'with a colon'],
+  ['h.yml', 'web:\n  hosts: h1 h2\n', '2:10', 'is a plain value', 'with a colon'],
   ['h.yml', '- h1\n', '1:1', 'an inventory is a list', '"all:"'],
   ['h.yml', 'plugin: constructed\n', '1:1', 'plugins are not supported', 'ansible-inventory'],
   ['h.yml', 'all:\n  vars:\n    on: 1\n', '3:5', 'the variable name "on"', 'quote it'],

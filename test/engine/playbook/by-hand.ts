@@ -24,3 +24,12 @@ export async function afterTasks(
   const statuses = tried.rows.slice(0, -1).map(({ status }) => status)
   return { stdout: rowOf(tried, 'h', 'show').result['stdout'], statuses }
 }
+
+/** A task whose rendered text `spoken` returns. */
+export function say(text: string): Task {
+  return { debug: { msg: `=${text}` } }
+}
+
+export function spoken({ rows }: LocalTried): string[] {
+  return rows.flatMap(({ msg }) => (msg.startsWith('=') ? [msg.slice(1)] : []))
+}

@@ -165,7 +165,9 @@ function refuseMerge(setting: Setting | undefined): void {
 }
 
 function warnOf(file: SettingsFile, context: CommandContext): void {
-  for (const [name, { at }] of file.settings) {
+  for (const [name, { at, text }] of file.settings) {
+    // These two values keep the names of groups, as happens here.
+    if (name === 'defaults.force_valid_group_names' && /^(?:never|ignore)$/.test(text)) continue
     const why = Object.hasOwn(NOT_READ, name) ? NOT_READ[name] : undefined
     if (why === undefined) continue
     context.writeError(`warning: ${at.file}:${at.line}: ${name} is not read: ${why}\n`)

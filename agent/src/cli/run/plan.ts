@@ -191,7 +191,7 @@ function inventoryTold(
   playbooks: readonly Playbook[],
   context: CommandContext,
 ): Plan['inventory'] {
-  const folders = playbooks.map(({ plays }) => plays[0]?.folder ?? '.')
+  const folders = playbooks.flatMap(({ plays }) => plays.map(({ folder }) => folder))
   return inventoryBasis(inventory, inventory.hosts.keys(), folders, (text) =>
     context.secrets.hide(text),
   )

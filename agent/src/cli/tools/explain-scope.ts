@@ -48,6 +48,7 @@ export function seenBy(
 
 /** Before its tasks a play is asked as a task with no keywords but the play's would be. */
 export function seenIn(world: World, play: Play, task: Task | undefined, host: string): Seen {
+  world.enterPlay(play)
   const scopeOf = (of: string, layers?: PlayLayers['files']): VariableScope =>
     world.scope(of, wholePlay(play, [host], layers), task, new Map(), true)
   const files = new VarsFiles(play, world.sources, (of) => scopeOf(of))

@@ -10,7 +10,13 @@ import { processStamp } from '../../shared/sys/process.ts'
 import { toExact } from '../../shared/value/lossless-json.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
 import type { Value } from '../../shared/value/value.ts'
-import { groupsOf, hostLayers, type Inventory, type VarLayer } from '../inventory/inventory.ts'
+import {
+  groupsOf,
+  hostLayers,
+  type Inventory,
+  playbookLayers,
+  type VarLayer,
+} from '../inventory/inventory.ts'
 import type { ExtraVar } from '../journal/entry.ts'
 import { digestOf, type Journal } from '../journal/journal.ts'
 import { Runs } from '../journal/store.ts'
@@ -171,12 +177,12 @@ function inventoryMarks(
     known.set(vars, mark)
     return `${name} ${mark}`
   }
-  const folder = playbooks[0]?.plays[0]?.folder ?? '.'
+  const folders = [...new Set(playbooks.flatMap(({ plays }) => plays.map(({ folder }) => folder)))]
   const marks: Record<string, string> = {}
   for (const host of inventory.hosts.keys()) {
     const told = [
       groupsOf(inventory, host).join(' '),
-      ...layersOf(inventory, host, folder).map(markOf),
+      ...layersOf(inventory, host, folders).map(markOf),
     ]
     marks[`host ${host}`] = digestOf(told.join('\n')).slice(0, 32)
   }
@@ -184,9 +190,14 @@ function inventoryMarks(
 }
 
 /** A vault that this run need not open is no reason to stop it. */
-function layersOf(inventory: Inventory, host: string, folder: string): readonly VarLayer[] {
+function layersOf(
+  inventory: Inventory,
+  host: string,
+  [first = '.', ...others]: readonly string[],
+): readonly VarLayer[] {
   try {
-    return hostLayers(inventory, host, folder)
+    const more = others.flatMap((folder) => playbookLayers(inventory, host, folder))
+    return [...hostLayers(inventory, host, first), ...more]
   } catch {
     return []
   }

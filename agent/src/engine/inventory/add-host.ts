@@ -18,7 +18,7 @@ export function addHost(
   refuseHidden('host', name, at)
   const before = inventory.hosts.get(name)
   const merged: Vars = new Map([...(before?.vars ?? []), ...vars])
-  inventory.hosts.set(name, { name, groups: before?.groups ?? [], vars: merged })
+  inventory.hosts.set(name, { ...before, name, groups: before?.groups ?? [], vars: merged })
   let isNew = before === undefined
   for (const group of groups) isNew = addToGroup(inventory, name, group, [], at) || isNew
   if (groups.length === 0 && before === undefined) {

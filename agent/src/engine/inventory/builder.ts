@@ -16,6 +16,9 @@ interface DraftGroup {
 export class Draft {
   readonly #groups = new Map<string, DraftGroup>()
   readonly #hosts = new Map<string, Vars>()
+  readonly #files = new Map<string, string | undefined>()
+  /** The file that is being read. */
+  file: string | undefined
 
   constructor() {
     this.addGroup('all')
@@ -44,7 +47,10 @@ export class Draft {
   addHost(name: string, group: string, port: number | undefined, at: Position): void {
     refuseHidden('host', name, at)
     this.addGroup(group)
-    if (!this.#hosts.has(name)) this.#hosts.set(name, new Map())
+    if (!this.#hosts.has(name)) {
+      this.#hosts.set(name, new Map())
+      this.#files.set(name, this.file)
+    }
     this.#group(group).hosts.add(name)
     if (port !== undefined) this.setHostVar(name, 'ansible_port', port, at)
   }
@@ -116,7 +122,7 @@ export class Draft {
     const entries = new Map<string, HostEntry>()
     for (const [name, vars] of this.#hosts) {
       const own = [...(memberships.get(name) ?? [])].toSorted((a, b) => byWeight(groups, a, b))
-      entries.set(name, { name, groups: own, vars })
+      entries.set(name, { name, groups: own, vars, file: this.#files.get(name) })
     }
     return entries
   }

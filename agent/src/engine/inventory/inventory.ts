@@ -2,7 +2,7 @@
 // folders and host lists as Ansible reads them, and merged in the order they are given. Not here:
 // variables by precedence (precedence.ts), patterns (pattern.ts), printing (show.ts).
 
-import { dirname, extname, join } from 'node:path'
+import { dirname, extname, join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind, isExecutable, listFolder, readText } from '../../shared/sys/files.ts'
 import { textLines } from '../../shared/text/encoding.ts'
@@ -17,7 +17,7 @@ import { readYamlInventory } from './yaml.ts'
 
 export { LOCAL_NAMES, matchPattern } from './pattern.ts'
 // The folder's one door: what others need of it is named here.
-export { groupsOf, hostLayers, hostsOf } from './precedence.ts'
+export { groupsOf, hostLayers, hostsOf, playbookLayers } from './precedence.ts'
 export { hostVariables, inventoryAsJson, inventoryAsTree, inventoryGraph } from './show.ts'
 
 /** A variable with the place it was written at: `file:line:column`. */
@@ -32,6 +32,8 @@ export interface HostEntry {
   readonly name: string
   /** Every group the host is in, `all` too: by depth, then priority, then name. */
   readonly groups: readonly string[]
+  /** The file that named the host first; none for a host list, a member or `add_host`. */
+  readonly file?: string | undefined
   /** What the inventory itself says of the host, without group_vars and host_vars. */
   readonly vars: Vars
 }
@@ -64,6 +66,8 @@ export interface VarLayer {
   /** For instance `inventory group_vars/all`. */
   readonly name: string
   readonly vars: Vars
+  /** Variables of `all` for a host outside the inventory: tasks see them, connections do not. */
+  readonly isBorrowed?: boolean
 }
 
 const IGNORED_NAMES = /^\.|^(?:host_vars|group_vars|vars_plugins)$/
@@ -127,9 +131,11 @@ async function readSource(
   }
   const sealed = readText(source)
   const text = vault?.openText(sealed, { file: source, line: 1, column: 1 }) ?? sealed
-  if (isExecutable(source) && /^(?:#!|\x7fELF)/.test(text)) return runScript(draft, source, vault)
-  if (looksLikeYaml(source, text)) readYamlInventory(draft, sealed, source, vault)
+  draft.file = resolve(source)
+  if (isExecutable(source) && /^(?:#!|\x7fELF)/.test(text)) await runScript(draft, source, vault)
+  else if (looksLikeYaml(source, text)) readYamlInventory(draft, sealed, source, vault)
   else readIni(draft, text, source)
+  draft.file = undefined
 }
 
 /** An `.ini` file in a folder may hold the settings of an inventory script instead of hosts. */

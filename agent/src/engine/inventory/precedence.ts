@@ -32,18 +32,32 @@ export function hostLayers(inventory: Inventory, host: string, playbookDir?: str
   const folders = inventory.folders.filter((folder) =>
     plays.every((play) => resolve(folder) !== resolve(play)),
   )
-  const layers = [
+  const ofGroups = [
     ...own(['all']),
     ...own(groups),
     ...files('inventory', folders, 'group_vars', ['all']),
     ...files('playbook', plays, 'group_vars', ['all']),
     ...files('inventory', folders, 'group_vars', groups),
     ...files('playbook', plays, 'group_vars', groups),
+  ]
+  const layers = [
+    ...(entry === undefined ? ofGroups.map(borrowed) : ofGroups),
     layer(`inventory host ${host}`, entry?.vars),
     ...files('inventory', folders, 'host_vars', [host]),
     ...files('playbook', plays, 'host_vars', [host]),
   ]
   return layers.filter(({ vars }) => vars.size > 0)
+}
+
+/** An implicit localhost has a local connection, whatever `all` says. */
+function borrowed({ name, vars }: VarLayer): VarLayer {
+  const rest = [...vars].filter(([key]) => key !== 'ansible_connection')
+  return { name, vars: new Map(rest), isBorrowed: true }
+}
+
+/** The host's layers from group_vars and host_vars beside a playbook, and no others. */
+export function playbookLayers(inventory: Inventory, host: string, folder: string): VarLayer[] {
+  return hostLayers(inventory, host, folder).filter(({ name }) => name.startsWith('playbook '))
 }
 
 /** What a group says by itself, in the inventory and in the group_vars beside it. */

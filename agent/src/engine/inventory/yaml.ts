@@ -49,6 +49,12 @@ function readGroup(draft: Draft, name: string, node: YamlNode): void {
 }
 
 function readSection(draft: Draft, group: string, section: Section, node: YamlNode): void {
+  // A single name needs no colon.
+  if (section !== 'vars' && node.kind === 'scalar' && /^\S+$/.test(node.text)) {
+    if (section === 'children') draft.addChild(group, node.text, node.at)
+    else readHost(draft, group, node.text, { ...node, value: null }, node.at)
+    return
+  }
   const shape = section === 'vars' ? '"name: value"' : '"name:", one a line, with a colon'
   for (const { key, value } of entriesOf(node, `${section} of the group ${group}`, shape)) {
     if (section === 'vars') {

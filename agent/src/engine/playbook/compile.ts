@@ -128,7 +128,7 @@ function playVars(node: PlayNode, context: PlayContext): StaticLayer {
 }
 
 export function roleBlock(
-  { role, inherited, once }: BroughtRole,
+  { role, inherited, once, identity }: BroughtRole,
   path: readonly number[],
   sources: Sources,
 ): Block {
@@ -139,6 +139,7 @@ export function roleBlock(
     path,
     at: role.at,
     once,
+    identity,
     isRole: true,
     block: check === undefined ? tasks : [{ ...check, path: [...path, 0] }, ...tasks],
     rescue: [],
@@ -348,7 +349,10 @@ function compileTask(
     role: own.role,
     isHandler: false,
     isGated: isOnce || isMeta || isShared || keywords.has('delegate_to'),
-    searchFolders: [inherited.folder, ...own.searchFolders],
+    // Roles, the task's own folder, the playbook's: vars/Debian.yml wins over tasks/Debian.yml.
+    searchFolders: own.searchFolders.includes(inherited.folder)
+      ? own.searchFolders
+      : own.searchFolders.toSpliced(-1, 0, inherited.folder),
     around: INCLUDES.includes(node.action.value) ? inherited : undefined,
   }
   checkMissing(task, errors[0])

@@ -210,6 +210,8 @@ export interface Block {
   readonly always: readonly Item[]
   /** A role: not again on a host where one of this key has run. */
   readonly once?: string | undefined
+  /** The key under which a role counts as run, even if this mention may repeat. */
+  readonly identity?: string
   /** The tasks of a role, which `meta: end_role` leaves. */
   readonly isRole?: boolean
 }

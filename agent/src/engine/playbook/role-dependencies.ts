@@ -58,8 +58,9 @@ export function expandRole(
   const search = { folders: [folder, ...around], parents, isDependency, outer }
   const read = loadRole(node, sources, search, wish.parts)
   const inherited = inherit({ ...base, role: read.role }, node.keywords, 'the role')
+  const searchFolders = [read.role.folder, ...base.searchFolders]
   const needs = read.dependencies.flatMap((dependency) =>
-    expandRole(dependency, inherited, sources, {
+    expandRole(dependency, { ...inherited, searchFolders }, sources, {
       folder,
       dependents: [...dependents, node.role.value],
       isPublic: wish.isPublic,
@@ -74,7 +75,7 @@ export function expandRole(
   const own: Inherited = {
     ...inherited,
     role: role.role,
-    searchFolders: [role.role.folder, ...base.searchFolders],
+    searchFolders,
     folder: join(role.role.folder, 'tasks'),
   }
   const origin = wish.isIncluded === true ? 'included' : 'listed'

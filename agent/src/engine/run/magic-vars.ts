@@ -21,11 +21,11 @@ export function playMagic(
     case 'ansible_play_hosts_all':
       return [...place.allHosts]
     case 'play_hosts':
-    case 'ansible_play_batch':
+    case 'ansible_play_batch': {
       if (!mayReadOthers) throw new NeedsOthers(name)
-      return place.hosts().filter((host) => place.batch.includes(host))
-    case 'playbook_dir':
-      return place.play.folder
+      const present = new Set(place.hosts())
+      return place.batch.filter((host) => present.has(host))
+    }
     case 'role_name':
       return task?.role?.name.split('.').at(task.role.collection === null ? 0 : -1)
     case 'ansible_role_name':

@@ -21,6 +21,7 @@ export interface Stage {
 export function stagesOf(playbook: Playbook, options: RunOptions): readonly Stage[] {
   const world = new World(options, playbook.sources, playbook.plays[0]?.folder ?? '.')
   return playbook.plays.map((play) => {
+    world.enterPlay(play)
     const hosts = hostsOfPlay(world, play)
     if (hosts.length === 0) return { play, batches: [] }
     const scope = playScope(world, play, hosts)
@@ -61,5 +62,6 @@ export function matchPlayPattern(
 /** What keywords of the play itself may name: its variables and those of the command line. */
 export function playScope(world: World, play: Play, hosts: readonly string[]): VariableScope {
   const files = world.sources.playLayers.get(play.index)?.slice(0, -1).toReversed()
-  return world.scope('localhost', wholePlay(play, hosts, files), undefined, new Map(), true)
+  const place = { ...wholePlay(play, hosts, files), isHostless: true }
+  return world.scope('localhost', place, undefined, new Map(), true)
 }

@@ -99,6 +99,7 @@ class PlaybookRun {
   async play(play: Play): Promise<boolean> {
     const { options } = this.#world
     const info: PlayInfo = { id: `play-${play.index + 1}`, name: play.name, at: play.at }
+    this.#world.enterPlay(play)
     const all = hostsOfPlay(this.#world, play)
     const hosts = all.filter((host) => !this.#lost.has(host))
     if (hosts.length === 0) {
@@ -116,7 +117,8 @@ class PlaybookRun {
         const handlers = owed.get(host)
         if (handlers !== undefined) options.report({ kind: 'owed', host, handlers })
       }
-      const survivors = await this.#batch(play, { batch, whole, index, owed }, hosts, all)
+      const left = all.filter((host) => !this.#lost.has(host))
+      const survivors = await this.#batch(play, { batch, whole, index, owed }, left, all)
       if (options.signal.aborted) return false
       // With a whole batch gone the run ends, whoever is left in others, as in Ansible.
       if (survivors === 'stop') return false
@@ -270,6 +272,7 @@ class PlaybookRun {
     )
     walkers?.end()
     this.#noteOwed(play, batch, iteration)
+    if (iteration.hasClearedErrors) for (const host of whole) this.#lost.delete(host)
     for (const host of batch) {
       const fate = iteration.fateOf(host)
       if (fate !== undefined) this.#lost.set(host, fate)

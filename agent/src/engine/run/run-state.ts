@@ -7,14 +7,16 @@ import { localZone, systemClock } from '../../shared/sys/clock.ts'
 import { randomFraction } from '../../shared/sys/random.ts'
 import { fromPlain } from '../../shared/value/plain-json.ts'
 import { str } from '../../shared/value/python.ts'
-import { isDict, LazyDict, OMIT, Undefined, Unknown, type Value } from '../../shared/value/value.ts'
+import { isDict, LazyDict, OMIT, Unknown, type Value } from '../../shared/value/value.ts'
 import { OverlayHost } from '../host/check-mode-host.ts'
 import type { Host } from '../host/host.ts'
 import {
   groupsOf,
   hostLayers,
   hostsOf,
+  LOCAL_NAMES,
   matchPattern,
+  playbookLayers,
   type VarLayer,
 } from '../inventory/inventory.ts'
 import { controllerPaths } from '../lookups/controller-paths.ts'
@@ -38,8 +40,8 @@ import type { RunOptions } from './options.ts'
 import { type Executors, NeedsController, type Outpost } from './remote-runner.ts'
 import { Links, type Reach } from './targets/connection-pool.ts'
 import { isReachVariable, reachOf } from './targets/connection-settings.ts'
-import { ADDED_LAYER } from './targets/connection-vars.ts'
 import { Turns } from './targets/host-mutex.ts'
+import { ScopeDict } from './targets/scope-dict.ts'
 
 /** What a scope is for. */
 export interface ScopePlace {
@@ -49,6 +51,8 @@ export interface ScopePlace {
   /** Hosts of the play that are still in it. */
   readonly hosts: () => readonly string[]
   readonly allHosts: readonly string[]
+  /** For keywords of the play itself, which do not see the variables of `all`. */
+  readonly isHostless?: boolean
 }
 
 /** The place of a play that is not cut into batches and that has lost no host. */
@@ -75,7 +79,8 @@ export class World {
   /** Of set_stats, by host; those of the whole run under `_run`. */
   readonly stats = new Map<string, Map<string, Value>>()
   readonly #variables = new Map<string, HostVariables>()
-  readonly #playFolder: string
+  readonly #firstFolder: string
+  #playFolder: string
   readonly #lookupRun: LookupRun
   readonly #paths: ReturnType<typeof controllerPaths>
   readonly #outpost: Outpost | undefined
@@ -95,6 +100,7 @@ export class World {
       wayTo: options.wayTo,
       isLocalNear: options.isLocalNear,
     })
+    this.#firstFolder = playFolder
     this.#playFolder = playFolder
     const own = sources.options.isByHand === true ? controllerPaths(sources.planned) : {}
     this.#paths = outpost === undefined ? own : { pathTest: noLookup, pathFilter: noLookup }
@@ -104,7 +110,8 @@ export class World {
       managed: options.managed,
       folder: playFolder,
       random: randomFraction,
-      hostsOf: (patterns, at) => matchPattern(options.inventory, patterns, at),
+      hostsOf: (patterns, at) =>
+        matchPattern({ ...options.inventory, onMissing: () => undefined }, patterns, at),
     }
   }
 
@@ -121,6 +128,13 @@ export class World {
   /** What is known of the host that an outpost is on. */
   adopt(variables: HostVariables): void {
     this.#variables.set(variables.host, variables)
+  }
+
+  /** group_vars and host_vars are those beside the file that the play is written in. */
+  enterPlay({ folder }: Play): void {
+    if (folder === this.#playFolder) return
+    this.#playFolder = folder
+    this.forgetLayers()
   }
 
   /** Layers of the inventory are found again: hosts have come or changed groups. */
@@ -145,7 +159,11 @@ export class World {
 
   #layers(host: string): readonly VarLayer[] {
     const { inventory } = this.options
-    return inventory.hosts.has(host) ? hostLayers(inventory, host, this.#playFolder) : []
+    if (!inventory.hosts.has(host) && !LOCAL_NAMES.has(host)) return []
+    const layers = hostLayers(inventory, host, this.#playFolder)
+    if (this.#playFolder === this.#firstFolder) return layers
+    // Earlier releases gave every play those beside the first, and playbooks may rely on that.
+    return [...playbookLayers(inventory, host, this.#firstFolder), ...layers]
   }
 
   /** `mayReadOthers` is false while a host runs ahead: asking for others' values then stops it. */
@@ -161,7 +179,12 @@ export class World {
     const play = place?.layers ?? NO_PLAY
     const scope: VariableScope = new VariableScope({
       host,
-      layers: () => watchedLayers(layersOf(variables, play, task, extraVars), host, watch),
+      layers: () => {
+        const layers = watchedLayers(layersOf(variables, play, task, extraVars), host, watch)
+        return place?.isHostless === true
+          ? layers.filter((each) => each.isBorrowed !== true)
+          : layers
+      },
       special,
       magicNames: MAGIC,
       magic: (name) =>
@@ -227,7 +250,8 @@ export class World {
       case 'inventory_hostname':
         return host
       case 'inventory_hostname_short':
-        return host.split('.')[0] ?? host
+        // An IPv4 address stays whole.
+        return /^\d+(?:\.\d+){3}$/.test(host) ? host : (host.split('.')[0] ?? host)
       case 'group_names':
         return options.inventory.hosts.has(host) ? groupsOf(options.inventory, host) : []
       case 'groups':
@@ -267,14 +291,23 @@ export class World {
       case 'ansible_playbook_python':
         return '/usr/bin/python3'
       case 'inventory_dir':
-        return options.inventorySources[0] === undefined
-          ? null
-          : dirname(options.inventorySources[0])
-      case 'inventory_file':
-        return options.inventorySources[0] ?? null
+      case 'inventory_file': {
+        if (this.#outpost !== undefined) throw new NeedsController(name)
+        const file = this.#inventoryFile(host)
+        return file === undefined ? null : name === 'inventory_dir' ? dirname(file) : file
+      }
+      case 'playbook_dir':
+        return place?.play.folder ?? this.#playFolder
       default:
         return place === undefined ? undefined : playMagic(name, place, task, mayReadOthers)
     }
+  }
+
+  /** A host that no file names has the first inventory, as in earlier releases. */
+  #inventoryFile(host: string): string | undefined {
+    const { inventory, inventorySources } = this.options
+    const [first] = inventory.hosts.values()
+    return inventory.hosts.get(host)?.file ?? first?.file ?? inventorySources[0]
   }
 
   #groups(): Value {
@@ -305,7 +338,7 @@ class HostVars extends LazyDict {
   get(key: Value): Value | undefined {
     if (typeof key !== 'string') return undefined
     const isKnown = this.#world.options.inventory.hosts.has(key)
-    if (!isKnown && key !== 'localhost') return undefined
+    if (!isKnown && !LOCAL_NAMES.has(key)) return undefined
     return new ScopeDict(this.#world.scope(key, undefined, undefined, new Map(), true))
   }
 
@@ -341,26 +374,5 @@ class FactsDict extends LazyDict {
   #needAll(name: string): void {
     const { wereFactsGathered, areFactsComplete } = this.#variables
     if (wereFactsGathered && !areFactsComplete) throw new NeedsFacts(name, this.#variables.host)
-  }
-}
-
-/** A scope as a dict: `vars`, or a host within `hostvars`. */
-class ScopeDict extends LazyDict {
-  readonly #scope: VariableScope
-
-  constructor(scope: VariableScope) {
-    super()
-    this.#scope = scope
-  }
-
-  get(key: Value): Value | undefined {
-    if (typeof key !== 'string') return undefined
-    if (this.#scope.find(key)?.layer === ADDED_LAYER) return undefined
-    const value = this.#scope.lookup(key)
-    return value instanceof Undefined ? undefined : value
-  }
-
-  keys(): Value[] {
-    return this.#scope.names().filter((name) => !MAGIC.has(name) || name === 'inventory_hostname')
   }
 }

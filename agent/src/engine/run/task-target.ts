@@ -6,11 +6,13 @@ import { ClusterError } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'
 import type { Task } from '../playbook/model.ts'
+import type { Found } from '../vars/precedence.ts'
 import { keywordValue } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import type { World } from './run-state.ts'
 import type { Reach } from './targets/connection-pool.ts'
-import { addedVariable } from './targets/connection-vars.ts'
+import { ADDED_LAYER, addedVariable } from './targets/connection-vars.ts'
+import { ScopeDict } from './targets/scope-dict.ts'
 
 /** Names for one task, without those that say how a host is reached and that nobody has set. */
 export interface TaskScopes {
@@ -36,8 +38,16 @@ export class TaskReach {
   scope(special: ReadonlyMap<string, Value>): VariableScope {
     return this.#scopes.own(special).addBelow((name) => {
       const own = this.#scopes.own(special)
+      if (name === 'ansible_delegated_vars') return this.#delegatedVars(own)
       return addedVariable(name, this.#task, own, () => this.reached(own))
     })
+  }
+
+  #delegatedVars(own: VariableScope): Found | undefined {
+    const host = this.#delegate(own)
+    if (host === undefined) return undefined
+    const value = new Map<Value, Value>([[host, new ScopeDict(this.#scopes.target(host))]])
+    return { value, origin: 'delegate_to', layer: ADDED_LAYER, isHostMade: true }
   }
 
   /**

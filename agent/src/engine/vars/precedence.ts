@@ -19,6 +19,8 @@ export interface Layer {
   readonly name: string
   /** Facts and registers come from hosts: they never say how to connect. */
   readonly isFromHost: boolean
+  /** As in VarLayer. */
+  readonly isBorrowed?: boolean | undefined
   get(name: string): { value: Value; origin: string; isHostMade?: boolean } | undefined
   names(): Iterable<string>
 }
@@ -119,6 +121,7 @@ function inventoryLayer(layer: VarLayer): Layer {
   return {
     name: layer.name,
     isFromHost: false,
+    isBorrowed: layer.isBorrowed,
     get: (key) => layer.vars.get(key),
     names: () => layer.vars.keys(),
   }

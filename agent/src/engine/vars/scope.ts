@@ -129,7 +129,9 @@ export class VariableScope implements Scope {
 
   /** A variable that says how to connect: never from facts or registers. */
   connection(name: string): Value | undefined {
-    const layers = (this.#authorsLayers ??= this.#layers.filter(({ isFromHost }) => !isFromHost))
+    const layers = (this.#authorsLayers ??= this.#layers.filter(
+      ({ isFromHost, isBorrowed }) => !isFromHost && isBorrowed !== true,
+    ))
     for (let at = 0; at < layers.length; at += 1) {
       const found = layers[at]?.get(name)
       if (found !== undefined) return render(found.value, this.context)

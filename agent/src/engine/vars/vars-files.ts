@@ -26,10 +26,13 @@ export class VarsFiles {
   layers(host: string): readonly StaticLayer[] {
     const known = this.#layers.get(host)
     if (known !== undefined) return known
-    // While the names are rendered the files themselves are not there yet.
-    this.#layers.set(host, [])
-    const layers = this.#play.layers.files.flatMap((file) => this.#read(host, file))
+    // A name sees the variables of the files before it.
+    let layers: readonly StaticLayer[] = []
     this.#layers.set(host, layers)
+    for (const file of this.#play.layers.files) {
+      layers = [...layers, ...this.#read(host, file)]
+      this.#layers.set(host, layers)
+    }
     return layers
   }
 

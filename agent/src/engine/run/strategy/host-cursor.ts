@@ -16,7 +16,7 @@ interface Frame {
 
 export class Cursor {
   readonly #stack: Frame[]
-  /** Roles that run once: those of which a task has run, and those that are through. */
+  /** Roles: those of which a task has run, and those that are through. */
   readonly #begun = new Set<string>()
   readonly #done = new Set<string>()
   /** Set once a failure has left the outermost block. */
@@ -115,7 +115,7 @@ export class Cursor {
   /** The current task was not skipped: the roles around it have run. */
   noteRun(): void {
     for (const { block } of this.#stack) {
-      if (block?.once !== undefined) this.#begun.add(block.once)
+      if (block?.identity !== undefined) this.#begun.add(block.identity)
     }
   }
 
@@ -123,7 +123,8 @@ export class Cursor {
     this.#stack.pop()
     const block = top.block
     if (block === undefined) return
-    if (block.once !== undefined && this.#begun.has(block.once)) this.#done.add(block.once)
+    const { identity } = block
+    if (identity !== undefined && this.#begun.has(identity)) this.#done.add(identity)
     if (top.section === 'always') {
       if (top.isFailing) this.fail()
       else this.advance()

@@ -55,6 +55,8 @@ export class Iteration<R> {
   /** By `meta: end_play`, which is for the batches that follow too. */
   #isPlayOver = false
   #present: readonly string[] | undefined
+  /** `meta: clear_host_errors` has run, which also concerns hosts that earlier plays lost. */
+  hasClearedErrors = false
 
   constructor(
     hosts: readonly string[],
@@ -262,6 +264,7 @@ export class Iteration<R> {
     if (task.args.free?.value === 'clear_host_errors') {
       this.#present = undefined
       this.#isBroken = false
+      this.hasClearedErrors = true
       for (const other of this.#hosts) {
         other.fate = undefined
         other.losses.length = 0
