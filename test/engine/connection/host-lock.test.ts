@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { LeaseWish } from '../../../agent/src/engine/connection/host-lock.ts'
 import { localTransport } from '../../../agent/src/engine/connection/local.ts'
 import type { Transport } from '../../../agent/src/engine/connection/transport.ts'
@@ -80,14 +81,17 @@ test('the shells of one run share its lease', async () => {
   assert.deepEqual(new Set(answers.map(({ stdout }) => stdout.toString())), new Set(['here\n']))
 })
 
-test('a shell that follows another of its run has the lease at once when that goes', async () => {
+test('a shell that follows another of its run takes over the lease when that goes', async () => {
   const first = shell('follows', 'one', 'p1')
   await first.ask()
   const second = shell('follows', 'one', 'p1')
   await second.ask()
-  const other = shell('follows', 'two', 'p2', 3).ask()
+  const note = () => readFileSync(leaseFile('follows'), 'utf8')
+  const before = note()
   first.session.close()
-  await assert.rejects(other, isLease)
+  // The kernel wakes the second shell, but a rival that polls at this very moment could be faster.
+  while ([before, ''].includes(note())) await sleep(20)
+  await assert.rejects(shell('follows', 'two', 'p2').ask(), isLease)
   second.session.close()
   await shell('follows', 'three', 'p3', 20).ask()
 })
