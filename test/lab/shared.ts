@@ -17,7 +17,11 @@ export async function untilSaid(cluster: Cluster, line: RegExp): Promise<void> {
 export async function untilSafe(cluster: Cluster, ...servers: readonly TestNode[]): Promise<void> {
   const names = `(?:${servers.map(({ name }) => name).join('|')})`
   const line = new RegExp(`^3 copies on ${names}, ${names}, ${names}: the files survive the death`)
-  await cluster.ready('shared', ({ notes = [] }) => notes.some(({ reason }) => line.test(reason)))
+  // A node that has just returned is shown with its line from before, until the new one arrives.
+  await cluster.ready('shared', ({ notes = [] }) => {
+    const copies = notes.filter(({ reason }) => /\bcop(?:y|ies) /.test(reason))
+    return copies.length > 0 && copies.every(({ reason }) => line.test(reason))
+  })
 }
 
 export const volumeIdOn = (node: TestNode): Promise<string> =>
