@@ -10,7 +10,7 @@ const PAGES: readonly (readonly [string, RegExp])[] = [
   ['ansible.builtin.meta', /^# meta\n[^]*\| flush_handlers \|/],
   [
     'become',
-    /^# become\n\nWork as another user\. .*\n\n\| allowed on \| takes \|\n.*\n\| play, block/,
+    /^# become\n\nRun as another user\. .*\n\n\| allowed on \| takes \|\n.*\n\| play, block/,
   ],
   ['strategy', /text: linear, free, host_pinned/],
 ]

@@ -185,7 +185,7 @@ const BOOK = resolve(SOURCES, '../../playbooks/site.yml')
 
 /** Words that mean nothing there, and what is said of them. */
 const REFUSED: readonly (readonly [words: string, said: RegExp])[] = [
-  [`run ${BOOK} --detailed-exitcode`, /told of a prediction/],
+  [`run ${BOOK} --detailed-exitcode`, /needs check mode/],
   [`plan ${BOOK} --check`, /--check is not supported/],
   [`plan ${BOOK} -C`, /-C is not supported/],
   ['apply x.plan --check', /--check is not supported/],

@@ -179,7 +179,7 @@ const REFUSED: readonly (readonly [string, Trial, RegExp])[] = [
   [
     'a value of another kind',
     { files: { 'cluster-os.yml': 'become: maybe\n' }, environment: OURS },
-    /become is true or false/,
+    /become must be true or false/,
   ],
 ]
 

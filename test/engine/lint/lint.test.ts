@@ -99,7 +99,7 @@ test('a handler is not called unused where a host decides which tasks come', asy
 test('the hint about a mode has the mode that stands there', async () => {
   const task = '- name: T\n  file: { path: /x, state: touch, mode: 0600 }\n'
   const { findings } = await lint(write({ 'tasks/x.yml': task }).home)
-  assert.equal(findings[0]?.hint, 'put it in quotes as it stands: "0600" for 0600')
+  assert.equal(findings[0]?.hint, 'quote it: "0600" for 0600')
 })
 
 test('every rule has a case, and the fixable ones a case that is fixed', () => {

@@ -70,7 +70,7 @@ export async function runCommand(
     })
   }
   if (flags.detailedExitcode === true && flags.check !== true) {
-    throw new ClusterError('USAGE', '--detailed-exitcode is told of a prediction', {
+    throw new ClusterError('USAGE', '--detailed-exitcode needs check mode', {
       hint: 'add --check, or use: cluster-os plan --detailed-exitcode',
     })
   }

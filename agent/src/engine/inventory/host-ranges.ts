@@ -31,7 +31,7 @@ function expand(pattern: string, at: Position): string[] {
   const steps = sequence(begin === '' ? '0' : begin, end, step === '' ? '1' : step, pattern, at)
   const tails = expand(tail, at)
   if (steps.length * tails.length > MAX_NAMES) {
-    throw refuse(pattern, `stands for more than ${MAX_NAMES} hosts`, 'check its end', at)
+    throw refuse(pattern, `expands to more than ${MAX_NAMES} hosts`, 'check its end', at)
   }
   return steps.flatMap((middle) => tails.map((rest) => `${head}${middle}${rest}`))
 }
@@ -60,7 +60,7 @@ function sequence(
   if (first > last) throw refuse(pattern, 'ends before it begins', 'swap the two ends', at)
   const count = Math.floor((last - first) / stride) + 1
   if (count > MAX_NAMES) {
-    throw refuse(pattern, `stands for more than ${MAX_NAMES} hosts`, 'check its end', at)
+    throw refuse(pattern, `expands to more than ${MAX_NAMES} hosts`, 'check its end', at)
   }
   return Array.from({ length: count }, (_, index) => {
     const number = first + index * stride

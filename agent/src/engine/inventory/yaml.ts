@@ -93,7 +93,7 @@ function entriesOf(node: YamlNode, what: string, shape: string): readonly Mappin
 /** `on: 1` would make a variable whose name is true, which nobody can use. */
 export function refuseOddName(key: ScalarNode): void {
   if (typeof key.value === 'string') return
-  throw refuse(`the variable name "${key.text}" is not read as a text`, key.at, 'quote it')
+  throw refuse(`the variable name "${key.text}" is not read as a string`, key.at, 'quote it')
 }
 
 function isNull(node: YamlNode): boolean {

@@ -161,7 +161,7 @@ const octal: ActionRule = (action) =>
     if (node === undefined || node.style !== 'plain' || typeof node.value !== 'number') return []
     const edit = { at: node.at, length: node.text.length, text: `"${node.text}"` }
     const isOctal = /^0[0-7]+$/.test(node.text)
-    const hint = `put it in quotes as it stands: ${edit.text} for ${node.text}`
+    const hint = `quote it: ${edit.text} for ${node.text}`
     return [{ rule: 'risky-octal', at: node.at, ...(isOctal ? { edit, hint } : {}) }]
   })
 

@@ -33,7 +33,7 @@ const LIST: readonly Rule[] = [
     ...row(
       'name[casing]',
       'warning',
-      'a name begins with a small letter',
+      'a name begins with a lower-case letter',
       'begin it with a capital',
     ),
     isFixable: true,
@@ -41,7 +41,7 @@ const LIST: readonly Rule[] = [
   row(
     'name[template]',
     'warning',
-    'a template stands in the middle of a name',
+    'a template is in the middle of a name',
     'put it at the end, so that the task can be found by its name',
   ),
   row(
@@ -59,7 +59,7 @@ const LIST: readonly Rule[] = [
   row(
     'no-changed-when',
     'warning',
-    'a command always says changed',
+    'a command always reports changed',
     'add changed_when, or creates or removes',
   ),
   row(
@@ -71,28 +71,23 @@ const LIST: readonly Rule[] = [
   row(
     'inline-env-var',
     'warning',
-    'a variable of the environment stands before the command',
+    'an environment variable is set in front of the command',
     'use environment: command would take it for the program',
   ),
   row(
     'risky-shell-pipe',
     'info',
-    'a failure within a pipe goes unseen',
+    'a failure within a pipe is not detected',
     'begin with "set -o pipefail" and use bash by args: executable',
   ),
   row(
     'risky-file-permissions',
     'warning',
-    'a file is made without a mode',
+    'a file is created without a mode',
     'add mode: otherwise it depends on the umask of the host',
   ),
   {
-    ...row(
-      'risky-octal',
-      'warning',
-      'a mode is written as a number',
-      'put it in quotes as it stands: "0640" for 0640',
-    ),
+    ...row('risky-octal', 'warning', 'a mode is written as a number', 'quote it: "0640" for 0640'),
     isFixable: true,
   },
   row(
@@ -126,7 +121,7 @@ const LIST: readonly Rule[] = [
     ...row(
       'empty-string-compare',
       'warning',
-      'a value is compared with an empty text',
+      'a value is compared with an empty string',
       'write "x | length > 0" or "x | length == 0"',
     ),
     isOptional: true,
@@ -135,7 +130,7 @@ const LIST: readonly Rule[] = [
     'ignore-errors',
     'warning',
     'every failure is ignored',
-    'say with failed_when what is no failure, or register the result and look at it',
+    'use failed_when, or register the result and check it',
   ),
   row(
     'no-log-password',
@@ -153,7 +148,7 @@ const LIST: readonly Rule[] = [
   row(
     'deprecated-bare-vars',
     'warning',
-    'a loop over a bare name is a loop over that very word',
+    'a bare name in a loop is a string, not a variable',
     'write "{{ name }}"',
   ),
   {
@@ -170,7 +165,7 @@ const LIST: readonly Rule[] = [
     'var-naming',
     'warning',
     'a variable has a name that cannot or should not be used',
-    'use small letters, digits and underscores, and no word of Python or Ansible',
+    'use lower-case letters, digits and underscores, and no reserved word of Python or Ansible',
   ),
   {
     ...row(
@@ -184,7 +179,7 @@ const LIST: readonly Rule[] = [
   row(
     'notify-unknown',
     'error',
-    'a handler is notified that is not there',
+    'a notified handler does not exist',
     'correct the name, or add the handler',
   ),
   row('handler-unused', 'info', 'a handler is never notified', 'notify it, or remove it'),
@@ -198,7 +193,7 @@ const LIST: readonly Rule[] = [
     'role-name',
     'warning',
     'a role has a name that other tools refuse',
-    'use small letters, digits and underscores, beginning with a letter',
+    'use lower-case letters, digits and underscores, beginning with a letter',
   ),
   row(
     'run-once[play]',
@@ -209,7 +204,7 @@ const LIST: readonly Rule[] = [
   row(
     'partial-become',
     'warning',
-    'become_user stands without become',
+    'become_user is set without become',
     'add become: true beside it',
   ),
   row(
@@ -222,7 +217,7 @@ const LIST: readonly Rule[] = [
     ...row(
       'yaml[truthy]',
       'warning',
-      'a truth is not written true or false',
+      'a boolean is not written as true or false',
       'write true or false',
     ),
     isFixable: true,
@@ -231,7 +226,7 @@ const LIST: readonly Rule[] = [
     ...row('yaml[trailing-spaces]', 'info', 'a line ends with spaces', 'remove them'),
     isFixable: true,
   },
-  row('yaml[tabs]', 'info', 'a tab stands between words', 'use spaces'),
+  row('yaml[tabs]', 'info', 'a tab separates words', 'use spaces'),
   {
     ...row('yaml[new-line-at-end-of-file]', 'info', 'the last line has no line break', 'add one'),
     isFixable: true,

@@ -162,7 +162,7 @@ export function deviation(
   if (before.length !== changes.length)
     return `planned: ${summaries(before)}; now: ${summaries(now)}`
   const command = run === undefined ? undefined : commandDigest(run, cover)
-  if (command !== planned?.command) return 'the command is another one than was planned'
+  if (command !== planned?.command) return 'the command differs from the plan'
   if (isChanged === true && planned?.isChanged !== true && changes.length === 0) {
     return 'planned: nothing; now: a change'
   }

@@ -208,9 +208,9 @@ function unsupported(key: ScalarNode): ClusterError {
 }
 
 function misplaced(key: ScalarNode, level: Level): ClusterError {
-  return new ClusterError('KEYWORD_UNKNOWN', `${key.text} cannot stand on a ${level}`, {
+  return new ClusterError('KEYWORD_UNKNOWN', `${key.text} is not allowed on a ${level}`, {
     where: key.at,
-    hint: `it stands on: ${levelsOf(key.text).join(', ')}`,
+    hint: `it is allowed on: ${levelsOf(key.text).join(', ')}`,
   })
 }
 
@@ -245,18 +245,18 @@ function typeMistake(keyword: Keyword, value: Value, node: YamlNode): string | u
   const isText = node.kind === 'scalar'
   switch (keyword.type) {
     case 'bool':
-      return typeof value === 'boolean' || isBoolWord(value) ? undefined : 'is true or false'
+      return typeof value === 'boolean' || isBoolWord(value) ? undefined : 'must be true or false'
     case 'int':
-      return isText && /^\s*-?\d+\s*$/.test(node.text) ? undefined : 'is a whole number'
+      return isText && /^\s*-?\d+\s*$/.test(node.text) ? undefined : 'must be an integer'
     case 'number':
-      return isText && /^\s*-?\d+(\.\d+)?%?\s*$/.test(node.text) ? undefined : 'is a number'
+      return isText && /^\s*-?\d+(\.\d+)?%?\s*$/.test(node.text) ? undefined : 'must be a number'
     case 'text':
-      if (!isText) return value === null ? undefined : 'is a text'
+      if (!isText) return value === null ? undefined : 'must be a string'
       return isChoice(keyword, node.text) ? undefined : `cannot be ${node.text}`
     case 'list':
-      return node.kind === 'mapping' ? 'is a list or a text' : undefined
+      return node.kind === 'mapping' ? 'must be a list or a string' : undefined
     case 'dict':
-      return node.kind === 'mapping' || value === null ? undefined : 'is a mapping of names'
+      return node.kind === 'mapping' || value === null ? undefined : 'must be a mapping'
     case 'any':
     case 'conditions':
     case 'tasks':
@@ -287,7 +287,11 @@ function conditions(node: YamlNode): Value {
 
 function mapping(node: YamlNode, what: string): MappingNode {
   if (node.kind === 'mapping') return node
-  throw shape(node.at, `${what} is a mapping of keywords`, 'check the indentation and the dash')
+  throw shape(
+    node.at,
+    `${what} must be a mapping of keywords`,
+    'check the indentation and the dash',
+  )
 }
 
 function shape(at: Position, message: string, hint: string): ClusterError {

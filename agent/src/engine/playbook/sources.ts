@@ -251,7 +251,7 @@ export class Sources {
     if (typeof text === 'string') return text
     throw new ClusterError('PLAYBOOK_SHAPE', `${what} needs the name of a file`, {
       where: placed.at,
-      hint: 'write it out, or use include_tasks, which is read when a host comes to it',
+      hint: 'write it out, or use include_tasks, which is read at run time',
     })
   }
 

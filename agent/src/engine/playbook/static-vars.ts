@@ -53,7 +53,7 @@ export function renderStatic(value: Value, layers: readonly StaticLayer[], what:
     if (!(error instanceof ClusterError) || error.code !== 'TEMPLATE_UNDEFINED') throw error
     throw new ClusterError('PLAYBOOK_SHAPE', `${error.message} where ${what} is read`, {
       where: error.where,
-      hint: 'give it with -e, or use include_tasks, which is read when a host comes to it',
+      hint: 'give it with -e, or use include_tasks, which is read at run time',
       cause: error,
     })
   }

@@ -36,7 +36,7 @@ export function withGaps({ value, at }: Placed): Gap[] {
 /** What loop_control may say, with what it is for. */
 export const LOOP_CONTROL: Readonly<Record<string, string>> = {
   loop_var: 'the variable that has the item, instead of `item`; loops within loops need it',
-  index_var: 'a variable that has the place of the item, from 0',
+  index_var: 'a variable that has the index of the item, from 0',
   label: 'what the output shows instead of the whole item',
   pause: 'seconds to wait between items',
   extended: 'ansible_loop has index, revindex, first, last, length, previtem, nextitem and more',

@@ -5,4 +5,4 @@
 - name: does not remove the archive with its files
   params: { path: /srv, dest: /srv/a.tgz, remove: true }
   state: { files: { /srv/a: { content: a } }, asks: [{ match: for p in, stdout: "/srv\0" }] }
-  expect: { status: failed, message: /cannot lie within the paths/ }
+  expect: { status: failed, message: /cannot be inside the paths/ }

@@ -37,7 +37,7 @@
 - name: refuses to stand beside a variable that is not there
   params: { name: B, env: true, job: x, insertbefore: A }
   state: { asks: [{ match: "crontab -l", stdout: "" }] }
-  expect: { status: failed, message: "there is no variable A to stand beside" }
+  expect: { status: failed, message: "there is no variable A to insert next to" }
 - name: writes a file of jobs with their users
   params: { name: a, job: /bin/a, cron_file: own, user: ops }
   state: { files: { /etc/cron.d: { type: directory } } }

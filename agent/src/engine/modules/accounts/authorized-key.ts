@@ -13,14 +13,14 @@ import { linesOf } from '../common/text-edit.ts'
 const schema = z.object({
   user: text().describe('the account that the keys are for'),
   key: text().describe('a public key, or several, each in a line'),
-  state: choice(['present', 'absent']).default('present').describe('whether the keys are there'),
-  exclusive: bool().default(false).describe('all other keys go'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the keys'),
+  exclusive: bool().default(false).describe('remove all other keys'),
   key_options: text().optional().describe('options before the key, such as from="10.0.0.0/8"'),
   comment: text().optional().describe('the comment after the key, instead of its own'),
   path: path().optional().describe('the file, instead of ~/.ssh/authorized_keys of the user'),
-  manage_dir: bool().default(true).describe('make the folder of the file, and set its mode'),
+  manage_dir: bool().default(true).describe('create the folder of the file, and set its mode'),
   follow: bool().default(false).describe('write the target of a link, not the link'),
-  validate_certs: bool().default(true).describe('accepted; an address as key is refused'),
+  validate_certs: bool().default(true).describe('ignored; a URL as key is not supported'),
 })
 
 type Params = z.output<typeof schema>

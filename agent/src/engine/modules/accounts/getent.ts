@@ -11,7 +11,7 @@ const schema = z.object({
   database: text().describe('passwd, group, hosts, services ...'),
   key: text().optional().describe('one entry; all when not given'),
   service: text().optional().describe('the only source that is asked: files, ldap ...'),
-  split: text().optional().describe('what parts the fields; : for passwd, shadow, group, gshadow'),
+  split: text().optional().describe('field separator; : for passwd, shadow, group, gshadow'),
   fail_key: bool().default(true).describe('fail when there is no such entry'),
 })
 

@@ -9,19 +9,19 @@ import { bool, choice, int, text } from '../common/params.ts'
 
 const schema = z.object({
   name: text().describe('name of the group'),
-  state: choice(['present', 'absent']).default('present').describe('whether there is such a group'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the group'),
   gid: int().optional().describe('its number'),
-  system: bool().default(false).describe('number it among the groups of the system'),
-  non_unique: bool().default(false).describe('its number may be another one’s too'),
-  gid_min: int().optional().describe('lowest number that a new group may get'),
-  gid_max: int().optional().describe('highest number that a new group may get'),
+  system: bool().default(false).describe('create a system group'),
+  non_unique: bool().default(false).describe('allow a gid that is already in use'),
+  gid_min: int().optional().describe('lowest gid for a new group'),
+  gid_max: int().optional().describe('highest gid for a new group'),
   force: bool().default(false).describe('remove it even if it is the primary group of an account'),
-  local: bool().default(false).describe('accepted; groups are made in the files of the host'),
+  local: bool().default(false).describe('ignored; groups are always local'),
 })
 
 export const group = defineModule({
   name: 'group',
-  summary: 'Make or remove groups.',
+  summary: 'Create or remove groups.',
   params: schema,
   effect: 'changes',
   returns: { name: 'the group', gid: 'its number', state: 'present or absent', system: 'as given' },

@@ -8,18 +8,18 @@ import { bool, choice, path, text } from '../common/params.ts'
 import { linesOf, planEdit } from '../common/text-edit.ts'
 
 const schema = z.object({
-  name: text().describe('the host, as [NAME]:PORT for a port of its own'),
+  name: text().describe('the host; [NAME]:PORT if the port is not 22'),
   key: text().optional().describe('the line of the file: names, type and key'),
   path: path().default('~/.ssh/known_hosts').describe('the file on the host'),
-  hash_host: bool().default(false).describe('keep the name as a digest'),
-  state: choice(['present', 'absent']).default('present').describe('whether the key is there'),
+  hash_host: bool().default(false).describe('hash the host name'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the key'),
 })
 
 type Params = z.output<typeof schema>
 
 export const knownHosts = defineModule({
   name: 'known_hosts',
-  summary: 'Manage the keys by which SSH knows a host again.',
+  summary: 'Manage host keys in known_hosts.',
   params: schema,
   aliases: { host: 'name' },
   effect: 'changes',

@@ -27,16 +27,18 @@ const SIZES = { rsa: 4096, dsa: 1024, ecdsa: 256, ed25519: 256 } as const
 
 const schema = z.object({
   path: path().describe('the private key; the public one is beside it, with .pub'),
-  state: choice(['present', 'absent']).default('present').describe('whether the keys are there'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the keys'),
   type: choice(['rsa', 'dsa', 'ecdsa', 'ed25519']).default('rsa').describe('kind of key'),
   size: int().optional().describe('bits: 4096 for rsa, 256 for ecdsa; ed25519 has its own'),
-  comment: text().optional().describe('comment of the public key; what is there stays without it'),
-  force: bool().default(false).describe('make new keys whatever is there'),
+  comment: text()
+    .optional()
+    .describe('comment of the public key; if omitted, an existing comment is kept'),
+  force: bool().default(false).describe('always generate a new key'),
   regenerate: choice(['never', 'fail', 'partial_idempotence', 'full_idempotence', 'always'])
     .default('partial_idempotence')
     .describe('what to do with a key of another type or size, or one that cannot be read'),
-  backend: choice(['auto', 'opensshbin']).default('auto').describe('accepted; it is ssh-keygen'),
-  private_key_format: choice(['auto', 'ssh']).default('auto').describe('accepted; it is ssh'),
+  backend: choice(['auto', 'opensshbin']).default('auto').describe('ignored; it is ssh-keygen'),
+  private_key_format: choice(['auto', 'ssh']).default('auto').describe('ignored; it is ssh'),
   unsafe_writes: unsafeWrites(),
   ...attributeParams,
 })
@@ -45,7 +47,7 @@ type Params = z.output<typeof schema>
 
 export const opensshKeypair = defineModule({
   name: 'openssh_keypair',
-  summary: 'Make an SSH key pair.',
+  summary: 'Generate an SSH key pair.',
   params: schema,
   effect: 'changes',
   returns: {

@@ -38,9 +38,9 @@ const schema = z.object({
   limit_item: choice(ITEMS).describe('what is limited'),
   value: text().describe('the limit, or unlimited, infinity or -1'),
   dest: path().default('/etc/security/limits.conf').describe('the file'),
-  comment: text().default('').describe('words behind the limit'),
-  use_max: bool().default(false).describe('a higher limit that is there stays'),
-  use_min: bool().default(false).describe('a lower limit that is there stays'),
+  comment: text().default('').describe('a comment after the limit'),
+  use_max: bool().default(false).describe('keep an existing higher limit'),
+  use_min: bool().default(false).describe('keep an existing lower limit'),
   backup: bool().default(false).describe('keep a copy of the file before it changes'),
 })
 
@@ -57,7 +57,7 @@ export const pamLimits = defineModule({
     limit_type: "-"
     limit_item: memlock
     value: unlimited`,
-  notes: ['A comment that is there stays unless another one is given.'],
+  notes: ['An existing comment is kept unless another is given.'],
   probe: async (params, context) => {
     const failure = refusalOf(params)
     if (failure !== undefined) return { failure }

@@ -21,12 +21,12 @@ const schema = z.object({
   new_type: types().optional().describe('type of the new or changed rule'),
   new_control: text().optional().describe('control of the new or changed rule'),
   new_module_path: text().optional().describe('module of the new or changed rule'),
-  module_arguments: words().optional().describe('arguments: all, or those to add or take away'),
+  module_arguments: words().optional().describe('all arguments, or those to add or remove'),
   state: choice(['updated', 'before', 'after', 'args_present', 'args_absent', 'absent'])
     .default('updated')
     .describe('what happens to the rule, or where a new one goes beside it'),
   path: path().default('/etc/pam.d').describe('folder of the services'),
-  backup: bool().default(false).describe('keep the old file beside the new one'),
+  backup: bool().default(false).describe('keep a backup of the old file'),
 })
 
 type Params = z.output<typeof schema>
@@ -43,7 +43,7 @@ export const pamd = defineModule({
     control: optional
     module_path: pam_motd.so
     state: absent`,
-  notes: ['A comment behind a rule stays behind it.'],
+  notes: ['A comment after a rule is kept.'],
   probe: async (params, context): Promise<Outcome> => {
     const refused = refusalOf(params)
     if (refused !== undefined) return { failure: refused }

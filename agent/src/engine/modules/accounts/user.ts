@@ -12,59 +12,57 @@ import { keyFile, planKey } from './user-ssh-key.ts'
 
 const schema = z.object({
   name: text().describe('name of the account'),
-  state: choice(['present', 'absent'])
-    .default('present')
-    .describe('whether there is such an account'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the account'),
   uid: int().optional().describe('its number'),
-  uid_min: int().optional().describe('lowest number that a new account may get'),
-  uid_max: int().optional().describe('highest number that a new account may get'),
+  uid_min: int().optional().describe('lowest uid for a new account'),
+  uid_max: int().optional().describe('highest uid for a new account'),
   group: text().optional().describe('its primary group'),
-  groups: words().optional().describe('its other groups'),
-  append: bool().default(false).describe('groups are added to those it is in'),
+  groups: words().optional().describe('supplementary groups'),
+  append: bool().default(false).describe('add to the existing groups instead of replacing them'),
   comment: text().optional().describe('its full name'),
   home: path().optional().describe('its home folder'),
   shell: path().optional().describe('its login shell'),
   password: text().optional().describe('hash of its password'),
   update_password: choice(['always', 'on_create'])
     .default('always')
-    .describe('whether the password of an account that is there is set too'),
+    .describe('whether the password of an existing account is updated'),
   password_lock: bool().optional().describe('lock the password'),
-  create_home: bool().default(true).describe('make the home folder'),
+  create_home: bool().default(true).describe('create the home folder'),
   move_home: bool().default(false).describe('move the home folder when home changes'),
   skeleton: path().optional().describe('folder that a new home is copied from'),
-  system: bool().default(false).describe('number it among the accounts of the system'),
-  non_unique: bool().default(false).describe('its number may be another one’s too'),
+  system: bool().default(false).describe('create a system account'),
+  non_unique: bool().default(false).describe('allow a gid that is already in use'),
   remove: bool().default(false).describe('remove its home folder and mail with it'),
   force: bool().default(false).describe('remove it even while it is logged in'),
-  generate_ssh_key: bool().default(false).describe('make an SSH key pair where there is none'),
+  generate_ssh_key: bool().default(false).describe('generate an SSH key pair if there is none'),
   ssh_key_bits: int().optional().describe('length of the key in bits'),
   ssh_key_type: text().default('rsa').describe('kind of the key'),
   ssh_key_file: path().optional().describe('the key, ~/.ssh/id_TYPE when not given'),
-  ssh_key_passphrase: text().optional().describe('words that lock the key'),
+  ssh_key_passphrase: text().optional().describe('passphrase of the key'),
   ssh_key_comment: text().optional().describe('comment of the key'),
   umask: text().optional().describe('octal mask of permissions for a new home folder'),
   expires: float().optional().describe('when the account ends, in seconds since 1970; -1 is never'),
   password_expire_max: int().optional().describe('days after which a password has to be changed'),
-  password_expire_min: int().optional().describe('days before which it may not be changed'),
-  password_expire_warn: int().optional().describe('days of warning before it has to be'),
+  password_expire_min: int().optional().describe('minimum days between password changes'),
+  password_expire_warn: int().optional().describe('days of warning before the password expires'),
   password_expire_account_disable: int()
     .optional()
     .describe('days after the password expires until the account is disabled; -1 is never'),
-  local: bool().default(false).describe('accepted; accounts are made in the files of the host'),
+  local: bool().default(false).describe('ignored; accounts are always local'),
 })
 
 type Params = z.output<typeof schema>
 
 export const user = defineModule({
   name: 'user',
-  summary: 'Make, change or remove accounts.',
+  summary: 'Create, change or remove user accounts.',
   params: schema,
   aliases: { createhome: 'create_home', user: 'name' },
   effect: 'changes',
   returns: {
     name: 'the account',
     uid: 'its number',
-    group: 'number of its primary group',
+    group: 'gid of its primary group',
     home: 'its home folder',
     shell: 'its login shell',
     comment: 'its full name',

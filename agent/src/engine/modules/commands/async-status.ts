@@ -6,16 +6,18 @@ import { choice, text } from '../common/params.ts'
 
 export const asyncStatus = defineModule({
   name: 'async_status',
-  summary: 'Look at a task that runs in the background.',
+  summary: 'Get the status of an async task.',
   params: z.object({
     jid: text().describe('the job: ansible_job_id of the registered task'),
-    mode: choice(['status', 'cleanup']).default('status').describe('look, or remove its files'),
+    mode: choice(['status', 'cleanup'])
+      .default('status')
+      .describe('status reports on the job; cleanup removes its files'),
   }),
   effect: 'runs',
   returns: {
     ansible_job_id: 'the job',
     started: '1',
-    finished: '1 once it is through, 0 before',
+    finished: '1 once it has finished, otherwise 0',
     results_file: 'the folder of its files on the host',
   },
   examples: `- apt: { upgrade: dist }
@@ -26,7 +28,7 @@ export const asyncStatus = defineModule({
   register: job
   until: job.finished
   retries: 100`,
-  notes: ['What a module made of its answers is known in the run that started it.'],
+  notes: ['The full result of a module is available only in the run that started it.'],
   probe: async (params, { host, job }) => {
     if (!/^\w[\w.]*$/.test(params.jid)) {
       return { failure: `there is no job ${params.jid} on ${host.name}` }

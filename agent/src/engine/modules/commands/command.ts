@@ -19,14 +19,12 @@ import { splitLines } from '../common/split-lines.ts'
 
 const common = {
   chdir: path().optional().describe('the folder to run in'),
-  creates: path()
-    .optional()
-    .describe('not run when this is there; a pattern of names may be given'),
-  removes: path().optional().describe('not run unless this is there'),
-  stdin: text().optional().describe('what the program reads'),
+  creates: path().optional().describe('skip the command if this path or glob exists'),
+  removes: path().optional().describe('skip the command unless this path exists'),
+  stdin: text().optional().describe('standard input'),
   stdin_add_newline: bool().default(true).describe('end stdin with a newline'),
   strip_empty_ends: bool().default(true).describe('drop newlines at the end of the output'),
-  warn: bool().default(true).describe('accepted for old playbooks'),
+  warn: bool().default(true).describe('ignored; for old playbooks'),
 }
 
 const returns = {
@@ -34,7 +32,7 @@ const returns = {
   rc: 'its exit code',
   stdout: 'its output',
   stdout_lines: 'its output, a list of lines',
-  stderr: 'what it said on standard error',
+  stderr: 'standard error',
   stderr_lines: 'the same, a list of lines',
   start: "when it began, UTC by the controller's clock",
   end: 'when it ended',
@@ -48,8 +46,8 @@ export const command = defineModule({
   summary: 'Run a program, without a shell.',
   params: z.object({
     ...common,
-    cmd: text().optional().describe('the program and its arguments, in one text'),
-    argv: words().optional().describe('the program and its arguments, a list'),
+    cmd: text().optional().describe('the command line, as one string'),
+    argv: words().optional().describe('the command line, as a list'),
     executable: path().optional().describe('ignored with a warning, as in Ansible: use shell'),
     expand_argument_vars: bool()
       .default(true)
@@ -73,7 +71,7 @@ export const command = defineModule({
 
 export const shell = defineModule({
   name: 'shell',
-  summary: 'Run a text by /bin/sh, or another shell.',
+  summary: 'Run a command line with /bin/sh or another shell.',
   params: z.object({
     ...common,
     cmd: text().optional().describe('the text'),
@@ -96,7 +94,7 @@ export const shell = defineModule({
 
 export const raw = defineModule({
   name: 'raw',
-  summary: 'Run a text by /bin/sh as it is; no folder, no conditions.',
+  summary: 'Run a command line with /bin/sh, without chdir, creates or removes.',
   params: z.object({
     cmd: text().optional().describe('the text'),
     executable: path().optional().describe('the shell to use instead of /bin/sh'),

@@ -8,14 +8,14 @@ import { complete } from './command.ts'
 
 export const script = defineModule({
   name: 'script',
-  summary: 'Run a program of the controller on the host.',
+  summary: 'Copy a script to the host and run it.',
   params: z.object({
-    cmd: text().describe('the file of the controller, and arguments as a shell reads them'),
-    creates: path().optional().describe('not run when this is there'),
-    removes: path().optional().describe('not run unless this is there'),
+    cmd: text().describe('path of the script on the controller, and its arguments in shell syntax'),
+    creates: path().optional().describe('skip the script if this path exists'),
+    removes: path().optional().describe('skip the command unless this path exists'),
     chdir: path().optional().describe('the folder to run in'),
     executable: text().optional().describe('a program that runs it, such as python3'),
-    decrypt: text().optional().describe('accepted for playbooks that set it'),
+    decrypt: text().optional().describe('ignored'),
   }),
   freeForm: 'cmd',
   effect: 'runs',
@@ -23,13 +23,13 @@ export const script = defineModule({
     rc: 'its exit code',
     stdout: 'its output',
     stdout_lines: 'its output, a list of lines',
-    stderr: 'what it said on standard error',
+    stderr: 'standard error',
     stderr_lines: 'the same, a list of lines',
   },
   examples: `- script: setup-disk.sh /dev/vdb
   args:
     creates: /dev/disk/by-label/data`,
-  notes: ['The file lies in a private folder of the host while it runs, under its own name.'],
+  notes: ['The script keeps its name, and runs from a private temporary folder.'],
   probe: async (params, { host, controller, environment }) => {
     if (params.creates !== undefined && known(await host.stat(params.creates)) !== null) {
       return { skipReason: `${params.creates} exists, matching creates option` }

@@ -8,8 +8,8 @@ import { mode, text } from './params.ts'
 
 export const attributeParams = {
   mode: mode().optional().describe('permission bits, quoted: "0644", or symbols: u=rw,g=r,o='),
-  owner: text().optional().describe('name or number of the user that owns it'),
-  group: text().optional().describe('name or number of its group'),
+  owner: text().optional().describe('owner, by name or uid'),
+  group: text().optional().describe('group, by name or gid'),
 }
 
 export interface AttributeParams {

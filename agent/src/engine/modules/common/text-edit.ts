@@ -10,7 +10,7 @@ import { bool, text, unsafeWrites } from './params.ts'
 
 /** What every edit of a file takes. */
 export const editParams = {
-  backup: bool().default(false).describe('keep the old file beside the new one'),
+  backup: bool().default(false).describe('keep a backup of the old file'),
   validate: text().optional().describe('a command with %s that must accept the new file'),
   unsafe_writes: unsafeWrites(),
   ...attributeParams,

@@ -14,7 +14,7 @@ export const debug = defineModule({
   params: z.object({
     msg: raw().optional().describe('the message'),
     var: text().optional().describe('an expression whose value is printed'),
-    verbosity: int().default(0).describe('printed only with as many -v'),
+    verbosity: int().default(0).describe('print only from this verbosity on'),
   }),
   unknownParams: ['msg'],
   rawParams: ['var'],
@@ -69,14 +69,14 @@ export const assert = defineModule({
     that: raw()
       .refine((value) => value !== undefined)
       .describe('a condition or a list of them, as in when'),
-    fail_msg: raw().optional().describe('what to say when one does not hold'),
-    success_msg: raw().optional().describe('what to say when all hold'),
-    quiet: bool().default(false).describe('say less'),
+    fail_msg: raw().optional().describe('message if a condition is false'),
+    success_msg: raw().optional().describe('message if all conditions are true'),
+    quiet: bool().default(false).describe('do not print the details'),
   }),
   aliases: { msg: 'fail_msg' },
   rawParams: ['that', 'fail_msg', 'success_msg'],
   effect: 'none',
-  returns: { assertion: 'the condition that does not hold', evaluated_to: 'false' },
+  returns: { assertion: 'the condition that is false', evaluated_to: 'false' },
   examples: `- assert:
     that:
       - port | int > 1023

@@ -5,8 +5,8 @@ import { text } from '../common/params.ts'
 
 export const ping = defineModule({
   name: 'ping',
-  summary: 'Ask the host for an answer.',
-  params: z.object({ data: text().default('pong').describe('the answer wanted') }),
+  summary: 'Check that the host can be reached.',
+  params: z.object({ data: text().default('pong').describe('the value to return') }),
   effect: 'reads',
   returns: { ping: 'the data' },
   examples: '- ping:',

@@ -8,8 +8,10 @@ import { bool, choice, int, path, text, words } from '../common/params.ts'
 
 export const setFact = defineModule({
   name: 'set_fact',
-  summary: 'Set variables of the host, from its values now.',
-  params: z.object({ cacheable: bool().default(false).describe('accepted; facts live for a run') }),
+  summary: 'Set host variables.',
+  params: z.object({
+    cacheable: bool().default(false).describe('ignored; facts last for one run'),
+  }),
   isOpen: true,
   effect: 'none',
   returns: { ansible_facts: 'the variables' },
@@ -41,11 +43,11 @@ export const includeVars = defineModule({
     files_matching: text().optional().describe('only files of dir whose names match this pattern'),
     ignore_files: words().default([]).describe('names of files in dir that are left out'),
     depth: int().default(0).describe('folders below dir that are read; 0 is all'),
-    ignore_unknown_extensions: bool().default(false).describe('pass over other files of dir'),
+    ignore_unknown_extensions: bool().default(false).describe('skip files with other extensions'),
     hash_behaviour: choice(['replace', 'merge'])
       .optional()
-      .describe('whether dicts that are there already are merged with those of the files'),
-    extensions: words().default(['yaml', 'yml', 'json']).describe('endings that are read in dir'),
+      .describe('whether existing dicts are merged or replaced'),
+    extensions: words().default(['yaml', 'yml', 'json']).describe('file extensions to read in dir'),
   }),
   freeForm: 'file',
   effect: 'none',

@@ -8,7 +8,7 @@ import { int } from '../common/params.ts'
 const schema = z.object({
   delay: int().default(0).describe('seconds before the first try'),
   sleep: int().default(1).describe('seconds between tries'),
-  timeout: int().default(600).describe('seconds for all'),
+  timeout: int().default(600).describe('total timeout in seconds'),
   connect_timeout: int().default(5).describe('seconds that one try may take'),
 })
 
@@ -22,7 +22,7 @@ export const waitForConnection = defineModule({
   examples: `- wait_for_connection:
     delay: 5
     timeout: 300`,
-  notes: ['In check mode the host is believed to be there.'],
+  notes: ['Check mode assumes that the host is reachable.'],
   probe: (params, { connection }) => ({
     isChanged: false,
     finish: async () => {

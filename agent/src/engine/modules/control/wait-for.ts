@@ -15,15 +15,15 @@ const schema = z.object({
     .default('started')
     .describe('what is waited for'),
   timeout: int().default(300).describe('seconds'),
-  delay: int().default(0).describe('seconds before the first look'),
-  sleep: int().default(1).describe('seconds between looks'),
-  connect_timeout: int().default(5).describe('seconds that one look may take'),
+  delay: int().default(0).describe('seconds before the first check'),
+  sleep: int().default(1).describe('seconds between checks'),
+  connect_timeout: int().default(5).describe('timeout of one check, in seconds'),
   search_regex: text().optional().describe('extended regular expression to find in the file'),
   active_connection_states: words()
     .default(['ESTABLISHED', 'FIN_WAIT1', 'FIN_WAIT2', 'SYN_RECV', 'SYN_SENT', 'TIME_WAIT'])
     .describe('states of connections that drained waits for'),
-  exclude_hosts: words().default([]).describe('addresses whose connections drained passes over'),
-  msg: text().optional().describe('what to say when it did not come'),
+  exclude_hosts: words().default([]).describe('addresses whose connections drained ignores'),
+  msg: text().optional().describe('the message on a timeout'),
 })
 
 type Params = z.output<typeof schema>

@@ -61,7 +61,7 @@ export const archive = defineModule({
     dest: 'the archive',
     dest_state: 'absent, compress, archive, or incomplete when a path was missing',
     expanded_paths: 'the paths that were packed',
-    missing: 'paths that were not there',
+    missing: 'paths that did not exist',
     arcroot: 'the folder that the names of members start from',
   },
   examples: `- archive:
@@ -87,7 +87,7 @@ export const archive = defineModule({
     const result = { dest, dest_state: state, expanded_paths: paths, missing, arcroot: root }
     if (paths.length === 0) return { result }
     if (params.remove && paths.some((each) => `${dest}/`.startsWith(`${each}/`))) {
-      return { failure: 'the archive cannot lie within the paths that remove deletes' }
+      return { failure: 'the archive cannot be inside the paths that remove deletes' }
     }
     const scripts = scriptsOf(params, { paths, root, dest, isSingle })
     const removals = params.remove ? paths.map((each) => removePath(each, true)) : []

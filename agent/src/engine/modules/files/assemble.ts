@@ -12,12 +12,12 @@ const schema = z.object({
   src: text().describe('the folder with the fragments'),
   dest: path().describe('the file on the host'),
   remote_src: bool().default(true).describe('src is on the host'),
-  delimiter: text().optional().describe('what stands between two fragments; \\n is a new line'),
+  delimiter: text().optional().describe('separator between fragments; \\n is a newline'),
   regexp: text().optional().describe('only fragments whose name it matches'),
   ignore_hidden: bool().default(false).describe('leave out names that begin with a dot'),
-  backup: bool().default(false).describe('keep the old file beside the new one'),
+  backup: bool().default(false).describe('keep a backup of the old file'),
   validate: text().optional().describe('a command with %s that must accept the new file'),
-  decrypt: bool().default(true).describe('accepted for playbooks that set it'),
+  decrypt: bool().default(true).describe('ignored'),
   unsafe_writes: unsafeWrites(),
   ...attributeParams,
 })
@@ -26,7 +26,7 @@ type Params = z.output<typeof schema>
 
 export const assemble = defineModule({
   name: 'assemble',
-  summary: 'Put a file together from fragments, in the order of their names.',
+  summary: 'Assemble a file from fragments, sorted by name.',
   params: schema,
   effect: 'changes',
   returns: {

@@ -34,14 +34,14 @@ const schema = z.object({
   src: text().optional().describe('a file or folder of the controller'),
   content: raw().optional().describe('the content itself, instead of src'),
   remote_src: bool().default(false).describe('src is on the host'),
-  force: bool().default(true).describe('write where a file with another content stands'),
-  backup: bool().default(false).describe('keep the old file beside the new one'),
+  force: bool().default(true).describe('replace an existing file whose content differs'),
+  backup: bool().default(false).describe('keep a backup of the old file'),
   validate: text().optional().describe('a command with %s that must accept the new file'),
   follow: bool().default(false).describe('write the target of a link, not the link'),
-  local_follow: bool().default(true).describe('accepted; links below a source folder are followed'),
-  directory_mode: mode().optional().describe('permission bits of folders that are made'),
+  local_follow: bool().default(true).describe('ignored; links below a source folder are followed'),
+  directory_mode: mode().optional().describe('permission bits of new folders'),
   checksum: text().optional().describe('SHA-1 that src must have'),
-  decrypt: bool().default(true).describe('write what is in a src that is a vault'),
+  decrypt: bool().default(true).describe('decrypt src if it is a vault file'),
   unsafe_writes: unsafeWrites(),
   ...attributeParams,
 })
@@ -50,7 +50,7 @@ type Params = z.output<typeof schema>
 
 export const copy = defineModule({
   name: 'copy',
-  summary: 'Copy files to the host, or write a content given in the task.',
+  summary: 'Copy files to the host, or write the given content to a file.',
   params: schema,
   aliases: { thirsty: 'force' },
   effect: 'changes',

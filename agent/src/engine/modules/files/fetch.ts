@@ -10,17 +10,19 @@ import { bool, path, text } from '../common/params.ts'
 
 const schema = z.object({
   src: path().describe('the file on the host'),
-  dest: text().describe('a folder of the controller; below it HOST/PATH, or with flat the file'),
+  dest: text().describe(
+    'folder on the controller; the file is saved as DEST/HOST/PATH, unless flat is set',
+  ),
   flat: bool().default(false).describe('dest is the file itself, or with a slash its folder'),
-  fail_on_missing: bool().default(true).describe('fail when the file is not there'),
-  validate_checksum: bool().default(true).describe('accepted; what comes is always complete'),
+  fail_on_missing: bool().default(true).describe('fail if the file does not exist'),
+  validate_checksum: bool().default(true).describe('ignored; an incomplete transfer always fails'),
 })
 
 type Params = z.output<typeof schema>
 
 export const fetch = defineModule({
   name: 'fetch',
-  summary: 'Copy a file of the host to the controller.',
+  summary: 'Copy a file from the host to the controller.',
   params: schema,
   effect: 'changes',
   returns: {
@@ -33,7 +35,7 @@ export const fetch = defineModule({
   examples: `- fetch:
     src: /var/log/dpkg.log
     dest: logs`,
-  notes: ['The file stays below dest whatever path the host has it at.'],
+  notes: ['The file is always saved inside dest, whatever its path on the host.'],
   probe: async (params, context): Promise<Outcome> => {
     const { host } = context
     const state = known(await host.stat(params.src, { follow: true }))

@@ -11,18 +11,18 @@ export const fileSchema = z.object({
   path: path().describe('the path on the host'),
   state: choice(['absent', 'directory', 'file', 'hard', 'link', 'touch'])
     .optional()
-    .describe('what the path shall be; `file` only checks that it is there'),
+    .describe('desired state; `file` only checks that it exists'),
   src: text().optional().describe('where a link points'),
-  recurse: bool().default(false).describe('set attributes of all below a directory too'),
+  recurse: bool().default(false).describe('set the attributes recursively'),
   force: bool()
     .default(false)
-    .describe('make a link even where a file stands or the target misses'),
+    .describe('create the link even if a file is in its place or the target is missing'),
   follow: bool().default(true).describe('attributes of a link are those of its target'),
   access_time: text().optional().describe('`preserve`, `now` or a time; touch means now'),
-  access_time_format: text().default(TIME_FORMAT).describe('how access_time is written'),
+  access_time_format: text().default(TIME_FORMAT).describe('format of access_time'),
   modification_time: text().optional().describe('`preserve`, `now` or a time; touch means now'),
-  modification_time_format: text().default(TIME_FORMAT).describe('how that one is written'),
-  unsafe_writes: bool().default(false).describe('accepted; this module writes no content'),
+  modification_time_format: text().default(TIME_FORMAT).describe('format of modification_time'),
+  unsafe_writes: bool().default(false).describe('ignored; this module writes no content'),
   ...attributeParams,
 })
 

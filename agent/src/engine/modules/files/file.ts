@@ -27,12 +27,12 @@ export const file = defineModule({
   effect: 'changes',
   returns: {
     path: 'the path (dest for links)',
-    state: 'what it is afterwards',
+    state: 'the resulting state',
     mode: 'permission bits, as 0644',
     owner: 'name of its owner',
     group: 'name of its group',
-    uid: 'number of its owner',
-    gid: 'number of its group',
+    uid: 'uid of the owner',
+    gid: 'gid of the group',
     size: 'bytes',
   },
   examples: `- name: a directory for the site

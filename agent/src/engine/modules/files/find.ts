@@ -16,23 +16,29 @@ import { statFields } from './stat.ts'
 
 const schema = z.object({
   paths: words().describe('the folders to look in'),
-  patterns: words().default([]).describe('names that fit: shell patterns, or with use_regex'),
-  excludes: words().default([]).describe('names that do not, though they fit patterns'),
+  patterns: words()
+    .default([])
+    .describe('names to match: globs, or regular expressions with use_regex'),
+  excludes: words().default([]).describe('names to exclude'),
   use_regex: bool().default(false).describe('patterns and excludes are regular expressions'),
   contains: text().optional().describe('regular expression that a line of the file begins with'),
   read_whole_file: bool().default(false).describe('contains is searched in the whole content'),
-  file_type: choice(['file', 'directory', 'link', 'any']).default('file').describe('what is told'),
+  file_type: choice(['file', 'directory', 'link', 'any'])
+    .default('file')
+    .describe('the type of file to find'),
   age: text().optional().describe('this old or older, as 2d; with a minus, this young or younger'),
-  age_stamp: choice(['atime', 'ctime', 'mtime']).default('mtime').describe('the time age is of'),
+  age_stamp: choice(['atime', 'ctime', 'mtime'])
+    .default('mtime')
+    .describe('the timestamp that age refers to'),
   size: text().optional().describe('this large or larger, as 10m; with a minus, smaller'),
-  recurse: bool().default(false).describe('look in the folders below too'),
+  recurse: bool().default(false).describe('search subfolders too'),
   depth: int().optional().describe('how many folders deep, with recurse'),
   hidden: bool().default(false).describe('names that begin with a dot too'),
-  follow: bool().default(false).describe('go into folders behind links too'),
+  follow: bool().default(false).describe('follow symlinks to folders'),
   get_checksum: bool().default(false).describe('digest of each file'),
   checksum_algorithm: choice(['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'])
     .default('sha1')
-    .describe('kind of the digest'),
+    .describe('the checksum algorithm'),
   encoding: text().optional().describe('encoding of the files that contains reads; UTF-8 if none'),
   mode: mode().optional().describe('permission bits that the files have'),
   exact_mode: bool().default(true).describe('no other bits than those of mode'),
@@ -55,11 +61,11 @@ export const find = defineModule({
   },
   effect: 'reads',
   returns: {
-    files: 'those that fit, each with the fields of stat',
-    matched: 'how many fit',
-    examined: 'how many were looked at',
-    skipped_paths: 'folders that could not be looked into, with the reason',
-    msg: 'whether all could be looked at',
+    files: 'the matching files, each with the fields of stat',
+    matched: 'number of matches',
+    examined: 'number of files examined',
+    skipped_paths: 'folders that could not be read, with the reason',
+    msg: 'whether all paths were examined',
   },
   examples: `- find:
     paths: /var/log

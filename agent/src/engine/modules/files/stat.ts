@@ -9,18 +9,18 @@ import { bool, choice, path } from '../common/params.ts'
 
 const schema = z.object({
   path: path().describe('the path on the host'),
-  follow: bool().default(false).describe('look at the target of a link'),
+  follow: bool().default(false).describe('follow symlinks'),
   get_checksum: bool().default(true).describe('digest of a file'),
   checksum_algorithm: choice(['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'])
     .default('sha1')
-    .describe('how the digest is made'),
-  get_mime: bool().default(true).describe('accepted; types are not guessed'),
-  get_attributes: bool().default(true).describe('accepted; file system flags are not read'),
+    .describe('the checksum algorithm'),
+  get_mime: bool().default(true).describe('ignored; types are not guessed'),
+  get_attributes: bool().default(true).describe('ignored; file system flags are not read'),
 })
 
 export const stat = defineModule({
   name: 'stat',
-  summary: 'Tell what stands at a path.',
+  summary: 'Get the status of a file.',
   params: schema,
   aliases: {
     dest: 'path',

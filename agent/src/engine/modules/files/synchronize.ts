@@ -27,7 +27,7 @@ import { bool, choice, int, text, words } from '../common/params.ts'
 import { type RsyncOptions, readRsyncOptions } from '../common/rsync-options.ts'
 import { entriesBelow } from '../common/walk.ts'
 
-const UNUSED = 'accepted; the connection of the task is used'
+const UNUSED = 'ignored; the connection of the task is used'
 
 const schema = z.object({
   src: text().describe('a file or folder; with a trailing slash, what is in the folder'),

@@ -8,15 +8,19 @@ import { choice, path, text } from '../common/params.ts'
 
 export const tempfile = defineModule({
   name: 'tempfile',
-  summary: 'Make a new empty file or folder under a name that is not in use.',
+  summary: 'Create a temporary file or folder.',
   params: z.object({
-    state: choice(['file', 'directory']).default('file').describe('what is made'),
-    path: path().optional().describe('the folder it is made in, instead of TMPDIR or /tmp'),
+    state: choice(['file', 'directory']).default('file').describe('file or directory'),
+    path: path().optional().describe('the parent folder, instead of TMPDIR or /tmp'),
     prefix: text().default('ansible.').describe('how the name begins'),
     suffix: text().default('').describe('how the name ends'),
   }),
   effect: 'runs',
-  returns: { path: 'what was made', state: 'file or directory', mode: 'its permission bits' },
+  returns: {
+    path: 'the path that was created',
+    state: 'file or directory',
+    mode: 'its permission bits',
+  },
   examples: `- tempfile:
     state: directory
     suffix: .build

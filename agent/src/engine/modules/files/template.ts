@@ -12,8 +12,8 @@ import { bool, choice, path, text, unsafeWrites } from '../common/params.ts'
 const schema = z.object({
   src: text().describe('the template, found in templates/ of the role or beside the playbook'),
   dest: path().describe('the path on the host'),
-  backup: bool().default(false).describe('keep the old file beside the new one'),
-  force: bool().default(true).describe('write where a file with another content stands'),
+  backup: bool().default(false).describe('keep a backup of the old file'),
+  force: bool().default(true).describe('replace an existing file whose content differs'),
   follow: bool().default(false).describe('write the target of a link, not the link'),
   validate: text().optional().describe('a command with %s that must accept the new file'),
   newline_sequence: choice(['\\n', '\\r', '\\r\\n', '\n', '\r', '\r\n'])
@@ -42,7 +42,7 @@ const NEWLINES: Readonly<Record<string, string>> = {
 
 export const template = defineModule({
   name: 'template',
-  summary: 'Render a template of the controller to a file of the host.',
+  summary: 'Render a template to a file on the host.',
   params: schema,
   effect: 'changes',
   returns: {

@@ -24,19 +24,19 @@ import {
 
 const schema = z.object({
   src: text().describe('the archive: a file of the controller, or of the host with remote_src'),
-  dest: path().describe('the folder on the host to unpack into; it must be there'),
+  dest: path().describe('an existing folder on the host to unpack into'),
   remote_src: bool().default(false).describe('src is on the host'),
   copy: bool().optional().describe('the opposite of remote_src, for old playbooks'),
-  creates: path().optional().describe('nothing is done when this is there'),
+  creates: path().optional().describe('do nothing if this path exists'),
   exclude: words().default([]).describe('members that are left out'),
   include: words().default([]).describe('the only members that are unpacked'),
   extra_opts: words().default([]).describe('further options for tar or unzip'),
   keep_newer: bool().default(false).describe('keep files that are newer than those of the archive'),
-  list_files: bool().default(false).describe('tell the members'),
-  decrypt: bool().default(true).describe('accepted for playbooks that set it'),
-  validate_certs: bool().default(true).describe('accepted; an address as src is refused'),
-  io_buffer_size: text().optional().describe('accepted; the programs have their own'),
-  unsafe_writes: bool().default(false).describe('accepted; tar and unzip write as they do'),
+  list_files: bool().default(false).describe('return the list of members'),
+  decrypt: bool().default(true).describe('ignored'),
+  validate_certs: bool().default(true).describe('ignored; a URL as src is not supported'),
+  io_buffer_size: text().optional().describe('ignored; the programs have their own'),
+  unsafe_writes: bool().default(false).describe('ignored; tar and unzip write as they do'),
   ...attributeParams,
 })
 
@@ -58,7 +58,7 @@ export const unarchive = defineModule({
     src: 'the archive',
     handler: 'TgzArchive, TarArchive, TarBzipArchive, TarXzArchive, TarZstdArchive or ZipArchive',
     files: 'the members, with list_files',
-    extract_results: 'what tar or unzip said: cmd, rc, out, err',
+    extract_results: 'the result of tar or unzip: cmd, rc, out, err',
     owner: 'of the folder; so are group, mode, uid, gid, size and state',
   },
   examples: `- unarchive:

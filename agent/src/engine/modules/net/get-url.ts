@@ -15,9 +15,9 @@ import { answerWords, checkUrl, httpParams, requestOf } from './http-params.ts'
 const schema = z.object({
   ...httpParams,
   dest: path().describe('the file on the host, or a folder to put it into'),
-  checksum: text().optional().describe('ALGORITHM:DIGEST, or ALGORITHM:ADDRESS of a list of them'),
-  backup: bool().default(false).describe('keep the old file beside the new one'),
-  tmp_dest: path().optional().describe('the folder that the file lies in until it is complete'),
+  checksum: text().optional().describe('ALGORITHM:DIGEST, or ALGORITHM:URL of a checksum file'),
+  backup: bool().default(false).describe('keep a backup of the old file'),
+  tmp_dest: path().optional().describe('folder for the temporary file'),
   unsafe_writes: unsafeWrites(),
   ...attributeParams,
 })
@@ -31,17 +31,17 @@ const DOWNLOAD_LIMIT_MS = 6 * 3600 * 1000
 
 export const getUrl = defineModule({
   name: 'get_url',
-  summary: 'Fetch a file from an address to the host.',
+  summary: 'Download a file to the host.',
   params: schema,
   aliases: { username: 'url_username', password: 'url_password', thirsty: 'force' },
   effect: 'runs',
   returns: {
     dest: 'the file',
-    url: 'the address that answered',
-    status_code: 'status of the answer',
-    msg: 'the words of the answer',
+    url: 'the final URL, after redirects',
+    status_code: 'HTTP status code',
+    msg: 'HTTP status message',
     checksum_src: 'SHA-1 of what was fetched',
-    checksum_dest: 'SHA-1 of what stood there before',
+    checksum_dest: 'SHA-1 of the previous file',
     md5sum: 'MD5 of what was fetched',
     elapsed: 'seconds that it took',
     backup_file: 'name of the old file, with backup',
@@ -53,9 +53,8 @@ export const getUrl = defineModule({
     dest: /opt/tool.tar.gz
     checksum: sha256:https://example.org/SHA256SUMS`,
   notes: [
-    'The host needs curl, wget or python3. Neither the address nor a password is among the ' +
-      'arguments of a program.',
-    'A content whose checksum is another leaves the old file as it is.',
+    'The host needs curl, wget or python3. The URL and password never appear on a command line.',
+    'If the checksum does not match, the old file is kept.',
   ],
   probe: async (params, context) => {
     const refused = checkUrl(params.url)

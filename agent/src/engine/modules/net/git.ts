@@ -9,14 +9,14 @@ import { settlePackages } from '../common/require-program.ts'
 import { cloneScript, type GitWish, sshCommand, updateScript } from './git-scripts.ts'
 
 const schema = z.object({
-  repo: text().describe('the address of the repository'),
+  repo: text().describe('URL of the repository'),
   dest: path().describe('the folder on the host'),
   version: text().default('HEAD').describe('a branch, a tag or a full commit'),
   remote: text().default('origin').describe('what the remote is called'),
   refspec: text().optional().describe('a further refspec to fetch'),
-  force: bool().default(false).describe('throw local modifications away'),
-  clone: bool().default(true).describe('clone when nothing is there'),
-  update: bool().default(true).describe('fetch what is new when a clone is there'),
+  force: bool().default(false).describe('discard local modifications'),
+  clone: bool().default(true).describe('clone if dest does not exist'),
+  update: bool().default(true).describe('update an existing clone'),
   depth: int().optional().describe('fetch only so many commits'),
   single_branch: bool().default(false).describe('clone only the branch of the version'),
   bare: bool().default(false).describe('a repository without a working tree'),
@@ -36,14 +36,14 @@ const REMOTE_LIMIT_MS = 300_000
 
 export const git = defineModule({
   name: 'git',
-  summary: 'Have a clone of a git repository at a version.',
+  summary: 'Clone a git repository and check out a version.',
   params: schema,
   aliases: { name: 'repo' },
   effect: 'changes',
   returns: {
-    before: 'the commit that was there; none before a clone',
-    after: 'the commit that is there afterwards',
-    remote_url_changed: 'true when the address of the remote was another',
+    before: 'the previous commit; null for a new clone',
+    after: 'the resulting commit',
+    remote_url_changed: 'whether the URL of the remote changed',
   },
   examples: `- git:
     repo: https://example.org/tool.git

@@ -6,7 +6,7 @@ import { bool, dict, int, path, text, words } from '../common/params.ts'
 import type { HttpRequest } from './http-script.ts'
 
 export const httpParams = {
-  url: text().describe('the address, http or https'),
+  url: text().describe('the URL, http or https'),
   headers: dict().default({}).describe('headers of the request'),
   url_username: text().optional().describe('user name for the server'),
   url_password: text().optional().describe('password for the server'),
@@ -20,8 +20,8 @@ export const httpParams = {
   use_netrc: bool().default(true).describe('take passwords from ~/.netrc'),
   http_agent: text().default('ansible-httpget').describe('the name in the header User-Agent'),
   decompress: bool().default(true).describe('unpack what the server has compressed'),
-  unredirected_headers: words().default([]).describe('headers that are not sent on by redirects'),
-  force: bool().default(false).describe('ask for a fresh copy'),
+  unredirected_headers: words().default([]).describe('headers to drop on a redirect'),
+  force: bool().default(false).describe('bypass caches'),
 }
 
 export type HttpParams = z.output<z.ZodObject<typeof httpParams>>

@@ -34,13 +34,13 @@ const schema = z.object({
   src: text().optional().describe('a file of the controller that is the body'),
   remote_src: bool().default(false).describe('src is on the host'),
   status_code: words().default(['200']).describe('the statuses that are a success'),
-  return_content: bool().default(false).describe('tell the content'),
+  return_content: bool().default(false).describe('return the response body'),
   follow_redirects: choice(['safe', 'all', 'none', 'urllib2', 'yes', 'no'])
     .default('safe')
     .describe('which redirects are followed; safe: those of GET and HEAD'),
   dest: path().optional().describe('a file or folder of the host to keep the content in'),
-  creates: path().optional().describe('nothing is sent when this is there'),
-  removes: path().optional().describe('nothing is sent unless this is there'),
+  creates: path().optional().describe('skip the request if this path exists'),
+  removes: path().optional().describe('skip the request unless this path exists'),
   unix_socket: path()
     .optional()
     .describe('the socket of a server on the host; needs curl or python3'),
@@ -59,14 +59,14 @@ export const uri = defineModule({
   aliases: { user: 'url_username', password: 'url_password' },
   effect: 'runs',
   returns: {
-    status: 'status of the answer; -1 without one',
-    url: 'the address that answered',
-    msg: 'the words of the answer',
-    redirected: 'whether that is another than was asked',
+    status: 'HTTP status code; -1 if there was no response',
+    url: 'the final URL, after redirects',
+    msg: 'HTTP status message',
+    redirected: 'whether the request was redirected',
     content: 'the content, with return_content',
     json: 'the content as a value, when it is JSON',
     cookies: 'cookies by name',
-    cookies_string: 'the same as a header has them',
+    cookies_string: 'the cookies as a header value',
     elapsed: 'seconds that it took',
     path: 'where the content was kept, with dest',
     content_type: 'and all other headers, in lower case with underscores',
@@ -79,8 +79,7 @@ export const uri = defineModule({
   retries: 10
   delay: 1`,
   notes: [
-    'The host needs curl, wget or python3. Neither the address nor the body nor a password is ' +
-      'among the arguments of a program.',
+    'The host needs curl, wget or python3. The URL, body and password never appear on a command line.',
     'A redirect to another server gets neither password nor cookies.',
   ],
   probe: async (params, context) => {

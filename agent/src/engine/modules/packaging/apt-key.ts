@@ -38,9 +38,7 @@ export const aptKey = defineModule({
   examples: `- apt_key:
     url: https://example.org/key.asc
     state: present`,
-  notes: [
-    'Works where apt-key is; Debian 13 has none, and deb822_repository with signed_by is the way.',
-  ],
+  notes: ['Needs apt-key, which Debian 13 lacks. There, use deb822_repository with signed_by.'],
   probe: async (params, { host }) => {
     const given = [params.data, params.file, params.url, params.keyserver]
     if (given.filter((value) => value !== undefined).length > 1) {

@@ -16,15 +16,15 @@ const schema = z.object({
   repo: text().describe('the source: deb http://deb.debian.org/debian trixie main'),
   state: choice(['present', 'absent'])
     .default('present')
-    .describe('whether there is such a source'),
+    .describe('desired state of the repository'),
   filename: text().optional().describe('name of a new file, without .list'),
   mode: mode().optional().describe('permission bits of a new file'),
-  update_cache: bool().default(true).describe('fetch the lists of packages after a change'),
-  update_cache_retries: int().default(5).describe('how often fetching is tried again'),
-  update_cache_retry_max_delay: int().default(12).describe('most seconds between two tries'),
-  codename: text().optional().describe('accepted; only a ppa: would need it'),
-  validate_certs: bool().default(true).describe('accepted; only a ppa: would need it'),
-  install_python_apt: bool().default(true).describe('accepted; nothing is needed on the host'),
+  update_cache: bool().default(true).describe('run apt-get update after a change'),
+  update_cache_retries: int().default(5).describe('number of retries of the update'),
+  update_cache_retry_max_delay: int().default(12).describe('maximum seconds between retries'),
+  codename: text().optional().describe('ignored; only a ppa: would need it'),
+  validate_certs: bool().default(true).describe('ignored; only a ppa: would need it'),
+  install_python_apt: bool().default(true).describe('ignored; nothing is needed on the host'),
 })
 
 type Params = z.output<typeof schema>
@@ -44,15 +44,15 @@ interface SourceFile {
 
 export const aptRepository = defineModule({
   name: 'apt_repository',
-  summary: 'Add or remove sources of packages.',
+  summary: 'Add or remove apt repositories.',
   params: schema,
   aliases: { 'update-cache': 'update_cache' },
   effect: 'changes',
   returns: {
     repo: 'the source as it was given',
     state: 'present or absent',
-    sources_added: 'files that were made',
-    sources_removed: 'files that were taken away',
+    sources_added: 'files that were created',
+    sources_removed: 'files that were removed',
   },
   examples: `- apt_repository:
     repo: deb [signed-by=/etc/apt/keyrings/x.asc] https://example.org/debian trixie main

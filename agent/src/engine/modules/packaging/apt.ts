@@ -24,48 +24,50 @@ export const STATES = [
 
 export const aptSchema = z.object({
   name: words().optional().describe('packages, each as name or name=version'),
-  state: choice(STATES).default('present').describe('what the packages shall be'),
-  update_cache: bool().optional().describe('fetch the lists of packages first'),
-  cache_valid_time: int().default(0).describe('seconds for which the lists are new enough'),
+  state: choice(STATES).default('present').describe('desired state of the packages'),
+  update_cache: bool().optional().describe('run apt-get update first'),
+  cache_valid_time: int()
+    .default(0)
+    .describe('skip the update if the cache is younger than this many seconds'),
   purge: bool().default(false).describe('remove configuration too'),
-  autoremove: bool().default(false).describe('remove what nothing depends on any more'),
-  autoclean: bool().default(false).describe('drop downloaded packages that are gone upstream'),
+  autoremove: bool().default(false).describe('remove unused dependencies'),
+  autoclean: bool()
+    .default(false)
+    .describe('delete cached packages that can no longer be downloaded'),
   upgrade: choice(['no', 'False', 'yes', 'True', 'safe', 'dist', 'full'])
     .default('no')
     .describe('upgrade everything'),
   deb: path().optional().describe('a .deb on the host to install'),
-  install_recommends: bool().optional().describe('install what packages recommend'),
+  install_recommends: bool().optional().describe('install recommended packages'),
   default_release: text().optional().describe('release to take packages from'),
   dpkg_options: text().default('force-confdef,force-confold').describe('options for dpkg'),
-  auto_install_module_deps: bool()
-    .default(true)
-    .describe('accepted; nothing is needed on the host'),
-  force_apt_get: bool().default(false).describe('accepted; apt-get is always used'),
+  auto_install_module_deps: bool().default(true).describe('ignored; nothing is needed on the host'),
+  force_apt_get: bool().default(false).describe('ignored; apt-get is always used'),
   allow_downgrade: bool().default(false).describe('a lower version may replace a higher one'),
   allow_change_held_packages: bool().default(false).describe('packages on hold may change'),
-  clean: bool().default(false).describe('drop all downloaded packages'),
+  clean: bool().default(false).describe('delete all cached packages'),
   allow_unauthenticated: bool().default(false).describe('packages need no signature'),
   only_upgrade: bool().default(false).describe('only packages that are installed already'),
   lock_timeout: int().default(60).describe('seconds to wait for another apt'),
-  policy_rc_d: int().optional().describe('accepted; services start as packages say'),
+  policy_rc_d: int().optional().describe('ignored; packages may start their services'),
   fail_on_autoremove: bool().default(false).describe('fail when packages would be removed'),
   force: bool().default(false).describe('packages need no signature and may be downgraded'),
-  update_cache_retries: int().default(5).describe('accepted; apt-get tries by itself'),
-  update_cache_retry_max_delay: int().default(12).describe('accepted; apt-get waits by itself'),
+  update_cache_retries: int().default(5).describe('ignored; apt-get does its own retries'),
+  update_cache_retry_max_delay: int().default(12).describe('ignored; apt-get does its own retries'),
 })
 
 type Params = z.output<typeof aptSchema>
 
 export const returns = {
-  cache_updated: 'whether the lists were fetched',
-  cache_update_time: 'when they were, in seconds since 1970',
-  stdout: 'what apt-get said',
-  stderr: 'what it said on standard error',
+  cache_updated: 'whether the cache was updated',
+  cache_update_time: 'time of the last update, in seconds since 1970',
+  stdout: 'standard output of apt-get',
+  stderr: 'standard error',
 }
 
 export const apt = defineModule({
   name: 'apt',
-  summary: 'Manage packages of Debian and Ubuntu.',
+  summary: 'Manage apt packages.',
   params: aptSchema,
   aliases: {
     pkg: 'name',

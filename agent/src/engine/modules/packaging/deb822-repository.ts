@@ -13,9 +13,9 @@ const schema = z.object({
   name: text().describe('name of the source, and of its file'),
   state: choice(['present', 'absent'])
     .default('present')
-    .describe('whether there is such a source'),
+    .describe('desired state of the repository'),
   types: words().default(['deb']).describe('deb, deb-src or both'),
-  uris: words().optional().describe('where the archive is'),
+  uris: words().optional().describe('URIs of the repository'),
   suites: words().optional().describe('suites, or paths that end with a slash'),
   components: words().optional().describe('components of the suites'),
   signed_by: text().optional().describe('the key: a URL, a path, a fingerprint or the key itself'),
@@ -25,15 +25,15 @@ const schema = z.object({
   targets: words().optional().describe('which indexes to fetch'),
   by_hash: bool().optional().describe('fetch indexes by their digests'),
   pdiffs: bool().optional().describe('fetch differences of indexes'),
-  trusted: bool().optional().describe('whether it is believed whatever signs it'),
+  trusted: bool().optional().describe('trust the repository without checking its signature'),
   allow_insecure: bool().optional().describe('use it without a signature'),
   allow_weak: bool().optional().describe('use it with weak digests'),
   allow_downgrade_to_insecure: bool().optional().describe('use it when its signature is gone'),
-  check_date: bool().optional().describe('refuse what was made in the future'),
-  check_valid_until: bool().optional().describe('refuse what is out of date'),
+  check_date: bool().optional().describe('refuse a Release file that is dated in the future'),
+  check_valid_until: bool().optional().describe('refuse an expired Release file'),
   date_max_future: int().optional().describe('seconds into the future that are allowed'),
-  inrelease_path: text().optional().describe('path of the signed file of the archive'),
-  install_python_debian: bool().default(false).describe('accepted; nothing is needed on the host'),
+  inrelease_path: text().optional().describe('path of the InRelease file'),
+  install_python_debian: bool().default(false).describe('ignored; nothing is needed on the host'),
   mode: mode().optional().describe('permission bits of the files'),
 })
 
@@ -64,12 +64,12 @@ const FIELDS = {
 
 export const deb822Repository = defineModule({
   name: 'deb822_repository',
-  summary: 'Add or remove sources of packages that are written as paragraphs.',
+  summary: 'Add or remove apt repositories in the deb822 format.',
   params: schema,
   aliases: { 'allow-downgrade-to-insecure': 'allow_downgrade_to_insecure' },
   effect: 'changes',
   returns: {
-    repo: 'the paragraph',
+    repo: 'the content of the .sources file',
     dest: 'the file of the source',
     key_filename: 'the file of the key, when signed_by is a URL',
   },
@@ -79,7 +79,7 @@ export const deb822Repository = defineModule({
     suites: trixie
     components: main
     signed_by: https://example.org/key.asc`,
-  notes: ['The lists of packages are not fetched: apt with update_cache does that.'],
+  notes: ['It does not update the cache; use apt with update_cache.'],
   probe: async (params, context) => {
     const slug = slugOf(params.name)
     const dest = `${SOURCES}/${slug}.sources`

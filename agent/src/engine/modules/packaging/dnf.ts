@@ -12,21 +12,21 @@ export const dnfSchema = z.object({
   name: words().optional().describe('packages, groups (@name), paths or URLs; * is all of them'),
   state: choice(['present', 'absent', 'latest', 'installed', 'removed'])
     .optional()
-    .describe('what the packages shall be; present, or absent with autoremove'),
+    .describe('desired state; the default is present, or absent with autoremove'),
   list: text().optional().describe('installed, available, updates, repos, or a name to look up'),
-  enablerepo: words().default([]).describe('repositories that are used beside the others'),
+  enablerepo: words().default([]).describe('additional repositories to enable'),
   disablerepo: words().default([]).describe('repositories that are not used'),
   exclude: words().default([]).describe('packages that stay as they are'),
   conf_file: path().optional().describe('configuration of dnf'),
   disable_excludes: text().optional().describe('all, main or a repository'),
   disable_gpg_check: bool().default(false).describe('packages need no signature'),
-  update_cache: bool().default(false).describe('fetch the lists of packages first'),
+  update_cache: bool().default(false).describe('run apt-get update first'),
   update_only: bool().default(false).describe('only packages that are installed already'),
-  security: bool().default(false).describe('with latest: only mends of security'),
-  bugfix: bool().default(false).describe('with latest: only mends of mistakes'),
-  autoremove: bool().default(false).describe('remove what nothing depends on any more'),
+  security: bool().default(false).describe('with latest: only security updates'),
+  bugfix: bool().default(false).describe('with latest: only bug fixes'),
+  autoremove: bool().default(false).describe('remove unused dependencies'),
   allow_downgrade: bool().default(false).describe('a lower version may replace a higher one'),
-  allowerasing: bool().default(false).describe('packages in the way may be removed'),
+  allowerasing: bool().default(false).describe('allow conflicting packages to be removed'),
   nobest: bool().default(false).describe('a version that is not the best will do'),
   best: bool().optional().describe('only the best version will do; false is nobest'),
   skip_broken: bool().default(false).describe('leave out what cannot be installed'),
@@ -36,13 +36,13 @@ export const dnfSchema = z.object({
   disable_plugin: words().default([]).describe('plugins that are not used'),
   download_only: bool().default(false).describe('fetch packages and do not install them'),
   download_dir: path().optional().describe('folder for download_only'),
-  install_weak_deps: bool().default(true).describe('install what packages recommend'),
-  cacheonly: bool().default(false).describe('fetch no lists'),
+  install_weak_deps: bool().default(true).describe('install recommended packages'),
+  cacheonly: bool().default(false).describe('use only the cached metadata'),
   sslverify: bool().default(true).describe('check certificates of repositories'),
   validate_certs: bool().default(true).describe('check certificates of URLs in name'),
-  lock_timeout: int().default(30).describe('accepted; dnf waits by itself'),
-  install_repoquery: bool().default(true).describe('accepted; nothing is needed'),
-  use_backend: text().default('auto').describe('accepted; the program that the host has is used'),
+  lock_timeout: int().default(30).describe('ignored; dnf waits by itself'),
+  install_repoquery: bool().default(true).describe('ignored; nothing is needed'),
+  use_backend: text().default('auto').describe('ignored; the program that the host has is used'),
 })
 
 export type DnfParams = z.output<typeof dnfSchema>
@@ -53,19 +53,17 @@ const common = {
   effect: 'changes',
   returns: {
     results: 'what was installed and removed, or what list found',
-    msg: 'words about it',
+    msg: 'a summary',
     rc: 'exit code of dnf',
   },
-  notes: [
-    'Probes ask rpm, and dnf with --assumeno where rpm cannot know; tried with recorded answers only.',
-  ],
+  notes: ['Check mode uses rpm and dnf --assumeno. Tested only against their recorded output.'],
   probe: planDnf,
 } as const
 
 export const dnf = defineModule({
   ...common,
   name: 'dnf',
-  summary: 'Manage packages of Fedora and Red Hat.',
+  summary: 'Manage dnf packages.',
   examples: `- dnf:
     name: [chrony, jq]
     state: latest
@@ -75,7 +73,7 @@ export const dnf = defineModule({
 export const yum = defineModule({
   ...common,
   name: 'yum',
-  summary: 'Manage packages of Red Hat; another name of dnf.',
+  summary: 'Alias of dnf.',
   examples: `- yum:
     name: chrony`,
 })

@@ -9,7 +9,9 @@ import { splitLines } from '../common/split-lines.ts'
 
 const schema = z.object({
   manager: words().default(['auto']).describe('whose packages: auto, apt or rpm'),
-  strategy: choice(['first', 'all']).default('first').describe('the first that is there, or all'),
+  strategy: choice(['first', 'all'])
+    .default('first')
+    .describe('use the first manager found, or all'),
 })
 
 interface Fact {
@@ -33,7 +35,7 @@ export const packageFacts = defineModule({
   examples: `- package_facts:
 - debug:
     msg: "{{ packages.bash[0].version }}"`,
-  notes: ['Knows apt and rpm; other managers are refused by name.'],
+  notes: ['Supports apt and rpm.'],
   probe: async (params, { host }) => {
     const asked = params.manager.map((name) => name.toLowerCase().replace(/^dnf$|^yum$/, 'rpm'))
     const odd = asked.find((name) => name !== 'auto' && !SOURCES.includes(name as Name))

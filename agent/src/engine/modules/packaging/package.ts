@@ -19,7 +19,7 @@ export const packageModule = defineModule({
   params: z.object({
     ...passed,
     name: words().describe('packages'),
-    state: choice(STATES).default('present').describe('what the packages shall be'),
+    state: choice(STATES).default('present').describe('desired state of the packages'),
     use: choice(['auto', 'apt', 'dnf', 'yum']).default('auto').describe('the package manager'),
   }),
   aliases: { pkg: 'name' },
@@ -29,7 +29,7 @@ export const packageModule = defineModule({
     name: rsync
     state: present`,
   notes: [
-    'Works where apt-get, dnf or yum is; other package managers are refused by name.',
+    'Supports apt-get, dnf and yum.',
     'An argument that the package manager of the host does not have fails the task.',
   ],
   probe: async ({ use, ...given }, context) => {

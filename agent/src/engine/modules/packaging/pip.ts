@@ -19,29 +19,33 @@ import { splitLines } from '../common/split-lines.ts'
 const STATES = ['present', 'absent', 'latest', 'forcereinstall'] as const
 
 const schema = z.object({
-  name: words().optional().describe('packages, each with its wishes: ansible>=2, or a URL'),
+  name: words()
+    .optional()
+    .describe('packages, with optional version specifiers (ansible>=2), or URLs'),
   version: text().optional().describe('the version, with a single name'),
   requirements: text().optional().describe('a file on the host that lists packages'),
-  virtualenv: path().optional().describe('folder of the environment; it is made when missing'),
-  virtualenv_command: text().default('virtualenv').describe('the command that makes it'),
+  virtualenv: path().optional().describe('folder of the virtualenv; created if missing'),
+  virtualenv_command: text().default('virtualenv').describe('the command that creates it'),
   virtualenv_python: text().optional().describe('the Python that the environment gets'),
-  virtualenv_site_packages: bool().default(false).describe('it sees the packages of the system'),
+  virtualenv_site_packages: bool()
+    .default(false)
+    .describe('give it access to the system site-packages'),
   executable: text().optional().describe('the pip to use, by name or path'),
-  state: choice(STATES).default('present').describe('what the packages shall be'),
-  extra_args: text().optional().describe('further words for pip'),
+  state: choice(STATES).default('present').describe('desired state of the packages'),
+  extra_args: text().optional().describe('extra arguments for pip'),
   editable: bool().default(false).describe('install so that the source can be edited'),
   chdir: path().optional().describe('folder that pip works in'),
   umask: text().optional().describe('octal mask of permissions for new files'),
   break_system_packages: bool()
     .default(false)
-    .describe('install beside the packages of the system'),
+    .describe('allow changes to an externally managed Python'),
 })
 
 type Params = z.output<typeof schema>
 
 export const pip = defineModule({
   name: 'pip',
-  summary: 'Manage packages of Python.',
+  summary: 'Manage Python packages.',
   params: schema,
   effect: 'changes',
   returns: {
@@ -51,15 +55,15 @@ export const pip = defineModule({
     requirements: 'as given',
     virtualenv: 'as given',
     state: 'as given',
-    stdout: 'what pip said',
-    stderr: 'what it said on standard error',
+    stdout: 'standard output of pip',
+    stderr: 'standard error',
   },
   examples: `- pip:
     name: mpi4py>=4
     virtualenv: /opt/tools
     virtualenv_command: python3 -m venv`,
   notes: [
-    'Check mode tells what single versions and plain lines of a requirements file come to; for state latest, URLs and extra_args it says that it cannot know.',
+    'Check mode predicts exact versions and plain lines of a requirements file. It reports state latest, URLs and extra_args as unknown.',
   ],
   probe: async (params, { host }) => {
     const refused = refuse(params)

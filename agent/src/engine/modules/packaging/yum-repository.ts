@@ -30,7 +30,7 @@ const OPTIONS = Object.fromEntries([
 
 const schema = z.object({
   name: text().describe('the id of the repository'),
-  description: text().optional().describe('its name for people; required with state present'),
+  description: text().optional().describe('its display name; required with state present'),
   state: choice(['present', 'absent']).default('present').describe('whether it is configured'),
   file: text().optional().describe('the file without .repo; the id unless given'),
   reposdir: path().default('/etc/yum.repos.d').describe('the folder of the file'),

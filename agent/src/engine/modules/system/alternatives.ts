@@ -9,18 +9,18 @@ import { choice, int, path, text } from '../common/params.ts'
 import { findProgram, missingProgram } from '../common/require-program.ts'
 
 const schema = z.object({
-  name: text().describe('the common name'),
-  path: path().describe('the program that it shall stand for'),
-  link: path().optional().describe('the link of the name; needed where the name is new'),
+  name: text().describe('the generic name, such as editor'),
+  path: path().describe('path of the alternative'),
+  link: path().optional().describe('path of the symlink; required for a new name'),
   priority: int().optional().describe('priority of the program, 50 when it is new'),
   state: choice(['selected', 'present', 'auto', 'absent'])
     .default('selected')
-    .describe('what the program is to the name'),
+    .describe('desired state of the alternative'),
   subcommands: z
     .array(z.object({ name: text(), path: path(), link: path() }))
     .optional()
     .meta({ type: 'list', elements: 'dict' })
-    .describe('further names that follow: each with name, path and link'),
+    .describe('slave links, each with name, path and link'),
 })
 
 type Params = z.output<typeof schema>
@@ -40,7 +40,7 @@ interface Group {
 
 export const alternatives = defineModule({
   name: 'alternatives',
-  summary: 'Choose the program that a common name stands for.',
+  summary: 'Select an alternative with update-alternatives.',
   params: schema,
   aliases: { slaves: 'subcommands' },
   effect: 'changes',

@@ -25,8 +25,10 @@ const SPECIAL = ['reboot', 'yearly', 'annually', 'monthly', 'weekly', 'daily', '
 const schema = z.object({
   name: text().describe('name of the job, or of the variable'),
   job: text().optional().describe('the command, or the value of the variable'),
-  state: choice(['present', 'absent']).default('present').describe('whether it is there'),
-  user: text().optional().describe('whose table it is, or who runs the job of a file'),
+  state: choice(['present', 'absent']).default('present').describe('desired state'),
+  user: text()
+    .optional()
+    .describe('owner of the crontab; with cron_file, the user who runs the job'),
   cron_file: text().optional().describe('a file of /etc/cron.d, or its path'),
   minute: text().default('*').describe('0-59, *, */2 and so on'),
   hour: text().default('*').describe('0-23, *, */2 and so on'),
@@ -35,25 +37,25 @@ const schema = z.object({
   weekday: text().default('*').describe('0-6 for Sunday to Saturday'),
   special_time: choice(SPECIAL).optional().describe('a nickname instead of the five fields'),
   disabled: bool().default(false).describe('the job is kept as a comment'),
-  env: bool().default(false).describe('it is a variable for the jobs below'),
-  insertafter: text().optional().describe('variable after which a new one stands'),
-  insertbefore: text().optional().describe('variable before which a new one stands'),
-  backup: bool().default(false).describe('keep the table that was there'),
+  env: bool().default(false).describe('manage an environment variable instead of a job'),
+  insertafter: text().optional().describe('insert a new variable after this one'),
+  insertbefore: text().optional().describe('insert a new variable before this one'),
+  backup: bool().default(false).describe('keep a backup of the crontab'),
 })
 
 type Params = z.output<typeof schema>
 
 export const cron = defineModule({
   name: 'cron',
-  summary: 'Manage jobs of cron and their variables.',
+  summary: 'Manage cron jobs and crontab variables.',
   params: schema,
   aliases: { value: 'job', dom: 'day', dow: 'weekday' },
   effect: 'changes',
   returns: {
-    jobs: 'names of the jobs in the table',
-    envs: 'names of the variables in the table',
+    jobs: 'names of the jobs in the crontab',
+    envs: 'names of the variables in the crontab',
     cron_file: 'as given',
-    backup_file: 'the table that was there, with backup',
+    backup_file: 'path of the backup, with backup',
   },
   examples: `- cron:
     name: report

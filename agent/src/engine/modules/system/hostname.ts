@@ -10,17 +10,15 @@ const schema = z.object({
   name: text().describe('the name'),
   use: choice(['systemd', 'debian', 'redhat', 'generic', 'alpine'])
     .optional()
-    .describe(
-      'how the name is kept: by hostnamectl, or in /etc/hostname; chosen by what the host has',
-    ),
+    .describe('hostnamectl or /etc/hostname; detected by default'),
 })
 
 export const hostname = defineModule({
   name: 'hostname',
-  summary: 'Set the name of the machine.',
+  summary: 'Set the hostname.',
   params: schema,
   effect: 'changes',
-  returns: { name: 'the name', ansible_facts: 'facts that follow from it' },
+  returns: { name: 'the name', ansible_facts: 'the updated hostname facts' },
   examples: `- hostname:
     name: node1`,
   probe: async (params, { host }) => {

@@ -20,10 +20,10 @@ const TABLES = ['filter', 'nat', 'mangle', 'raw', 'security'] as const
 export const iptablesSchema = z.object({
   table: choice(TABLES).default('filter').describe('the table'),
   chain: text().optional().describe('the chain: INPUT, FORWARD, OUTPUT or one of your own'),
-  state: choice(['present', 'absent']).default('present').describe('whether the rule is there'),
-  action: choice(['append', 'insert']).default('append').describe('where a new rule stands'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the rule'),
+  action: choice(['append', 'insert']).default('append').describe('append or insert a new rule'),
   rule_num: text().optional().describe('place of a rule that is inserted'),
-  ip_version: choice(['ipv4', 'ipv6', 'both']).default('ipv4').describe('which filter'),
+  ip_version: choice(['ipv4', 'ipv6', 'both']).default('ipv4').describe('iptables or ip6tables'),
   protocol: text().optional().describe('tcp, udp, icmp ...; ! before a value means all others'),
   source: text().optional().describe('address, network or name'),
   destination: text().optional().describe('address, network or name'),
@@ -31,15 +31,15 @@ export const iptablesSchema = z.object({
     .object({ flags: words().optional(), flags_set: words().optional() })
     .optional()
     .meta({ type: 'dict' })
-    .describe('flags that are looked at, and those of them that are set'),
+    .describe('the flags to examine, and those that must be set'),
   match: words().default([]).describe('extensions to match with'),
-  jump: text().optional().describe('what becomes of the packet: ACCEPT, DROP, a chain ...'),
+  jump: text().optional().describe('the target: ACCEPT, DROP, a chain ...'),
   gateway: text().optional().describe('host that jump TEE copies to'),
-  log_prefix: text().optional().describe('words before each line of jump LOG'),
+  log_prefix: text().optional().describe('log prefix, with jump LOG'),
   log_level: choice(LEVELS).optional().describe('level of jump LOG'),
-  goto: text().optional().describe('chain that goes on, without coming back'),
-  in_interface: text().optional().describe('interface that it came by'),
-  out_interface: text().optional().describe('interface that it leaves by'),
+  goto: text().optional().describe('chain to continue in, without returning'),
+  in_interface: text().optional().describe('incoming interface'),
+  out_interface: text().optional().describe('outgoing interface'),
   fragment: text().optional().describe('later fragments only'),
   set_counters: text().optional().describe('packets and bytes to begin counting with'),
   source_port: text().optional().describe('port or range, first:last'),
@@ -69,7 +69,7 @@ export const iptablesSchema = z.object({
   policy: choice(['ACCEPT', 'DROP', 'QUEUE', 'RETURN']).optional().describe('policy of the chain'),
   wait: text().optional().describe('seconds to wait for another iptables'),
   chain_management: bool().default(false).describe('make or remove the chain itself'),
-  numeric: bool().default(false).describe('no names of hosts are looked up'),
+  numeric: bool().default(false).describe('do not resolve host names'),
 })
 
 type Params = z.output<typeof iptablesSchema>

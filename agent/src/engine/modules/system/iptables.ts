@@ -23,7 +23,7 @@ const NOTHING: Planned = { rules: {}, flushed: [], policies: {}, chains: {} }
 
 export const iptables = defineModule({
   name: 'iptables',
-  summary: 'Manage rules of the running packet filter.',
+  summary: 'Manage iptables rules.',
   params: iptablesSchema,
   effect: 'changes',
   returns: {
@@ -41,7 +41,9 @@ export const iptables = defineModule({
     destination_port: "6817"
     source: 10.0.0.0/8
     jump: ACCEPT`,
-  notes: ['Rules live until the next boot: keep them by a unit or a package of the host.'],
+  notes: [
+    'Rules are lost at a reboot. To keep them, use a unit or a package such as iptables-persistent.',
+  ],
   probe: async (params, { host }) => {
     const refused = refuse(params)
     if (refused !== undefined) return { failure: refused }

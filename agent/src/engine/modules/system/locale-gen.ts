@@ -16,7 +16,7 @@ const schema = z.object({
 
 export const localeGen = defineModule({
   name: 'locale_gen',
-  summary: 'Make or drop locales.',
+  summary: 'Generate or remove locales.',
   params: schema,
   effect: 'changes',
   returns: { name: 'the locales', msg: 'OK' },

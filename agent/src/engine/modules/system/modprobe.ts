@@ -22,7 +22,7 @@ const schema = z.object({
 
 export const modprobe = defineModule({
   name: 'modprobe',
-  summary: 'Load and unload modules of the kernel.',
+  summary: 'Load and unload kernel modules.',
   params: schema,
   effect: 'changes',
   returns: { name: 'the module', params: 'as given', state: 'as given' },

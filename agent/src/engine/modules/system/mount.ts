@@ -24,14 +24,14 @@ const schema = z.object({
   path: path().describe('where it is mounted'),
   src: text().optional().describe('device, label or remote file system'),
   fstype: text().optional().describe('type of the file system'),
-  state: choice(STATES).describe('what shall be in fstab, and what shall be mounted'),
+  state: choice(STATES).describe('desired state of the fstab entry and of the mount'),
   opts: text().default('defaults').describe('options of mount'),
-  opts_no_log: bool().default(false).describe('accepted; no_log hides a whole result'),
+  opts_no_log: bool().default(false).describe('ignored; no_log hides a whole result'),
   dump: text().default('0').describe('field of fstab for dump'),
   passno: text().default('0').describe('field of fstab for fsck'),
   fstab: path().default('/etc/fstab').describe('the table'),
   boot: bool().default(true).describe('whether it is mounted at boot; adds noauto'),
-  backup: bool().default(false).describe('keep the table that was there'),
+  backup: bool().default(false).describe('keep a backup of the crontab'),
 })
 
 type Params = z.output<typeof schema>
@@ -51,7 +51,7 @@ export const mount = defineModule({
     passno: 'as given',
     fstab: 'the table',
     boot: 'yes or no',
-    backup_file: 'the table that was there, with backup',
+    backup_file: 'path of the backup, with backup',
   },
   examples: `- mount:
     path: /scratch

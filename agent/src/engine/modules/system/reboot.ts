@@ -10,15 +10,15 @@ import { int, text, words } from '../common/params.ts'
 import { awaitHost } from '../control/wait-for-connection.ts'
 
 const schema = z.object({
-  pre_reboot_delay: int().default(0).describe('seconds before it goes down; whole minutes count'),
+  pre_reboot_delay: int().default(0).describe('seconds before the reboot, rounded down to minutes'),
   post_reboot_delay: int().default(0).describe('seconds after it is back'),
-  reboot_timeout: int().default(600).describe('seconds until it has to be back'),
+  reboot_timeout: int().default(600).describe('maximum seconds to wait for the host'),
   connect_timeout: int().default(10).describe('seconds that one connection may take'),
   test_command: text().default('whoami').describe('a command that has to succeed afterwards'),
-  msg: text().default('Reboot initiated by cluster-os').describe('what users are told'),
+  msg: text().default('Reboot initiated by cluster-os').describe('the message to logged-in users'),
   search_paths: words()
     .default(['/sbin', '/bin', '/usr/sbin', '/usr/bin', '/usr/local/sbin'])
-    .describe('folders in which shutdown is looked for'),
+    .describe('folders to search for shutdown'),
   boot_time_command: text()
     .default('cat /proc/sys/kernel/random/boot_id')
     .describe('a command that prints something else after each boot'),

@@ -19,14 +19,14 @@ const BAD = ['not-found', 'masked', 'failed']
 
 export const serviceFacts = defineModule({
   name: 'service_facts',
-  summary: 'Read which services there are, and what they do.',
+  summary: 'List the services and their states.',
   params: z.object({}),
   effect: 'reads',
   returns: { ansible_facts: 'services: name, state, status and source of each service' },
   examples: `- service_facts:
 - debug:
     msg: "{{ services['ssh.service'].state }}"`,
-  notes: ['Reads systemd, and scripts of System V where service(8) lists them.'],
+  notes: ['Covers systemd units, and the System V scripts that service(8) lists.'],
   probe: async (_, { host }) => {
     const services: Record<string, Fact> = {
       ...(await readScripts(host)),

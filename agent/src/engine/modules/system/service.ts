@@ -20,14 +20,16 @@ const STATES = ['started', 'stopped', 'restarted', 'reloaded'] as const
 
 const systemdSchema = z.object({
   name: text().optional().describe('the unit; .service may be left out'),
-  state: choice(STATES).optional().describe('what the unit shall do'),
+  state: choice(STATES).optional().describe('desired state of the unit'),
   enabled: bool().optional().describe('whether it starts at boot'),
   masked: bool().optional().describe('whether it cannot be started at all'),
   daemon_reload: bool().default(false).describe('have systemd read unit files first'),
   daemon_reexec: bool().default(false).describe('re-execute systemd first'),
   no_block: bool().default(false).describe('do not wait until it has started or stopped'),
   force: bool().default(false).describe('replace links when enabling'),
-  scope: choice(['system', 'user', 'global']).default('system').describe('whose unit it is'),
+  scope: choice(['system', 'user', 'global'])
+    .default('system')
+    .describe('the systemd instance that has the unit'),
 })
 
 type Params = z.output<typeof systemdSchema>
@@ -36,7 +38,7 @@ const returns = {
   name: 'the unit',
   state: 'started or stopped',
   enabled: 'whether it starts at boot',
-  status: 'what systemd says about it',
+  status: 'the properties from systemctl show',
 }
 
 const units = {
@@ -55,7 +57,7 @@ const units = {
 export const systemd = defineModule({
   ...units,
   name: 'systemd',
-  summary: 'Start, stop, enable and mask units of systemd.',
+  summary: 'Start, stop, enable and mask systemd units.',
   examples: `- systemd:
     name: chrony
     state: started
@@ -66,7 +68,7 @@ export const systemd = defineModule({
 export const systemdService = defineModule({
   ...units,
   name: 'systemd_service',
-  summary: 'Another name of systemd.',
+  summary: 'Alias of systemd.',
   examples: `- systemd_service:
     name: chrony
     state: restarted`,
@@ -77,17 +79,17 @@ export const service = defineModule({
   summary: 'Start, stop and enable services.',
   params: z.object({
     name: text().optional().describe('the service; not needed for daemon_reload alone'),
-    state: choice(STATES).optional().describe('what the service shall do'),
+    state: choice(STATES).optional().describe('desired state of the service'),
     enabled: bool().optional().describe('whether it starts at boot'),
     daemon_reload: bool().default(false).describe('have systemd read unit files first'),
     daemon_reexec: bool().default(false).describe('have systemd re-execute itself first'),
     masked: bool().optional().describe('whether it cannot be started at all'),
     no_block: bool().default(false).describe('do not wait until it has started or stopped'),
-    use: choice(['auto', 'systemd']).default('auto').describe('what manages services'),
-    pattern: text().optional().describe('accepted; systemd knows its processes'),
-    sleep: text().optional().describe('accepted; systemd waits by itself'),
-    arguments: text().optional().describe('accepted; units hold their arguments'),
-    runlevel: text().optional().describe('accepted; systemd has no runlevels'),
+    use: choice(['auto', 'systemd']).default('auto').describe('the service manager'),
+    pattern: text().optional().describe('ignored; systemd knows its processes'),
+    sleep: text().optional().describe('ignored; systemd waits by itself'),
+    arguments: text().optional().describe('ignored; units hold their arguments'),
+    runlevel: text().optional().describe('ignored; systemd has no runlevels'),
   }),
   aliases: { args: 'arguments', 'daemon-reload': 'daemon_reload' },
   effect: 'changes',
@@ -95,7 +97,7 @@ export const service = defineModule({
   examples: `- service:
     name: ssh
     state: reloaded`,
-  notes: ['Works where systemd is; other init systems are refused by name.'],
+  notes: ['Supports systemd only.'],
   probe: async (params, context) => {
     return planUnit(systemdSchema.parse(params), context)
   },

@@ -14,7 +14,7 @@ export const setup = defineModule({
     gather_subset: words()
       .default(['all'])
       .describe('subsets: all, min, hardware, network, virtual; !name leaves one out'),
-    gather_timeout: int().default(10).describe('accepted; questions have their own limit'),
+    gather_timeout: int().default(10).describe('ignored; gathering has a fixed timeout'),
     fact_path: path().default('/etc/ansible/facts.d').describe('folder of local facts'),
   }),
   effect: 'reads',

@@ -15,7 +15,7 @@ const schema = z.object({
 
 export const timezone = defineModule({
   name: 'timezone',
-  summary: 'Set the zone of the machine.',
+  summary: 'Set the time zone.',
   params: schema,
   aliases: { rtc: 'hwclock' },
   effect: 'changes',

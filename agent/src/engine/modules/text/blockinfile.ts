@@ -16,18 +16,20 @@ import {
 
 const schema = z.object({
   path: path().describe('the file on the host'),
-  block: text().default('').describe('the lines between the marks; empty removes them'),
-  state: choice(['present', 'absent']).default('present').describe('whether the block is there'),
+  block: text()
+    .default('')
+    .describe('the lines between the markers; an empty value removes the block'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the block'),
   marker: text()
     .default('# {mark} ANSIBLE MANAGED BLOCK')
-    .describe('the line of a mark; {mark} becomes marker_begin and marker_end'),
+    .describe('the marker line; {mark} becomes marker_begin or marker_end'),
   marker_begin: text().default('BEGIN').describe('what {mark} is above the block'),
   marker_end: text().default('END').describe('what {mark} is below the block'),
   insertafter: text().optional().describe('regular expression of the line before it, or EOF'),
   insertbefore: text().optional().describe('regular expression of the line after it, or BOF'),
   append_newline: bool().default(false).describe('an empty line after the block'),
   prepend_newline: bool().default(false).describe('an empty line before the block'),
-  create: bool().default(false).describe('make the file when there is none'),
+  create: bool().default(false).describe('create the file if it does not exist'),
   ...editParams,
 })
 
@@ -35,7 +37,7 @@ type Params = z.output<typeof schema>
 
 export const blockinfile = defineModule({
   name: 'blockinfile',
-  summary: 'Make sure that a block of lines is in a file, or is not.',
+  summary: 'Insert, update or remove a block of lines in a file.',
   params: schema,
   aliases: { dest: 'path', destfile: 'path', name: 'path', content: 'block' },
   effect: 'changes',

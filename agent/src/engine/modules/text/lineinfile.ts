@@ -16,15 +16,15 @@ import {
 
 const schema = z.object({
   path: path().describe('the file on the host'),
-  line: text().optional().describe('the line that shall be there'),
+  line: text().optional().describe('the line to add'),
   regexp: text().optional().describe('Python regular expression of the line to replace or remove'),
   search_string: text().optional().describe('a text within the line, instead of regexp'),
-  state: choice(['present', 'absent']).default('present').describe('whether the line is there'),
+  state: choice(['present', 'absent']).default('present').describe('desired state of the line'),
   insertafter: text().optional().describe('regular expression of the line before it, or EOF'),
   insertbefore: text().optional().describe('regular expression of the line after it, or BOF'),
   firstmatch: bool().default(false).describe('the first match counts, not the last'),
-  backrefs: bool().default(false).describe('groups of regexp are filled into line'),
-  create: bool().default(false).describe('make the file when there is none'),
+  backrefs: bool().default(false).describe('expand backreferences to regexp in line'),
+  create: bool().default(false).describe('create the file if it does not exist'),
   ...editParams,
 })
 
@@ -38,7 +38,7 @@ interface Edit {
 
 export const lineinfile = defineModule({
   name: 'lineinfile',
-  summary: 'Make sure that a line is in a file, or is not.',
+  summary: 'Add, replace or remove a line in a file.',
   params: schema,
   aliases: { dest: 'path', destfile: 'path', name: 'path', value: 'line', regex: 'regexp' },
   effect: 'changes',

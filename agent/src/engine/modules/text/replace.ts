@@ -16,7 +16,7 @@ import {
 const schema = z.object({
   path: path().describe('the file on the host'),
   regexp: text().describe('Python regular expression; ^ and $ match at lines'),
-  replace: text().default('').describe('what stands there instead; groups as \\1 or \\g<name>'),
+  replace: text().default('').describe('the replacement; backreferences are \\1 or \\g<name>'),
   after: text().optional().describe('only below the first match of this expression'),
   before: text().optional().describe('only above the first match of this expression'),
   encoding: text()

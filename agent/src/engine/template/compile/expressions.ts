@@ -197,7 +197,7 @@ export function expressionCompiler(
 }
 
 function impossible(node: Nodes.Node): Error {
-  return new ClusterError('TEMPLATE_SYNTAX', `a ${node.typename.toLowerCase()} cannot stand here`)
+  return new ClusterError('TEMPLATE_SYNTAX', `a ${node.typename.toLowerCase()} is not allowed here`)
 }
 
 /** Text for output: None prints as nothing there, as Ansible has it. */
