@@ -47,7 +47,7 @@ export async function ensureDaemon(): Promise<void> {
     'LAB',
     `the docker daemon did not answer in ${START_DEADLINE_MS / 1000} s`,
     {
-      hint: existsSync(log) ? `the end of ${log} stands above` : 'see: journalctl -u docker',
+      hint: existsSync(log) ? `the end of ${log} is printed above` : 'see: journalctl -u docker',
     },
   )
 }

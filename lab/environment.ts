@@ -28,7 +28,7 @@ export async function addLabEnvironment(
   const known = JSON.parse(listed.stdout) as { name: string; versions: { state: string }[] }[]
   const [newest] = known.find(({ name }) => name === LAB_ENVIRONMENT)?.versions ?? []
   if (newest !== undefined && newest.state !== 'failed') return
-  say(`adding the environment ${LAB_ENVIRONMENT}, which a node builds in about two minutes`)
+  say(`adding the environment ${LAB_ENVIRONMENT}, which a node will build`)
   const input = readFileSync(join(ROOT, 'examples/environments/demo.yml'), 'utf8')
   await $({ input })`docker exec -i ${container} sh -c ${'cat > /root/demo.yml'}`
   const words = ['env', 'add', LAB_ENVIRONMENT, '/root/demo.yml', ...signing]

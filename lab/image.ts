@@ -177,7 +177,7 @@ export async function ensureImage(baseName: string): Promise<string> {
 function buildError(baseName: string, stderr: string): ClusterError {
   console.error(stderr.trimEnd().split('\n').slice(-20).join('\n'))
   return new ClusterError('LAB', `the base image ${baseName} could not be built`, {
-    hint: 'does the archive answer? LAB_MIRROR=URL gives another one',
+    hint: 'check that the archive answers, or choose another with LAB_MIRROR=URL',
   })
 }
 

@@ -37,13 +37,13 @@ async function unpackUbuntuKeyring(mirror: string): Promise<string> {
   const fetched = await $({ nothrow: true })`curl -fsSL --max-time 60 -o ${file} ${url}`
   if (fetched.exitCode !== 0) {
     throw new ClusterError('LAB', 'the archive of Ubuntu does not answer', {
-      hint: 'LAB_MIRROR=URL gives another one',
+      hint: 'choose another archive with LAB_MIRROR=URL',
     })
   }
   const digest = createHash('sha256').update(readFileSync(file)).digest('hex')
   if (digest !== UBUNTU_PACKAGE.sha256) {
     throw new ClusterError('LAB', `${UBUNTU_PACKAGE.path} is not what it was: sha256 ${digest}`, {
-      hint: 'try another archive by LAB_MIRROR=URL; it must not be believed as it is',
+      hint: 'this archive cannot be trusted; try another with LAB_MIRROR=URL',
     })
   }
   await $`dpkg-deb -x ${file} ${folder}`

@@ -55,9 +55,9 @@ async function down(): Promise<number> {
 async function shell(node: string): Promise<number> {
   const [found] = await nodesNamed(node)
   const container = found?.name ?? ''
-  return (
-    spawnSync('docker', ['exec', '-it', container, 'bash', '-l'], { stdio: 'inherit' }).status ?? 1
-  )
+  // A shell exits with the code of its last command, which make would report as an error.
+  const words = ['exec', '-it', container, 'sh', '-c', 'bash -l; true']
+  return spawnSync('docker', words, { stdio: 'inherit' }).status ?? 1
 }
 
 async function logs(node: string | undefined): Promise<number> {

@@ -50,6 +50,6 @@ async function install(packages: string[]): Promise<void> {
   if (installed.exitCode === 0) return
   console.error(`${update.stderr}${installed.stdout}${installed.stderr}`.trimEnd())
   throw new ClusterError('LAB', `apt-get could not install ${all.join(', ')}`, {
-    hint: 'its own words stand above',
+    hint: 'its output is printed above',
   })
 }

@@ -70,6 +70,7 @@ export function runSelftest(
   count: number,
   setUp: string,
 ): number {
+  say('waiting for the services; with all of them a new lab takes about 7 minutes on two cores')
   // All nodes share this machine's cores, so a step may time out once, and succeed when retried.
   const wait = ['exec', node.container, 'cluster-os', 'status', '--wait']
   for (let attempt = 0; attempt < WAITS_MOST; attempt++) {

@@ -179,9 +179,9 @@ async function awaitCluster(nodes: readonly NodeDescription[]): Promise<number> 
 async function tellTimes(nodes: readonly NodeDescription[], meshedMs: number): Promise<void> {
   const [startMs, listedMs] = await Promise.all([lastStartMs(nodes), lastListedMs(nodes)])
   const after = (ms: number): string =>
-    `${((ms - startMs) / 1000).toFixed(1)} s after the last start`
-  say(`${nodes.length} agents list one another, ${after(listedMs)}`)
-  say(`each reaches each over the mesh, ${after(meshedMs)}`)
+    `${((ms - startMs) / 1000).toFixed(1)} s after the last agent started`
+  say(`the ${nodes.length} nodes found each other ${after(listedMs)}`)
+  say(`the WireGuard mesh was up ${after(meshedMs)}`)
 }
 
 function runSite(lab: Lab): number {

@@ -103,9 +103,10 @@ def ready(settings: dict[str, Any]) -> int:
         urllib.request.urlopen(url, timeout=10, context=tls).close()
         return 0
     except OSError:
-        print("the hub does not answer: kubectl -n jupyter describe pods")
         # A first start waits for Kubernetes, and may be slow.
         is_new = time.time() - max(SETTINGS.stat().st_mtime, ENVIRONMENT.stat().st_mtime) < 600
+        late = "the hub does not answer; see: kubectl -n jupyter describe pods"
+        print("the hub is starting" if is_new else late)
         return WORKING if is_new else 1
 
 

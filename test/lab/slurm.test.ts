@@ -124,7 +124,7 @@ test('the selftest passes with its MPI and multiprocessing jobs', async () => {
     checks[4]?.saw ?? '',
     /^allreduce of 3 ranks on node1, node2, node3 gave 6, as demo$/,
   )
-  assert.match(checks[5]?.saw ?? '', /^a pool of (\d) on the job's \1 CPUs?/)
+  assert.match(checks[5]?.saw ?? '', /^a Python process pool ran on the job's \d CPUs?/)
 })
 
 test('a node without the packages joins while a job runs, installs them and takes jobs; nothing restarts', async () => {

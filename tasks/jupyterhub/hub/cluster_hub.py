@@ -25,7 +25,7 @@ NUMBERS: dict[str, tuple[str, float, float, float, float]] = {
     "cpus": ("CPUs", 1, 0.5, 1024, 0.5),
     "memory": ("Memory in GiB", 1, 0.5, 65536, 0.5),
     "gpus": ("GPUs", 0, 0, 64, 1),
-    "hours": ("Time in hours", min(4, SETTINGS["max_hours"]), 0.5, SETTINGS["max_hours"], 0.5),
+    "hours": ("Stop after (hours)", min(4, SETTINGS["max_hours"]), 0.5, SETTINGS["max_hours"], 0.5),
 }
 
 
@@ -78,6 +78,15 @@ class JobSpawner(SlurmSpawner):
     async def run_command(self, cmd: str, input: str | None = None, env: object = None) -> str:
         ask, *job = cmd.split()
         return str(await gate(ask=ask, user=self.user.name, job="".join(job), script=input))
+
+    async def progress(self) -> Any:
+        yield {"message": "Submitting the SLURM job"}
+        while not self.job_id:
+            await asyncio.sleep(0.5)
+        yield {"progress": 20, "message": f"Job {self.job_id} is queued"}
+        while not self.state_isrunning():
+            await asyncio.sleep(0.5)
+        yield {"progress": 50, "message": f"Job {self.job_id} is running; JupyterLab is starting"}
 
     async def _get_batch_script(self, **_: object) -> str:
         """The script holds the environment, which has the token: no argument list does."""

@@ -8,6 +8,10 @@ from typing import Any
 from .common import API_PORT, STATE, Failure
 
 
+class ApiFailure(Failure):
+    """The API server is down, still starting, or has refused a call."""
+
+
 class Api:
     def __init__(self, address: str) -> None:
         self._address = address
@@ -27,7 +31,7 @@ class Api:
             answer = connection.getresponse()
             data = answer.read().decode()
         except (OSError, http.client.HTTPException) as error:
-            raise Failure(f"the API server does not answer: {error}") from error
+            raise ApiFailure(f"the API server does not answer: {error}") from error
         finally:
             connection.close()
         is_json = "json" in answer.headers.get("Content-Type", "")
@@ -36,7 +40,7 @@ class Api:
         if answer.status >= 400:
             failed = [line for line in data.splitlines() if line.startswith("[-]")]
             reason = json.loads(data).get("message") if is_json else " ".join(failed[:2])
-            raise Failure(f"the API server answers {answer.status}: {reason}")
+            raise ApiFailure(f"the API server answers {answer.status}: {reason}")
         return json.loads(data) if is_json else data
 
     def apply(self, path: str, manifest: object) -> None:

@@ -9,7 +9,7 @@ from dataclasses import asdict
 from typing import Any
 
 from . import join, operations
-from .api import Api, is_ready
+from .api import Api, ApiFailure, is_ready
 from .chores import Chores
 from .common import (
     API_PORT,
@@ -86,7 +86,10 @@ class Service:
             self.failing_since = self.failing_since or time.monotonic()
             is_late = time.monotonic() - self.failing_since > PATIENCE_S
             # Before its first start nothing is starting up.
-            return FAILED if is_late or not self.member.cluster else WORKING, str(error)
+            if is_late or not self.member.cluster:
+                return FAILED, str(error)
+            is_api = isinstance(error, ApiFailure)
+            return WORKING, "waiting for the API server" if is_api else str(error)
 
     def step(self) -> None:
         self.settings = settings = read_settings()
@@ -271,7 +274,7 @@ class Service:
             raise Waiting("leaving etcd")
         joining = [n for n in view.servers(plan) if n.is_up and not n.serves(plan)]
         if is_busy or joining or next_server(view, plan):
-            raise Waiting("the servers are changing")
+            raise Waiting("setting up the control plane")
         if not self.member.stamp.startswith(self.stamp):
             raise Waiting("waiting for its turn to restart")
 

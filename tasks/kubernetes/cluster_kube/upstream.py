@@ -64,7 +64,7 @@ class Upstream(Distribution):
         about = (read_json(ENVIRONMENT) or {}).get("kubernetes", {})
         if "prefix" not in about:
             kind = Failure if about.get("failed") else Waiting
-            raise kind(f"the programs: {about.get('note', 'waiting for the role environments')}")
+            raise kind(f"installing Kubernetes: {about.get('note', 'waiting')}")
         link(PROGRAMS, Path(about["prefix"]))
         return str(about["prefix"])
 

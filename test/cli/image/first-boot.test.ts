@@ -77,7 +77,10 @@ test('mistakes in flags and in the seed are named', async () => {
   assert.match((await failed(`${CREATE} --no-wifi --wifi-ssid a`)).message, /exclude each other/)
   assert.match((await failed(`${CREATE} --ssh-key HOME/pw`)).message, /public SSH keys/)
   writeFileSync(at(SEED), edit('wifi: home'))
-  assert.match((await failed(APPLY)).message, /wifi is off, or a mapping with ssid and password/)
+  assert.match(
+    (await failed(APPLY)).message,
+    /wifi must be off, or a mapping with ssid and password/,
+  )
   writeFileSync(at(SEED), edit(`ssh_keys: ['command="id" ${KEY}']`))
   assert.match((await failed(APPLY)).message, /ssh_keys contains an invalid key/)
 })

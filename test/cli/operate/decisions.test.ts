@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { summaryLines } from '../../../agent/src/cli/history/summary.ts'
 import { healthOf } from '../../../agent/src/cli/node/health.ts'
+import { progressLine } from '../../../agent/src/cli/node/services.ts'
 import { upgradeOrder, whyNotReady } from '../../../agent/src/cli/operate/upgrade.ts'
 import { nextLogins, parseLogin } from '../../../agent/src/cli/remote/logins.ts'
 import type { Status } from '../../../agent/src/cluster/agent/control/server.ts'
@@ -39,6 +40,17 @@ const service = (more: Partial<ServiceStatus>): ServiceStatus => ({
   pending: [],
   failed: [],
   ...more,
+})
+
+const progress = (reason: string, more: Partial<ServiceStatus>) =>
+  progressLine(service({ health: 'converging', pending: [{ node: 'a', reason }], ...more }), true)
+
+test('progress counts the nodes that are done, and gives only reasons that add something', () => {
+  const applying = { nodes: 3, upToDate: 1, ready: 0 }
+  assert.equal(progress('not applied yet', applying), 'web: applying, 1 of 3 nodes done')
+  assert.equal(progress('fetching', applying), 'web: applying, 1 of 3 nodes done (a: fetching)')
+  assert.equal(progress('no files', { nodes: 0, upToDate: 0 }), 'web: applying (a: no files)')
+  assert.equal(progress('not ready', { ready: 0 }), 'web: 1/1 up to date, 0/1 ready (a: not ready)')
 })
 
 test('a contact is a host with an optional user and port', () => {

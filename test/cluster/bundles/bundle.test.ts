@@ -137,7 +137,7 @@ const ROLE_FILES: [text: string, place: string, said: RegExp][] = [
   ['name: motd\n', '1:1', /has no version/],
   ['name: motd\nversion: 1.0\n', '2:10', /three numbers/],
   ['name: motd\nversion: 01.0.0\n', '2:10', /three numbers/],
-  [`${ROLE}scope: all\n`, '3:8', /scope is cluster or node/],
+  [`${ROLE}scope: all\n`, '3:8', /scope must be cluster or node/],
   [`${ROLE}stateful: maybe\n`, '3:11', /true or false/],
   [`${ROLE}playbook: ../site.yml\n`, '3:11', /not the path/],
   [`${ROLE}playbook: /etc/site.yml\n`, '3:11', /not the path/],

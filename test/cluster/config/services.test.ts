@@ -7,7 +7,7 @@ import { parseRoleFile } from '../../../agent/src/cluster/bundles/manifest.ts'
 import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
 import { withoutKey, withValue } from '../../../agent/src/cluster/config/edit.ts'
 import { withPause } from '../../../agent/src/cluster/config/pause.ts'
-import { openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
+import { abridged, openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
 import { roleWorks } from '../../../agent/src/cluster/reconciler/assignment.ts'
 import { SERVICES } from '../../../agent/src/cluster/services/builtin-roles.ts'
 import { suite } from '../../harness.ts'
@@ -73,13 +73,13 @@ test("a user's uid follows from the name alone, unless it is written", () => {
 })
 
 for (const [text, message] of [
-  ['users: {Alice: {}}', /name of a user is a letter/],
-  ['users: {a: {uid: 0}}', /uid is a number from 1000/],
+  ['users: {Alice: {}}', /name of a user must be a letter/],
+  ['users: {a: {uid: 0}}', /uid must be a number from 1000/],
   ['users: {a: {uid: 1500}, b: {uid: 1500}}', /b and a have the same uid/],
-  ['users: {a: {password: hunter2}}', /password is a sealed value/],
+  ['users: {a: {password: hunter2}}', /password must be a sealed value/],
   ['users: {a: {comment: "x:0:0"}}', /without a colon/],
   ['users: {a: {keys: ["ssh-ed25519 AAAA\\nssh-rsa BBBB"]}}', /one public SSH key/],
-  ['users: {a: {groups: sudo}}', /groups is a list/],
+  ['users: {a: {groups: sudo}}', /groups must be a list/],
   ['groups: {all: {count: 1}}', /reserved/],
   ['groups: {a: {}}', /selects no nodes/],
   ['groups: {a: {nodes: [x], replace_after: 1m}}', /needs count/],
@@ -118,6 +118,11 @@ test('a sealed value opens in its own cluster only', () => {
     parse(`roles: {slurm: {secrets: {munge: "${sealed}"}}}`).roles.get('slurm')?.secrets?.['munge'],
     sealed,
   )
+})
+
+test('a diff shows only the start of a sealed value', () => {
+  const sealed = sealValue('s3cret', new Uint8Array(32))
+  assert.equal(abridged(`{a: "${sealed}", b: 1}`), `{a: "${sealed.slice(0, 15)}...", b: 1}`)
 })
 
 test('an edit changes one entry, in block or flow style, and keeps the comments', () => {

@@ -31,10 +31,10 @@ const labels = (count: number, length: number): string =>
   Array.from({ length: count }, (_, at) => `  l${at}: ${'v'.repeat(length)}\n`).join('')
 
 const REFUSED: readonly [string, string, RegExp][] = [
-  ['17 roles', `roles: [${names(17, 4).join()}]`, /^1:8 roles are at most 16$/],
+  ['17 roles', `roles: [${names(17, 4).join()}]`, /^1:8 roles may have at most 16 entries$/],
   ['16 roles of 32', `roles: [${names(16, 32).join()}]`, /^1:8 .* at most 200 characters together/],
-  ['an interface as address', 'port: 1\naddress: eth0', /^2:10 address is an address of this/],
-  ['no address at all', 'address: 0.0.0.0', /^1:10 address is an address of this/],
+  ['an interface as address', 'port: 1\naddress: eth0', /^2:10 address must be an address of this/],
+  ['no address at all', 'address: 0.0.0.0', /^1:10 address must be an address of this/],
   ['a second document', 'port: 1\n---\nport: 2', /^3:1 settings are one document/],
   ['a long label', `labels:\n${labels(1, 257)}`, /^2:7 label l0 has more than 256 characters/],
   ['many long labels', `labels:\n${labels(40, 250)}`, /^2:3 labels have more than 8192 bytes/],
@@ -97,7 +97,10 @@ test('a reload of settings that are refused keeps the old ones and says why', as
   const reread = SEVENTEEN
   const agent = await startAgent({ settings: { roles: ['web'] }, reread })
   const [answer] = (await agent.ask({ ask: 'reload' })) as [{ error: string }]
-  assert.match(answer.error, /are unchanged: roles are at most 16 at .*agent\.yml:1:8$/)
+  assert.match(
+    answer.error,
+    /are unchanged: roles may have at most 16 entries at .*agent\.yml:1:8$/,
+  )
   const [member] = (await agent.ask({ ask: 'members' })) as [{ roles: string[] }]
   assert.deepEqual(member.roles, ['web'])
   await agent.stop()

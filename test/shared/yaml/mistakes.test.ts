@@ -18,7 +18,7 @@ const MISTAKES: [text: string, place: string, message: string, hint: string][] =
   ['a:\n  - {{ x }}/b\n', '2:5', 'unquoted template', QUOTE],
   ['a: {% if x %}\n', '1:4', 'unquoted template', QUOTE],
   ['a: [{{ x }}]\n', '1:5', 'unquoted template', QUOTE],
-  ['a: b: c\n', '1:5', 'a second ": "', 'quote a text'],
+  ['a: b: c\n', '1:5', 'a second ": "', 'quote a string'],
   ['- hosts all\n  tasks: []\n', '1:3', 'a colon is missing in "hosts all"', 'key: value'],
   ['hosts: all\ntasks\n', '2:1', 'a colon is missing in "tasks"', 'key: value'],
   ['key:value\nb: 1\n', '1:5', 'a space is missing after the colon', 'key: value'],

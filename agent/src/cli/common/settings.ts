@@ -137,7 +137,7 @@ function valueOf(row: Row, { setting, folder }: Found, context: CommandContext):
 function yes(name: string, text: string, where: Position): boolean {
   if (/^(?:true|yes|on|1|t|y)$/i.test(text)) return true
   if (/^(?:false|no|off|0|f|n)$/i.test(text)) return false
-  throw new ClusterError('SETTINGS', `${name} is true or false, not ${JSON.stringify(text)}`, {
+  throw new ClusterError('SETTINGS', `${name} must be true or false, not ${JSON.stringify(text)}`, {
     where,
     hint: 'write true or false',
   })

@@ -10,6 +10,7 @@ import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
 import type { StoredDocument } from '../../cluster/config/history.ts'
+import { abridged } from '../../cluster/config/sealed.ts'
 import { readSigned, signedText } from '../../cluster/config/signed-file.ts'
 import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
 import { makeConfig } from '../../cluster/identity/issue.ts'
@@ -205,5 +206,6 @@ export function differenceTo(
   { paint }: CommandContext,
 ): string {
   const beforeHeader = before === undefined ? 'nothing' : `version ${before.version}`
-  return formatDiff({ before: before?.text ?? '', after, beforeHeader, afterHeader }, paint)
+  const texts = { before: abridged(before?.text ?? ''), after: abridged(after) }
+  return formatDiff({ ...texts, beforeHeader, afterHeader }, paint)
 }

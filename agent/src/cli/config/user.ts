@@ -64,6 +64,9 @@ export async function userCommand(
   const entry = act === 'add' ? await entryOf(name, before, users, flags, context) : undefined
   const document = withUser(entry === undefined ? text : withRole(text, view), name, entry)
   const code = await applyDocument({ document, name: `user ${name}` }, view, flags, context)
+  if (act === 'add' && flags.wait === true && code === 0) {
+    context.write(`the account ${name} is ready\n`)
+  }
   if (act === 'remove') context.write(`the files of ${name} stay on the nodes\n`)
   return code
 }

@@ -117,7 +117,7 @@ const isNothing = (node: YamlNode): boolean => node.kind === 'scalar' && node.va
 function itemsOf(node: YamlNode | undefined, what: string): readonly YamlNode[] {
   if (node === undefined || isNothing(node)) return []
   if (node.kind === 'sequence') return node.items.filter((item) => !isNothing(item))
-  throw bad(node.at, `${what} is a list`, 'begin each line with "- "')
+  throw bad(node.at, `${what} must be a list`, 'begin each line with "- "')
 }
 
 function entriesOf(node: YamlNode | undefined): readonly MappingEntry[] {
@@ -130,7 +130,7 @@ function scalarOf(node: YamlNode, what: string): ScalarNode {
   if (node.kind === 'scalar' && !/[\n\0]/.test(node.text.trim())) {
     return { ...node, text: node.text.trim() }
   }
-  throw bad(node.at, `${what} is one line of text`, 'quote it, if it has a colon')
+  throw bad(node.at, `${what} must be one line of text`, 'quote it, if it has a colon')
 }
 
 function readVariable({ key, value }: MappingEntry): [string, string] {

@@ -32,7 +32,7 @@ export function serviceLine(service: ServiceStatus): string {
     `${upToDate}/${nodes} up to date`,
     `${ready}/${nodes} ready`,
     ...(leader === undefined ? [] : [leader === null ? 'no leader' : `leader ${leader}`]),
-    ...(copies === undefined ? [] : [`state on ${copies} ${copies === 1 ? 'node' : 'nodes'}`]),
+    ...(copies === undefined ? [] : [`state kept on ${copies} ${copies === 1 ? 'node' : 'nodes'}`]),
   ].join(', ')
 }
 
@@ -73,6 +73,21 @@ interface Watched {
   readonly role?: string | undefined
   /** Prints each change of each node. */
   readonly isPerNode?: boolean
+}
+
+/** Reasons that say no more than that the playbook has not finished. */
+const ROUTINE = /^(?:applying|not applied yet|waiting for the role |leader is starting)/
+
+/** While the playbook runs, no node counts as ready, though the service may well be working. */
+export function progressLine(service: ServiceStatus, withReason: boolean): string {
+  const { role, health, nodes, upToDate, failed, pending, isOff } = service
+  const isApplying = isOff !== true && health === 'converging' && (upToDate < nodes || nodes === 0)
+  const done = nodes === 0 ? '' : `, ${upToDate} of ${nodes} nodes done`
+  const state = isApplying ? `applying${done}` : serviceLine(service)
+  const telling = pending.filter(({ reason }) => !isApplying || !ROUTINE.test(reason))
+  const [why] = withReason ? reasonLines([...failed, ...telling]) : []
+  const end = `${why === undefined ? '' : ` (${why})`}${health === 'paused' ? ', paused' : ''}`
+  return `${role}: ${state}${end}`
 }
 
 /** What is new since the last call. `seen`: by `ROLE on NODE`, of those that were not ready. */
@@ -116,10 +131,8 @@ export async function awaitConverged(
     const isActive = (status.config ?? version) >= version
     if (isActive && isPerNode) for (const line of nodeChanges(services, nodes)) say(line)
     for (const service of isActive ? services : []) {
-      const [why] = isPerNode ? [] : reasonLines([...service.failed, ...service.pending])
-      const line = `${service.role}: ${serviceLine(service)}${why === undefined ? '' : ` (${why})`}`
-      if (shown.get(service.role) !== line)
-        say(service.health === 'paused' ? `${line}, paused` : line)
+      const line = progressLine(service, !isPerNode)
+      if (shown.get(service.role) !== line) say(line)
       shown.set(service.role, line)
     }
     const open = services.filter(({ health }) => health === 'converging' || health === 'failed')

@@ -145,7 +145,7 @@ function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
     memoryBytes === null ? '?' : gibibytes(memoryBytes),
     [...Map.groupBy(gpus, String)].map(([model, own]) => `${own.length} x ${model}`).join(', ') ||
       '-',
-    notes.join(', '),
+    notes.map((note) => (note === 'loaded' ? 'high CPU load' : note)).join(', '),
   ])
   const head = ['NODE', 'STATE', 'ADDRESS', 'CPUS', 'MEMORY', 'GPUS', 'NOTES']
   const rest = `${nodes.length - shown.length} nodes are up with nothing to report; -v lists them`

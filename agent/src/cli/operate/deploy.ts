@@ -66,7 +66,7 @@ export async function deployCommand(
     context.write(filesDiff(running?.files ?? [], source.files(version), context))
     const draft = configured(textOf(view), name, said?.bundle ?? '0'.repeat(64), flags)
     if (flags.check === true) {
-      const shown = draft.replace('0'.repeat(64), 'THE NEW BUNDLE')
+      const shown = draft.replace('0'.repeat(64), '(the checksum of the new files)')
       context.write(differenceTo(view.documents.at(-1), shown, name, context))
       return predict(readBundle(bytes), staged, draft, flags, context)
     }

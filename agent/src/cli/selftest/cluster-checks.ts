@@ -60,18 +60,14 @@ async function links({ members, flags, context }: Subject): Promise<Verdict> {
   return ok(`${counted(others.length, 'peer')} answered through WireGuard`)
 }
 
-async function leaders({ status, members }: Subject): Promise<Verdict> {
+async function leaders({ status }: Subject): Promise<Verdict> {
   const vacant = status.roles.filter(
     ({ coordinator, isGone }) => coordinator === undefined || isGone,
   )
   if (status.roles.length === 0) return failed('no role has a coordinator')
   if (vacant.length > 0)
     return failed(`no coordinator for ${vacant.map(({ role }) => role).join(', ')}`)
-  const held = status.roles.map(({ role, coordinator }) => {
-    const member = members.find(({ id }) => id === coordinator?.id)
-    return `${role}: ${member === undefined ? coordinator?.hostname : nameOf(member)}`
-  })
-  return ok(held.join(', '))
+  return ok('every role has a coordinator')
 }
 
 async function services({ status: { services: all = [] } }: Subject): Promise<Verdict> {

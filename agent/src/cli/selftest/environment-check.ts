@@ -35,13 +35,17 @@ async function environments(subject: Subject): Promise<Verdict> {
     const program = ['bash', '-c', SCRIPT, name] as const
     const judged = (printed: string, count: number, how: string): Verdict =>
       printed === Array.from({ length: count }, () => used.prefix).join('\n')
-        ? ok(`${name} is on ${counted(used.nodes.length, 'node')} and loads ${how}`)
+        ? ok(`${name} is installed on ${counted(used.nodes.length, 'node')}, and loads ${how}`)
         : failed(`module load ${name} should give ${used.prefix}, and gave: ${printed}`)
     let verdict = await withSlurm(async (slurm) => {
       const free = slurm.idle.filter((cpus) => cpus > 0).length
       const count = Math.min(Math.max(free, 1), used.nodes.length, NODES_MOST)
       const options = [`--nodes=${count}`, '--ntasks-per-node=1', `--constraint=env_${name}`]
-      return judged(await srun(slurm, options, program), count, `in a job on ${count}`)
+      return judged(
+        await srun(slurm, options, program),
+        count,
+        `in a job on ${counted(count, 'node')}`,
+      )
     })(subject)
     if (verdict.result === 'skipped') {
       verdict = judged(await output(['runuser', '-u', 'nobody', '--', ...program]), 1, 'here')

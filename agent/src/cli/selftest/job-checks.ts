@@ -142,9 +142,7 @@ async function pool(slurm: Slurm): Promise<Verdict> {
       `expected ${counted(asked, 'CPU')}, as many processes and ${POOL_SUM}, got: ${printed}`,
     )
   }
-  return ok(
-    `a pool of ${cpus} on the job's ${counted(cpus, 'CPU')} gave the right sum, as ${slurm.user}`,
-  )
+  return ok(`a Python process pool ran on the job's ${counted(cpus, 'CPU')}, as ${slurm.user}`)
 }
 
 export const JOB_CHECKS: readonly Check[] = [

@@ -141,7 +141,7 @@ function notebook(where: 'kubernetes' | 'slurm'): Check['run'] {
 
 export const KUBERNETES_CHECKS: readonly Check[] = [
   { name: 'pods', run: withPods(pods) },
-  { name: 'Service', run: withPods(service) },
+  { name: 'Kubernetes DNS', run: withPods(service) },
   { name: 'notebook in a pod', run: notebook('kubernetes') },
   { name: 'notebook in a job', run: notebook('slurm') },
 ]

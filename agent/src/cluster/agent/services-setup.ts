@@ -254,9 +254,7 @@ export class Services {
       if (!this.#isOn(role)) return summary.summarizeRemoval(role, members) ?? []
       const isBundled = this.#port.desired().roles.get(role)?.bundle !== undefined
       const { name = '' } = members.find(({ isSelf }) => isSelf) ?? {}
-      return isBundled
-        ? summary.summarizeMissing(role, name, 'its bundle is not usable here yet')
-        : []
+      return isBundled ? summary.summarizeMissing(role, name, "waiting for the role's files") : []
     })
   }
 

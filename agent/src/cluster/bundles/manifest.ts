@@ -90,13 +90,13 @@ const VERSION = /^(?:0|[1-9][0-9]{0,8})(?:\.(?:0|[1-9][0-9]{0,8})){2}$/
 const version: FieldReader<string> = (node, fail) => {
   const text = plainText(node, fail)
   if (VERSION.test(text)) return text
-  throw fail('is three numbers with dots', 'write 1.0.0')
+  throw fail('must be three numbers with dots', 'write 1.0.0')
 }
 
 const scope: FieldReader<'cluster' | 'node'> = (node, fail) => {
   const text = plainText(node, fail)
   if (text === 'cluster' || text === 'node') return text
-  throw fail('is cluster or node')
+  throw fail('must be cluster or node')
 }
 
 /** Negative when `a` is older; both are versions. */

@@ -54,7 +54,7 @@ export const path: FieldReader<string> = (node, fail) => {
 
 export const yesOrNo: FieldReader<boolean> = (node, fail) => {
   if (node.kind === 'scalar' && typeof node.value === 'boolean') return node.value
-  throw fail('is true or false')
+  throw fail('must be true or false')
 }
 
 function matching<T extends string = string>(pattern: RegExp, shape: string): FieldReader<T> {
@@ -77,7 +77,7 @@ const folder = matching(
 const failover: FieldReader<number> = (node, fail) => {
   const ms = failoverAfterMs(plainText(node, fail))
   if (ms !== undefined) return ms
-  throw fail(`is ${FAILOVER_AFTER}`)
+  throw fail(`must be ${FAILOVER_AFTER}`)
 }
 
 /** `{ [key]: value }`, or nothing for undefined. */
@@ -133,7 +133,7 @@ function secretsOf(kind: FileKind): FieldReader<Record<string, SecretSpec>> {
   const rotations = matching<SecretSpec['rotate']>(/^(?:on-revoke|never)$/, 'on-revoke or never')
   return (node, fail) => {
     if (node.kind !== 'mapping' || node.entries.length > ITEMS_MOST) {
-      throw fail(`is a mapping of at most ${ITEMS_MOST} names`, 'write secrets: {key: {}}')
+      throw fail(`must be a mapping of at most ${ITEMS_MOST} names`, 'write secrets: {key: {}}')
     }
     const entries = node.entries.map(({ key, value }): [string, SecretSpec] => {
       if (!SECRET_NAME.test(key.text)) {

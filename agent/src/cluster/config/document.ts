@@ -157,7 +157,7 @@ function readRole(key: ScalarNode, node: YamlNode, groups: Groups): DesiredRole 
 function readFailover(node: YamlNode, name: string): number {
   const ms = node.kind === 'scalar' ? failoverAfterMs(node.text) : undefined
   if (ms !== undefined) return ms
-  throw bad(node.at, `${name} is ${FAILOVER_AFTER}`)
+  throw bad(node.at, `${name} must be ${FAILOVER_AFTER}`)
 }
 
 /** In one spelling, to the second. */
@@ -165,7 +165,7 @@ function readTime(node: YamlNode, name: string): number {
   const isTime = node.kind === 'scalar' && /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(node.text)
   const ms = isTime ? Date.parse(node.text) : Number.NaN
   if (!Number.isNaN(ms)) return ms
-  throw bad(node.at, `${name} is a time in UTC such as 2026-12-18T20:00:00Z`)
+  throw bad(node.at, `${name} must be a time in UTC such as 2026-12-18T20:00:00Z`)
 }
 
 /** Texts may hold templates: an operator is an author, and their playbook renders them. */

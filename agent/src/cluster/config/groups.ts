@@ -51,7 +51,7 @@ const readGroup: Reader<Group> = (node, name) => {
 function readDuration(node: YamlNode, name: string): number {
   const ms = node.kind === 'scalar' ? durationMs(node.text) : undefined
   if (ms !== undefined) return ms
-  throw bad(node.at, `${name} is a time such as 90s, 10m or 2h`)
+  throw bad(node.at, `${name} must be a time such as 90s, 10m or 2h`)
 }
 
 export const readGroups: Reader<Groups> = (node, name) => {

@@ -9,7 +9,7 @@ export type Reader<T> = (node: YamlNode, name: string) => T
 export function matching(pattern: RegExp, shape: string): (node: YamlNode, name: string) => string {
   return (node, name) => {
     if (node.kind === 'scalar' && pattern.test(node.text)) return node.text
-    throw bad(node.at, `${name} is ${shape}`)
+    throw bad(node.at, `${name} must be ${shape}`)
   }
 }
 
@@ -51,7 +51,7 @@ export function listOf<T>(item: Reader<T>): Reader<T[]> {
   return (node, name) => {
     if (node.kind === 'scalar' && node.value === null) return []
     if (node.kind === 'sequence') return node.items.map((each) => item(each, `an item of ${name}`))
-    throw bad(node.at, `${name} is a list`, 'write [a, b]')
+    throw bad(node.at, `${name} must be a list`, 'write [a, b]')
   }
 }
 
@@ -59,7 +59,7 @@ export function between(least: number, most: number): Reader<number> {
   return (node, name) => {
     const number = node.kind === 'scalar' && /^\d{1,10}$/.test(node.text) ? Number(node.text) : -1
     if (number >= least && number <= most) return number
-    throw bad(node.at, `${name} is a number from ${least} to ${most}`)
+    throw bad(node.at, `${name} must be a number from ${least} to ${most}`)
   }
 }
 

@@ -29,3 +29,8 @@ export function openValue(text: string, discoverySecret: Uint8Array): string | u
   const value = suite.open(keyOf(discoverySecret), nonce, DOMAIN, sealed)
   return value && Buffer.from(value).toString('utf8')
 }
+
+/** For display: cuts each sealed value to the start of its nonce, which still shows a change. */
+export function abridged(text: string): string {
+  return text.replaceAll(/(sealed:1:[\w-]{6})[\w-]{32,}/g, '$1...')
+}

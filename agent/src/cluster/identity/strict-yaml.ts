@@ -128,7 +128,8 @@ export function fieldsOf(file: string, kind: FileKind): Fields {
 
 /** A text as it is written, whatever YAML would make of it. */
 export const plainText: FieldReader<string> = (node, fail) => {
-  if (node.kind !== 'scalar' || node.tag !== undefined) throw fail('is a text', undefined, node.at)
+  if (node.kind !== 'scalar' || node.tag !== undefined)
+    throw fail('must be a string', undefined, node.at)
   if (node.text === '') throw fail('is empty', undefined, node.at)
   return node.text
 }
@@ -138,7 +139,7 @@ export function wholeNumber(least: number, most: number): FieldReader<number> {
     const value = node.kind === 'scalar' && node.style === 'plain' ? node.text : ''
     const number = /^(?:0|[1-9][0-9]{0,14})$/.test(value) ? Number(value) : Number.NaN
     if (number >= least && number <= most) return number
-    throw fail(`is a number from ${least} to ${most}`, undefined, node.at)
+    throw fail(`must be a number from ${least} to ${most}`, undefined, node.at)
   }
 }
 
@@ -187,7 +188,7 @@ export function listOf<T>(most: number, item: FieldReader<T>): FieldReader<reado
   return (node, fail) => {
     if (node.kind === 'scalar' && node.value === null)
       node = { ...node, kind: 'sequence', items: [] }
-    if (node.kind !== 'sequence') throw fail('is a list', undefined, node.at)
+    if (node.kind !== 'sequence') throw fail('must be a list', undefined, node.at)
     if (node.items.length > most) throw fail(`has more than ${most} items`)
     return node.items.map((each) =>
       item(each, (message, hint, at) => fail(message, hint, at ?? each.at)),

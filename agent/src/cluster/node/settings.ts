@@ -73,7 +73,7 @@ const DEFAULTS: AgentSettings = {
 }
 
 const text: Reader<string> = (node, name) => {
-  if (node.kind !== 'scalar' || node.text === '') throw bad(node.at, `${name} is a text`)
+  if (node.kind !== 'scalar' || node.text === '') throw bad(node.at, `${name} must be a string`)
   return node.text
 }
 
@@ -86,7 +86,7 @@ const path: Reader<string> = (node, name) => {
 const port: Reader<number> = (node, name) => {
   const value = Number(text(node, name))
   if (Number.isInteger(value) && value >= 1 && value <= 65_535) return value
-  throw bad(node.at, `${name} is a number from 1 to 65535`)
+  throw bad(node.at, `${name} must be a number from 1 to 65535`)
 }
 
 const BLOBS_MOST_MIB = 2 ** 24
@@ -94,18 +94,18 @@ const BLOBS_MOST_MIB = 2 ** 24
 const mebibytes: Reader<number> = (node, name) => {
   const value = Number(text(node, name))
   if (Number.isInteger(value) && value >= 1 && value <= BLOBS_MOST_MIB) return value
-  throw bad(node.at, `${name} is a number of MiB from 1 to ${BLOBS_MOST_MIB}`)
+  throw bad(node.at, `${name} must be a number of MiB from 1 to ${BLOBS_MOST_MIB}`)
 }
 
 function yesOrNo(node: YamlNode, name: string): boolean {
   if (node.kind === 'scalar' && typeof node.value === 'boolean') return node.value
-  throw bad(node.at, `${name} is yes or no`)
+  throw bad(node.at, `${name} must be yes or no`)
 }
 
 function listOf<T>(item: Reader<T>): Reader<T[]> {
   return (node, name) => {
     if (node.kind === 'scalar' && node.value === null) return []
-    if (node.kind !== 'sequence') throw bad(node.at, `${name} is a list`)
+    if (node.kind !== 'sequence') throw bad(node.at, `${name} must be a list`)
     return node.items.map((one) => item(one, `an item of ${name}`))
   }
 }
@@ -115,13 +115,16 @@ const address: Reader<Address> = (node, name) => {
   const bare = /^\[.*\]$|^[0-9.]+$/.test(value)
   const parsed = parseAddress(bare ? `${value}:${PORT}` : value)
   if (parsed !== undefined) return parsed
-  throw bad(node.at, `${name} is an address such as 10.0.0.1:${PORT} or [fd00::1]:${PORT}`)
+  throw bad(node.at, `${name} must be an address such as 10.0.0.1:${PORT} or [fd00::1]:${PORT}`)
 }
 
 const role: Reader<string> = (node, name) => {
   const value = text(node, name)
   if (isRole(value)) return value
-  throw bad(node.at, `${name} is lowercase letters, digits and dashes, at most ${ROLE_MOST_BYTES}`)
+  throw bad(
+    node.at,
+    `${name} must be lowercase letters, digits and dashes, at most ${ROLE_MOST_BYTES}`,
+  )
 }
 
 /** With their lengths they fit into the 255 bytes of a field, and leave a record room. */
@@ -130,7 +133,8 @@ const ROLES_MOST_CHARACTERS = 200
 const roles: Reader<string[]> = (node, name) => {
   const named = listOf(role)(node, name)
   const different = [...new Set(named)]
-  if (different.length > ROLES_MOST) throw bad(node.at, `${name} are at most ${ROLES_MOST}`)
+  if (different.length > ROLES_MOST)
+    throw bad(node.at, `${name} may have at most ${ROLES_MOST} entries`)
   if (different.join('').length <= ROLES_MOST_CHARACTERS) return different
   throw bad(node.at, `${name} have at most ${ROLES_MOST_CHARACTERS} characters together`)
 }
@@ -139,7 +143,7 @@ const roles: Reader<string[]> = (node, name) => {
 const listening: Reader<string> = (node, name) => {
   const made = makeAddress(text(node, name), PORT)
   if (made !== undefined && isUnicast(made)) return made.host
-  throw bad(node.at, `${name} is an address of this machine without a port, such as 10.0.0.1`)
+  throw bad(node.at, `${name} must be an address of this machine without a port, such as 10.0.0.1`)
 }
 
 const LABELS_MOST = 64
@@ -151,7 +155,8 @@ const LABELS_MOST_BYTES = 8192
 const labels: Reader<Record<string, string>> = (node, name) => {
   if (node.kind === 'scalar' && node.value === null) return {}
   if (node.kind !== 'mapping') throw bad(node.at, `${name} must be a mapping`)
-  if (node.entries.length > LABELS_MOST) throw bad(node.at, `${name} are at most ${LABELS_MOST}`)
+  if (node.entries.length > LABELS_MOST)
+    throw bad(node.at, `${name} may have at most ${LABELS_MOST} entries`)
   const entries = node.entries.map(({ key, value }): [string, string] => {
     if (!/^[a-z][a-z0-9_]{0,62}$/.test(key.text)) {
       throw bad(key.at, 'the name of a label is lowercase letters, digits and underscores')

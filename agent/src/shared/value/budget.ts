@@ -44,7 +44,7 @@ export function boundText(text: string): string {
 
 /** Refuses a text before it is made. */
 export function checkTextLength(length: number): void {
-  if (!(length <= TEXT_LIMIT)) throw refusal('a text of more than 10 MB', 'make the text smaller')
+  if (!(length <= TEXT_LIMIT)) throw refusal('a string of more than 10 MB', 'make the text smaller')
 }
 
 /** Refuses a list before it is made. */

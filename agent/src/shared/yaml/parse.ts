@@ -175,13 +175,13 @@ class Builder {
     const anchored = this.#anchors.get(name)
     this.#end = end
     if (anchored === undefined) {
-      const hint = `define it before with "&${name}", or quote a text that starts with "*"`
+      const hint = `define it before with "&${name}", or quote a string that starts with "*"`
       throw this.#fail(start - 1, `no anchor is called "${name}"`, hint)
     }
     if (anchored.node === undefined) {
       throw this.#fail(
         start - 1,
-        `the alias "*${name}" stands inside its own anchor`,
+        `the alias "*${name}" is inside its own anchor`,
         'write the value out',
       )
     }
@@ -206,7 +206,7 @@ class Builder {
   }
 
   #badTag(event: NodeEvent, tag: string): ClusterError {
-    const hint = 'the tags are !unsafe, !vault and !!str, !!int, !!float, !!bool; quote a text'
+    const hint = 'the tags are !unsafe, !vault and !!str, !!int, !!float, !!bool; quote a string'
     return this.#fail(event.tagStart, `the tag "${tag}" has no meaning here`, hint)
   }
 
@@ -269,7 +269,7 @@ class Builder {
     }
     const value = readScalar(text, core)
     if (value === undefined) {
-      const hint = 'quote it if it is a text'
+      const hint = 'quote it if it is a string'
       throw this.#fail(
         event.valueStart,
         `"${text}" looks like a number or date but is not valid`,

@@ -76,7 +76,7 @@ const QUOTED = [
 
 function openFlow(reason: string, source: Source, offset: number): ClusterError | undefined {
   if (reason === 'missed comma between flow collection entries') {
-    const hint = 'separate entries with commas, and quote a text that holds brackets or commas'
+    const hint = 'separate entries with commas, and quote a string that contains brackets or commas'
     return yamlError(source.at(offset), 'a comma is missing between entries in brackets', hint)
   }
   if (!/within a flow collection|deficient indentation/.test(reason)) return undefined
@@ -118,7 +118,7 @@ function indentation(reason: string, source: Source, offset: number): ClusterErr
   const stopsAtColon = /^:(?: |$)/.test(line.slice(place.column - 1, place.column + 1))
   if (/bad indentation of a|end of the stream or a document/.test(reason)) {
     if (stopsAtColon && /:\s/.test(before)) {
-      const hint = 'quote a text that holds ": "; a value and a mapping cannot share a line'
+      const hint = 'quote a string that contains ": "; a value and a mapping cannot share a line'
       return yamlError(place, 'a second ": " on one line', hint)
     }
     if (stopsAtColon) return continuedLine(source, place.line)
@@ -167,7 +167,7 @@ function missingColon(source: Source, last: number): ClusterError {
       const message = `a space is missing after the colon in "${text}"`
       return yamlError({ ...where, column }, message, 'write "key: value"')
     }
-    const hint = 'write "key: value"; a text of several lines needs quotes, | or >'
+    const hint = 'write "key: value"; a string of several lines needs quotes, | or >'
     return yamlError(where, `a colon is missing in "${text}"`, hint)
   }
   return yamlError({ file: source.file, line: last, column: 1 }, 'a colon is missing after a key')

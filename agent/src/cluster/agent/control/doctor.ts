@@ -205,7 +205,7 @@ function withoutAddress({ addresses, interfaces, settings }: Symptoms): Diagnosi
       mend: `plug in a cable, or ${NAME_ANOTHER}`,
     }
   }
-  const here = interfaces.filter(isOurs).join(', ') || 'none is there'
+  const here = interfaces.filter(isOurs).join(', ') || 'none found'
   return {
     what: `no interface has an address that others could use: ${here}`,
     mend: 'plug in a cable, or name the interface in agent.yml under interfaces: cluster-os reload',

@@ -66,7 +66,7 @@ export function readCluster(file: string): Cluster {
 const name: FieldReader<string> = (node, fail) => {
   const text = plainText(node, fail)
   if (isName(text)) return text
-  throw fail('is lowercase letters, digits and dashes, at most 32')
+  throw fail('must be lowercase letters, digits and dashes, at most 32')
 }
 
 export function servicesIn(fields: Fields): Pick<Cluster, 'services'> {

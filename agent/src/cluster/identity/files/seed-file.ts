@@ -127,7 +127,7 @@ const wifi: FieldReader<Wifi | 'off'> = (node, fail) => {
   if (node.kind === 'scalar') {
     if (/^(?:off|no|false)$/i.test(node.text)) return 'off'
     throw fail(
-      'is off, or a mapping with ssid and password',
+      'must be off, or a mapping with ssid and password',
       'write: wifi: {ssid: NAME, password: PASSWORD}',
     )
   }
@@ -139,13 +139,13 @@ const wifi: FieldReader<Wifi | 'off'> = (node, fail) => {
 const ssid: FieldReader<string> = (node, fail) => {
   const text = plainText(node, fail)
   if (isSsid(text)) return text
-  throw fail('is the name of a network: 1 to 32 bytes without control characters')
+  throw fail('must be the name of a network: 1 to 32 bytes without control characters')
 }
 
 const passphrase: FieldReader<string> = (node, fail) => {
   const text = plainText(node, fail)
   if (isPassphrase(text)) return text
-  throw fail('is 8 to 63 printable ASCII characters, or 64 hexadecimal digits')
+  throw fail('must be 8 to 63 printable ASCII characters, or 64 hexadecimal digits')
 }
 
 /** A line of authorized_keys without options. */
