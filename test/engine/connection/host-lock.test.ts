@@ -2,10 +2,10 @@
 // this machine with a folder of its own for the lease. Not here: runs that refuse each other
 // (test/lab).
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, watch } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { LeaseWish } from '../../../agent/src/engine/connection/host-lock.ts'
 import { localTransport } from '../../../agent/src/engine/connection/local.ts'
 import type { Transport } from '../../../agent/src/engine/connection/transport.ts'
@@ -87,10 +87,11 @@ test('a shell that follows another of its run takes over the lease when that goe
   const second = shell('follows', 'one', 'p1')
   await second.ask()
   const note = () => readFileSync(leaseFile('follows'), 'utf8')
-  const before = note()
+  const [before, watcher] = [note(), watch(leaseFile('follows'))]
   first.session.close()
   // The kernel wakes the second shell, but a rival that polls at this very moment could be faster.
-  while ([before, ''].includes(note())) await sleep(20)
+  while ([before, ''].includes(note())) await once(watcher, 'change')
+  watcher.close()
   await assert.rejects(shell('follows', 'two', 'p2').ask(), isLease)
   second.session.close()
   await shell('follows', 'three', 'p3', 20).ask()
