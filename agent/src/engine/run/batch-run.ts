@@ -17,7 +17,7 @@ import { isYes, keywordNumber, keywordTruth } from '../vars/render-keyword.ts'
 import { type VariableScope } from '../vars/scope.ts'
 import { VarsFiles } from '../vars/vars-files.ts'
 import type { TaskInfo } from './events/events.ts'
-import { dictOf, type TaskResult } from './events/result.ts'
+import { dictOf, loopVariablesOf, type TaskResult } from './events/result.ts'
 import { readRecord, type TaskRecord, writeRecord } from './journal-record.ts'
 import { type Finished, keptFor, type Partner } from './remote-runner.ts'
 import type { ScopePlace, World } from './run-state.ts'
@@ -83,8 +83,13 @@ export class BatchRun {
     const watch = this.#world.options.watch?.begin(host, info)
     const run = new TaskRun(this, this.#world, host, task, started, watch)
     this.#world.options.report({ kind: 'running', task: info, host })
-    const done = await run.result()
-    const notify = this.#notified(host, task, done)
+    let done = await run.result()
+    let notify: string[] = []
+    try {
+      notify = this.#notified(host, task, done)
+    } catch (error) {
+      done = run.judged(errorResult(error, task, host, done.isNoLog))
+    }
     const isIgnored = this.#world.options.isMissingHandlerIgnored === true
     const missing =
       done.status === 'changed' && notify.length > 0
@@ -231,23 +236,27 @@ export class BatchRun {
     for (const host of others) this.partnerOf(host)?.finish(task, () => keptFor(host, shared))
   }
 
-  info(task: Task, host: string): TaskInfo {
+  #title(task: Task, host: string, role: Task['role']): string {
     const name = task.keywords.get('name')?.value
-    let title = taskTitle(task)
+    let title = taskTitle({ ...task, role })
     if (name instanceof Template) {
       try {
         const scope = this.scope(host, task, new Map(), true)
         const rendered = render(name, scope.context)
         if (typeof rendered === 'string') {
-          title = task.role === undefined ? rendered : `${task.role.name} : ${rendered}`
+          title = role === undefined ? rendered : `${role.name} : ${rendered}`
         }
       } catch {
         // A name that cannot be rendered is shown as it was written, as Ansible does.
       }
     }
+    return title
+  }
+
+  info(task: Task, host: string): TaskInfo {
     return {
       id: `${this.#play.index + 1}.${task.path.join('.')}`,
-      name: title.slice(0, TITLE_CHARS_MAX),
+      name: this.#title(task, host, task.role).slice(0, TITLE_CHARS_MAX),
       action: task.action.value,
       at: task.at,
       isHandler: task.isHandler,
@@ -342,7 +351,7 @@ export class BatchRun {
     if (task.action.value === 'include_vars') variables.mayHaveMore ??= result.unknown
     if (result.status === 'failed' && !result.isIgnored) {
       const info = new Map<Value, Value>([
-        ['name', taskTitle({ ...task, role: undefined })],
+        ['name', this.#title(task, host, undefined)],
         ['action', task.action.value],
       ])
       variables.made.set('ansible_failed_task', info)
@@ -352,10 +361,17 @@ export class BatchRun {
 
   #notified(host: string, task: Task, result: TaskResult): string[] {
     if (result.status !== 'changed' && result.status !== 'unknown') return []
-    const scope = this.scope(host, task, new Map(), true)
-    return listOf(task.keywords.get('notify'))
-      .flatMap(({ value }) => render(value, scope.context))
+    const written = listOf(task.keywords.get('notify'))
+    if (written.length === 0) return []
+    // As in Ansible, all items that ran notify if any of them has changed something.
+    const names = (result.items ?? [result])
+      .filter(({ status }) => status !== 'skipped')
+      .flatMap((each) => {
+        const { context } = this.scope(host, task, loopVariablesOf(each), true)
+        return written.flatMap(({ value }) => render(value, context))
+      })
       .flatMap((name) => (name === OMIT || name === null || name === '' ? [] : [str(name)]))
+    return [...new Set(names)]
   }
 }
 

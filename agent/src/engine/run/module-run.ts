@@ -24,6 +24,7 @@ import { asVariables } from '../vars/precedence.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import type { BackgroundWish, Jobs } from './async.ts'
 import { dictOf } from './events/result.ts'
+import { expandPaths } from './expand-paths.ts'
 import { isUnchanging, type Look } from './read-only-commands.ts'
 
 export type Attempt =
@@ -76,9 +77,10 @@ export async function runModule(run: ModuleRun): Promise<Attempt> {
     await taint(run, given, parsed.unknown)
     return { kind: 'unknown', unknown: parsed.unknown }
   }
-  const params = await expandHomes(module, parsed.params, host)
-  const context = { ...run.makeContext(raw), mayWriteInPlace: params['unsafe_writes'] === true }
+  const mayWriteInPlace = parsed.params['unsafe_writes'] === true
+  const context = { ...run.makeContext(raw), mayWriteInPlace }
   try {
+    const params = await expandPaths(module, parsed.params, host, context.environment)
     if (module.effect === 'runs') await run.release()
     const probe = async () => module.probe(params, probeContext(module, context))
     const outcome = await probed(run, probe)
@@ -290,20 +292,4 @@ function wholeArguments(task: Task, scope: VariableScope): ReadonlyMap<string, V
     where: whole.at,
     hint: 'write them as a mapping below the module',
   })
-}
-
-/** `~` and `~/x` are below the home of the user that the task works as. */
-async function expandHomes(
-  module: Module,
-  params: Record<string, unknown>,
-  host: Host,
-): Promise<Record<string, unknown>> {
-  const expanded = { ...params }
-  for (const [name, value] of Object.entries(params)) {
-    if (typeof value !== 'string' || !/^~(\/|$)/.test(value)) continue
-    if (!pathParams(module).includes(name)) continue
-    const { home } = await host.identity()
-    expanded[name] = home + value.slice(1)
-  }
-  return expanded
 }

@@ -12,7 +12,13 @@ import { NeedsFacts, NeedsOthers, type VariableScope } from '../vars/scope.ts'
 import type { BatchRun } from './batch-run.ts'
 import { runOwnAction } from './builtin-actions.ts'
 import type { TaskWatch } from './events/observer.ts'
-import { asFailed, dictOf, type TaskResult, unknownResult } from './events/result.ts'
+import {
+  asFailed,
+  dictOf,
+  loopVariablesOf,
+  type TaskResult,
+  unknownResult,
+} from './events/result.ts'
 import { includeRole, includeTasks } from './includes/include.ts'
 import { loopRecord } from './journal-loop.ts'
 import type { IncludeRecord } from './journal-record.ts'
@@ -118,8 +124,12 @@ export class TaskRun {
           ? 'ignore_unreachable'
           : undefined
     if (keyword === undefined) return result
-    const scope = this.#batchRun.scope(this.#host, this.#task, new Map(), true)
-    return keywordTruth(this.#task, keyword, scope) ? { ...result, isIgnored: true } : result
+    const items = told.items?.filter(({ status }) => status === told.status) ?? []
+    const isIgnored = (items.length > 0 ? items : [told]).every((each) => {
+      const scope = this.#batchRun.scope(this.#host, this.#task, loopVariablesOf(each), true)
+      return keywordTruth(this.#task, keyword, scope)
+    })
+    return isIgnored ? { ...result, isIgnored: true } : result
   }
 
   /** `on_unreachable: fail`: a rescue may take it, and it counts as the failures do. */

@@ -4,7 +4,14 @@
 import type * as z from 'zod'
 import { nearest } from '../../../shared/value/did-you-mean.ts'
 import { toPlain } from '../../../shared/value/plain-json.ts'
-import { findUnknown, isDict, type Unknown, type Value } from '../../../shared/value/value.ts'
+import { str } from '../../../shared/value/python.ts'
+import {
+  Float,
+  findUnknown,
+  isDict,
+  type Unknown,
+  type Value,
+} from '../../../shared/value/value.ts'
 import { asWritten, membersAsWritten } from '../../../shared/value/written-text.ts'
 import type { Module } from './module.ts'
 
@@ -186,10 +193,18 @@ export function parseArguments(module: Module, given: ReadonlyMap<string, Value>
 
 /** Text that was read as a list or dict is text again for an argument that takes text. */
 function textWhereWanted(schema: z.ZodType, value: Value): Value {
-  if (typeof value !== 'object') return value
+  if (typeof value !== 'object' && typeof value !== 'bigint') return value
   const { type, elements } = metaOf(schema)
-  if (type === 'str' || type === 'path') return asWritten(value)
-  return elements === 'str' || type === 'dict' ? membersAsWritten(value) : value
+  if (type === 'str' || type === 'path') return asText(value)
+  if (elements === 'str' || elements === 'path') {
+    return Array.isArray(value) ? value.map(asText) : value
+  }
+  return type === 'dict' ? membersAsWritten(value) : value
+}
+
+/** A plain number would lose the `.0` of a float and the last digits of a large int. */
+function asText(value: Value): Value {
+  return value instanceof Float || typeof value === 'bigint' ? str(value) : asWritten(value)
 }
 
 function schemaOf({ params: { shape } }: Module, name: string): z.ZodType | undefined {
@@ -199,7 +214,10 @@ function schemaOf({ params: { shape } }: Module, name: string): z.ZodType | unde
 /** Paths of a module's arguments: those whose schema says so. */
 export function pathParams(module: Module): string[] {
   return Object.entries(module.params.shape)
-    .filter(([, schema]) => metaOf(schema as z.ZodType)['type'] === 'path')
+    .filter(([, schema]) => {
+      const { type, elements } = metaOf(schema as z.ZodType)
+      return type === 'path' || elements === 'path'
+    })
     .map(([name]) => name)
 }
 

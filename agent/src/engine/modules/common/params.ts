@@ -71,6 +71,9 @@ export const words = shared(() =>
     .meta({ type: 'list', elements: 'str' }),
 )
 
+/** A list of paths on the host. */
+export const paths = shared(() => words().meta({ type: 'list', elements: 'path' }))
+
 /** One of a few words. */
 export function choice<const T extends readonly [string, ...string[]]>(choices: T) {
   return z.preprocess(spell, z.enum(choices)).meta({ type: 'str', choices })

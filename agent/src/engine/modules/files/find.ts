@@ -9,13 +9,13 @@ import type { Host } from '../../host/host.ts'
 import { compileRegex, matchAll } from '../../template/runtime/regex.ts'
 import { parseMode } from '../common/file-attributes.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
-import { bool, choice, int, mode, text, words } from '../common/params.ts'
+import { bool, choice, int, mode, paths, text, words } from '../common/params.ts'
 import { linesOf } from '../common/text-edit.ts'
 import { type Entry, entriesBelow } from '../common/walk.ts'
 import { statFields } from './stat.ts'
 
 const schema = z.object({
-  paths: words().describe('the folders to look in'),
+  paths: paths().describe('the folders to look in'),
   patterns: words()
     .default([])
     .describe('names to match: globs, or regular expressions with use_regex'),
@@ -89,7 +89,7 @@ export const find = defineModule({
         skipped[root] = `'${root}' is not a directory`
         continue
       }
-      const levels = params.recurse ? params.depth : 1
+      const levels = params.recurse ? params.depth || undefined : 1
       // One level more is looked at than told of, as ansible-core counts.
       const most = params.recurse && levels !== undefined ? levels + 1 : levels
       const entries = await entriesBelow(host, root, { levels: most, isFollowed: params.follow })
@@ -118,9 +118,6 @@ function refuse(params: Params): string | undefined {
   if (params.size !== undefined && bytesOf(params.size) === undefined) {
     return `size cannot be ${params.size}; it is a number with b, k, m, g or t`
   }
-  if (params.mode !== undefined && !/^(0o)?[0-7]+$/.test(String(params.mode))) {
-    return 'mode of find is a number; symbols are not supported'
-  }
   return undefined
 }
 
@@ -132,12 +129,14 @@ async function timeOf(host: Host): Promise<number> {
 const SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 }
 
 function secondsOf(age: string): number | undefined {
-  const [, count, unit = 's'] = /^(-?\d+)([smhdw])?/.exec(age.toLowerCase()) ?? []
+  const [, count, unit = 's'] =
+    /^(-?\d+)(?:([smhdw])(?:ec(?:ond)?|in(?:ute)?|(?:ou)?r|ay|eek)?s?)?$/.exec(age.toLowerCase()) ??
+    []
   return count === undefined ? undefined : Number(count) * (SECONDS[unit] ?? 1)
 }
 
 function bytesOf(size: string): number | undefined {
-  const [, count, unit = 'b'] = /^(-?\d+)([bkmgt])?/.exec(size.toLowerCase()) ?? []
+  const [, count, unit = 'b'] = /^(-?\d+)(?:([bkmgt])(?:i?b)?)?$/.exec(size.toLowerCase()) ?? []
   return count === undefined ? undefined : Number(count) * 1024 ** 'bkmgt'.indexOf(unit)
 }
 
@@ -162,7 +161,7 @@ function fits(params: Params, { path, state }: Entry, now: number): boolean {
   }
   if (params.mode === undefined) return true
   const bits = parseMode(params.mode, 0, false)
-  return params.exact_mode ? state.mode === bits : (state.mode & bits) === bits
+  return params.exact_mode ? state.mode === bits : (state.mode & bits) !== 0
 }
 
 function isNamed({ patterns, excludes, use_regex: isRegex }: Params, name: string): boolean {
@@ -178,15 +177,16 @@ async function holds(params: Params, host: Host, { path, state }: Entry): Promis
   if (params.contains === undefined || params.file_type !== 'file') return true
   if (state.type !== 'file') return false
   const bytes = known(await host.read(path)) ?? Buffer.alloc(0)
-  const content =
+  const decoded =
     params.encoding === undefined ? bytes.toString('utf8') : decodeAs(bytes, params.encoding)
+  const content = decoded.replaceAll(/\r\n?/g, '\n')
   const regex = compileRegex(params.contains)
   if (params.read_whole_file) return matchAll(regex, content, 1).length > 0
   return linesOf(content).some((line) => matchAll(regex, line, 1)[0]?.index === 0)
 }
 
 async function fieldsOf(params: Params, host: Host, { path, state }: Entry) {
-  const { exists: _, ...fields } = statFields(path, state)
+  const { exists: _, ...fields } = statFields(posix.normalize(path), state)
   if (!params.get_checksum || state.type !== 'file') return fields
   return { ...fields, checksum: await host.checksum(path, params.checksum_algorithm) }
 }

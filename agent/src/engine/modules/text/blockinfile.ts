@@ -134,9 +134,7 @@ function placeOf(
     const above = before.slice(0, match.index + (isAfter ? match.text.length : 0))
     return above.split('\n').length - (isAfter && !above.endsWith('\n') ? 0 : 1)
   }
-  const at = lines.findLastIndex((line) => {
-    return matchAll(regex, line.replace(/\n$/, ''), 1).length > 0
-  })
+  const at = lines.findLastIndex((line) => matchAll(regex, line, 1).length > 0)
   if (at < 0) return lines.length
   return isAfter ? at + 1 : at
 }

@@ -60,14 +60,16 @@ export const iniFile = defineModule({
     if (state?.type === 'directory') return { failure: `${params.path} is a directory` }
     const content = known(await context.host.read(params.path)) ?? Buffer.alloc(0)
     const encoding = encodingOf(content)
+    const before = content.toString(encoding)
+    const bom = before.startsWith('\uFEFF') ? '\uFEFF' : ''
     const edit = new Edit(
-      linesOf(content.toString(encoding)),
+      linesOf(before.slice(bom.length)),
       spelled(params, (word) => inEncoding(word, encoding)),
     )
     const msg = params.state === 'present' ? edit.put() : edit.remove()
     const isNew = state === null
     // As community.general has it, a new file begins with an empty line.
-    const text = (isNew ? '\n' : '') + edit.lines.join('')
+    const text = (isNew ? '\n' : bom) + edit.lines.join('')
     const after = msg === '' ? content : Buffer.from(text, encoding)
     if (isNew && msg === '') return { result: { msg: 'OK', path: params.path } }
     const plan = await planEdit(context, {
@@ -108,7 +110,7 @@ interface Wish {
 function spelled(params: Params, own: (word: string) => string): Wish {
   const values = params.values ?? (params.value === undefined ? [] : [params.value])
   return {
-    section: params.section === undefined ? undefined : own(params.section),
+    section: params.section ? own(params.section) : undefined,
     option: params.option === undefined ? undefined : own(params.option),
     values: [...new Set(values)].map(own),
     isExclusive: params.exclusive,
@@ -117,6 +119,10 @@ function spelled(params: Params, own: (word: string) => string): Wish {
     isSpacingKept: params.ignore_spaces,
     areCommentsKept: !params.modify_inactive_option,
   }
+}
+
+function escaped(word: string): string {
+  return word.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&')
 }
 
 interface OptionLine {
@@ -139,7 +145,8 @@ class Edit {
     if (last !== undefined && !last.endsWith('\n')) this.lines[this.lines.length - 1] = `${last}\n`
     this.#wish = wish
     const heads = lines.flatMap((line, index) => (line.startsWith('[') ? [index] : []))
-    const own = heads.find((index) => lines[index]?.startsWith(`[${wish.section ?? ''}]`))
+    const head = new RegExp(`^\\[\\s*${escaped(wish.section?.trim() ?? '')}\\s*\\]`)
+    const own = heads.find((index) => head.test(lines[index] ?? ''))
     this.#start = wish.section === undefined ? 0 : own === undefined ? -1 : own + 1
     this.#end = heads.find((index) => index >= this.#start) ?? lines.length
   }
@@ -212,7 +219,7 @@ class Edit {
 
   /** Lines of the option, commented ones too. */
   #found(option: string): OptionLine[] {
-    const name = option.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&')
+    const name = escaped(option)
     const pattern = new RegExp(`^[ \\t]*([#;]?)[ \\t]*${name}[ \\t]*(?:=|$)[ \\t]*(.*)$`)
     return this.lines.slice(this.#start, this.#end).flatMap((line, index) => {
       const match = pattern.exec(line.replace(/\r?\n$/, ''))

@@ -148,10 +148,10 @@ function matcher(params: Params): Matcher | undefined {
   return patternMatcher(text.replaceAll(/[.*+?^${}()|[\]\\/-]/g, '\\$&'))
 }
 
-/** A line is searched without its newline, so that `$` stands where Python has it. */
+/** A line is searched with its newline, which `\s` and `\n` match. */
 function patternMatcher(pattern: string): Matcher {
   const regex = compileRegex(pattern)
-  return (line) => matchAll(regex, line.replace(/\n$/, ''), 1)[0]
+  return (line) => matchAll(regex, line, 1)[0]
 }
 
 function bareLine(line: string): string {

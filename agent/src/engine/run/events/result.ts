@@ -84,6 +84,15 @@ export function combineItems(items: readonly TaskResult[]): TaskResult {
   }
 }
 
+/** The loop variables that the result of an item holds; none outside a loop. */
+export function loopVariablesOf({ item, value }: TaskResult): Map<string, Value> {
+  if (item === undefined || !isDict(value)) return new Map()
+  const names = [value.get('ansible_loop_var'), value.get('ansible_index_var')]
+  return new Map(
+    names.flatMap((name) => (typeof name === 'string' ? [[name, value.get(name) ?? null]] : [])),
+  )
+}
+
 function message(count: number, status: Status): string {
   if (count === 0) return 'No items in the list'
   if (status === 'skipped') return 'All items skipped'

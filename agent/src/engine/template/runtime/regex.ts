@@ -41,7 +41,7 @@ function build(pattern: string, options: RegexOptions): RegExp {
       if ('ims'.includes(flag) && !flags.includes(flag)) flags += flag
     }
   }
-  const translated = translate(body, pattern, flags.includes('m'))
+  const translated = translate(body, pattern, flags)
   try {
     return new RegExp(translated, flags)
   } catch (error) {
@@ -54,7 +54,7 @@ function unsupported(pattern: string, what: string): ClusterError {
   return new ClusterError('TEMPLATE_TYPE', `${what} is not supported in '${pattern}'`)
 }
 
-// In this order: an escape, a set, groups that differ, possessive quantifiers, stray braces, `$`.
+// In this order: an escape, a set, groups that differ, possessive quantifiers, stray braces, `$^.`.
 const PIECE = new RegExp(
   [
     /\\([^])/,
@@ -62,7 +62,7 @@ const PIECE = new RegExp(
     /\(\?P<(\w+)>|\(\?P=(\w+)\)|\(\?#[^)]*\)|\(\?\(|\(\?>/,
     /[*+?}]\+/,
     /\{,(\d+)\}|\{(?!\d*,?\d*\})|(?<!\{[\d,]*)\}/,
-    /\$/,
+    /[$^.]/,
   ]
     .map((piece) => piece.source)
     .join('|'),
@@ -72,7 +72,8 @@ const PIECE = new RegExp(
 // Punctuation that stands for itself with a backslash in the u mode of JavaScript.
 const ESCAPABLE = /[\^$\\.*+?()[\]{}|/]/
 
-function translate(body: string, pattern: string, multiline: boolean): string {
+function translate(body: string, pattern: string, flags: string): string {
+  const multiline = flags.includes('m')
   return body.replace(PIECE, (piece, escaped, name, reference, most) => {
     if (escaped !== undefined) return translateEscape(escaped as string)
     if (name !== undefined) return `(?<${String(name)}>`
@@ -82,8 +83,11 @@ function translate(body: string, pattern: string, multiline: boolean): string {
     if (piece.startsWith('(?#')) return ''
     if (piece === '(?(' || piece === '(?>') throw unsupported(pattern, `'${piece}'`)
     if (piece.length === 2 && piece.endsWith('+')) throw unsupported(pattern, `'${piece}'`)
+    // Only \n ends a line in Python; in JavaScript \r does too.
+    if (piece === '.') return flags.includes('s') ? '.' : '[^\\n]'
+    if (piece === '^') return multiline ? '(?<![^\\n])' : '^'
     // Python's $ also matches before a newline at the very end.
-    if (piece === '$') return multiline ? '$' : '(?=\\n?$(?![^]))'
+    if (piece === '$') return multiline ? '(?![^\\n])' : '(?=\\n?$(?![^]))'
     return `\\${piece}`
   })
 }
