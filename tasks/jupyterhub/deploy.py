@@ -19,6 +19,7 @@ sys.path.insert(0, str(HERE.parent / "kubernetes"))
 from cluster_kube import pki  # noqa: E402
 from cluster_kube.common import KUBECONFIG, Failure, read_json, run  # noqa: E402
 from cluster_kube.member import Member, distribution_of  # noqa: E402
+from cluster_kube.upstream import PROGRAMS  # noqa: E402
 
 SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
 ENVIRONMENT = Path("/run/cluster-os-environments/roles.json")
@@ -82,11 +83,11 @@ def deploy(settings: dict[str, Any]) -> None:
 
 
 def remove() -> None:
-    """With Kubernetes switched off too, its pods have ended already."""
+    """If Kubernetes or its programs' environment is being switched off too, that ends the pods."""
     is_on = (
         subprocess.run(["systemctl", "-q", "is-active", "cluster-os-kubernetes"]).returncode == 0
     )
-    if is_on and Member.load().is_server:
+    if is_on and (PROGRAMS / "bin/kubectl").exists() and Member.load().is_server:
         kubectl("delete", "deployments,services,pods", "--all", "--wait=false")
 
 
