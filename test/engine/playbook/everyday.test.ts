@@ -74,6 +74,16 @@ test('paths expand the variables that are set, and homes', async () => {
   ])
 })
 
+test('the target of a link and a remote src are expanded too', async () => {
+  const environment = { HOME: '{{ folder }}' }
+  const tasks = [
+    write('x'),
+    { file: { src: '~/a', dest: '~/link', state: 'link' }, environment },
+    { copy: { src: '$HOME/a', dest: '~/copy', remote_src: true }, environment },
+  ]
+  assert.equal((await afterTasks(tasks, 'cat link copy')).stdout, 'xx')
+})
+
 test('patterns of lineinfile and blockinfile see the newline', async () => {
   const tasks = [
     write('key\nb\n\nlast\n'),

@@ -19,7 +19,9 @@ export async function expandPaths(
     withHome(isOnHost ? await withVariables(path, host, environment) : path, host, environment)
   const expanded = { ...params }
   for (const [name, value] of Object.entries(params)) {
-    if (![value].flat().some(needsExpansion) || !pathParams(module).includes(name)) continue
+    if (![value].flat().some(needsExpansion)) continue
+    const isRemoteSource = name === 'src' && params['remote_src'] === true
+    if (!isRemoteSource && !pathParams(module).includes(name)) continue
     expanded[name] = Array.isArray(value)
       ? await Promise.all(value.map(expand))
       : await expand(String(value))

@@ -12,7 +12,7 @@ export const fileSchema = z.object({
   state: choice(['absent', 'directory', 'file', 'hard', 'link', 'touch'])
     .optional()
     .describe('desired state; `file` only checks that it exists'),
-  src: text().optional().describe('where a link points'),
+  src: text().meta({ type: 'path' }).optional().describe('where a link points'),
   recurse: bool().default(false).describe('set the attributes recursively'),
   force: bool()
     .default(false)
