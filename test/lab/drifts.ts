@@ -41,7 +41,7 @@ export function driftsOf(nodes: number, word: string): readonly Drift[] {
       what: 'the mode of a file',
       change: 'chmod 777 /usr/local/sbin/cos0-mesh',
       isMended: 'test "$(stat -c %a /usr/local/sbin/cos0-mesh)" = 755',
-      words: 'Install the program',
+      words: 'Install cos0-mesh',
       shown: 'diff',
     },
     {
