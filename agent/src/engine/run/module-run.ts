@@ -238,6 +238,7 @@ async function taint(
   given: ReadonlyMap<string, Value>,
   reason: Unknown,
 ): Promise<void> {
+  if (module.effect === 'reads') return
   const touched = new Set(['name', ...pathParams(module)])
   const isTouched = (name: string): boolean =>
     // A command may touch all that it names; other modules their paths and what they are about.
