@@ -5,7 +5,7 @@ export const BASES = ['ubuntu2404', 'debian13'] as const
 export type Base = (typeof BASES)[number]
 
 const NETWORK = ['nftables', 'wireguard-tools', 'wpasupplicant', 'wireless-regdb', 'iw', 'iproute2']
-const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus', 'less', 'nano']
+const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus']
 const MICROCODE = ['intel-microcode', 'amd64-microcode']
 /** The installer is assembled from the image's own kernel, loaders and programs. */
 const INSTALLER = [

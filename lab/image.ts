@@ -20,8 +20,8 @@ interface Base {
   readonly packages?: readonly string[]
 }
 
-/** What the built-in roles install: with it in the image, a node needs no archive. */
-export const SERVICE_PACKAGES = [
+/** What the roles of the release 4e8a9fbb install. */
+const RELEASED_PACKAGES = [
   'chrony',
   'munge',
   'slurmctld',
@@ -40,6 +40,13 @@ export const SERVICE_PACKAGES = [
   'etcd-server',
   'runc',
 ]
+
+const TOOLS_PACKAGES = `build-essential gfortran cmake pkgconf libopenmpi-dev python3-dev python3-venv
+  git curl rsync unzip nano vim tmux htop man-db manpages manpages-dev less`.split(/\s+/)
+const ACCOUNTING_PACKAGES = ['slurmdbd', 'mariadb-server-core', 'mariadb-client']
+
+/** What the built-in roles install: with it in the image, a node needs no archive. */
+export const SERVICE_PACKAGES = [...RELEASED_PACKAGES, ...TOOLS_PACKAGES, ...ACCOUNTING_PACKAGES]
 
 /** Roles start these after configuring them. By default chrony would query a public pool. */
 export const SERVICE_UNITS = [
@@ -65,6 +72,12 @@ const BASES: Readonly<Record<string, Base>> = {
     components: 'main',
     packages: SERVICE_PACKAGES,
   },
+  'debian13-released': {
+    distribution: 'debian',
+    suite: 'trixie',
+    components: 'main',
+    packages: RELEASED_PACKAGES,
+  },
   debian12: {
     distribution: 'debian',
     suite: 'bookworm',
@@ -80,6 +93,8 @@ const BASES: Readonly<Record<string, Base>> = {
 export const DEFAULT_BASE = 'debian13'
 /** The default base with the packages of the built-in services. */
 export const SERVICES_BASE = 'debian13-services'
+/** The same as 4e8a9fbb had it: a role that was added later installs its packages itself. */
+export const RELEASED_BASE = 'debian13-released'
 
 const ANSWER_LIMIT_SECONDS = 10
 
