@@ -41,7 +41,8 @@ const RELEASED_PACKAGES = [
   'runc',
 ]
 
-const TOOLS_PACKAGES = `build-essential gfortran cmake pkgconf libopenmpi-dev python3-dev python3-venv
+const TOOLS_PACKAGES =
+  `build-essential gfortran cmake pkgconf libopenmpi-dev python3-dev python3-venv
   git curl rsync unzip nano vim tmux htop man-db manpages manpages-dev less`.split(/\s+/)
 const ACCOUNTING_PACKAGES = ['slurmdbd', 'mariadb-server-core', 'mariadb-client']
 

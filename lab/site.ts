@@ -7,7 +7,10 @@ import { join, resolve } from 'node:path'
 export const ROOT = resolve(import.meta.dirname, '..')
 
 /** Two checkouts on one machine must not touch each other's nodes, so the path is in the name. */
-export const PROJECT = `cluster-os-${createHash('sha256').update(ROOT).digest('hex').slice(0, 4)}`
+const projectOf = (checkout: string): string =>
+  `cluster-os-${createHash('sha256').update(checkout).digest('hex').slice(0, 4)}`
+
+export const PROJECT = projectOf(ROOT)
 
 export const LABEL_PROJECT = 'cluster-os.project'
 export const LABEL_RUN = 'cluster-os.run'
@@ -30,11 +33,11 @@ export interface Lab {
   readonly knownHosts: string
 }
 
-export function makeLab(run: string, sequence = 0): Lab {
+export function makeLab(run: string, sequence = 0, checkout = ROOT): Lab {
   const suffix = run === RUN_UP ? '' : `-${run}-${sequence}`
-  const folder = run === RUN_UP ? join(ROOT, '.cache/lab') : join(RUNS, run, String(sequence))
+  const folder = run === RUN_UP ? join(checkout, '.cache/lab') : join(RUNS, run, String(sequence))
   return {
-    name: `${PROJECT}${suffix}`,
+    name: `${projectOf(checkout)}${suffix}`,
     run,
     folder,
     inventory: join(folder, 'inventory.yml'),

@@ -19,9 +19,9 @@ export class Cluster {
   readonly #deb: string
   readonly #seed: string
 
-  private constructor(started: Started, services: string, deb: string) {
+  private constructor(started: Started, seed: string, deb: string) {
     this.started = started
-    this.#seed = new Operator(started.lab, 'operator', services).seed('nodes')
+    this.#seed = seed
     this.desired = new Desired(started)
     this.#deb = deb
   }
@@ -34,7 +34,13 @@ export class Cluster {
   ): Promise<Cluster> {
     const deb = await ensurePackage()
     const base = services === 'none' ? DEFAULT_BASE : SERVICES_BASE
-    return new Cluster(await startNodes(count, { base, ...options }), services, deb)
+    const started = await startNodes(count, { base, ...options })
+    return new Cluster(started, new Operator(started.lab, 'operator', services).seed('nodes'), deb)
+  }
+
+  /** Nodes that have all joined already. */
+  static of(started: Started): Cluster {
+    return Object.assign(new Cluster(started, '', ''), { up: [...started.nodes] })
   }
 
   get first(): TestNode {

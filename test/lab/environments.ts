@@ -42,6 +42,7 @@ const SOURCES = {
   'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
 }
 export type KnownEnvironment = keyof typeof SOURCES
+export const KNOWN_ENVIRONMENTS = Object.keys(SOURCES) as KnownEnvironment[]
 
 /** Built once for each text of its file and of the builder. Gives the packed file's path. */
 export async function packedFile(name: KnownEnvironment): Promise<string> {

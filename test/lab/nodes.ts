@@ -10,7 +10,7 @@ import { writeInventory } from '../../lab/inventory.ts'
 import { ensureClientKey, giveIdentity, makeIdentity, writeKnownHosts } from '../../lab/keys.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { describeNode, type NodeDescription } from '../../lab/node.ts'
-import { currentRun, type Lab, makeLab, removeFolder } from '../../lab/site.ts'
+import { currentRun, type Lab, makeLab, RUN_UP, removeFolder } from '../../lab/site.ts'
 import { onLabFailure } from '../harness.ts'
 
 // Its cleaning container comes from a registry, and the labels of a run do the same work.
@@ -105,6 +105,18 @@ export async function startNodes(count: number, options: NodesOptions = {}): Pro
   writeKnownHosts(lab, descriptions)
   writeInventory(lab, descriptions)
   return { nodes, lab, remove }
+}
+
+/** The first nodes of the lab that `make up` has started in a checkout. They stay afterwards. */
+export async function attachNodes(count: number, checkout: string): Promise<Started> {
+  const lab = makeLab(RUN_UP, 0, checkout)
+  const found = await $({ nothrow: true })`docker exec ${lab.name}-node${count} true`
+  if (found.exitCode !== 0) throw new Error(`${checkout} has no lab of ${count} nodes: make up`)
+  const network = await ensureNetwork(lab)
+  const nodes = Array.from({ length: count }, (_, position) =>
+    makeNode(describeNode(lab, network, '', position + 1)),
+  )
+  return { nodes, lab, remove: () => Promise.resolve() }
 }
 
 /** The container of a node as testcontainers starts it; its identity comes before its start. */

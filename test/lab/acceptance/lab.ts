@@ -1,0 +1,83 @@
+// The lab that the acceptance tests of all services share: three nodes, as `make up` has them.
+// With LAB=up the tests use the running lab of `make up`, and with LAB=PATH that of another checkout.
+import assert from 'node:assert/strict'
+import { resolve } from 'node:path'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { ROOT } from '../../../lab/site.ts'
+import { put } from '../agents.ts'
+import { Cluster, statusOn } from '../cluster.ts'
+import { Environments, KNOWN_ENVIRONMENTS, packedFile } from '../environments.ts'
+import { converge } from '../kubernetes.ts'
+import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
+
+const NODES = 3
+const PASSWORD_FILE = '/root/demo-password'
+
+/** Its fields are set by `start`, so read them inside a test. Tests leave it as they found it. */
+export class ServicesLab {
+  cluster!: Cluster
+  /** Runs the operator's commands on `node`. */
+  operator!: Environments
+  /** Of the user demo. The user `other` has none. */
+  password = ''
+
+  get nodes(): readonly [TestNode, TestNode, TestNode] {
+    return this.cluster.started.nodes as [TestNode, TestNode, TestNode]
+  }
+
+  /** node1. */
+  get node(): TestNode {
+    return this.nodes[0]
+  }
+
+  async start(): Promise<void> {
+    const checkout = process.env['LAB']
+    if (checkout) await this.#attach(checkout === 'up' ? ROOT : resolve(checkout))
+    else await this.#create()
+    this.password = await this.node.read(`cat ${PASSWORD_FILE}`)
+  }
+
+  async #attach(checkout: string): Promise<void> {
+    this.cluster = Cluster.of(await attachNodes(NODES, checkout))
+    this.operator = await Environments.on(this.node, this.cluster)
+    if ((await this.node.sh('id other')).exitCode !== 0) {
+      await this.operator.operated('user add other')
+    }
+  }
+
+  async #create(): Promise<void> {
+    // Before the nodes start, as a build beside them would starve them.
+    for (const name of KNOWN_ENVIRONMENTS) await packedFile(name)
+    this.cluster = await Cluster.start(NODES, 'all')
+    await trustLikeThisMachine(this.nodes)
+    await this.cluster.join(...this.nodes)
+    this.operator = await Environments.on(this.node, this.cluster)
+    await this.cluster.ready('mesh')
+    await put(this.node, Buffer.from('correct horse'), PASSWORD_FILE)
+    for (const words of [`demo --user-password-file ${PASSWORD_FILE}`, 'other']) {
+      const { exitCode, stderr } = await this.operator.operate(`user add ${words}`)
+      assert.equal(exitCode, 0, stderr)
+    }
+    await this.operator.addPacked(...KNOWN_ENVIRONMENTS)
+    await converge(this.node)
+  }
+
+  /** A lab of `make up SERVICES=...` may lack a role. */
+  async has(name: string): Promise<boolean> {
+    const { services = [] } = (await statusOn(this.node)) ?? {}
+    return services.some(({ role, isOff }) => role === name && isOff !== true)
+  }
+
+  /** Runs a bash script in the user's login shell, which starts in their home. */
+  tryAs(user: string, script: string, node = this.node): Promise<Ran> {
+    return node.sh(`runuser -l ${user} -c ${quoteWord(script)}`)
+  }
+
+  /** As `tryAs`, under `set -e`. It has to succeed, and gives its trimmed output. */
+  async as(user: string, script: string, node = this.node): Promise<string> {
+    const { exitCode, stdout, stderr } = await this.tryAs(user, `set -e\n${script}`, node)
+    assert.equal(exitCode, 0, `${user} on ${node.name}: ${script}\n${stdout}\n${stderr}`)
+    return stdout.trim()
+  }
+}

@@ -1,0 +1,71 @@
+// JupyterHub in a browser: notebooks in a pod and in a job have the same environment and home.
+import assert from 'node:assert/strict'
+import type { Suite } from '../../harness.ts'
+import { overlayOf } from '../agents.ts'
+import { logIn, openBrowser, runCell, screenshot, startNotebook, stopNotebook } from '../browser.ts'
+import type { ServicesLab } from './lab.ts'
+
+export function notebookTests(test: Suite, lab: ServicesLab): void {
+  test('in a browser, a notebook in a job opens the file that one in a pod has saved', async () => {
+    const browser = await openBrowser()
+    const url = `https://${lab.node.ipv4}:30443`
+    try {
+      const strangers = [
+        ['demo', 'wrong'],
+        ['stranger', lab.password],
+        ['other', '*'],
+        ['root', '*'],
+      ]
+      for (const [user = '', password = ''] of strangers) {
+        const refused = await logIn(browser, url, user, password)
+        assert.match(await refused.innerText('.login_error'), /Invalid username or password/)
+        await refused.close()
+      }
+      const page = await logIn(browser, url, 'demo', lab.password)
+      const uid = await lab.node.read('id -u demo')
+      await startNotebook(page, 'Kubernetes', 'demo')
+      const save = "import numpy, os; numpy.save('squares', numpy.arange(5) ** 2)"
+      const saved = await runCell(page, `${save}; print(os.getuid(), os.getcwd(), numpy.__file__)`)
+      assert.match(saved, new RegExp(`^${uid} /shared/home/demo /opt/cluster-os/envs/demo/`))
+      await assertConfined(lab, (line) => runCell(page, line))
+      await stopNotebook(page)
+      await startNotebook(page, 'SLURM', 'demo')
+      const load =
+        "import numpy, os; print(numpy.load('squares.npy'), 'job', os.environ['SLURM_JOB_ID'])"
+      assert.match(await runCell(page, load), /^\[ 0 +1 +4 +9 16\] job \d+$/)
+      await screenshot(page, 'notebook.png')
+      assert.equal(await runCell(page, 'print(os.getuid())'), uid)
+      await stopNotebook(page)
+    } finally {
+      await browser.close()
+    }
+  })
+
+  test("the hub has the cluster's certificate, and acts for ordinary users only", async () => {
+    const { node } = lab
+    const authority = '/var/lib/cluster-os-kubernetes/server-ca.crt'
+    for (const { ipv4 } of lab.nodes) {
+      const verify = `-CAfile ${authority} -verify_ip ${ipv4} -verify_return_error`
+      await node.read(`openssl s_client -connect ${ipv4}:30443 ${verify} </dev/null 2>&1`)
+    }
+    const submit = `from cluster_hub import *; asyncio.run(gate(ask="submit", user="root", script="#!/bin/sh"))`
+    const asked = await node.sh(`kubectl -n jupyter exec deploy/hub -- python -Bc '${submit}'`)
+    assert.match(asked.stderr, /RuntimeError: no such user/)
+    const asHub = 'kubectl -n jupyter --as system:serviceaccount:jupyter:hub'
+    assert.match(
+      (await node.sh(`${asHub} run root --image localhost/base:1`)).stderr,
+      /denied request/,
+    )
+  })
+}
+
+/** A notebook reaches neither etcd nor GlusterFS on any node, nor another user's home. */
+async function assertConfined(
+  lab: ServicesLab,
+  run: (line: string) => Promise<string>,
+): Promise<void> {
+  const addresses = JSON.stringify(await Promise.all(lab.nodes.map(overlayOf)))
+  const reached = `[(a, p) for a in ${addresses} for p in (2379, 24007) if socket.socket().connect_ex((a, p)) == 0]`
+  const readable = "os.access('/shared/home/other', os.R_OK), os.path.isdir('/shared/home/other')"
+  assert.equal(await run(`import socket; print(${reached}, ${readable})`), '[] False True')
+}

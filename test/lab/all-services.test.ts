@@ -1,0 +1,29 @@
+// The acceptance tests of every service, on one new cluster with all of them. Each file of
+// acceptance/ adds its tests. It needs both cores of a small machine for itself.
+import assert from 'node:assert/strict'
+import { labSuite } from '../harness.ts'
+import { environmentTests } from './acceptance/environments.ts'
+import { kubernetesTests } from './acceptance/kubernetes.ts'
+import { ServicesLab } from './acceptance/lab.ts'
+import { notebookTests } from './acceptance/notebooks.ts'
+
+const test = labSuite('lab/all-services', { costSeconds: 0, timeoutMs: 1_700_000 })
+const lab = new ServicesLab()
+
+test.before(() => lab.start())
+test.after(() => lab.cluster.started.remove())
+
+test('the whole selftest passes, and status names the hub', async () => {
+  const { exitCode, stdout } = await lab.node.sh('cluster-os selftest --wait')
+  assert.equal(exitCode, 0, stdout)
+  assert.doesNotMatch(stdout, /^skipped/m)
+  assert.match(await lab.node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
+})
+
+environmentTests(test, lab)
+
+kubernetesTests(test, lab)
+
+notebookTests(test, lab)
+
+test.run()
