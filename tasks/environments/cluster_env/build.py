@@ -14,6 +14,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from .common import ENVS, INFO, PLATFORM, ROOT, TOOL, BuildError, Job, say, without_credentials
+from .image import OF_USER, pack_command
 
 # With less than this free, a failure is put down to the disk.
 FULL_BYTES = 32 * 2**20
@@ -68,7 +69,10 @@ def build(job: Job, cache: Path) -> None:
     (prefix / INFO).mkdir()
     (prefix / INFO / "lock.txt").write_text("\n".join(lock) + "\n")
     (prefix / INFO / "activate.sh").write_text(activation(job, prefix))
-    pack(prefix, ROOT / "image")
+    finish(prefix)
+    # The image of a user's own environment is made by another account.
+    if not job["name"].startswith(OF_USER):
+        run(pack_command(prefix, ROOT / "image"), "mksquashfs")
 
 
 def run(argv: Sequence[str | Path], what: str) -> None:
@@ -145,7 +149,7 @@ def activation(job: Job, prefix: Path) -> str:
     return "".join(f"{line}\n" for line in [*lines, "true"]) if lines else ""
 
 
-def pack(prefix: Path, image: Path) -> None:
+def finish(prefix: Path) -> None:
     python = prefix / "bin" / "python"
     if python.exists():
         say("compiling")
@@ -159,7 +163,3 @@ def pack(prefix: Path, image: Path) -> None:
             )
     say("packing")
     run(["chmod", "-R", "a+rX,go-w,ug-s", prefix], "chmod")
-    fixed = ["-no-xattrs", "-all-root", "-mkfs-time", "0", "-all-time", "0", "-mem", "256M"]
-    compression = ["-comp", "zstd", "-Xcompression-level", "3"]
-    quiet = ["-noappend", "-quiet", "-no-progress", "-exit-on-error"]
-    run(["mksquashfs", prefix, image, *quiet, *fixed, *compression], "mksquashfs")
