@@ -1,7 +1,7 @@
 // Artifacts between gates on loopback, each with a real sshd.
 import assert from 'node:assert/strict'
 import { createHash, randomBytes } from 'node:crypto'
-import { existsSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { Artifacts, type ArtifactsPort } from '../../../agent/src/cluster/artifacts/artifacts.ts'
@@ -105,6 +105,24 @@ test('a node gets an artifact from one that has fetched it, with the first holde
     first.isUp = false
     await fetched(third)
     assert.deepEqual(new Set(third.asked), new Set([second.place]))
+  }))
+
+test('a node with many artifacts lists the needed and the newest, and says that it has more', () =>
+  withMembers([{}], async (first) => {
+    const { artifacts } = first
+    const names = Array.from({ length: 300 }, (_, at) => String(at).padEnd(64, 'a'))
+    mkdirSync(artifacts.store.path(''), { recursive: true })
+    for (const [at, name] of names.entries()) {
+      for (const ending of ['', '.chunks']) writeFileSync(artifacts.store.path(name) + ending, '')
+      utimesSync(artifacts.store.path(name), at, at)
+    }
+    await add(first)
+    artifacts.want(names.slice(0, 1), names)
+    const listed = [SHA256, ...names.slice(0, 1), ...names.slice(-126)]
+    assert.deepEqual(artifacts.published(), {
+      artifacts: listed.map((name) => name.slice(0, 16)).toSorted(),
+      hasMoreArtifacts: true,
+    })
   }))
 
 test('a corrupt chunk is rejected, and fetched from another node', () =>

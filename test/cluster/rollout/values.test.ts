@@ -46,6 +46,16 @@ test('status is shown and not given to playbooks; a program that fails leaves th
   }
 })
 
+test('background artifacts stay on the node, and do not count towards the limit', async () => {
+  const many = Array.from({ length: 800 }, (_, at) => String(at).padStart(64, '0'))
+  const printed = JSON.stringify({ joined: true, background_artifacts: [...many, '../x'] })
+  const { clock, values } = valuesOf('background', [printed])
+  values.watch([WORK])
+  await clock.pass(0)
+  assert.deepEqual(values.report('web'), { values: '{"joined":true}' })
+  assert.deepEqual(values.backgroundArtifacts('web'), many)
+})
+
 test('the values of a node that is down outlast a restart, and end when it has left', () => {
   const members = [member('b', '{"x":1}'), member('c', 'no JSON')]
   valuesOf('others').values.remember(['web'], members, [node('b'), node('c')])

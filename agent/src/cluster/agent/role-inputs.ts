@@ -55,12 +55,13 @@ export class RoleInputs {
   }
 
   #sources(artifact: string): Source[] {
-    return this.#port.members().flatMap((member) => {
-      const { artifacts = [], fetching = [] } = member.details?.cluster ?? {}
+    const others = this.#port.members().filter((member) => !member.isSelf && isPresent(member))
+    const isListed = others.some(({ details }) => details?.cluster?.artifacts?.includes(artifact))
+    return others.flatMap(({ id, name, details }) => {
+      const { artifacts = [], fetching = [], hasMoreArtifacts = false } = details?.cluster ?? {}
       const isWhole = artifacts.includes(artifact)
-      const isSource =
-        !member.isSelf && isPresent(member) && (isWhole || fetching.includes(artifact))
-      return isSource ? [{ id: member.id, name: member.name, isWhole }] : []
+      const isSource = isWhole || fetching.includes(artifact) || (hasMoreArtifacts && !isListed)
+      return isSource ? [{ id, name, isWhole }] : []
     })
   }
 
@@ -79,7 +80,8 @@ export class RoleInputs {
       ...this.#pinned(role).map(([, sha256]) => sha256),
       ...this.values.artifacts(role),
     ])
-    this.artifacts.want([...new Set(wanted)])
+    const background = own.flatMap(({ role }) => this.values.backgroundArtifacts(role))
+    this.artifacts.want(wanted, background)
   }
 
   /** A role waits for the artifacts that the configuration pins. */

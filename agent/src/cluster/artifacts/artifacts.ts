@@ -43,6 +43,9 @@ const STILL_MS = 60_000
 /** Progress is gossiped, so it is told in coarse steps. */
 const STEP_PERCENT = 10
 const PIECE_BYTES = 256 * 1024
+/** So many are named in the node's details, which hold 16 KiB. */
+const LISTED_MOST = 128
+const FETCHING_LISTED_MOST = 32
 
 const missing = (): GateRefusal => new GateRefusal({ refused: 'missing' })
 const isStill = (): Error => new GateRefusal({ refused: 'slow', message: 'the transfer stalled' })
@@ -50,7 +53,8 @@ const isStill = (): Error => new GateRefusal({ refused: 'slow', message: 'the tr
 export class Artifacts {
   readonly store: ArtifactStore
   readonly #port: ArtifactsPort
-  #wanted: readonly string[] = []
+  #wanted: ReadonlySet<string> = new Set()
+  #needed: readonly string[] = []
   #held: ReadonlyMap<string, number>
   readonly #downloads = new Map<string, Download>()
   readonly #receiving = new Set<string>()
@@ -62,7 +66,7 @@ export class Artifacts {
 
   constructor(port: ArtifactsPort) {
     this.#port = port
-    this.store = new ArtifactStore({ ...port, isWanted: (each) => this.#wanted.includes(each) })
+    this.store = new ArtifactStore({ ...port, isWanted: (each) => this.#wanted.has(each) })
     this.#held = this.store.sizes()
     const answers = {
       'artifact-list': (call: Call) => this.#answerList(call),
@@ -89,16 +93,20 @@ export class Artifacts {
     return [...new Set([...this.#held.keys(), ...this.#wanted])].toSorted().map((sha256) => {
       const bytes = this.#held.get(sha256)
       const own = bytes === undefined ? { pending: this.pending(sha256).message } : { bytes }
-      return { sha256, isWanted: this.#wanted.includes(sha256), ...own }
+      return { sha256, isWanted: this.#wanted.has(sha256), ...own }
     })
   }
 
-  /** What this node publishes, so that others know whom to ask. */
-  published(): { artifacts?: string[]; fetching?: string[] } {
-    const held = [...this.#held.keys()].toSorted().map(briefOfArtifact)
-    const fetching = this.#missing().map(briefOfArtifact)
+  /** What this node publishes, so that others know whom to ask: the needed ones, then the newest. */
+  published(): { artifacts?: string[]; hasMoreArtifacts?: boolean; fetching?: string[] } {
+    const all = [
+      ...new Set([...this.#needed.filter((each) => this.has(each)), ...this.#held.keys()]),
+    ]
+    const held = all.slice(0, LISTED_MOST).toSorted().map(briefOfArtifact)
+    const fetching = this.#missing().slice(0, FETCHING_LISTED_MOST).map(briefOfArtifact)
     return {
       ...(held.length === 0 ? {} : { artifacts: held }),
+      ...(all.length > held.length ? { hasMoreArtifacts: true } : {}),
       ...(fetching.length === 0 ? {} : { fetching }),
     }
   }
@@ -110,23 +118,25 @@ export class Artifacts {
     return { message: `${steps * STEP_PERCENT} % of ${sizeText(part.bytes)}`, isFault: false }
   }
 
-  /** All that this node's roles need now. */
-  want(wanted: readonly string[]): void {
-    const isNew = wanted.some((each) => !this.#wanted.includes(each))
-    this.#wanted = wanted
+  /** All that this node's roles need now, and those to fetch after them. */
+  want(needed: readonly string[], background: readonly string[] = []): void {
+    const wanted = [...needed, ...background]
+    const isNew = wanted.some((each) => !this.#wanted.has(each))
+    this.#needed = needed
+    this.#wanted = new Set(wanted)
     if (!isNew) return
     this.#delayMs = AGAIN_MS
     void this.#fetchAll()
   }
 
   close(): void {
-    this.#wanted = []
+    this.#wanted = new Set()
     this.#cancel()
     this.#cancelCollect()
   }
 
   #missing(): string[] {
-    return this.#wanted.filter((each) => !this.has(each))
+    return [...this.#wanted].filter((each) => !this.has(each))
   }
 
   #changed(): void {
@@ -170,7 +180,7 @@ export class Artifacts {
     const download = new Download(sha256, {
       ...this.#port,
       store: this.store,
-      isWanted: (each) => this.#wanted.includes(each),
+      isWanted: (each) => this.#wanted.has(each),
       onProgress: () => {
         const { message } = this.pending(sha256)
         if (message !== shown) this.#port.onChange()

@@ -66,9 +66,10 @@ export class ArtifactStore {
     return list && Buffer.from(list)
   }
 
-  /** The size of each artifact that is whole. */
+  /** The size of each artifact that is whole, the newest first. */
   sizes(): Map<string, number> {
-    const found = new Map(files.filesBelow(this.#options.folder).map((f) => [f.path, f.bytes]))
+    const all = files.filesBelow(this.#options.folder).toSorted((a, b) => b.usedMs - a.usedMs)
+    const found = new Map(all.map((f) => [f.path, f.bytes]))
     const whole = [...found].filter(([path]) => found.has(`${path}.chunks`))
     return new Map(whole.map(([path, bytes]) => [path.slice(-64), bytes]))
   }

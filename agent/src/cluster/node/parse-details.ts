@@ -120,6 +120,7 @@ const PUBLISHED = fields<Published>({
   roles: namesOf(ROLE_REPORT),
   artifacts: listOf(text),
   fetching: listOf(text),
+  hasMoreArtifacts: flag,
   choices: having(
     ['term', 'sequence', 'groups'],
     fields<Choices>({ term: number, sequence: number, groups: namesOf(listOf(text)) }),

@@ -62,6 +62,8 @@ export interface Published {
   /** The first digits of the artifacts that it has, and of those that it is fetching. */
   readonly artifacts?: readonly string[]
   readonly fetching?: readonly string[]
+  /** It has more artifacts than it lists, and answers when it is asked for one. */
+  readonly hasMoreArtifacts?: boolean
 }
 
 /** A node id as published lists have it. */

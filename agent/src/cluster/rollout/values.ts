@@ -33,6 +33,7 @@ interface Reader {
   delayMs: number
   status?: string | undefined
   failure?: string | undefined
+  background?: readonly string[]
 }
 
 const CONVERGING_MS = 2000
@@ -92,17 +93,18 @@ export class PublishedValues {
     const { run, clock, self, isConverging, onChange } = this.#port
     reader.cancel()
     Object.assign(reader, { isRunning: true, isDue: false })
-    const before = JSON.stringify(this.report(role))
+    const seen = (): string => JSON.stringify([this.report(role), reader.background])
+    const before = seen()
     try {
-      const { status, text } = checked(await run(role, reader.program))
+      const { status, background, text } = checked(await run(role, reader.program))
       this.#known.set({ ...this.#known.value, [role]: { ...this.#of(role), [self]: text } })
-      Object.assign(reader, { status, failure: undefined })
+      Object.assign(reader, { status, background, failure: undefined })
     } catch (error) {
       reader.failure = brief(`publish: ${error instanceof Error ? error.message : String(error)}`)
     }
     reader.isRunning = false
     if (this.#readers.get(role) !== reader) return
-    const isNew = JSON.stringify(this.report(role)) !== before
+    const isNew = seen() !== before
     reader.delayMs = isNew ? CONVERGING_MS : Math.min(1.5 * reader.delayMs, CONVERGING_MOST_MS)
     const delayMs = reader.isDue ? 0 : isConverging(role) ? reader.delayMs : SETTLED_MS
     reader.cancel = clock.after(delayMs, () => this.refresh(role))
@@ -130,6 +132,11 @@ export class PublishedValues {
   artifacts(role: string): string[] {
     const listed = parseValues(this.#of(role)[this.#port.self])?.['artifacts']
     return Array.isArray(listed) ? listed.filter(isSha256) : []
+  }
+
+  /** Those that it asks for without telling other nodes; the role does not wait for them. */
+  backgroundArtifacts(role: string): readonly string[] {
+    return this.#readers.get(role)?.background ?? []
   }
 
   /** Takes what the members publish now; forgets departed nodes, and roles that are not named. */
@@ -167,13 +174,14 @@ const isSha256 = (value: unknown): value is string =>
   typeof value === 'string' && SHA256.test(value)
 
 /** `status` is for people; it is kept apart, so that a line of progress starts no round. */
-function checked(printed: string): { status: string | undefined; text: string } {
+function checked(printed: string): Pick<Reader, 'status' | 'background'> & { text: string } {
   const all = parseValues(printed)
   if (all === undefined) throw new Error('the program did not print one JSON object')
-  const { status, ...values } = all
+  const { status, background_artifacts: listed, ...values } = all
   const text = JSON.stringify(values)
   if (Buffer.byteLength(text) > VALUES_MOST_BYTES) {
     throw new Error(`the program printed more than ${VALUES_MOST_BYTES} bytes`)
   }
-  return { status: typeof status === 'string' ? brief(status) : undefined, text }
+  const background = Array.isArray(listed) ? listed.filter(isSha256) : []
+  return { status: typeof status === 'string' ? brief(status) : undefined, background, text }
 }
