@@ -17,11 +17,15 @@
       changed_when: true
       when: environments_unit.stat.exists
 
+    - name: Stop offering the modules over SSH
+      lineinfile: {path: /etc/bash.bashrc, regexp: '/opt/cluster-os/modules\.sh # Cluster-OS$', state: absent}
+
     - name: Remove the service and its files
       file: {path: "{{ item }}", state: absent}
       loop:
         - /etc/systemd/system/cluster-os-environments.service
         - /etc/profile.d/cluster-os-environments.sh
         - /opt/cluster-os/modules.sh
+        - /usr/local/bin/module
         - /var/lib/cluster-os-environments
         - /var/cache/cluster-os-environments

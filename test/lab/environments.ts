@@ -39,6 +39,7 @@ export async function buildHere(
 const SOURCES = {
   demo: 'examples/environments/demo.yml',
   'role.kubernetes': 'tasks/kubernetes/upstream/environment.yml',
+  'role.tools': 'tasks/tools/environment.yml',
   'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
 }
 export type KnownEnvironment = keyof typeof SOURCES

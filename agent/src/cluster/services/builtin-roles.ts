@@ -39,6 +39,7 @@ export const SERVICES: readonly string[] = [
   'shared',
   'slurm',
   'environments',
+  'tools',
   'kubernetes',
   'jupyterhub',
 ]

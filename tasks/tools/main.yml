@@ -1,0 +1,56 @@
+- import_tasks: packages.yml
+  vars:
+    wanted: "{{ tools_packages }}"
+
+- name: Create the folders
+  file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
+  loop: [/opt/cluster-os, /etc/conda/condarc.d, /var/lib/cluster-os-environments/roles]
+
+- name: Configure shells and conda, and install the timer that cleans the caches
+  template: {src: "{{ item.src }}", dest: "{{ item.dest }}", mode: '0644'}
+  loop:
+    - {src: shell.sh, dest: /opt/cluster-os/tools.sh}
+    - {src: profile.sh, dest: /etc/profile.d/zz-cluster-os-tools.sh}
+    - {src: condarc.yml, dest: /etc/conda/condarc.d/cluster-os.yml}
+    - {src: cluster-os-caches.service.j2, dest: /etc/systemd/system/cluster-os-caches.service}
+    - {src: cluster-os-caches.timer, dest: /etc/systemd/system/cluster-os-caches.timer}
+  notify: Reload systemd
+
+- name: Request the environment role.tools
+  template: {src: environment.json.j2, dest: /var/lib/cluster-os-environments/roles/tools.json, mode: '0644'}
+  notify: Wake the role environments
+
+# A program that an administrator has installed under such a name stays.
+- name: Put conda, micromamba and Apptainer on the PATH
+  command:
+    argv: [ln, -sfT, "{{ tools_folder }}/launch", "/usr/local/bin/{{ item }}"]
+    creates: /usr/local/bin/{{ item }}
+  loop: "{{ tools_commands }}"
+
+- name: Give each user a cache folder on the local disk
+  command:
+    argv: [/usr/bin/python3, -IB, "{{ tools_folder }}/caches.py", "{{ 'pending' if ansible_check_mode else 'sync' }}"]
+    stdin: "{{ dict(cluster_os_users | map(attribute='name') | zip(cluster_os_users | map(attribute='uid'))) | to_json }}"
+  register: tools_caches
+  check_mode: false
+  changed_when: tools_caches.stdout != ''
+  when: tools_missing.stdout == '' or not ansible_check_mode
+
+- name: Apply the changes
+  meta: flush_handlers
+
+- name: Clean the caches daily
+  systemd: {name: cluster-os-caches.timer, state: started, enabled: true}
+
+# These come last, so that a mistyped name delays nothing else.
+- name: Check tools_extra_packages
+  assert:
+    that:
+      - tools_extra | type_debug == 'list'
+      - tools_extra | map('string') | reject('match', '[a-z0-9][a-z0-9+.-]+$') | list == []
+    fail_msg: tools_extra_packages must be a list of package names, such as [gdb, libfftw3-dev]
+    quiet: true
+
+- import_tasks: packages.yml
+  vars:
+    wanted: "{{ tools_extra }}"

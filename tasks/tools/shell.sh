@@ -1,0 +1,49 @@
+# Written by the role tools of Cluster-OS. Login shells read it, and through modules.sh every bash
+# of a job or of `ssh NODE COMMAND`. It must be quick, silent, and safe under `set -eu`.
+
+# Lmod's own file would give `module` to a script, but not `conda`.
+case ${BASH_ENV-} in
+  '' | /usr/share/lmod/*)
+    test ! -r /opt/cluster-os/modules.sh || export BASH_ENV=/opt/cluster-os/modules.sh
+    ;;
+esac
+
+# An ordinary user cannot write the system's Python, so pip installs into ~/.local.
+test -w /usr/lib || export PIP_BREAK_SYSTEM_PACKAGES="${PIP_BREAK_SYSTEM_PACKAGES-1}"
+
+if test -n "${USER-}" && test -O "/var/cache/cluster-os-users/$USER"; then
+  export PIP_CACHE_DIR="${PIP_CACHE_DIR-/var/cache/cluster-os-users/$USER/pip}"
+fi
+
+# Python then writes bytecode only for the modules that are imported.
+case ${HOME-} in
+  /shared/*) export PIP_COMPILE="${PIP_COMPILE-0}" ;;
+esac
+
+# Activation changes the calling shell, so it needs a function. Both prefer the user's own
+# installation: the one that has set CONDA_EXE or MAMBA_EXE, or that is first on the PATH.
+test "$(command -v conda)" = conda || conda() {
+  case ${1-} in
+    activate | deactivate | reactivate)
+      __cluster_os_code=$(PS1=${PS1-} command "${CONDA_EXE:-conda}" shell.posix "$@") || return
+      eval "$__cluster_os_code"
+      hash -r
+      ;;
+    install | update | upgrade | remove | uninstall)
+      command "${CONDA_EXE:-conda}" "$@" || return
+      test "${CONDA_SHLVL:-0}" = 0 || conda reactivate
+      ;;
+    *) command "${CONDA_EXE:-conda}" "$@" ;;
+  esac
+}
+
+test "$(command -v micromamba)" = micromamba || micromamba() {
+  case ${1-} in
+    activate | deactivate | reactivate)
+      __cluster_os_code=$(PS1=${PS1-} command "${MAMBA_EXE:-micromamba}" shell "$@" --shell bash) || return
+      eval "$__cluster_os_code"
+      hash -r
+      ;;
+    *) command "${MAMBA_EXE:-micromamba}" "$@" ;;
+  esac
+}
