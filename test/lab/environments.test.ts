@@ -17,7 +17,7 @@ const test = labSuite('lab/environments', { costSeconds: 240, timeoutMs: 1_200_0
 
 const CHANNEL = 'file:///mnt/shared/channel'
 const greet = (version: string, channel = CHANNEL): string =>
-  `channels: [${channel}]\ndependencies: [greet=${version}]\n`
+  `channels: [${channel}, nodefaults]\ndependencies: [greet=${version}]\n`
 
 let shared: string
 let cluster: Cluster

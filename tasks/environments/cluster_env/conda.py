@@ -1,4 +1,4 @@
-"""Solves and installs conda packages, with py-rattler."""
+"""Downloads and installs conda packages, with py-rattler."""
 
 import asyncio
 import hashlib
@@ -16,10 +16,8 @@ from pathlib import Path
 import rattler
 from rattler import exceptions
 
-from .common import PLATFORM, BuildError, Recipe, say, sha256_of, without_credentials
+from .common import BuildError, say, sha256_of, without_credentials
 
-# What the oldest supported node has, and not what the builder has.
-MACHINE = {"__glibc": "2.36", "__linux": "5.10", "__unix": "0"}
 ATTEMPTS = 3
 CACHE_DAYS = 30
 
@@ -27,40 +25,6 @@ CACHE_DAYS = 30
 def channel_alias() -> str:
     alias = os.environ.get("CONDA_CHANNEL_ALIAS") or rattler.Channel("x").base_url[: -len("x/")]
     return alias.rstrip("/") + "/"
-
-
-def solve(recipe: Recipe, cache: Path) -> list[str]:
-    """The lines of an explicit lock."""
-    machine = MACHINE | ({"__cuda": recipe["cuda"]} if recipe["cuda"] else {})
-    virtual = [
-        rattler.GenericVirtualPackage(
-            rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0")
-        )
-        for name, version in machine.items()
-    ]
-    try:
-        config = rattler.ChannelConfig(channel_alias())
-        specs = [rattler.MatchSpec(spec) for spec in recipe["specs"]]
-        # conda-forge::numpy names a channel of its own.
-        named = [spec.partition("::")[0] for spec in recipe["specs"] if "::" in spec]
-        names = dict.fromkeys(recipe["channels"] + named)
-        solving = rattler.solve(
-            [rattler.Channel(name, config) for name in names],
-            specs,
-            gateway=rattler.Gateway(cache_dir=cache / "repodata"),
-            platforms=[rattler.Subdir(PLATFORM), rattler.Subdir("noarch")],
-            virtual_packages=virtual,
-            add_pip_as_python_dependency=bool(recipe["pip"]),
-        )
-        records = asyncio.run(solving)
-    except exceptions.SolverError as error:
-        raise BuildError(f"the packages cannot be solved: {error}", True) from error
-    except (exceptions.InvalidMatchSpecError, exceptions.InvalidChannelError) as error:
-        raise BuildError(f"a package or channel is misspelled: {error}", True) from error
-    except (exceptions.GatewayError, exceptions.FetchRepoDataError) as error:
-        channels = ", ".join(recipe["channels"])
-        raise BuildError(f"a channel cannot be reached ({channels}): {error}") from error
-    return sorted(f"{each.url}#{(each.sha256 or each.md5 or b'').hex()}" for each in records)
 
 
 def download(line: str, folder: Path) -> Path:
