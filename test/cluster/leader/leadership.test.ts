@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { HOLD_MS } from '../../../agent/src/cluster/election/config.ts'
 import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
-import type { RunningGuard } from '../../../agent/src/cluster/leader/guard.ts'
+import { type RunningGuard, STARTING } from '../../../agent/src/cluster/leader/guard.ts'
 import { Leadership, type Lease, waitMs } from '../../../agent/src/cluster/leader/leadership.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { suite } from '../../harness.ts'
@@ -30,6 +30,7 @@ class World {
   readonly starts: string[] = []
   readonly moves: string[] = []
   mostAtOnce = 0
+  startTimeoutMs: number | undefined
   #holder: Node | undefined
   #term = 0
 
@@ -87,6 +88,7 @@ class World {
       view: () => ({
         spec: SPEC,
         failoverAfterMs: FAILOVER_MS,
+        startTimeoutMs: this.startTimeoutMs,
         candidates: this.nodes.map((each) => each.id),
         claims: claims(),
         isApplied: node.isApplied,
@@ -173,6 +175,22 @@ test('a leader whose service stays unready gives the role to the next candidate'
   assert.deepEqual([a.isRunning, a.leadership.claim?.message], [true, 'no answer'])
   await world.clock.pass(32_000)
   assert.deepEqual([a.isRunning, world.moves], [false, ['a>b']])
+})
+
+test('start_timeout gives units longer to start, but not to recover from a failure', async () => {
+  for (const [failure, limitMs] of [
+    [STARTING, 600_000],
+    ['a.service is not active', 60_000],
+  ] as const) {
+    const world = await led()
+    const [a] = world.nodes
+    world.startTimeoutMs = 600_000
+    a.failure = failure
+    await world.clock.pass(limitMs - 2000)
+    assert.equal(a.isRunning, true, failure)
+    await world.clock.pass(5000)
+    assert.deepEqual([a.isRunning, world.moves], [false, ['a>b']])
+  }
 })
 
 test('under leases that move at random, with wrong views of who is up, one node runs at most', async () => {

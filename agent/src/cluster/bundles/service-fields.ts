@@ -23,6 +23,7 @@ const LEADER_KEYS = [
   'leader_ready',
   'leader_role',
   'failover_after',
+  'start_timeout',
   'address',
   'state',
 ]
@@ -121,6 +122,7 @@ function readLeader(fields: Fields): LeaderSpec | undefined {
     failoverAfterMs: fields.maybe('failover_after', failover) ?? DEFAULT_FAILOVER_MS,
     hasAddress: fields.maybe('address', yesOrNo) ?? false,
     state: fields.maybe('state', listOf(ITEMS_MOST, folder)) ?? [],
+    ...some('startTimeoutMs', fields.maybe('start_timeout', failover)),
     ...some('group', fields.maybe('leader_group', group)),
     ...some('ready', fields.maybe('leader_ready', path)),
     ...some('nodeRole', fields.maybe('leader_role', role)),

@@ -39,6 +39,9 @@ export interface GuardFolders {
   readonly spool: string
 }
 
+/** The guard's failure until systemd has started all units, or has failed to. */
+export const STARTING = 'starting'
+
 const PROGRAM = '/usr/lib/cluster-os/leader'
 const SYSTEMCTL_MS = 120_000
 
@@ -117,7 +120,7 @@ export function systemdGuard(
       ended,
       extend,
       failure: () => {
-        const health = readTextIfThere(join(run, 'health')) ?? 'starting'
+        const health = readTextIfThere(join(run, 'health')) ?? STARTING
         return health === 'ok' ? undefined : health
       },
       kill: () => {

@@ -185,7 +185,7 @@ export class Leaders {
     const leader = work?.service?.leader
     if (work === undefined || leader === undefined) return undefined
     const { members, addresses } = this.#port.placement()
-    const { units, state, failoverAfterMs } = leader
+    const { units, state, failoverAfterMs, startTimeoutMs } = leader
     const claims = members.flatMap((member) => {
       const claim =
         member.isSelf || !member.mayCoordinate ? undefined : reportOf(member, work.role)?.lead
@@ -194,6 +194,7 @@ export class Leaders {
     return {
       spec: { units, state, address: addresses.get(work.role) },
       failoverAfterMs,
+      startTimeoutMs,
       candidates: this.candidates(work),
       claims,
       isApplied: this.#port.isApplied(work),

@@ -9,7 +9,7 @@ import type { Clock } from '../../shared/sys/clock.ts'
 import { LEASE_MS } from '../election/config.ts'
 import { brief, type LeaderClaim } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { Guard, GuardSpec, RunningGuard } from './guard.ts'
+import { type Guard, type GuardSpec, type RunningGuard, STARTING } from './guard.ts'
 
 export interface Lease {
   readonly term: number
@@ -22,6 +22,7 @@ export interface Lease {
 export interface LeaderView {
   readonly spec: GuardSpec
   readonly failoverAfterMs: number
+  readonly startTimeoutMs?: number | undefined
   /** The nodes that may lead, the best first. */
   readonly candidates: readonly NodeId[]
   /** What other members claim, whether they are up or not. */
@@ -199,7 +200,10 @@ export class Leadership {
     if (!view.candidates.includes(this.#port.self)) {
       return { text: 'this node may no longer lead', isMoving: true }
     }
-    if (nowMs - (stage.unhealthySinceMs ?? nowMs) >= UNHEALTHY_MS) {
+    // A unit that has failed is not starting any more, however long a start may take.
+    const isStarting = stage.guard.failure() === STARTING
+    const limitMs = (isStarting ? view.startTimeoutMs : undefined) ?? UNHEALTHY_MS
+    if (nowMs - (stage.unhealthySinceMs ?? nowMs) >= limitMs) {
       return { text: `it is not ready: ${stage.guard.failure()}`, isMoving: true }
     }
     const isChanged = JSON.stringify(view.spec) !== stage.spec

@@ -15,6 +15,8 @@ export interface LeaderSpec {
   /** Only members of this group may lead. */
   readonly group?: string
   readonly failoverAfterMs: number
+  /** How long the units may take to start. */
+  readonly startTimeoutMs?: number
   /** The role has a mesh address that follows the leader. */
   readonly hasAddress: boolean
   /** Folders that are copied to the standbys. */
