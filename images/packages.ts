@@ -6,6 +6,8 @@ export type Base = (typeof BASES)[number]
 
 const NETWORK = ['nftables', 'wireguard-tools', 'wpasupplicant', 'wireless-regdb', 'iw', 'iproute2']
 const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus']
+/** For settings that are off by default. */
+const OPTIONAL = ['libpam-slurm-adopt']
 const MICROCODE = ['intel-microcode', 'amd64-microcode']
 /** The installer is assembled from the image's own kernel, loaders and programs. */
 const INSTALLER = [
@@ -29,5 +31,13 @@ const HARDWARE: Readonly<Record<Base, readonly string[]>> = {
 }
 
 export function packagesOf(base: Base): string[] {
-  return [...HARDWARE[base], ...MICROCODE, ...INSTALLER, ...NETWORK, ...SYSTEM, ...SERVICE_PACKAGES]
+  return [
+    ...HARDWARE[base],
+    ...MICROCODE,
+    ...INSTALLER,
+    ...NETWORK,
+    ...SYSTEM,
+    ...SERVICE_PACKAGES,
+    ...OPTIONAL,
+  ]
 }

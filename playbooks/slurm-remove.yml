@@ -15,6 +15,9 @@
       loop: [slurmd.service, slurmctld.service, munge.service]
       when: item in slurm_units.stdout
 
+    - import_tasks: ../tasks/slurm/ssh-access.yml
+      vars: {slurm_is_compute_node: false}
+
     - name: Remove the key and the time settings
       file: {path: "{{ item }}", state: absent}
       loop: [/etc/munge/munge.key, /etc/chrony/conf.d/cluster-os.conf]

@@ -11,6 +11,7 @@
   tasks:
     - import_tasks: ../tasks/slurm/install.yml
     - import_tasks: ../tasks/slurm/configure.yml
+    - import_tasks: ../tasks/slurm/ssh-access.yml
     - import_tasks: ../tasks/slurm/start.yml
   handlers:
     - import_tasks: ../tasks/slurm/handlers.yml

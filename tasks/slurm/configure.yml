@@ -29,6 +29,9 @@
 - name: Create the file for the first job id
   copy: {dest: /etc/slurm/first-job-id.conf, content: "FirstJobId=1\n", force: false, mode: '0644'}
 
+- name: Create the file for the accounting settings
+  copy: {dest: /etc/slurm/accounting.conf, content: '', force: false, mode: '0644'}
+
 - name: Write this node's settings
   template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0644'}
   loop: [node.conf, node-cgroup.conf, node-gres.conf, node.env]
@@ -41,8 +44,33 @@
     mode: '0644'
   loop: [cgroup, gres]
 
-- name: Write the environment of MPI jobs
-  template: {src: task-prolog.j2, dest: /etc/slurm/task-prolog, mode: '0755'}
+- name: Create the folder for the jobs' temporary files
+  file: {path: "{{ slurm_tmp }}", state: directory, owner: root, group: root, mode: '1733'}
+
+- name: Empty that folder at boot
+  copy: {dest: /etc/tmpfiles.d/cluster-os-slurm.conf, content: "D! {{ slurm_tmp }} 1733 root root -\n", mode: '0644'}
+
+- name: Write the scripts that run before and after a job
+  template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0755'}
+  loop: [task-prolog, remove-job-tmp]
+
+# A site that names its own plugins may have its own script.
+- name: Write the script that sees each new job
+  template: {src: job_submit.lua.j2, dest: /etc/slurm/job_submit.lua, mode: '0644'}
+  when: "'JobSubmitPlugins' not in slurm_settings | default({})"
+
+- name: Install the program that sends job mail
+  copy: {src: cluster-os-slurm-mail, dest: /usr/local/sbin/cluster-os-slurm-mail, mode: '0755'}
+
+- name: Write the mail settings
+  copy:
+    content: >-
+      {{ slurm_mail | combine({'password': cluster_os_secrets.mail_password | default(slurm_mail_password | default(''))}) | to_json }}
+    dest: /etc/slurm/mail.json
+    owner: root
+    group: slurm
+    mode: '0640'
+  no_log: true
 
 - name: List the nodes that are down or have departed
   template: {src: absent-nodes.j2, dest: /etc/slurm/absent-nodes, mode: '0644'}

@@ -6,11 +6,18 @@
 #   slurm_max_nodes       the most nodes that can register (default: 1024)
 #   slurm_settings        more lines for slurm.conf, as a mapping; it overrides ours
 #   slurm_chrony          false leaves the clock alone (default: true)
+#   slurm_tmp_disk        a local folder; jobs get their $TMPDIR in its job-tmp (default: /var/lib/slurm)
+#   slurm_mail_relay      HOST or HOST:PORT of the SMTP server for job mail (default: no mail)
+#   slurm_mail_from       the sender's address
+#   slurm_mail_domain     added to a recipient that has none, such as the user's name
+#   slurm_mail_user       the login at the relay; its password is the role's secret mail_password
+#   slurm_compute_group   on nodes of this group, SSH admits only users who have a job there
 #
 # By hand also:
 #
 #   slurm_controller_address   where nodes reach the controller (default: its ansible_host)
 #   slurm_partitions           inventory groups that become partitions (default: none)
+#   slurm_mail_password        the password of slurm_mail_user
 #   slurm_munge_key            at least 32 characters (default: the controller's own key)
 slurm_is_cluster: "{{ cluster_os_leader is defined }}"
 slurm_controller: "{{ cluster_os_leader if slurm_is_cluster else groups['slurm_controller'] | default([]) | first | default('') }}"
@@ -22,7 +29,15 @@ slurm_address: >-
 
 slurm_packages: >-
   {{ ['munge', 'slurmctld', 'slurmd', 'slurm-client', 'openmpi-bin', 'python3-mpi4py']
-     + (['chrony'] if slurm_chrony | default(true) | bool else []) }}
+     + (['chrony'] if slurm_chrony | default(true) | bool else [])
+     + (['libpam-slurm-adopt'] if slurm_is_compute_node else []) }}
+slurm_is_compute_node: "{{ slurm_compute_group | default('') in group_names + ['all'] }}"
+slurm_tmp: "{{ slurm_tmp_disk | default('/var/lib/slurm') }}/job-tmp"
+slurm_mail:
+  relay: "{{ slurm_mail_relay | default('') }}"
+  sender: "{{ slurm_mail_from | default('') }}"
+  domain: "{{ slurm_mail_domain | default('') }}"
+  user: "{{ slurm_mail_user | default('') }}"
 
 # What differs between releases. A newer release takes the last row.
 slurm_releases:
@@ -53,6 +68,11 @@ slurm_checks:
   - {name: the groups, value: "{{ (slurm_features + slurm_groups) | join(' ') }}", pattern: '[A-Za-z0-9_ ]*\Z'}
   - {name: the controller's address, value: "{{ slurm_address }}", pattern: '[A-Za-z0-9][A-Za-z0-9.-]{0,252}\Z'}
   - {name: slurm_mpi_network, value: "{{ slurm_mpi_network | default('mesh') }}", pattern: '(mesh|lan|[0-9.]{7,15}/[0-9]{1,2})\Z'}
+  - {name: slurm_tmp_disk, value: "{{ slurm_tmp_disk | default('/var/lib/slurm') }}", pattern: '(?!/shared\b)(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+\Z'}
+  - {name: slurm_mail_relay, value: "{{ slurm_mail.relay }}", pattern: '([A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?)?\Z'}
+  - {name: slurm_mail_from, value: "{{ slurm_mail.sender }}", pattern: "{{ '[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+$' if slurm_mail.relay else '' }}"}
+  - {name: slurm_mail_domain, value: "{{ slurm_mail.domain }}", pattern: '[A-Za-z0-9.-]{0,253}\Z'}
+  - {name: slurm_compute_group, value: "{{ slurm_compute_group | default('all') }}", pattern: "({{ (groups | list + slurm_groups) | map('regex_escape') | join('|') }})$"}
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
 slurm_conf: "{{ slurm_defaults | combine(slurm_settings | default({})) }}"
@@ -73,6 +93,12 @@ slurm_defaults:
   GresTypes: gpu
   MpiDefault: pmix
   TaskProlog: /etc/slurm/task-prolog
+  Epilog: /etc/slurm/remove-job-tmp
+  PrologFlags: "{{ 'Contain' if slurm_compute_group is defined else none }}"
+  JobSubmitPlugins: lua
+  # For requeued jobs. task-prolog empties the file at a job's first start.
+  JobFileAppend: 1
+  MailProg: /usr/local/sbin/cluster-os-slurm-mail
   PropagateResourceLimitsExcept: MEMLOCK
   ReturnToService: 2
   SlurmdTimeout: 60
