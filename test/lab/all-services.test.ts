@@ -2,7 +2,10 @@
 // acceptance/ adds its tests. It needs both cores of a small machine for itself.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
+import { historyTests, limitTests } from './acceptance/accounting.ts'
+import { accountingFaultTests } from './acceptance/accounting-faults.ts'
 import { environmentTests } from './acceptance/environments.ts'
+import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { notebookTests } from './acceptance/notebooks.ts'
@@ -22,8 +25,16 @@ test('the whole selftest passes, and status names the hub', async () => {
 
 environmentTests(test, lab)
 
+jobTests(test, lab)
+jobOptionTests(test, lab)
+
+historyTests(test, lab)
+limitTests(test, lab)
+
 kubernetesTests(test, lab)
 
 notebookTests(test, lab)
+
+accountingFaultTests(test, lab)
 
 test.run()

@@ -23,6 +23,7 @@ export const CONFIG_ACTIONS = [
   'show',
   'set',
   'unset',
+  'enable',
   'edit',
   'apply',
   'history',

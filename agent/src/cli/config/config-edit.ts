@@ -1,5 +1,5 @@
-// cluster-os config set, unset, edit: changes the active configuration in one step, and follows the
-// rollout.
+// cluster-os config set, unset, enable, edit: changes the active configuration in one step, and
+// follows the rollout.
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
@@ -40,6 +40,24 @@ export async function setConfig(
   const document = withSetting(view.documents.at(-1)?.text ?? '', path, value)
   const role = path[0] === 'roles' ? path[1] : undefined
   return changeConfig({ document, name: key, role }, view, flags, context)
+}
+
+/** Switches roles on, in one change. */
+export async function enableRoles(
+  roles: readonly string[],
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  if (roles.length === 0) {
+    throw new ClusterError('USAGE', 'config enable needs the name of a role', {
+      hint: 'for example: cluster-os config enable accounting tools',
+    })
+  }
+  waitLimitMs({ ...flags, wait: flags.wait !== false })
+  const view = await activeConfig(flags, context)
+  let document = view.documents.at(-1)?.text ?? ''
+  for (const role of roles) document = withSetting(document, ['roles', role, 'state'], 'on')
+  return changeConfig({ document, name: roles.join(', ') }, view, flags, context)
 }
 
 /** The draft stays, and is named, unless the cluster has accepted it. */

@@ -14,7 +14,7 @@ import { CONFIG_ACTIONS } from '../common/options.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
 import { applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
-import { editConfig, setConfig } from './config-edit.ts'
+import { editConfig, enableRoles, setConfig } from './config-edit.ts'
 import { sealCommand } from './seal.ts'
 
 /** The words that the editing actions take, and their number. */
@@ -23,7 +23,7 @@ const FORMS: Readonly<Record<string, readonly [string, number]>> = {
   unset: ['KEY', 1],
   edit: ['no word', 0],
 }
-const EDITING = Object.keys(FORMS)
+const EDITING = [...Object.keys(FORMS), 'enable']
 
 /** Flags that mean something to some actions only. */
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
@@ -47,6 +47,7 @@ export async function configCommand(
   refuseStray(`config ${act}`, OWN_FLAGS, flags)
   // After `--`, a value may begin with a dash.
   const words = given.filter((_, at) => at !== given.indexOf('--'))
+  if (act === 'enable') return enableRoles(words, flags, context)
   const [which, value] = words
   const [form, count] = FORMS[act] ?? ['at most one word', Math.min(words.length, 1)]
   if (words.length !== count) {

@@ -13,6 +13,7 @@ import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { fileKind } from '../../shared/sys/files.ts'
 import { gibibytes } from '../common/format.ts'
 import { table } from '../common/table.ts'
+import { askAvailableRoles, suggestion } from './available-roles.ts'
 import { type Health, healthOf, memberName } from './health.ts'
 import { askMembers } from './members.ts'
 import { awaitConverged, serviceRows, type WaitFlags, waitLimitMs } from './services.ts'
@@ -35,7 +36,11 @@ interface NodeRow {
   readonly notes: readonly string[]
 }
 
-type Screen = Status & Health & { readonly nodes: readonly NodeRow[] }
+interface Screen extends Status, Health {
+  readonly nodes: readonly NodeRow[]
+  /** Built-in roles that the cluster could have, and has never switched on or off. */
+  readonly availableRoles: readonly string[]
+}
 
 const WATCH_MS = 1000
 /** In a larger cluster, nodes with nothing to report are only counted. */
@@ -77,7 +82,8 @@ async function askScreen(flags: StatusFlags, context: CommandContext): Promise<S
   const members = await askMembers(flags, context)
   const isHere = (await currentContact()) === undefined
   const status = { ...told, warnings: [...told.warnings, ...(isHere ? rootKeyWarnings(told) : [])] }
-  return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow) }
+  const availableRoles = await askAvailableRoles(status, flags, context)
+  return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow), availableRoles }
 }
 
 /** Looked for here, as the agent sees no folder of a person. */
@@ -106,6 +112,7 @@ function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContex
   const next = problems.map(({ what, fix }) => `${what}; ${fix}`)
   if (health === 'converging') next.push('follow it: cluster-os status --wait')
   if (warnings.length > 0) next.push('for the warnings, see also: cluster-os doctor')
+  if (screen.availableRoles.length > 0) next.push(suggestion(screen.availableRoles))
   const sections = [
     `${paint(COLOURS[health], health)}: ${headline(screen)}`,
     nodesText(nodes, isVerbose),

@@ -42,6 +42,8 @@ export interface Desired {
   readonly vars: Readonly<Record<string, unknown>>
   readonly groups?: Groups
   readonly users?: readonly User[]
+  /** The services that the cluster was created with. */
+  readonly initialRoles?: readonly string[]
 }
 
 /** One node may coordinate all of them, besides the voters. */
@@ -88,7 +90,10 @@ export function withServices(written: Desired, services: readonly string[]): Des
   const room = ROLES_MOST - [...desired.roles.values()].filter(({ isOff }) => !isOff).length
   const added = services.filter((name) => SERVICES.includes(name) && !desired.roles.has(name))
   const roles = added.slice(0, room).map((name) => [name, makeRole(name, {})] as const)
-  return roles.length === 0 ? desired : { ...desired, roles: new Map([...desired.roles, ...roles]) }
+  const initialRoles = services.filter((name) => SERVICES.includes(name))
+  return services.length === 0
+    ? desired
+    : { ...desired, roles: new Map([...desired.roles, ...roles]), initialRoles }
 }
 
 function readRoles(node: YamlNode, groups: Groups): [string, DesiredRole][] {

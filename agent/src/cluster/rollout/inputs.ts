@@ -119,7 +119,11 @@ function ownData({ self, desired }: LocalView): Record<string, unknown> {
   const on = [...desired.roles.values()].filter(
     (role) => !role.isOff && isInGroup(self, role.group),
   )
-  return { cluster_os_node_id: self.id, cluster_os_roles: on.map(({ name }) => name).toSorted() }
+  return {
+    cluster_os_node_id: self.id,
+    cluster_os_roles: on.map(({ name }) => name).toSorted(),
+    cluster_os_initial_roles: desired.initialRoles ?? [],
+  }
 }
 
 function secretsOf({ role, service }: RoleWork, { self, desired, secrets, open }: LocalView) {

@@ -38,11 +38,18 @@ export const SERVICES: readonly string[] = [
   'users',
   'shared',
   'slurm',
+  'accounting',
   'environments',
   'tools',
   'kubernetes',
   'jupyterhub',
 ]
+
+/** Services that earlier releases lacked, each with the role that it adds to. */
+export const LATER_SERVICES: Readonly<Record<string, string>> = {
+  accounting: 'slurm',
+  tools: 'slurm',
+}
 
 /** Among the services that a cluster was created with: its Kubernetes is upstream, not k3s. */
 export const UPSTREAM_KUBERNETES = 'kubernetes-upstream'

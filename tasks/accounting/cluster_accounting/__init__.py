@@ -1,0 +1,1 @@
+"""The role accounting: SLURM's database, its dump, and the accounts in it."""

@@ -1,0 +1,117 @@
+"""MariaDB's folder on this node, and the dump that the agent copies to the standbys.
+
+A leader that loads the dump writes a new random token to its database's folder and to the dump's.
+While the two are equal, no other node has led since, so the database is at least as new as the dump.
+"""
+
+import gzip
+import secrets
+import shutil
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import IO
+
+from .common import RUN, SETTINGS, STATE, AccountingError, commit, last_line, read, run, write
+
+DATABASE = STATE / "db"
+# The folder that follows the leader. Version 1 is a gzipped SQL dump and the token.
+DUMP = STATE / "dump/slurm-v1.sql.gz"
+DUMP_TOKEN = STATE / "dump/token"
+OWN_TOKEN = DATABASE / "cluster-os-token"
+# Exists from a load until slurmctld has sent what the dump lacked.
+LOADED = STATE / "loaded"
+OPTIONS = f"--defaults-file={SETTINGS}/mariadb.cnf"
+# Dumps take at most a twentieth of the time.
+PAUSE_FACTOR = 20
+
+
+def query(statement: str) -> str:
+    return run(["mariadb", OPTIONS, "--batch", "--skip-column-names"], statement).strip()
+
+
+def prepare() -> None:
+    """Before MariaDB starts: replaces a database that is stale, or whose load was cut off."""
+    token = read(OWN_TOKEN)
+    if token and (token == read(DUMP_TOKEN) or not DUMP.exists()):
+        return
+    if token:
+        replaced = STATE / "db.replaced"
+        shutil.rmtree(replaced, ignore_errors=True)
+        DATABASE.rename(replaced)
+    shutil.rmtree(DATABASE, ignore_errors=True)
+    account = "--auth-root-socket-user=slurm"
+    run(["mariadb-install-db", OPTIONS, account, "--skip-test-db", "--skip-name-resolve"])
+
+
+def load() -> None:
+    """After MariaDB has started: fills a new database from the dump."""
+    if not read(OWN_TOKEN):
+        query("create database if not exists slurm")
+        if DUMP.exists():
+            with (
+                gzip.open(DUMP) as source,
+                piped(["mariadb", OPTIONS, "slurm"], stdin=subprocess.PIPE) as pipe,
+            ):
+                shutil.copyfileobj(source, pipe)
+            write(LOADED, "")
+            print("loaded the dump")
+        query("flush engine logs")
+        write(OWN_TOKEN, secrets.token_hex(16))
+    write(DUMP_TOKEN, read(OWN_TOKEN))
+
+
+def dump(is_urgent: bool) -> None:
+    """Writes a dump if the database has changed. A failure leaves the last one, and is noted."""
+    try:
+        if not read(OWN_TOKEN):
+            raise AccountingError("the database has not been loaded")
+        position = query("show global status like 'Innodb_lsn_current'").split()[-1]
+        dumped, due = read(RUN / "dumped").split() or ["", "0"]
+        if position == dumped or (not is_urgent and time.monotonic() < float(due)):
+            return
+        started = time.monotonic()
+        write_dump()
+        next_due = started + PAUSE_FACTOR * (time.monotonic() - started)
+        write(RUN / "dumped", f"{position} {next_due}")
+        write(RUN / "dump-failure", "")
+    except (AccountingError, OSError) as error:
+        write(RUN / "dump-failure", f"{error}\n")
+        raise
+
+
+def write_dump() -> None:
+    # Outside the dump's folder, so that no snapshot has half a file.
+    draft = STATE / "dump.new"
+    command = ["mariadb-dump", OPTIONS, "--single-transaction", "--skip-dump-date", "slurm"]
+    try:
+        with (
+            gzip.open(draft, "wb", compresslevel=3) as target,
+            piped(command, stdout=subprocess.PIPE) as pipe,
+        ):
+            shutil.copyfileobj(pipe, target)
+        commit(draft, DUMP)
+    finally:
+        draft.unlink(missing_ok=True)
+
+
+@contextmanager
+def piped(
+    argv: list[str], stdin: int | None = None, stdout: int | None = None
+) -> Iterator[IO[bytes]]:
+    """The one pipe to or from a program, which has to succeed."""
+    with tempfile.TemporaryFile(dir=RUN) as errors:
+        try:
+            with subprocess.Popen(argv, stdin=stdin, stdout=stdout, stderr=errors) as process:
+                pipe = process.stdin or process.stdout
+                assert pipe
+                yield pipe
+            has_failed = process.returncode != 0
+        except BrokenPipeError:
+            has_failed = True
+        if has_failed:
+            errors.seek(0)
+            reason = last_line(errors.read().decode(errors="replace"))
+            raise AccountingError(f"{argv[0]} failed: {reason}")

@@ -1,0 +1,109 @@
+- name: Find the packages that are missing
+  shell: | # noqa risky-shell-pipe
+    for name in {{ accounting_packages | join(' ') }}; do
+      dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed' || echo "$name"
+    done
+  register: accounting_missing
+  check_mode: false
+  changed_when: false
+
+- name: Read the settings
+  command:
+    argv: ["{{ accounting_program }}", plan]
+    stdin: "{{ accounting_settings | to_json }}"
+  register: accounting_planned
+  check_mode: false
+  changed_when: false
+  failed_when: false
+
+- name: Check the settings
+  assert:
+    that: accounting_planned.rc == 0
+    fail_msg: "{{ accounting_planned.stderr }}"
+    quiet: true
+
+- name: Read how SLURM is set up on this node
+  shell: |
+    if grep -qs proctrack/cgroup /etc/slurm/node.conf; then echo cgroup; else echo linux; fi
+    if test -s /etc/slurm/accounting.conf; then echo connected; fi
+  register: accounting_node
+  check_mode: false
+  changed_when: false
+
+- name: Create the folders
+  file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
+  loop: [/etc/systemd/system/slurmdbd.service.d, /etc/cluster-os-accounting]
+
+- name: Create the database's folders
+  file: {path: "{{ item }}", state: directory, owner: slurm, group: slurm, mode: '0700'}
+  loop: ["{{ accounting_folder }}", "{{ accounting_folder }}/dump"]
+
+# Before the packages, which would start slurmdbd on every node.
+- name: Install the units
+  template: {src: "units/{{ item.src }}.j2", dest: "/etc/systemd/system/{{ item.dest }}", mode: '0644'}
+  loop:
+    - {src: slurmdbd.conf, dest: slurmdbd.service.d/cluster-os.conf}
+    - {src: db.service, dest: cluster-os-accounting-db.service}
+    - {src: dump.service, dest: cluster-os-accounting-dump.service}
+    - {src: dump.timer, dest: cluster-os-accounting-dump.timer}
+  loop_control: {label: "{{ item.dest }}"}
+  notify: Reload systemd
+
+- name: Install slurmdbd and MariaDB
+  apt:
+    name: "{{ accounting_packages }}"
+    install_recommends: false
+    update_cache: true
+    lock_timeout: 900
+  when: accounting_missing.stdout != ''
+
+# The agent starts it on the leader.
+- name: Keep slurmdbd from starting at boot
+  file: {path: /etc/systemd/system/multi-user.target.wants/slurmdbd.service, state: absent}
+
+- name: Configure MariaDB
+  template: {src: mariadb.cnf.j2, dest: /etc/cluster-os-accounting/mariadb.cnf, mode: '0644'}
+
+- name: Configure slurmdbd
+  template: {src: slurmdbd.conf.j2, dest: /etc/slurm/slurmdbd.conf, owner: slurm, group: slurm, mode: '0600'}
+  notify: Reload slurmdbd
+
+- name: Write the accounts and their limits
+  copy:
+    content: "{{ accounting_plan | to_nice_json }}\n"
+    dest: /etc/cluster-os-accounting/plan.json
+    mode: '0644'
+
+- name: Install seff
+  copy: {src: seff, dest: /usr/local/bin/seff, mode: '0755'}
+
+- name: Apply the changes to the units
+  meta: flush_handlers
+
+- name: Update the accounts in the database
+  command: runuser -u slurm -- {{ accounting_program }} sync
+  register: accounting_synced
+  changed_when: accounting_synced.stdout != ''
+  when: inventory_hostname == cluster_os_leader and cluster_os_leader_ready
+
+# slurmctld needs slurmdbd and the accounts once. From then on it has a copy of them.
+- name: Connect SLURM to the database
+  when: cluster_os_leader_ready or 'connected' in accounting_node.stdout_lines
+  block:
+    - name: Write the default time of users with a lower maximum
+      copy:
+        content: "{% for line in accounting_plan.default_times %}{{ line }}\n{% endfor %}"
+        dest: /etc/slurm/default-times
+        mode: '0644'
+
+    - name: Write SLURM's accounting settings
+      template: {src: accounting.conf.j2, dest: /etc/slurm/accounting.conf, mode: '0644'}
+      notify: Reconfigure SLURM
+
+    - name: Apply the changes to SLURM
+      meta: flush_handlers
+
+    - name: Have the controller look up new users
+      command: /usr/local/sbin/cluster-os-slurm controller-users
+      register: accounting_looked_up
+      changed_when: accounting_looked_up.stdout != ''

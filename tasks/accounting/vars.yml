@@ -1,0 +1,28 @@
+# The configuration's vars may set these (docs/cluster/accounting.md):
+#
+#   accounting_default_time   the time limit of a job that names none, such as 12h
+#   accounting_max_time       the longest time limit
+#   accounting_limits         for each user: jobs, cpus, gpus
+#   accounting_user_limits    by user: jobs, cpus, gpus, time, share
+#   accounting_group_limits   by group: the same; jobs, cpus and gpus count its members together
+#   accounting_local_users    accounts outside the configuration that may submit jobs
+#   accounting_keep_months    how long jobs stay in the history (default: 12)
+accounting_packages: [slurmdbd, mariadb-server-core, mariadb-client, python3]
+accounting_program: "{{ playbook_dir | dirname }}/tasks/accounting/cluster-os-accounting"
+accounting_folder: /var/lib/cluster-os-accounting
+
+# A cluster that switches the role on later has users whose jobs expect no time limit.
+accounting_is_initial: "{{ 'accounting' in cluster_os_initial_roles | default([]) }}"
+
+accounting_settings:
+  users: "{{ dict(cluster_os_users | map(attribute='name') | zip(cluster_os_users | map(attribute='groups') | map('map', attribute='name') | map('list'))) }}"
+  accounting_default_time: "{{ accounting_default_time | default('1d' if accounting_is_initial else 'unlimited') }}"
+  accounting_max_time: "{{ accounting_max_time | default('7d' if accounting_is_initial else 'unlimited') }}"
+  accounting_limits: "{{ accounting_limits | default({}) }}"
+  accounting_user_limits: "{{ accounting_user_limits | default({}) }}"
+  accounting_group_limits: "{{ accounting_group_limits | default({}) }}"
+  accounting_local_users: "{{ accounting_local_users | default([]) }}"
+  accounting_keep_months: "{{ accounting_keep_months | default(12) }}"
+
+# What cluster_accounting/plan.py makes of the settings.
+accounting_plan: "{{ accounting_planned.stdout | from_json }}"

@@ -1,0 +1,95 @@
+// (Campaign.) Accounting when its leader moves or dies, and when it is switched off.
+import assert from 'node:assert/strict'
+import type { Suite } from '../../harness.ts'
+import { untilThere } from '../agents.ts'
+import { CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import { untilState } from '../jobs.ts'
+import type { TestNode } from '../nodes.ts'
+import type { ServicesLab } from './lab.ts'
+import { sacct, sbatch, untilRecorded } from './slurm.ts'
+
+const DUMP = 'var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
+const SNAPSHOT = '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
+
+/** Waits until the standbys have a dump in which a job has this name. */
+async function untilCopied(standbys: readonly TestNode[], name: string): Promise<void> {
+  const has = `sleep 1; tar -xzOf ${SNAPSHOT} ${DUMP} | zgrep -q ${name}`
+  for (const node of standbys) await untilThere(node, CONVERGED_MS, has)
+}
+
+export function accountingFaultTests(test: Suite, lab: ServicesLab): void {
+  const others = (node: TestNode) =>
+    lab.nodes.filter((each) => each !== node) as [TestNode, TestNode]
+
+  test.campaign('an orderly move of the accounting leader loses no job', async () => {
+    const [leader, slurm] = [
+      await lab.cluster.leaderOf('accounting'),
+      await lab.cluster.leaderOf('slurm'),
+    ]
+    // The next test then kills both leaders at once, which is the harder case.
+    const stops = leader === slurm ? [others(slurm)[0], slurm] : [slurm]
+    let from = leader
+    for (const next of stops) {
+      const id = await sbatch(lab, 'demo', 'true')
+      await untilRecorded(lab, id, 'COMPLETED')
+      await from.read(`cluster-os role accounting move ${next.name}`)
+      await lab.cluster.ready('accounting', (service) => service.leader === next.name)
+      await untilRecorded(lab, id, 'COMPLETED')
+      from = next
+    }
+  })
+
+  test.campaign(
+    'the accounting leader is killed: jobs go on starting, and sacct answers again',
+    async () => {
+      const leader = await lab.cluster.leaderOf('accounting')
+      const [node, third] = others(leader)
+      const name = `copied-${Date.now()}`
+      const finished = await sbatch(lab, 'demo', 'true')
+      await untilRecorded(lab, finished, 'COMPLETED')
+      const running = await sbatch(lab, 'demo', 'sleep 900', `--nodelist ${node.name} -J ${name}`)
+      await untilState(node, running, 'RUNNING')
+      await untilCopied([node, third], name)
+      // No standby may start the database, so that the next job surely starts without it.
+      const unit = 'cluster-os-accounting-db.service'
+      const hold = `mkdir -p /run/systemd/system/${unit}.d; cd /run/systemd/system/${unit}.d
+      printf '[Service]\\nExecStartPre=+sh -c "while test -e /run/hold; do sleep 1; done"\\n' >hold.conf
+      touch /run/hold; systemctl daemon-reload`
+      for (const each of [node, third]) await each.read(hold)
+      await lab.cluster.kill(leader)
+      await lab.cluster.leaderOf('slurm')
+      const submit = `sbatch --parsable --output /dev/null --nodelist ${third.name} --wrap true`
+      const meanwhile = await lab.as('demo', submit, node)
+      await untilState(node, meanwhile, 'COMPLETED')
+      assert.deepEqual(await lab.cluster.running('slurmdbd'), [])
+      for (const each of [node, third]) await each.read('rm /run/hold')
+      await lab.cluster.leaderOf('accounting')
+      await node.read(`scancel ${running}`)
+      await untilRecorded(lab, running, 'CANCELLED by 0', node)
+      await untilRecorded(lab, meanwhile, 'COMPLETED', node)
+      assert.equal(await sacct(lab, finished, 'State', third), 'COMPLETED')
+      // The node returns with a stale database, which must not win.
+      await lab.cluster.restart(leader)
+      lab.cluster.up = [...lab.nodes]
+      await (await lab.cluster.leaderOf('accounting')).read(
+        `cluster-os role accounting move ${leader.name}`,
+      )
+      await lab.cluster.ready('accounting', (service) => service.leader === leader.name)
+      assert.equal(await sacct(lab, meanwhile, 'State'), 'COMPLETED')
+    },
+  )
+
+  test.campaign(
+    'switched off and on again, accounting keeps the queue and the history',
+    async () => {
+      const held = await sbatch(lab, 'demo', 'true', '--hold')
+      await lab.operator.operated('config set roles.accounting.state off')
+      const isOff = async () => /storage is disabled/.test((await lab.node.sh('sacct')).stderr)
+      await untilSlowly('sacct is disabled', isOff)
+      await lab.as('demo', `scontrol release ${held}`)
+      await untilState(lab.node, held, 'COMPLETED')
+      await lab.operator.operated('config enable accounting')
+      await untilRecorded(lab, held, 'COMPLETED')
+    },
+  )
+}

@@ -1,0 +1,104 @@
+// What every job gets: its $TMPDIR, its output, bash under --wrap, mail, and SSH into it.
+import assert from 'node:assert/strict'
+import type { Suite } from '../../harness.ts'
+import { put, untilThere } from '../agents.ts'
+import { CONVERGED_MS } from '../cluster.ts'
+import { untilState } from '../jobs.ts'
+import type { ServicesLab } from './lab.ts'
+import { sbatch, withVariables } from './slurm.ts'
+
+export function jobTests(test: Suite, lab: ServicesLab): void {
+  const outputOf = async (command: string, options = ''): Promise<string> => {
+    const id = await sbatch(lab, 'demo', command, `--output job.out ${options}`)
+    await untilState(lab.node, id, 'COMPLETED')
+    return lab.as('demo', 'cat job.out')
+  }
+
+  test('sbatch --wrap has module and source, and echo as in sh', async () => {
+    const command = 'module load demo; source /dev/null && echo "$CONDA_DEFAULT_ENV\\tloaded"'
+    const submit = `cd && sbatch --wait --quiet --output wrap.out --wrap '${command}' && cat wrap.out`
+    const printed = await lab.node.read(`runuser -u demo -- sh -s <<'END'\n${submit}\nEND`)
+    assert.equal(printed, 'demo\tloaded')
+  })
+
+  test('each job has a private $TMPDIR on the local disk, which is removed at its end', async () => {
+    const each = 'mkdir $TMPDIR/a; touch $TMPDIR/a/b; chmod 0 $TMPDIR/a; stat -c "%U %a %n" $TMPDIR'
+    const lines = (await outputOf(`srun sh -c '${each}'`, '--nodes 3')).split('\n')
+    const [, folder] = /^demo 700 (\/var\/lib\/slurm\/job-tmp\/\d+)$/.exec(lines[0] ?? '') ?? []
+    assert.deepEqual(lines, Array(3).fill(`demo 700 ${folder}`))
+    for (const node of lab.nodes) await untilThere(node, CONVERGED_MS, `test ! -e ${folder}`)
+    assert.equal(await lab.as('demo', 'TMPDIR=/var/tmp srun printenv TMPDIR'), '/var/tmp')
+  })
+
+  test('a requeued job appends to its output, and a new job replaces it', async () => {
+    assert.equal(await outputOf('echo an earlier job'), 'an earlier job')
+    const command =
+      'echo start ${SLURM_RESTART_COUNT:-0}; test -n "$SLURM_RESTART_COUNT" || sleep 600'
+    const id = await sbatch(lab, 'demo', command, '--output job.out')
+    await untilThere(lab.node, CONVERGED_MS, "grep -q 'start 0' ~demo/job.out")
+    await lab.as('demo', `scontrol requeue ${id}`)
+    await untilState(lab.node, id, 'PENDING')
+    await lab.node.read(`scontrol update JobId=${id} StartTime=now`)
+    await untilState(lab.node, id, 'COMPLETED')
+    assert.match(await lab.as('demo', 'cat job.out'), /^start 0\n.*REQUEUE.*\nstart 1$/)
+    assert.match(await outputOf('echo more', '--open-mode append'), /start 1\nmore$/)
+  })
+
+  test('without a relay, sbatch --mail-type warns and the job is accepted', async () => {
+    const { exitCode, stdout, stderr } = await lab.tryAs(
+      'demo',
+      'sbatch --mail-type END --wrap true',
+    )
+    assert.equal(exitCode, 0)
+    assert.match(stdout, /^Submitted batch job \d+\n$/)
+    assert.match(stderr, /^sbatch: warning: no mail will be sent: this cluster has no mail relay/)
+  })
+}
+
+export function jobOptionTests(test: Suite, lab: ServicesLab): void {
+  test.campaign('job mail reaches the relay that the operator names', async () => {
+    const [, , relay] = lab.nodes
+    await relay.read(`apt-get -q update && apt-get -qy --no-install-recommends install python3-aiosmtpd
+      rm -rf /root/mail; systemd-run --unit relay python3 -m aiosmtpd --nosetuid \
+        --listen ${relay.ipv4}:2525 --class aiosmtpd.handlers.Mailbox /root/mail`)
+    const variables = {
+      slurm_mail_relay: `${relay.ipv4}:2525`,
+      slurm_mail_from: 'cluster@example.org',
+      slurm_mail_domain: 'example.org',
+    }
+    await withVariables(lab, 'slurm', variables, async () => {
+      const submit = "sbatch --mail-type END --job-name $'thesis\\nBcc: x@example.org' --wrap true"
+      assert.equal((await lab.tryAs('demo', submit)).stderr, '')
+      await untilThere(relay, CONVERGED_MS, 'ls /root/mail/new | grep -q .')
+    }).finally(() => relay.read('systemctl stop relay'))
+    const mail = await relay.read('cat /root/mail/new/*')
+    assert.match(mail, /^X-RcptTo: demo@example\.org$/m)
+    assert.match(mail, /^Subject: Slurm Job_id=\d+ Name=thesis Bcc: /m)
+    assert.match(mail, /^State: COMPLETED$/m)
+  })
+
+  test.campaign('on a compute node, SSH admits only users with a job there', async () => {
+    const [login, compute, open] = lab.nodes
+    await lab.as(
+      'demo',
+      `mkdir -p .ssh; test -e .ssh/adopt || ssh-keygen -qN '' -f .ssh/adopt
+      cat .ssh/adopt.pub >> .ssh/authorized_keys`,
+    )
+    const ssh = ({ name }: { name: string }) =>
+      lab.tryAs('demo', `ssh -i .ssh/adopt -o StrictHostKeyChecking=accept-new ${name} hostname`)
+    const active = await login.read('cluster-os config show')
+    const groups = `groups: {compute: {nodes: [${compute.name}]}}`
+    await put(login, Buffer.from(`${active}\n${groups}\n`), '/root/groups.yml')
+    assert.equal((await lab.operator.operate('config apply /root/groups.yml')).exitCode, 0)
+    await withVariables(lab, 'slurm', { slurm_compute_group: 'compute' }, async () => {
+      assert.match((await ssh(compute)).stderr, /pam_slurm_adopt: you have no active jobs/)
+      assert.equal((await ssh(open)).stdout, `${open.name}\n`)
+      const id = await sbatch(lab, 'demo', 'sleep 600', `--nodelist ${compute.name}`)
+      await untilThere(compute, CONVERGED_MS, 'pgrep -u demo -x sleep')
+      assert.equal((await ssh(compute)).stdout, `${compute.name}\n`)
+      await login.read(`scancel ${id}`)
+    })
+    assert.equal((await ssh(compute)).stdout, `${compute.name}\n`)
+    await lab.operator.operated('config unset groups')
+  })
+}
