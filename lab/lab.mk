@@ -7,7 +7,7 @@ SERVICES ?= all
 # The distribution of a new lab and of the lab tests: upstream or k3s.
 export KUBERNETES := $(or $(KUBERNETES),upstream)
 
-LAB := node_modules/.bin/node lab/lab.ts
+LAB_COMMAND := node_modules/.bin/node lab/lab.ts
 # NODE=2 on the command line chooses a node; the Makefile's own NODE is the runtime.
 LAB_NODE := $(if $(filter command line environment,$(origin NODE)),$(NODE))
 
@@ -16,16 +16,16 @@ LAB_NODE := $(if $(filter command line environment,$(origin NODE)),$(NODE))
 # up: start a lab cluster and run its selftest; NODES=3 (or the current number), SERVICES=none, LAB_BASE=debian13, BY=hand
 up: setup
 	$(if $(filter command line,$(origin NODE)),$(error NODE chooses one node of those that run; how many there are: make up NODES=$(NODE)))
-	@$(LAB) up "$(NODES)" $(LAB_BASE) $(BY) $(SERVICES)
+	@$(LAB_COMMAND) up "$(NODES)" $(LAB_BASE) $(BY) $(SERVICES)
 
 # down: remove the lab's nodes
 down: setup
-	@$(LAB) down
+	@$(LAB_COMMAND) down
 
 # shell: open a root shell on a node; NODE=1
 shell: setup
-	@$(LAB) shell $(or $(LAB_NODE),1)
+	@$(LAB_COMMAND) shell $(or $(LAB_NODE),1)
 
 # logs: print the last lines of the nodes' journals; NODE=2 for one
 logs: setup
-	@$(LAB) logs $(LAB_NODE)
+	@$(LAB_COMMAND) logs $(LAB_NODE)

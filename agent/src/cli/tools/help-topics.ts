@@ -61,6 +61,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'show [VERSION]': 'print the active configuration, or an earlier one',
     'set KEY VALUE': 'change one value, and wait for the nodes',
     'unset KEY': 'remove one key, and wait for the nodes',
+    'enable ROLE...': 'switch roles on, and wait for the nodes',
     edit: 'change it in $EDITOR, and wait for the nodes',
     'apply FILE': 'replace it by a file',
     history: 'list the latest versions',
