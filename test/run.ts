@@ -70,7 +70,7 @@ async function main(): Promise<number> {
   const skipped = outcomes.flatMap((outcome) => outcome.skipped)
   for (const text of skipped) console.log(`not run: ${text}`)
   const deferred = outcomes.reduce((sum, outcome) => sum + outcome.deferred, 0)
-  if (deferred > 0) console.log(`${deferred} tests are left to make campaign SUITE=faults`)
+  if (deferred > 0) console.log(`${deferred} tests are left to make campaign`)
   if (passed + failed === 0) {
     console.log(`no test was executed in ${given.join(' ')}`)
     failed = 1

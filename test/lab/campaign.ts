@@ -1,6 +1,6 @@
 // The long trials, one after the other, and their rows in docs/development/benchmarks.md. A trial
-// is a lab test that tells what it has tried in a file of its own. The suite `faults` has no rows:
-// it runs every test file that has campaign-only tests (see harness.ts).
+// is a lab test that tells what it has tried in a file of its own. The suites `upgrade` and
+// `faults` have no rows: `faults` runs every other file with campaign-only tests (see harness.ts).
 import { spawnSync } from 'node:child_process'
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -161,6 +161,9 @@ const CAMPAIGNS: readonly Campaign[] = [
 /** Three hours: a play of either kind and its peer take some five seconds together. */
 const LIMIT_SECONDS = 10_800
 
+/** Clusters of each earlier release are upgraded to this checkout. */
+const UPGRADE_FILES = ['test/lab/upgrade-services.test.ts', 'test/lab/upgrade.test.ts']
+
 const PAGE = join(ROOT, 'docs/development/benchmarks.md')
 const HEADING = '## Campaigns'
 const INTRO = `${HEADING}
@@ -199,6 +202,7 @@ function filesWithCampaignTests(): string[] {
   return globSync('test/**/*.test.ts', { cwd: ROOT })
     .filter((file) => !/^test\/(?:fixtures|harness|tidy)\b/.test(file))
     .filter((file) => marker.test(readFileSync(join(ROOT, file), 'utf8')))
+    .filter((file) => wanted !== 'faults' || !UPGRADE_FILES.includes(file))
     .toSorted()
 }
 
@@ -210,6 +214,9 @@ const chosen = (process.env['FILE'] ?? '').split(' ').filter(Boolean)
 const count = process.env['COUNT'] ?? 'all'
 // COUNT means something else in each file; a trial passes it on, `faults` uses the defaults.
 delete process.env['COUNT']
+if (wanted === 'upgrade') {
+  exitCode = runTests(['--name', words, ...(chosen.length > 0 ? chosen : UPGRADE_FILES)])
+}
 if (wanted === 'faults' || (wanted === '' && words === '')) {
   exitCode = runTests(['--name', words, ...(chosen.length > 0 ? chosen : filesWithCampaignTests())])
 }

@@ -33,7 +33,7 @@ test('init, join and selftest make a cluster with SLURM and Kubernetes', async (
   const rows = await desk.read('cluster-os selftest')
   assert.match(rows, /^ok +MPI job +allreduce of 3 ranks/m)
   assert.match(rows, /^ok +pods +a pod ran on node1, node2, node3$/m)
-  assert.match(rows, /^ok +Service +3 of 3 pods/m)
+  assert.match(rows, /^ok +Kubernetes DNS +3 of 3 pods/m)
 })
 
 test.run()

@@ -1,6 +1,6 @@
 // A cluster of the first release, made with that release's own command, is upgraded from outside.
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
@@ -9,7 +9,8 @@ import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
 import { membersOn, put, untilThere } from './agents.ts'
 import { CONVERGED_MS } from './cluster.ts'
-import { LAB_LIMIT_MS, type Ran, type Started, startNodes, type TestNode } from './nodes.ts'
+import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { OperatorHome, releasedCheckout } from './released.ts'
 
 const test = labSuite('lab/upgrade', {
   costSeconds: 200,
@@ -22,21 +23,9 @@ const SIGNED = ['--password-file', 'password']
 
 let started: Started
 let first: TestNode
+let operator: OperatorHome
 let home: string
 let deb: string
-
-/** The command of a checkout, in the operator's home. */
-async function call(checkout: string, ...words: readonly string[]): Promise<Ran> {
-  const options = { cwd: home, env: { ...process.env, HOME: home }, nothrow: true }
-  const ran = await $(options)`${join(checkout, 'agent/cluster-os.mjs')} ${words}`
-  return { exitCode: ran.exitCode ?? -1, stdout: ran.stdout, stderr: ran.stderr }
-}
-
-async function done(checkout: string, ...words: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await call(checkout, ...words)
-  assert.equal(exitCode, 0, `${stdout}\n${stderr}`)
-  return stdout
-}
 
 const onAll = (script: string): Promise<string[]> =>
   Promise.all(started.nodes.map((node) => node.read(script)))
@@ -48,36 +37,28 @@ test.before(async () => {
   deb = await ensurePackage()
   started = await startNodes(3)
   first = started.nodes[0] as TestNode
-  home = join(started.lab.folder, 'home')
-  const old = join(started.lab.folder, 'old')
-  for (const folder of [home, old]) mkdirSync(folder)
-  await $`git -C ${ROOT} archive ${FIRST_RELEASE} | tar -x -C ${old}`
-  symlinkSync(join(ROOT, 'node_modules'), join(old, 'node_modules'))
-  await $`${process.execPath} ${join(old, 'agent/package.ts')}`
-  writeFileSync(join(home, 'password'), 'correct horse\n', { mode: 0o600 })
-  await done(old, 'cluster', 'init', ...SIGNED)
-  await done(old, 'seed', 'create', '-o', 'seed.yml', ...SIGNED)
+  operator = new OperatorHome(started.lab)
+  home = operator.folder
+  const { folder: old, deb: oldDeb } = await releasedCheckout(FIRST_RELEASE)
+  await operator.done(old, 'cluster', 'init', ...SIGNED)
+  await operator.done(old, 'seed', 'create', '-o', 'seed.yml', ...SIGNED)
   const seed = readFileSync(join(home, 'seed.yml'), 'utf8')
-  const oldDeb = join(old, 'dist/cluster-os_0.1.0_amd64.deb')
   await Promise.all(started.nodes.map((node) => installAgent(node.container, oldDeb, seed, true)))
   mkdirSync(join(home, 'site'))
   writeFileSync(join(home, 'site/role.yml'), 'name: site\nversion: 1.0.0\n')
   const task = '{ copy: { content: kept, dest: /etc/site, mode: "0644" } }'
   writeFileSync(join(home, 'site/site.yml'), `- { hosts: all, tasks: [${task}] }\n`)
-  await done(old, 'bundle', 'build', 'site', '-o', 'site.bundle')
+  await operator.done(old, 'bundle', 'build', 'site', '-o', 'site.bundle')
   const [digest] =
-    /[0-9a-f]{64}/.exec(await done(old, 'bundle', 'sign', 'site.bundle', ...SIGNED)) ?? []
+    /[0-9a-f]{64}/.exec(await operator.done(old, 'bundle', 'sign', 'site.bundle', ...SIGNED)) ?? []
   writeFileSync(join(home, 'c.yml'), `roles:\n  site:\n    bundle: ${digest}\n`)
-  await done(old, 'config', 'apply', 'c.yml', '--replaces', '0', ...SIGNED)
+  await operator.done(old, 'config', 'apply', 'c.yml', '--replaces', '0', ...SIGNED)
   await put(first, readFileSync(join(home, 'site.bundle')), '/root/site.bundle')
   await put(first, readFileSync(join(home, '.cluster-os/cluster/config/1.yml')), '/root/1.yml')
   const apply = 'cluster-os bundle push /root/site.bundle && cluster-os config apply /root/1.yml'
   await untilThere(first, CONVERGED_MS, apply)
   for (const node of started.nodes) await untilThere(node, CONVERGED_MS, 'test -e /etc/site')
-  const { privateKey, knownHosts } = started.lab
-  const options = `-i ${privateKey} -o UserKnownHostsFile=${knownHosts}`
-  const status = await done(ROOT, 'status', '--via', `root@${first.ipv4}`, '--via-options', options)
-  assert.match(status, /3 of 3 nodes up/)
+  assert.match(await operator.contact(ROOT, first), /3 of 3 nodes up/)
 })
 
 test.after(() => started.remove())
@@ -88,7 +69,7 @@ test('a package that cannot be installed stops the upgrade at the first node', a
   writeFileSync(join(tree, 'DEBIAN/preinst'), '#!/bin/sh\necho refused >&2; exit 1\n')
   await $`dpkg-deb --root-owner-group -Znone --build ${tree} ${broken}`
   const before = await onAll('cluster-os version --digest')
-  const { exitCode, stderr } = await call(ROOT, 'upgrade', broken, ...SIGNED)
+  const { exitCode, stderr } = await operator.call(ROOT, 'upgrade', broken, ...SIGNED)
   assert.equal(exitCode, 2, stderr)
   assert.match(stderr, /not touched: node\d, node\d\n[^]*the installation failed:[^]*refused/)
   assert.deepEqual(await onAll('cluster-os version --digest'), before)
@@ -96,13 +77,13 @@ test('a package that cannot be installed stops the upgrade at the first node', a
 
 test('the nodes keep identities, addresses and the site role, and gain no service', async () => {
   const before = await identities()
-  const said = await done(ROOT, 'upgrade', deb, ...SIGNED)
+  const said = await operator.done(ROOT, 'upgrade', deb, ...SIGNED)
   assert.equal(said.match(/: upgraded and ready$/gm)?.length, 3, said)
   const digest = (await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ./usr/lib/cluster-os/digest`)
     .stdout
   assert.deepEqual(new Set(await onAll('cluster-os version --digest')), new Set([digest.trim()]))
   assert.deepEqual(await identities(), before)
-  const { services = [] } = JSON.parse(await done(ROOT, 'status', '--json')) as Status
+  const { services = [] } = JSON.parse(await operator.done(ROOT, 'status', '--json')) as Status
   const roles = services.map(({ role, ready }) => `${role} ${ready}`)
   assert.deepEqual(roles, ['mesh 3', 'site 3'])
   await first.read('rm /etc/site')
@@ -110,7 +91,7 @@ test('the nodes keep identities, addresses and the site role, and gain no servic
 })
 
 test('a second upgrade finds nothing to do', async () => {
-  const said = await done(ROOT, 'upgrade', deb, ...SIGNED)
+  const said = await operator.done(ROOT, 'upgrade', deb, ...SIGNED)
   assert.equal(said.match(/: has this package already$/gm)?.length, 3, said)
 })
 

@@ -1,0 +1,176 @@
+// (Campaign.) A cluster of the release 4e8a9fbb, in use with all its services, is upgraded to this
+// checkout. That release's own command creates and fills it. It needs both cores of a small machine.
+import assert from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
+import { ensurePackage, installAgent } from '../../lab/agents.ts'
+import { $ } from '../../lab/command.ts'
+import { trustLikeThisMachine } from '../../lab/environment.ts'
+import { RELEASED_BASE } from '../../lab/image.ts'
+import { ROOT } from '../../lab/site.ts'
+import { labSuite } from '../harness.ts'
+import { untilThere } from './agents.ts'
+import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { assertStartedOnce, heldBy, release, submit, untilState } from './jobs.ts'
+import * as kubernetes from './kubernetes.ts'
+import { startNodes, type TestNode } from './nodes.ts'
+import { OperatorHome, packedBy, releasedCheckout } from './released.ts'
+
+const test = labSuite('lab/upgrade-services', {
+  costSeconds: 1200,
+  campaign: true,
+  timeoutMs: 2_400_000,
+})
+
+const RELEASE = '4e8a9fbb'
+const ENVIRONMENTS = {
+  demo: 'examples/environments/demo.yml',
+  'role.kubernetes': 'tasks/kubernetes/upstream/environment.yml',
+  'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
+}
+
+/** Logs in with the password, and prints an API token. With a token, prints whose it is. */
+const HUB = `import http.cookiejar, json, ssl, sys, urllib.parse, urllib.request as web
+jar = http.cookiejar.CookieJar()
+tls = web.HTTPSHandler(context=ssl._create_unverified_context())
+hub = web.build_opener(tls, web.HTTPCookieProcessor(jar))
+def ask(path, body=None, headers={}): return hub.open(web.Request(sys.argv[1] + path, body, headers)).read()
+xsrf = lambda: next(cookie.value for cookie in jar if cookie.name == "_xsrf")
+if token := sys.stdin.read().strip():
+    print(json.loads(ask("/hub/api/user", None, {"Authorization": "token " + token}))["name"])
+else:
+    ask("/hub/login")
+    form = {"username": "demo", "password": "correct horse", "_xsrf": xsrf()}
+    ask("/hub/login?next=/hub/home", urllib.parse.urlencode(form).encode())
+    print(json.loads(ask("/hub/api/users/demo/tokens", b"{}", {"X-XSRFToken": xsrf()}))["token"])`
+
+let cluster: Cluster
+let node: TestNode
+let home: OperatorHome
+let jobs: { finished: string; running: string; queued: string; later: string }
+let token: string
+let before: Record<string, unknown>
+
+const asDemo = (script: string, on = node): Promise<string> =>
+  on.read(`runuser -l demo -c ${quoteWord(`set -e; ${script}`)}`)
+
+const askHub = (input: string): Promise<string> =>
+  node.read(`echo ${input} | python3 -c ${quoteWord(HUB)} https://${node.ipv4}:30443`)
+
+/** What an upgrade must leave as it is. */
+async function contents(): Promise<Record<string, unknown>> {
+  const onAll = (read: (each: TestNode) => Promise<string>) => Promise.all(cluster.up.map(read))
+  return {
+    accounts: await onAll((each) => each.read('getent passwd demo; getent shadow demo; id demo')),
+    files: await onAll((each) =>
+      asDemo('find thesis -type f | sort | xargs sha256sum; stat -c "%a %U %N" thesis/*', each),
+    ),
+    environment: await onAll((each) =>
+      asDemo('module load demo; python -c "import numpy; print(numpy.__file__)"', each),
+    ),
+    object: await node.read('kubectl get configmap kept -o jsonpath={.metadata.uid}{.data}'),
+    bricks: await node.read("gluster volume info | grep -E '^(Brick[0-9]|Volume ID)'"),
+    servers: (await kubernetes.serversOf(cluster)).map(({ name }) => name),
+    // An etcd member that was removed and added again has a new log.
+    etcd: await onAll((each) =>
+      each.read('stat -c "%i %W" /var/lib/cluster-os-kubernetes/etcd/member'),
+    ),
+  }
+}
+
+async function createReleasedCluster(): Promise<void> {
+  const old = await releasedCheckout(RELEASE)
+  const packed = Object.entries(ENVIRONMENTS)
+  for (const [name, file] of packed) await packedBy(old, name, file)
+  const started = await startNodes(3, { base: RELEASED_BASE })
+  cluster = Cluster.of(started)
+  node = cluster.first
+  home = new OperatorHome(started.lab)
+  await trustLikeThisMachine(cluster.up)
+  await home.signed(old.folder, 'cluster', 'init', '--kubernetes', 'upstream')
+  await home.signed(old.folder, 'seed', 'create', '-o', 'seed.yml')
+  const seed = readFileSync(join(home.folder, 'seed.yml'), 'utf8')
+  await Promise.all(cluster.up.map(({ container }) => installAgent(container, old.deb, seed, true)))
+  await cluster.ready('mesh')
+  await home.contact(old.folder, node)
+  writeFileSync(join(home.folder, 'demo'), 'correct horse\n', { mode: 0o600 })
+  const user = ['demo', '--groups', 'physics', '--user-password-file', 'demo']
+  await home.signed(old.folder, 'user', 'add', ...user)
+  for (const [name, file] of packed) {
+    await home.signed(old.folder, 'env', 'add', name, await packedBy(old, name, file))
+  }
+  await kubernetes.converge(node)
+}
+
+test.before(async () => {
+  await ensurePackage()
+  await createReleasedCluster()
+  await asDemo(`mkdir -p thesis/data; head -c 5M /dev/urandom > thesis/data/large; ln -s data thesis/link
+    for n in $(seq 20); do echo "chapter $n" > thesis/$n.tex; done; chmod 600 thesis/1.tex`)
+  const finished = await submit(node, 'true')
+  await untilState(node, finished, 'COMPLETED')
+  const [running, later] = [
+    await submit(node, `srun sh -c ${quoteWord(heldBy('upgraded'))} && srun true`),
+    await submit(node, 'true', '--hold --time 30-0'),
+  ]
+  const queued = await submit(node, 'true', `--dependency afterok:${running}`)
+  await untilState(node, running, 'RUNNING')
+  jobs = { finished, running, queued, later }
+  await node.read('kubectl create configmap kept --from-literal=key=value')
+  token = await askHub('')
+  before = await contents()
+})
+
+test.after(() => cluster.started.remove())
+
+test('upgrade keeps the user, the home, the environment and the objects, and moves no server', async () => {
+  const deb = await ensurePackage()
+  const printed = await home.signed(ROOT, 'upgrade', deb, '--timeout', '20m')
+  assert.equal(printed.match(/: upgraded and ready$/gm)?.length, 3, printed)
+  await kubernetes.converge(node)
+  const digest = await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ./usr/lib/cluster-os/digest`
+  for (const each of cluster.up) {
+    assert.equal(await each.read('cluster-os version --digest'), digest.stdout.trim())
+  }
+  assert.deepEqual(await contents(), before)
+})
+
+test('the hub knows the earlier login, and takes the password', async () => {
+  assert.equal(await askHub(token), 'demo')
+  assert.equal(await askHub(await askHub('')), 'demo')
+})
+
+test('the history and the queue are as before, and the selftest passes', async () => {
+  const leader = await cluster.leaderOf('slurm')
+  const history = await leader.read('sacct --completion -anP --format JobID,State 2>/dev/null')
+  assert.match(history, new RegExp(`^${jobs.finished}\\|COMPLETED$`, 'm'))
+  const queue = await node.read('squeue --noheader --sort i --format "%i %T"')
+  assert.equal(queue, `${jobs.running} RUNNING\n${jobs.later} PENDING\n${jobs.queued} PENDING`)
+  const { exitCode, stdout } = await node.sh('cluster-os selftest')
+  assert.equal(exitCode, 0, stdout)
+  assert.match(stdout, /^ok +notebook in a job/m)
+})
+
+test('the command that status suggests adds the new roles, keeps the queue and sets no limit', async () => {
+  const status = await home.done(ROOT, 'status')
+  const words = /cluster-os (config enable accounting tools)$/m.exec(status)?.[1]
+  assert.ok(words, status)
+  await home.signed(ROOT, ...words.split(' '), '--timeout', '25m')
+  await kubernetes.converge(node)
+  assert.doesNotMatch(await home.done(ROOT, 'status'), /config enable/)
+  await release(cluster.up, 'upgraded')
+  await node.read(`scontrol release ${jobs.later}`)
+  const unlimited = await submit(node, 'true')
+  const ids = [jobs.running, jobs.later, jobs.queued, unlimited]
+  for (const id of ids) await untilState(node, id, 'COMPLETED')
+  await assertStartedOnce(cluster.up, ids)
+  const recorded = `sacct -anPX --jobs ${ids.join()} --format State,Account | uniq`
+  await untilThere(node, CONVERGED_MS, `test "$(${recorded})" = 'COMPLETED|physics'`)
+  assert.equal(await node.read(`squeue -h -t all -j ${unlimited} -o %l`), 'UNLIMITED')
+  const { exitCode, stdout } = await node.sh('cluster-os selftest')
+  assert.equal(exitCode, 0, stdout)
+  assert.doesNotMatch(stdout, /^skipped/m)
+})
+
+test.run()
