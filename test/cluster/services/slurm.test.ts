@@ -93,6 +93,10 @@ for (const [host, vars] of [
   [{ memory_mb: '99999999999' }, {}],
   [{ memory_mb: '0' }, {}],
   [{ gpus: ['/dev/nvidia0\nInclude /etc/shadow'] }, {}],
+  [{}, { slurm_tmp_disk: '/shared/tmp' }],
+  [{}, { slurm_tmp_disk: '/scratch; rm' }],
+  [{}, { slurm_mail_relay: 'mail.example.org' }],
+  [{}, { slurm_compute_group: 'no_such_group' }],
   [{}, { slurm_settings: { MailProg: '/bin/true\nProlog=/tmp/x' } }],
 ] as const) {
   test(`left out, by name: ${JSON.stringify({ ...host, ...vars })}`, async () => {

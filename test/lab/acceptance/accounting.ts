@@ -28,7 +28,7 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
       assert.match(shown, /^State: FAILED \(exit code 3\)$/m)
       assert.match(shown, /^CPU Utilized: 00:00:(?!00)\d\d$/m)
       assert.match(shown, /^Memory Utilized: 1[5-9]\d\.\d\d MB\n.*% of 400\.00 MB$/m)
-      assert.match(await lab.as('other', 'sshare --all --parsable2', node), /^ users\|demo\|1\|/m)
+      assert.match(await lab.as('other', 'sshare --all --parsable2', node), /^ +users\|demo\|1\|/m)
       const report = await lab.as('other', 'sreport cluster AccountUtilizationByUser', node)
       assert.match(report, /Cluster\/Account\/User Utilization/)
     }
@@ -44,7 +44,7 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
 
   test('of two users, the one who has used less starts first', async () => {
     const whole = '--nodes 3 --exclusive'
-    await lab.node.read('sacctmgr --immediate modify user other set RawUsage=0')
+    await lab.node.read('sacctmgr --immediate modify user other account=users set RawUsage=0')
     const blocker = await sbatch(lab, 'demo', 'sleep infinity', whole)
     await untilState(lab.node, blocker, 'RUNNING')
     const first = await sbatch(lab, 'demo', 'date +%s%N', whole)

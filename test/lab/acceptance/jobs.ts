@@ -42,6 +42,10 @@ export function jobTests(test: Suite, lab: ServicesLab): void {
     await untilState(lab.node, id, 'COMPLETED')
     assert.match(await lab.as('demo', 'cat job.out'), /^start 0\n.*REQUEUE.*\nstart 1$/)
     assert.match(await outputOf('echo more', '--open-mode append'), /start 1\nmore$/)
+    const array = (word: string) =>
+      `sbatch --wait --quiet --array 1-2%1 --output task-%a.out --wrap 'srun echo ${word}'`
+    const twice = `${array('old')}; ${array('new')}; cat task-?.out`
+    assert.equal(await lab.as('demo', twice), 'new\nnew')
   })
 
   test('without a relay, sbatch --mail-type warns and the job is accepted', async () => {

@@ -7,6 +7,7 @@ import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { askMembers } from '../node/members.ts'
 import { awaitConverged, waitLimitMs } from '../node/services.ts'
+import { ACCOUNTING_CHECK } from './accounting-check.ts'
 import type { Check, SelftestFlags, Verdict } from './check.ts'
 import { CLUSTER_CHECKS } from './cluster-checks.ts'
 import { ENVIRONMENT_CHECK } from './environment-check.ts'
@@ -17,6 +18,7 @@ import { SHARED_CHECK } from './shared-check.ts'
 const CHECKS: readonly Check[] = [
   ...CLUSTER_CHECKS,
   ...JOB_CHECKS,
+  ACCOUNTING_CHECK,
   SHARED_CHECK,
   ENVIRONMENT_CHECK,
   ...KUBERNETES_CHECKS,
