@@ -16,7 +16,7 @@ const PARALLEL = 2
  * one.
  */
 const UNIT_LIMIT_SECONDS = 900
-const LAB_LIMIT_SECONDS = 1800
+const LAB_LIMIT_SECONDS = 3000
 /** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
 const WAITING_LABS = [
   'coordinators',
@@ -27,6 +27,8 @@ const WAITING_LABS = [
   'services',
   'tunnels',
 ]
+/** It starves any lab beside it, so it runs first and alone. */
+const HEAVY_LAB = 'all-services'
 const root = resolve(import.meta.dirname, '..')
 /** Halves the start time of a test file and of each program that it runs from source. */
 const COMPILE_CACHE = join(root, '.cache/compile')
@@ -87,7 +89,9 @@ async function runAllLabs(
   // If this fails, the labs fail for the same reason and report it.
   spawnSync(process.execPath, ['test/lab/prepare.ts'], { cwd: root, stdio: 'inherit' })
   const waiting = files.filter((file) => WAITING_LABS.includes(basename(file, '.test.ts')))
-  const others = files.filter((file) => !waiting.includes(file))
+  const heavy = files.filter((file) => basename(file, '.test.ts') === HEAVY_LAB)
+  const others = files.filter((file) => !waiting.includes(file) && !heavy.includes(file))
+  const first = await inParallel(heavy, 1, run)
   const lane = async (own: string[], next: () => string | undefined): Promise<Outcome[]> => {
     const outcomes = await inParallel(own, 1, run)
     for (let file = next(); file !== undefined; file = next()) outcomes.push(await run(file))
@@ -95,7 +99,7 @@ async function runAllLabs(
   }
   // The lane that is done first helps the other.
   const lanes = [lane(waiting, () => others.pop()), lane([], () => others.shift())]
-  return (await Promise.all(lanes)).flat()
+  return [first, ...(await Promise.all(lanes))].flat()
 }
 
 function testFiles(path: string, withLab: boolean): string[] {
