@@ -10,6 +10,7 @@ import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import { ACCOUNTING_CHECK } from './accounting-check.ts'
 import type { Check, SelftestFlags, Verdict } from './check.ts'
 import { CLUSTER_CHECKS } from './cluster-checks.ts'
+import { COMPILE_CHECK } from './compile-check.ts'
 import { ENVIRONMENT_CHECK } from './environment-check.ts'
 import { JOB_CHECKS } from './job-checks.ts'
 import { KUBERNETES_CHECKS } from './kubernetes-checks.ts'
@@ -19,6 +20,7 @@ const CHECKS: readonly Check[] = [
   ...CLUSTER_CHECKS,
   ...JOB_CHECKS,
   ACCOUNTING_CHECK,
+  COMPILE_CHECK,
   SHARED_CHECK,
   ENVIRONMENT_CHECK,
   ...KUBERNETES_CHECKS,
