@@ -72,6 +72,7 @@ const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
     'cli/common/operator-keys',
     'cluster/client/control-client',
   ],
+  du: ['cli/node/du'],
   kubeconfig: ['cli/kubernetes/kubernetes'],
   kubernetes: ['cli/kubernetes/kubernetes'],
   image: ['cli/node/services', 'cli/common/operator-keys', 'cluster/client/control-client'],

@@ -18,6 +18,7 @@ import type { UsbFlags } from './image/usb.ts'
 import type { KubeconfigFlags, KubernetesFlags } from './kubernetes/kubernetes.ts'
 import type { AgentFlags } from './node/agent.ts'
 import type { DoctorFlags } from './node/doctor.ts'
+import type { DuFlags } from './node/du.ts'
 import type { IdentityFlags } from './node/id.ts'
 import type { MembersFlags } from './node/members.ts'
 import type { RolesFlags } from './node/roles.ts'
@@ -41,6 +42,7 @@ const load = {
   members: () => import('./node/members.ts'),
   statement: () => import('./node/statement.ts'),
   doctor: () => import('./node/doctor.ts'),
+  du: () => import('./node/du.ts'),
   cluster: () => import('./operator/cluster.ts'),
   operator: () => import('./operator/operator.ts'),
   seed: () => import('./operator/seed.ts'),
@@ -111,6 +113,9 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
   )
   add('doctor', 'Diagnose this node and its roles', OPTIONS.doctor, async (_words, values) =>
     (await load.doctor()).doctorCommand(flagsOf<DoctorFlags & Flags>(values), context),
+  )
+  add('du [user]', 'Show the size of a home, or of all', OPTIONS.du, async ([user], values) =>
+    (await load.du()).duCommand(user, flagsOf<DuFlags & Flags>(values), context),
   )
   add('leave', 'Leave the cluster and stop the agent', OPTIONS.leave, ask('leaveCommand'))
   add(

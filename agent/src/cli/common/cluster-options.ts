@@ -120,6 +120,7 @@ export const CLUSTER_OPTIONS = {
     ...WHOSE,
     SOCKET,
   ],
+  du: [JSON_FLAG],
   artifact: [JSON_FLAG, SOCKET],
   kubeconfig: [['--server <url>', "the API's address in it (https://127.0.0.1:6445)"]],
   kubernetes: [['--snapshot <file>', 'recover: go back to this snapshot of etcd']],

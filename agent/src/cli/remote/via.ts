@@ -18,7 +18,7 @@ const VIA: readonly Option[] = [
 const LOCAL =
   /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complet.*|usb|first-boot|banner)$/
 /** Commands that run on the member. */
-const THERE = /^(?:selftest|doctor|id|leave|reload|bundle list|kubeconfig|kubernetes)(?: |$)/
+const THERE = /^(?:selftest|doctor|du|id|leave|reload|bundle list|kubeconfig|kubernetes)(?: |$)/
 /** Commands about one machine: a remembered contact could be any. */
 const NAMED_ONLY = ['id', 'leave', 'reload', 'kubernetes']
 

@@ -11,6 +11,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'runs',
     'events',
     'doctor',
+    'du',
     'metrics',
   ],
   'Change what it runs': [
@@ -123,6 +124,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   seed: ['create -o seed.yml --expires 2d'],
   usb: ['cluster-os.img.zst --seed seed.yml -o /dev/sdX'],
   selftest: ['--wait'],
+  du: ['alice'],
   env: ['add science environment.yml --wait', 'show science'],
   artifact: ['add corpus.tar'],
   image: ['import app.tar --wait'],

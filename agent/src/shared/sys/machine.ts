@@ -40,6 +40,11 @@ export function diskLeft(path: string): number | undefined {
   }
 }
 
+export function diskSpace(path: string): { totalBytes: number; freeBytes: number } {
+  const { bavail, blocks, bsize } = statfsSync(path)
+  return { totalBytes: blocks * bsize, freeBytes: bavail * bsize }
+}
+
 export interface BlockDevice {
   readonly name: string
   readonly bytes: number

@@ -13,6 +13,8 @@ export interface ProgramOptions {
   /** Added to the environment that this process has. */
   env?: Record<string, string>
   folder?: string
+  /** Ends the program. */
+  signal?: AbortSignal
 }
 
 /** More than this of one program is a fault. */
@@ -58,6 +60,8 @@ export function runProgram(
       }),
     )
   }, options.timeoutMs)
+  const abort = (): void => void child.kill()
+  options.signal?.addEventListener('abort', abort)
   child.on('error', (cause) => {
     clearTimeout(timer)
     const message = `cannot start ${program}: ${cause.message}`
@@ -66,6 +70,7 @@ export function runProgram(
   })
   child.on('close', (code, signal) => {
     clearTimeout(timer)
+    options.signal?.removeEventListener('abort', abort)
     resolve({ code, signal, stdout: decodeUtf8(Buffer.concat(stdout)), stderr: text(stderr) })
   })
   return promise

@@ -1,0 +1,101 @@
+// cluster-os du: the size of a home and of its largest entries; for root, the size of every home.
+// It needs no agent, so an ordinary user can run it.
+import { basename } from 'node:path'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { accountHome, homeFolder, userName } from '../../shared/sys/env.ts'
+import { listFolder } from '../../shared/sys/files.ts'
+import { diskSpace } from '../../shared/sys/machine.ts'
+import { runProgram } from '../../shared/sys/process.ts'
+import { table } from '../common/table.ts'
+
+export interface DuFlags {
+  readonly json?: boolean
+}
+
+export interface Usage {
+  readonly path: string
+  readonly bytes: number
+  /** What is directly in the folder, the largest first. */
+  readonly entries: readonly { readonly name: string; readonly bytes: number }[]
+  /** Why the sizes are too small. */
+  readonly errors: readonly string[]
+}
+
+const SHARED_HOMES = '/shared/home'
+const MAX_ENTRIES = 10
+const MAX_ERRORS = 3
+const TIMEOUT_MS = 6 * 3_600_000
+const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
+
+export function formatSize(bytes: number): string {
+  const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), UNITS.length - 1)
+  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${UNITS[power]}`
+}
+
+/** Counts the space that files take. It follows no link below the folder, and stays on its disk. */
+export async function measure(path: string, signal: AbortSignal): Promise<Usage> {
+  const options = ['--null', '--all', '--one-file-system', '--max-depth=1', '--block-size=1']
+  const { stdout, stderr } = await runProgram(['du', ...options, '--', `${path}/`], {
+    timeoutMs: TIMEOUT_MS,
+    env: { LC_ALL: 'C' },
+    signal,
+  })
+  const rows = stdout
+    .split('\0')
+    .slice(0, -1)
+    .map((row) => ({
+      name: basename(row.slice(row.indexOf('\t') + 1)),
+      bytes: Number.parseInt(row, 10),
+    }))
+  const total = rows.pop()
+  const errors = stderr.split('\n').filter((line) => line !== '')
+  if (rows.length === 0 && errors.length > 0) {
+    throw new ClusterError('FILE_UNREADABLE', `cannot read ${path}: ${errors[0]}`, {
+      hint: 'only its owner and root can read a home; if it is yours, check that /shared is mounted',
+    })
+  }
+  const entries = rows.toSorted((one, other) => other.bytes - one.bytes)
+  return { path, bytes: total?.bytes ?? 0, entries, errors }
+}
+
+function homeOf(user: string): string {
+  const home = accountHome(user)
+  if (home !== undefined) return home
+  // A removed user's home stays.
+  if (listFolder(SHARED_HOMES).includes(user)) return `${SHARED_HOMES}/${user}`
+  throw new ClusterError('USAGE', `there is no user ${JSON.stringify(user)} on this machine`, {
+    hint: 'run it on a node, or with --via; without a name, root sees all homes',
+  })
+}
+
+/** Exit code 1: something could not be read, so the sizes are too small. */
+export async function duCommand(
+  user: string | undefined,
+  flags: DuFlags,
+  context: CommandContext,
+): Promise<number> {
+  const isAll = user === undefined && userName() === 'root'
+  const allHomes = (): string => (listFolder(SHARED_HOMES).length > 0 ? SHARED_HOMES : '/home')
+  const path = user === undefined ? (isAll ? allHomes() : homeFolder()) : homeOf(user)
+  if (context.isTerminal) context.writeError(`counting the files in ${escapeLine(path)}\n`)
+  const { bytes, entries: all, errors } = await measure(path, context.signal)
+  if (context.signal.aborted) return 130
+  const entries = isAll ? all : all.slice(0, MAX_ENTRIES)
+  const disk = diskSpace(path)
+  if (flags.json === true) {
+    const report = { path, bytes, entries, disk, complete: errors.length === 0 }
+    context.write(`${escapeJson(JSON.stringify(report, null, 2))}\n`)
+  } else {
+    const free = `${formatSize(disk.freeBytes)} of ${formatSize(disk.totalBytes)}`
+    context.write(`${escapeLine(path)} holds ${formatSize(bytes)}; its disk has ${free} free\n`)
+    const rows = entries.map((entry) => [formatSize(entry.bytes).padStart(10), entry.name])
+    const head = ['SIZE'.padStart(10), isAll ? 'HOME' : 'LARGEST']
+    if (rows.length > 0) context.write(`\n${table([head, ...rows])}\n`)
+  }
+  for (const line of errors.slice(0, MAX_ERRORS)) {
+    context.writeError(`not counted: ${escapeLine(line)}\n`)
+  }
+  return errors.length === 0 ? 0 : 1
+}

@@ -1,0 +1,45 @@
+// cluster-os du, on real folders.
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { formatSize, measure } from '../../../agent/src/cli/node/du.ts'
+import { suite } from '../../harness.ts'
+import { callCli } from '../call.ts'
+
+const test = suite('cli/node/du')
+
+const MIB = 2 ** 20
+const home = mkdtempSync(join(tmpdir(), 'cluster-os-du-'))
+const { signal } = new AbortController()
+
+test.after(() => rmSync(home, { recursive: true }))
+
+test('entries come largest first, with any name, and links are not followed', async () => {
+  mkdirSync(join(home, 'data/deep'), { recursive: true })
+  writeFileSync(join(home, 'data/deep/large'), randomBytes(3 * MIB))
+  writeFileSync(join(home, '.odd\t\nname'), randomBytes(MIB))
+  symlinkSync('/usr', join(home, 'link'))
+  const { bytes, entries, errors } = await measure(home, signal)
+  const shown = entries.map((entry) => [entry.name, Math.round(entry.bytes / MIB)])
+  assert.deepEqual(shown, [
+    ['data', 3],
+    ['.odd\t\nname', 1],
+    ['link', 0],
+  ])
+  assert.deepEqual([Math.round(bytes / MIB), errors], [4, []])
+})
+
+test('a missing home and an unknown user are errors', async () => {
+  await assert.rejects(measure(join(home, 'none'), signal), { code: 'FILE_UNREADABLE' })
+  const { error } = await callCli(['du', '../../etc'])
+  assert.match(String(error), /there is no user "..\/..\/etc"/)
+})
+
+test('a size has the largest unit that it fills', () => {
+  const shown = [0, 1023, 1024, 1.5 * MIB, 2 ** 50].map(formatSize)
+  assert.deepEqual(shown, ['0 B', '1023 B', '1.0 KiB', '1.5 MiB', '1024.0 TiB'])
+})
+
+test.run()
