@@ -1,7 +1,11 @@
 // What the tests of the shared folder ask of a lab.
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
+import { untilThere } from './agents.ts'
 import type { Cluster } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
+
+/** Well below the 600 s after which a cache entry expires by itself. */
+const FOLLOWED_MS = 240_000
 
 export const asUser = (user: string, script: string): string =>
   `cd / && runuser -u ${user} -- sh -c ${quoteWord(script)}`
@@ -30,3 +34,35 @@ export const volumeIdOn = (node: TestNode): Promise<string> =>
 /** The folder in which a server keeps its copy. */
 export const brickOf = (node: TestNode): Promise<string> =>
   node.read('ls -d /srv/cluster-os-shared/brick-* | tail -n 1')
+
+/**
+ * `start` runs a script as demo on `writer`, with its output in a file of `folder`. `reader` must see
+ * each new line, by `tail -f` and by the file's size, though it has cached the file's attributes.
+ * `midway` happens between two lines.
+ */
+export async function followOutput(
+  reader: TestNode,
+  writer: TestNode,
+  folder: string,
+  start: (script: string, output: string) => Promise<unknown>,
+  midway?: () => Promise<unknown>,
+): Promise<void> {
+  const output = `${folder}/output`
+  const local = await writer.read('mktemp -u')
+  const until = (script: string) => untilThere(reader, FOLLOWED_MS, script)
+  const wait = `until test -e ${local}.$line; do sleep 0.2; done`
+  await start(`for line in 1 2 3 4; do echo $line; ${wait}; done`, output)
+  try {
+    await until(`test -s ${output}`)
+    const tail = `-p StandardOutput=file:${local} tail -f ${output}`
+    await reader.read(`systemd-run --collect --unit follow-output --uid demo ${tail}`)
+    for (const line of [1, 2, 3, 4]) {
+      await until(`seq ${line} | cmp - ${local} && test $(stat -c %s ${output}) = ${2 * line}`)
+      if (line === 2) await midway?.()
+      await writer.read(`touch ${local}.${line}`)
+    }
+  } finally {
+    await writer.sh(`touch ${local}.1 ${local}.2 ${local}.3 ${local}.4`)
+    await reader.sh('systemctl stop follow-output')
+  }
+}
