@@ -4,11 +4,14 @@ import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { historyTests, limitTests } from './acceptance/accounting.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
+
+import { dailyWorkTests } from './acceptance/daily-work.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { notebookTests } from './acceptance/notebooks.ts'
+import { ownSoftwareTests } from './acceptance/own-software.ts'
 
 const test = labSuite('lab/all-services', { costSeconds: 0, timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
@@ -30,6 +33,10 @@ jobOptionTests(test, lab)
 
 historyTests(test, lab)
 limitTests(test, lab)
+
+dailyWorkTests(test, lab)
+
+ownSoftwareTests(test, lab)
 
 kubernetesTests(test, lab)
 
