@@ -4,7 +4,6 @@ import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { historyTests, limitTests } from './acceptance/accounting.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
-
 import { dailyWorkTests } from './acceptance/daily-work.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { jobOptionTests, jobTests } from './acceptance/jobs.ts'

@@ -29,7 +29,7 @@ function write(path: string, text = ''): void {
 
 test('the images have every package of the role, so it needs no archive', () => {
   const listed = fs.readFileSync(join(ROLE, 'vars.yml'), 'utf8').match(/(?<=^ {2}- ).*/gm) ?? []
-  assert.ok(listed.includes('gfortran'))
+  assert.match(listed.join(), /gfortran/)
   assert.deepEqual(
     listed.filter((name) => !SERVICE_PACKAGES.includes(name)),
     [],

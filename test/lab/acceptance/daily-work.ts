@@ -52,12 +52,12 @@ function compilingTests(test: Suite, lab: ServicesLab): void {
       )
       const id = await lab.as(
         'demo',
-        `cd ${folder}; git clone -q --template= origin work; cd work
+        `cd ${folder}; git clone -q --template= origin clone; cd clone
         make -s; sbatch --parsable pi.sbatch`,
         lab.nodes[1],
       )
       await untilState(lab.node, id, 'COMPLETED')
-      const output = await lab.as('demo', `cat ${folder}/work/slurm-${id}.out`)
+      const output = await lab.as('demo', `cat ${folder}/clone/slurm-${id}.out`)
       const expected = ['C', 'Fortran'].flatMap((language) =>
         [0, 1, 2].map((rank) => `${language}: rank ${rank} of 3 on NODE: pi is 3.14159265`),
       )

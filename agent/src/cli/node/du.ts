@@ -60,6 +60,8 @@ export async function measure(path: string, signal: AbortSignal): Promise<Usage>
   return { path, bytes: total?.bytes ?? 0, entries, errors }
 }
 
+const allHomes = (): string => (listFolder(SHARED_HOMES).length > 0 ? SHARED_HOMES : '/home')
+
 function homeOf(user: string): string {
   const home = accountHome(user)
   if (home !== undefined) return home
@@ -77,7 +79,6 @@ export async function duCommand(
   context: CommandContext,
 ): Promise<number> {
   const isAll = user === undefined && userName() === 'root'
-  const allHomes = (): string => (listFolder(SHARED_HOMES).length > 0 ? SHARED_HOMES : '/home')
   const path = user === undefined ? (isAll ? allHomes() : homeFolder()) : homeOf(user)
   if (context.isTerminal) context.writeError(`counting the files in ${escapeLine(path)}\n`)
   const { bytes, entries: all, errors } = await measure(path, context.signal)
