@@ -8,6 +8,16 @@
       stat: {path: /etc/systemd/system/cluster-os-environments.service}
       register: environments_unit
 
+    - name: Stop answering users, and end their builds
+      command: # noqa command-instead-of-module
+        argv:
+          - systemctl
+          - stop
+          - cluster-os-environments-user*
+          - cluster-os-environments-build-*
+      changed_when: true
+      when: environments_unit.stat.exists
+
     - name: Stop the service
       systemd: {name: cluster-os-environments.service, state: stopped, enabled: false}
       when: environments_unit.stat.exists
@@ -24,6 +34,10 @@
       file: {path: "{{ item }}", state: absent}
       loop:
         - /etc/systemd/system/cluster-os-environments.service
+        - /etc/systemd/system/sockets.target.wants/cluster-os-environments-user.socket
+        - /etc/systemd/system/cluster-os-environments-user.socket
+        - /etc/systemd/system/cluster-os-environments-user@.service
+        - /etc/profile.d/cluster-os-kernels.sh
         - /etc/profile.d/cluster-os-environments.sh
         - /opt/cluster-os/modules.sh
         - /usr/local/bin/module

@@ -13,5 +13,8 @@
     - name: Reload systemd
       systemd: {daemon_reload: true}
 
+    - name: Restart the service
+      command: systemctl try-restart cluster-os-environments.service # noqa command-instead-of-module
+
     - name: Wake the service
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

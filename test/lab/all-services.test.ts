@@ -10,6 +10,7 @@ import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { notebookTests } from './acceptance/notebooks.ts'
+import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
 
 const test = labSuite('lab/all-services', { costSeconds: 0, timeoutMs: 1_700_000 })
@@ -36,6 +37,8 @@ limitTests(test, lab)
 dailyWorkTests(test, lab)
 
 ownSoftwareTests(test, lab)
+
+ownEnvironmentTests(test, lab)
 
 kubernetesTests(test, lab)
 

@@ -11,11 +11,14 @@ export interface Package {
   readonly version: string
   /** So many random bytes make it large. */
   readonly bytes?: number
+  /** A script that runs when it is installed. */
+  readonly postLink?: string
 }
 
 const PLACEHOLDER = `/opt/${'placeholder'.repeat(10)}`
 
-function filesOf({ name, version, bytes = 0 }: Package): Record<string, string | Buffer> {
+function filesOf({ name, version, bytes = 0, postLink }: Package): Record<string, string | Buffer> {
+  if (postLink !== undefined) return { [`bin/.${name}-post-link.sh`]: `${postLink}\n` }
   if (name !== 'greet') return { [`share/${name}`]: randomBytes(bytes) }
   return {
     'bin/greet': `#!/bin/sh\necho "greet ${version} $GREETING ${PLACEHOLDER}"\n`,

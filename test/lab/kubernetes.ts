@@ -88,9 +88,16 @@ export async function converge(node: TestNode): Promise<void> {
   await until('all services', 1_500_000, isReady, async () => JSON.stringify(services))
 }
 
-/** In the user's server `selftest`, which stays. */
-export function runCell(node: TestNode, where: string, code: string): Promise<string> {
+/** In the user's server `selftest`, which stays if it `isKept`. */
+export function runCell(
+  node: TestNode,
+  where: string,
+  code: string,
+  isKept = true,
+): Promise<string> {
   const python = '/opt/cluster-os/envs/role.jupyter/*/bin/python'
   const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
-  return node.read(`${python} -IB ${script} demo ${where} ${quoteWord(code)} --keep`)
+  return node.read(
+    `${python} -IB ${script} demo ${where} ${quoteWord(code)} ${isKept ? '--keep' : ''}`,
+  )
 }

@@ -1,4 +1,4 @@
-"""cluster-os-env serve | remove | build JOB CACHE | build-file RECIPE OUTPUT CACHE"""
+"""cluster-os-env serve | answer | remove | build JOB CACHE | build-file RECIPE OUTPUT CACHE"""
 
 import sys
 from pathlib import Path
@@ -13,6 +13,10 @@ def main(words: list[str]) -> int:
             from .service import Service
 
             Service().run()
+        case ["answer"]:
+            from .handler import answer
+
+            answer()
         case ["remove"]:
             from .service import remove_all
 

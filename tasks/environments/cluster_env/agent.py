@@ -2,10 +2,11 @@
 
 import json
 import socket
+import subprocess
 from pathlib import Path
 from typing import Any
 
-from .common import write_file
+from .common import BuildError, write_file
 
 SOCKET = "/run/cluster-os/agent.sock"
 
@@ -22,7 +23,7 @@ def ask(word: str) -> Any:
         return None
 
 
-def read_members(kept: Path) -> dict[str, Any]:
+def read_members(kept: Path, may_write: bool = True) -> dict[str, Any]:
     """The published values of each member that is up; while the agent is away, its last answer."""
     try:
         data = ask("work")["localData"]
@@ -30,5 +31,17 @@ def read_members(kept: Path) -> dict[str, Any]:
         members = {name: data["cluster_os_published"].get(name) for name in names}
     except (TypeError, KeyError):
         return json.loads(kept.read_text()) if kept.exists() else {}
-    write_file(kept, json.dumps(members))
+    if may_write:
+        write_file(kept, json.dumps(members))
     return members
+
+
+def add_artifact(path: Path) -> str:
+    """Returns its SHA-256."""
+    command = ["cluster-os", "artifact", "add", str(path)]
+    added = subprocess.run(
+        command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+    if added.returncode != 0:
+        raise BuildError(added.stderr.strip()[-300:])
+    return added.stdout.strip()

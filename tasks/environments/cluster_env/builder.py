@@ -7,6 +7,7 @@ import subprocess
 import threading
 from pathlib import Path
 
+from . import agent
 from .common import ROOT, TOOL, BuildError, Job
 
 CACHE = Path("/var/cache/cluster-os-environments")
@@ -88,9 +89,4 @@ class Builder(threading.Thread):
         self.progress = "storing the image"
         for each in ("envs", "work"):
             shutil.rmtree(private / each, ignore_errors=True)
-        added = subprocess.run(
-            ["cluster-os", "artifact", "add", image], capture_output=True, text=True, check=False
-        )
-        if added.returncode != 0:
-            raise BuildError(added.stderr.strip()[-300:])
-        return added.stdout.strip()
+        return agent.add_artifact(image)

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from .common import PLATFORM
+from . import own
+from .common import PLATFORM, SHA256, VERSION, mapping, text
+from .report import Reports
 
 NAME = re.compile(r"(role\.)?[a-z][a-z0-9_-]{0,31}")
-VERSION = re.compile(r"[0-9a-f]{10}")
-SHA256 = re.compile(r"[0-9a-f]{64}")
 # Other roles put the recipes of their own environments here, as NAME.json.
 RECIPES = Path("/var/lib/cluster-os-environments/roles")
 # An environment of the configuration that has such a name replaces the role's recipe.
@@ -34,52 +34,59 @@ class Version:
         return f"{self.name}/{self.id}"
 
 
-def text(value: object, pattern: re.Pattern[str]) -> str | None:
-    return value if isinstance(value, str) and pattern.fullmatch(value) else None
-
-
-def mapping(value: object) -> dict[str, Any]:
-    return value if isinstance(value, dict) else {}
-
-
 class Peer:
-    """Another node's published values. Whatever has the wrong shape counts as not said."""
+    """A node's published values, and its report. Whatever has the wrong shape counts as not said."""
 
-    def __init__(self, name: str, values: object) -> None:
+    def __init__(self, name: str, values: object, report: dict[str, Any]) -> None:
         self.name = name
-        self._values = mapping(values)
-        self.platform = self._values.get("platform")
+        self.values = mapping(values)
+        self.platform = self.values.get("platform")
+        # A node of an earlier release has none, and no users' environments.
+        self.has_reports = "format" in self.values
+        self.own = mapping(report.get("own"))
+        self._report = report
+
+    def _part(self, field: str, key: str) -> dict[str, Any]:
+        return self.values if key in mapping(self.values.get(field)) else self._report
 
     def version(self, key: str) -> dict[str, Any]:
-        return mapping(mapping(self._values.get("versions")).get(key))
+        return mapping(mapping(self._part("versions", key).get("versions")).get(key))
 
     def state(self, key: str) -> object:
         return self.version(key).get("state")
 
     def image(self, key: str) -> str | None:
-        index, artifacts = self.version(key).get("image"), self._values.get("artifacts")
+        index = self.version(key).get("image")
+        artifacts = self._part("versions", key).get("artifacts")
         if not isinstance(index, int) or not isinstance(artifacts, list):
             return None
         return text(artifacts[index], SHA256) if 0 <= index < len(artifacts) else None
 
     def default(self, name: str) -> str | None:
-        return text(mapping(self._values.get("defaults")).get(name), VERSION)
+        return text(mapping(self._part("defaults", name).get("defaults")).get(name), VERSION)
 
 
 class Cluster:
-    def __init__(self, wanted: dict[str, Any], members: dict[str, Any]) -> None:
+    def __init__(self, wanted: dict[str, Any], members: dict[str, Any], reports: Reports) -> None:
         self.node: str = wanted["node"]
         self.artifacts = Path(wanted["artifacts"])
         self.variables = {
             key: value for key, value in mapping(wanted["variables"]).items() if key.isidentifier()
         }
+        read = reports.read(members, self.artifacts)
         others = sorted(set(members) - {self.node})
-        self.peers = [Peer(name, members[name]) for name in others if members[name]]
+        self.members = [Peer(n, members[n], read.get(n, {})) for n in sorted(members) if members[n]]
+        self.peers = [member for member in self.members if member.name != self.node]
         self.has_heard_all = self.node in members and len(self.peers) == len(others)
-        self.mistakes: list[str] = []
+        self.configured = mapping(wanted["environments"])
+        self.limits = own.Limits(wanted)
+        self.mistakes = list(self.limits.mistakes)
+        # The internal names of users' environments that exceed their limit.
+        self.suspended: set[str] = set()
+        self._removed = mapping(wanted.get("removed"))
         # The newest version first, then the one before.
         self.environments: dict[str, list[Version]] = {}
-        for name, entries in mapping(wanted["environments"]).items():
+        for name, entries in self.configured.items():
             listed = [mapping(each) for each in entries] if isinstance(entries, list) else []
             ids = [text(each.get("version"), VERSION) or "" for each in listed]
             if not NAME.fullmatch(name) or not ids or not all(ids):
@@ -98,14 +105,29 @@ class Cluster:
             name, version = OF_ROLE + path.stem, hashlib.sha256(path.read_bytes()).hexdigest()[:10]
             self.environments.setdefault(name, [Version(name, version, str(path), None)])
 
+    def update(self, records: own.Records) -> None:
+        """Brings this node's records up to its peers' and the configuration, and adds them here."""
+        for peer in self.peers:
+            if peer.own != records:
+                own.merge(records, own.read_records(peer.own))
+        own.apply_removals(records, set(), self._removed)
+        existing = own.existing(records, own.cluster_users())
+        self.suspended = {own.internal_name(name) for name in self.limits.exceeding(existing)}
+        for full_name, record in sorted(existing.items()):
+            name = own.internal_name(full_name)
+            self.environments[name] = [
+                Version(name, each["version"], None, each["images"].get(PLATFORM))
+                for each in record["versions"]
+            ]
+
     def _alike(self) -> list[Peer]:
         return [peer for peer in self.peers if peer.platform == PLATFORM]
 
-    def image_of(self, version: Version, own: str | None) -> str | None:
+    def image_of(self, version: Version, held: str | None) -> str | None:
         """Two parts of a split cluster may each have built one. The more widely held one wins."""
         if version.image:
             return version.image
-        images = [own, *(peer.image(version.key) for peer in self._alike())]
+        images = [held, *(peer.image(version.key) for peer in self._alike())]
         counts = Counter(image for image in images if image)
         return min(counts, key=lambda image: (-counts[image], image), default=None)
 
@@ -133,7 +155,8 @@ class Cluster:
         if current and current != newest.id and f"{name}/{current}" in installed:
             before.insert(0, current)
         is_late = any(
-            peer.default(name) and peer.state(newest.key) not in INSTALLED for peer in self.peers
+            peer.default(name) and peer.state(newest.key) not in (*INSTALLED, "absent")
+            for peer in self.peers
         )
         has_begun = current == newest.id or any(p.default(name) == newest.id for p in self.peers)
         if newest.key in installed and (has_begun or not is_late or not before):

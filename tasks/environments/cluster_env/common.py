@@ -5,14 +5,18 @@ import os
 import platform
 import re
 from pathlib import Path
-from typing import TypedDict
+from typing import Any, TypedDict
 
 ROOT = Path("/opt/cluster-os")
 ENVS = ROOT / "envs"
+STATE = Path("/var/lib/cluster-os-environments")
+RUN = Path("/run/cluster-os-environments")
 # Inside an image.
 INFO = ".cluster-os"
 TOOL = Path(__file__).resolve().parent.parent
 PLATFORM = {"x86_64": "linux-64"}.get(platform.machine(), f"linux-{platform.machine()}")
+VERSION = re.compile(r"[0-9a-f]{10}")
+SHA256 = re.compile(r"[0-9a-f]{64}")
 
 
 class Recipe(TypedDict):
@@ -42,6 +46,14 @@ class BuildError(Exception):
 
 def say(line: str) -> None:
     print(line, flush=True)
+
+
+def text(value: object, pattern: re.Pattern[str]) -> str | None:
+    return value if isinstance(value, str) and pattern.fullmatch(value) else None
+
+
+def mapping(value: object) -> dict[str, Any]:
+    return value if isinstance(value, dict) else {}
 
 
 def without_credentials(text: str) -> str:

@@ -1,16 +1,22 @@
 """Puts images at their paths, and offers them as modules, Jupyter kernels and SLURM features."""
 
+import fnmatch
 import json
 import os
+import re
 import shutil
 import stat
 import subprocess
 from pathlib import Path
 
 from .common import ENVS, INFO, ROOT, BuildError, write_file
+from .image import OF_USER
+from .own import module_name
 
 MODULES = ROOT / "modules"
 KERNELS = Path("/usr/local/share/jupyter/kernels")
+# USER/kernels: JUPYTER_PATH names USER. It lies below ENVS, which a notebook's pod mounts.
+USER_KERNELS = ENVS / ".jupyter"
 KERNEL_PREFIX = "cluster-os-"
 FEATURES = Path("/etc/slurm/features.d/environments")
 SLURM = "/usr/local/sbin/cluster-os-slurm"
@@ -56,23 +62,22 @@ def unpack(image: Path, prefix: Path) -> None:
         shutil.rmtree(private, ignore_errors=True)
 
 
-def is_in_use(key: str) -> bool:
+def keys_in_use() -> set[str]:
     """A job that has only loaded the module has no file of it open."""
-    prefix = str(ENVS / key).encode()
+    prefix = re.compile(re.escape(str(ENVS).encode()) + rb"/([\w.-]+/[0-9a-f]{10})")
+    found: set[bytes] = set()
     for process in Path("/proc").glob("[0-9]*"):
         try:
-            if any(prefix in (process / name).read_bytes() for name in ("environ", "maps")):
-                return True
+            for name in ("environ", "maps"):
+                found.update(prefix.findall((process / name).read_bytes()))
         except OSError:
             continue
-    return False
+    return {key.decode() for key in found}
 
 
 def uninstall(key: str, is_forced: bool = False) -> bool:
-    """False where a process still uses it."""
+    """False where it is busy. The caller has looked at `keys_in_use`."""
     prefix = ENVS / key
-    if not is_forced and is_in_use(key):
-        return False
     if os.path.ismount(prefix):
         command = ["umount", *(["--lazy"] if is_forced else []), str(prefix)]
         if subprocess.run(command, capture_output=True, check=False).returncode != 0:
@@ -83,24 +88,40 @@ def uninstall(key: str, is_forced: bool = False) -> bool:
     return True
 
 
+def has_file(folder: Path, *patterns: str) -> bool:
+    """Whether a file that is not empty lies at this path. No link is followed: users make them."""
+    first, *rest = patterns
+    for path in (folder / name for name in fnmatch.filter(os.listdir(folder), first)):
+        about = path.lstat()
+        if rest and stat.S_ISDIR(about.st_mode) and has_file(path, *rest):
+            return True
+        if not rest and stat.S_ISREG(about.st_mode) and about.st_size > 0:
+            return True
+    return False
+
+
+def module_key(key: str) -> str:
+    name, version = key.split("/")
+    return f"{module_name(name)}/{version}"
+
+
 def module_text(key: str) -> str:
     prefix = ENVS / key
     lines = [
         "-- Written by the role environments of Cluster-OS.",
-        f'whatis("The conda environment {key}")',
+        f'whatis("The conda environment {module_key(key)}")',
         'family("conda")',
         f'setenv("CONDA_PREFIX", "{prefix}")',
-        f'setenv("CONDA_DEFAULT_ENV", "{key.split("/")[0]}")',
+        f'setenv("CONDA_DEFAULT_ENV", "{module_name(key.split("/")[0])}")',
         f'prepend_path("PATH", "{prefix}/bin")',
     ]
-    script = prefix / INFO / "activate.sh"
-    if script.is_file() and script.stat().st_size > 0:
-        lines.append(f'source_sh("bash", "{script}")')
+    if has_file(prefix, INFO, "activate.sh"):
+        lines.append(f'source_sh("bash", "{prefix / INFO / "activate.sh"}")')
     return "\n".join(lines) + "\n"
 
 
 def kernel_text(key: str) -> str:
-    prefix, name = ENVS / key, key.split("/")[0]
+    prefix, name = ENVS / key, module_name(key.split("/")[0])
     script = (
         f"export CONDA_PREFIX={prefix} CONDA_DEFAULT_ENV={name} PATH={prefix}/bin:$PATH; "
         f". {prefix}/{INFO}/activate.sh; "
@@ -110,28 +131,45 @@ def kernel_text(key: str) -> str:
     return json.dumps({"display_name": name, "language": "python", "argv": argv}, indent=2) + "\n"
 
 
+def kernel_file(name: str) -> Path:
+    if not name.startswith(OF_USER):
+        return KERNELS / f"{KERNEL_PREFIX}{name}/kernel.json"
+    user, last = module_name(name).split("/")
+    return USER_KERNELS / user / f"kernels/{KERNEL_PREFIX}{user}.{last}/kernel.json"
+
+
 def offer(keys: set[str], defaults: dict[str, str]) -> None:
     """Makes the modules and kernels those of `keys`, and no others."""
-    modules = {
-        MODULES / f"{key}.lua": module_text(key) for key in keys if key.split("/")[0] in defaults
+    files = {
+        MODULES / f"{module_key(key)}.lua": module_text(key)
+        for key in keys
+        if key.split("/")[0] in defaults
     }
-    kernels: dict[Path, str] = {}
     for name, version in defaults.items():
         key = f"{name}/{version}"
-        modules[MODULES / name / ".modulerc.lua"] = f'module_version("{key}", "default")\n'
-        if any((ENVS / key).glob("lib/python3*/site-packages/ipykernel_launcher.py")):
-            kernels[KERNELS / f"{KERNEL_PREFIX}{name}" / "kernel.json"] = kernel_text(key)
-    for path, text in (modules | kernels).items():
+        default = f'module_version("{module_key(key)}", "default")\n'
+        files[MODULES / module_name(name) / ".modulerc.lua"] = default
+        if has_file(ENVS / key, "lib", "python3*", "site-packages", "ipykernel_launcher.py"):
+            files[kernel_file(name)] = kernel_text(key)
+    for path, text in files.items():
         write_file(path, text)
-    for path in [*MODULES.glob("*/*"), *KERNELS.glob(f"{KERNEL_PREFIX}*/kernel.json")]:
-        if path not in modules and path not in kernels:
+    written = [
+        (MODULES, "*/*"),
+        (MODULES, "*/*/*"),
+        (KERNELS, f"{KERNEL_PREFIX}*/kernel.json"),
+        (USER_KERNELS, "*/kernels/*/kernel.json"),
+    ]
+    for top, pattern in written:
+        for path in [each for each in top.glob(pattern) if each not in files and each.is_file()]:
             path.unlink()
-            if not any(path.parent.iterdir()):
-                path.parent.rmdir()
+            folder = path.parent
+            while folder != top and not any(folder.iterdir()):
+                folder.rmdir()
+                folder = folder.parent
 
 
 def set_features(names: list[str]) -> None:
     """Where this fails, the role slurm's probe catches up within a minute."""
-    text = "".join(f"env_{name}\n" for name in sorted(names))
+    text = "".join(f"env_{name.removeprefix(OF_USER)}\n" for name in sorted(names))
     if write_file(FEATURES, text) and os.path.exists(SLURM):
         subprocess.run([SLURM, "node-features"], capture_output=True, check=False)

@@ -7,22 +7,24 @@ import signal
 import socket
 import time
 from dataclasses import dataclass
-from pathlib import Path
 
-from . import agent, install
+from . import agent, install, own, report
 from .builder import Builder
-from .cluster import INSTALLED, OF_ROLE, Cluster, Version
-from .common import ENVS, PLATFORM, BuildError, write_file
+from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
+from .common import ENVS, PLATFORM, RUN, STATE, BuildError, write_file
+from .image import OF_USER
+from .own_builder import USERS, remove_tree
 
-STATE = Path("/var/lib/cluster-os-environments")
-RUN = Path("/run/cluster-os-environments")
 BUSY_S, IDLE_S = 1, 15
+# While nothing has changed, the files and mounts are checked this often.
+CHECK_S = 300
+# After a change to a user's environment, the node follows its peers closely for this long.
+ATTENTIVE_S = 120
 # A node that has not heard from all others waits this long before it builds.
 LISTEN_S = 20
 RETRY_S = 600
 # Queued jobs may have the path of a version that two newer ones have replaced.
 REPLACED_S = 7 * 86400
-ERROR_MOST = 400
 # Exit codes of the probe.
 READY, FAILED, WORKING = 0, 78, 75
 
@@ -48,6 +50,11 @@ class Service:
         self.failures: dict[str, tuple[BuildError, float]] = {}
         self.first_seen: dict[str, float] = {}
         self.builder: Builder | None = None
+        self.reports = report.Reports()
+        self.in_use: set[str] | None = None
+        # What the last step saw and when, if it left nothing to do.
+        self.settled: tuple[object, float] | None = None
+        self.own_seen: tuple[object, float] = (None, 0.0)
 
     def run(self) -> None:
         os.umask(0o022)
@@ -59,12 +66,20 @@ class Service:
                 with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
                     notify.sendto(b"READY=1", address.replace("@", "\0", 1))
                 address = ""
-            signal.sigtimedwait([signal.SIGHUP], BUSY_S if is_busy else IDLE_S)
+            if signal.sigtimedwait([signal.SIGHUP], BUSY_S if is_busy else IDLE_S):
+                self.settled = None
 
     def step(self) -> bool:
         """True while something is under way."""
         wanted = (STATE / "wanted.json").read_bytes()
-        cluster = Cluster(json.loads(wanted), agent.read_members(RUN / "members.json"))
+        members = agent.read_members(RUN / "members.json")
+        seen = (wanted, members, local_changes())
+        if self.settled and self.settled[0] == seen and time.monotonic() < self.settled[1]:
+            return False
+        cluster = Cluster(json.loads(wanted), members, self.reports)
+        with own.stored_records() as records:
+            cluster.update(records)
+        self.in_use = None
         self.collect_build(cluster)
         standings = {
             version.key: self.settle(cluster, version, is_newest=version is versions[0])
@@ -77,15 +92,57 @@ class Service:
             cluster.mistakes.append(f"the modules cannot be written: {error.strerror}")
         code, message = verdict(cluster, standings, self.defaults)
         write_file(RUN / "roles.json", json.dumps(self.of_roles(cluster, standings)))
+        published = json.dumps(self.published(cluster, standings, records))
         changed = [
-            write_file(RUN / "published.json", json.dumps(self.published(cluster, standings))),
+            write_file(RUN / "published.json", published),
             write_file(RUN / "ready", f"{code} {' '.join(message.split())}\n"),
         ]
         write_file(RUN / "seen", hashlib.sha256(wanted).hexdigest())
         if any(changed):
             agent.ask("refresh")
-        states = {standing.state for standing in standings.values()}
-        return code == WORKING or self.builder is not None or bool(states & {"waiting", "fetching"})
+        states = {each.state for key, each in standings.items() if not key.startswith(OF_USER)}
+        is_busy = (
+            code == WORKING
+            or self.builder is not None
+            or bool(states & {"waiting", "fetching"})
+            or self.reports.is_waiting
+            or self.reports.is_own_late
+        )
+        is_open = self.is_own_open(cluster, standings, records)
+        # Time alone ends these, or a process that exits.
+        has_failed = any(each.state == "failed" and not each.final for each in standings.values())
+        is_timed = has_failed or any(self.is_due(cluster, key) for key in self.dropped)
+        is_settled = not (is_busy or is_open or is_timed or cluster.mistakes)
+        self.settled = (seen, time.monotonic() + CHECK_S) if is_settled else None
+        return is_busy or (is_open and time.monotonic() - self.own_seen[1] < ATTENTIVE_S)
+
+    def is_own_open(
+        self, cluster: Cluster, standings: dict[str, Standing], records: own.Records
+    ) -> bool:
+        """Whether a user's environment is on its way here, or its record to another node."""
+        newest = [
+            each[0] for name, each in cluster.environments.items() if name.startswith(OF_USER)
+        ]
+        states = {key: each.state for key, each in standings.items() if key.startswith(OF_USER)}
+        if self.own_seen[0] != (records, states):
+            self.own_seen = ((records, states), time.monotonic())
+        return (
+            "fetching" in states.values()
+            or any(states[v.key] in INSTALLED and self.defaults.get(v.name) != v.id for v in newest)
+            or any(peer.has_reports and peer.own != records for peer in cluster.peers)
+            or any(
+                peer.state(each.key) == "fetching" or peer.default(each.name) not in (None, each.id)
+                for each in newest
+                for peer in cluster.peers
+            )
+            or bool(self.reports.missing)
+        )
+
+    def uninstall(self, key: str) -> bool:
+        """False where a process still uses it."""
+        if self.in_use is None:
+            self.in_use = install.keys_in_use()
+        return key not in self.in_use and install.uninstall(key)
 
     def collect_build(self, cluster: Cluster) -> None:
         builder = self.builder
@@ -118,22 +175,26 @@ class Service:
 
     def settle(self, cluster: Cluster, version: Version, is_newest: bool) -> Standing:
         key = version.key
+        if version.name in cluster.suspended:
+            return Standing("over the limit")
+        if version.name.startswith(OF_USER) and version.image is None:
+            return Standing("absent")
         method = install.method_of(key)
-        own = self.images.get(key)
-        if own and not method and not (cluster.artifacts / own).exists():
-            own = None
-        image = cluster.image_of(version, own)
+        held = self.images.get(key)
+        if held and not method and not (cluster.artifacts / held).exists():
+            held = None
+        image = cluster.image_of(version, held)
         if image is None:
             if method:
                 return Standing(method)
             return self.build(cluster, version) if is_newest else Standing("absent")
         is_here = (cluster.artifacts / image).exists()
-        if method and (image == own or not is_here or not install.uninstall(key)):
+        if method and (image == held or not is_here or not self.uninstall(key)):
             return Standing(method, image=image)
         if not is_here:
             return Standing("fetching", image=image)
         # A failed build is no reason against an image that another node has made.
-        error = self.failure(key) if own == image else None
+        error = self.failure(key) if held == image else None
         if error is None:
             self.images[key] = image
             try:
@@ -165,6 +226,7 @@ class Service:
         if (
             self.builder
             or not source.exists()
+            or self.reports.is_waiting
             or not (cluster.has_heard_all or listened > LISTEN_S)
         ):
             return Standing("waiting", "about to build")
@@ -177,20 +239,25 @@ class Service:
         defaults = {
             name: cluster.default_of(name, installed, self.defaults.get(name))
             for name in cluster.environments
+            if name not in cluster.suspended
         }
         self.defaults = {name: version for name, version in defaults.items() if version}
-        kept = set(standings) | {f"{name}/{version}" for name, version in self.defaults.items()}
+        kept = {key for key in standings if key.split("/")[0] not in cluster.suspended}
+        kept |= {f"{name}/{version}" for name, version in self.defaults.items()}
         offered = {n: version for n, version in self.defaults.items() if not n.startswith(OF_ROLE)}
         install.offer(installed & kept, offered)
         install.set_features([n for n in offered if cluster.has_all_defaults(n, installed)])
         self.dropped = {k: self.dropped.get(k, time.time()) for k in self.images if k not in kept}
-        for key, since in list(self.dropped.items()):
-            is_removed = key.split("/")[0] not in cluster.environments
-            is_due = is_removed or key not in installed or time.time() - since > REPLACED_S
-            if is_due and install.uninstall(key):
+        for key in list(self.dropped):
+            if (key not in installed or self.is_due(cluster, key)) and self.uninstall(key):
                 del self.images[key], self.dropped[key]
         state = {"images": self.images, "dropped": self.dropped, "defaults": self.defaults}
         write_file(STATE / "installed.json", json.dumps(state))
+
+    def is_due(self, cluster: Cluster, key: str) -> bool:
+        """A user's replaced version is not kept, as it would not count towards their limit."""
+        is_removed = key.split("/")[0] not in cluster.environments
+        return is_removed or key.startswith(OF_USER) or time.time() - self.dropped[key] > REPLACED_S
 
     def of_roles(self, cluster: Cluster, standings: dict[str, Standing]) -> dict[str, object]:
         """For each role's environment, where it is mounted or why it is not."""
@@ -203,32 +270,35 @@ class Service:
                 said[name.removeprefix(OF_ROLE)] = {"note": note, "failed": code == FAILED, **where}
         return said
 
-    def published(self, cluster: Cluster, standings: dict[str, Standing]) -> dict[str, object]:
-        sources = [each.source for listed in cluster.environments.values() for each in listed]
-        images = [standing.image for standing in standings.values()]
-        artifacts = list(
-            dict.fromkeys(each for each in sources + images if each and each[0] != "/")
-        )
-        versions: dict[str, dict[str, object]] = {}
-        room = 4 * ERROR_MOST
-        for key, standing in standings.items():
-            entry: dict[str, object] = {"state": standing.state}
-            image = standing.image
-            if image and self.images.get(key) == image and (cluster.artifacts / image).exists():
-                entry["image"] = artifacts.index(image)
-            if standing.state == "failed":
-                error = " ".join(standing.note.encode("ascii", "ignore").decode().split())
-                entry |= {"error": error[: max(60, min(room, ERROR_MOST))], "final": standing.final}
-                room -= len(str(entry["error"]))
-            versions[key] = entry
+    def published(
+        self, cluster: Cluster, standings: dict[str, Standing], records: own.Records
+    ) -> dict[str, object]:
+        told: dict[str, report.Told] = {}
+        for version in (each for listed in cluster.environments.values() for each in listed):
+            key, standing = version.key, standings[version.key]
+            # An image that is over the limit is kept, as the limit may be raised again.
+            image = standing.image or version.image
+            is_held = self.images.get(key) == image and (cluster.artifacts / str(image)).exists()
+            told[key] = report.Told(
+                standing.state, version.source, image, is_held, standing.note, standing.final
+            )
+        values, rest = report.split(told, self.defaults, records)
+        self.reports.store(rest, cluster.artifacts)
+        reports = [self.reports.own, *self.reports.named]
+        background = [each for each in reports if each] + (rest["artifacts"] if rest else [])
         builder = self.builder
         return {
-            "platform": PLATFORM,
-            "versions": versions,
-            "defaults": self.defaults,
-            "artifacts": artifacts,
+            **values,
+            **({"report": self.reports.own} if self.reports.own else {}),
+            "background_artifacts": list(dict.fromkeys(background)),
             "status": f"building {builder.key}: {builder.progress}" if builder else "",
         }
+
+
+def local_changes() -> list[int]:
+    """Changes when a user or a role's recipe comes or goes, or a user changes an environment."""
+    paths = [own.ACCOUNTS, RECIPES, STATE / "own.json"]
+    return [path.stat().st_mtime_ns if path.exists() else 0 for path in paths]
 
 
 def judged(
@@ -252,8 +322,8 @@ def verdict(
     found = [(FAILED, mistake) for mistake in cluster.mistakes]
     for name, (newest, *_) in cluster.environments.items():
         code, note = judged(cluster, newest, standings[newest.key], defaults)
-        # A role reports on its own environment.
-        if code != READY and not name.startswith(OF_ROLE):
+        # A role reports on its own environment, and a user's is no matter of the cluster's health.
+        if code != READY and not name.startswith((OF_ROLE, OF_USER)):
             found.append((code, f"{name}: {note}"))
     return max(found, key=lambda each: each[0], default=(READY, ""))
 
@@ -261,5 +331,6 @@ def verdict(
 def remove_all() -> None:
     install.offer(set(), {})
     install.set_features([])
-    for prefix in ENVS.glob("*/*"):
+    for prefix in ENVS.glob("[!.]*/*"):
         install.uninstall(str(prefix.relative_to(ENVS)), is_forced=True)
+    remove_tree(USERS)

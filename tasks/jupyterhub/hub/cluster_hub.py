@@ -125,7 +125,12 @@ def checked(asked: dict[str, Any]) -> dict[str, Any]:
     return options
 
 
-def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, object]:
+def own_kernels(user: str) -> dict[str, str]:
+    """The role environments keeps the kernels of a user's own environments there."""
+    return {"JUPYTER_PATH": f"{ENVS}/.jupyter/{user}"}
+
+
+def pod_config(options: dict[str, Any], account: dict[str, Any], user: str) -> dict[str, object]:
     home = account["home"]
     readable = {
         ENVS: ENVS,
@@ -148,6 +153,7 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
             "HOME": home,
             "SHELL": "/bin/bash",
             "JUPYTER_RUNTIME_DIR": "/tmp/jupyter",
+            **own_kernels(user),
         },
         "uid": account["uid"],
         "gid": account["gid"],
@@ -215,9 +221,11 @@ class ClusterSpawner(WrapSpawner):
         }
         if options["where"] == "slurm":
             self.child_class = JobSpawner
-            self.child_config = own | {"environment": {"PATH": PATH, "SHELL": "/bin/bash"}}
+            environment = {"PATH": PATH, "SHELL": "/bin/bash", **own_kernels(self.user.name)}
+            self.child_config = own | {"environment": environment}
         else:
-            self.child_class, self.child_config = KubeSpawner, own | pod_config(options, account)
+            self.child_class = KubeSpawner
+            self.child_config = own | pod_config(options, account, self.user.name)
         child = super().construct_child()
         child.options = options
         return child

@@ -11,7 +11,8 @@ import { untilThere } from '../../lab/agents.ts'
 import { Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
 import { buildHere, Environments, example } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
-import { type Pair, type Row, runRows, seconds, timed } from '../ratios.ts'
+import { isChosen, type Pair, type Row, runRows, seconds, timed } from '../ratios.ts'
+import { ownRows } from './own.ts'
 
 const VERSION = '0123456789'
 const PREFIX = `/opt/cluster-os/envs/demo/${VERSION}`
@@ -20,8 +21,12 @@ const MIB = 2 ** 20
 
 const shared = mkdtempSync(join(tmpdir(), 'cluster-os-bench-'))
 chmodSync(shared, 0o755)
-const packed = readFileSync(await buildHere(shared, 'demo', example('demo.yml'), VERSION))
-const cluster = await Cluster.start(5, 'environments', { shared })
+// The rows of a user's own environment need neither the packed file nor five nodes.
+const isOwnOnly = !['warm', 'cold', 'spread', 'sent', 'memory'].some(isChosen)
+const packed = isOwnOnly
+  ? Buffer.alloc(0)
+  : readFileSync(await buildHere(shared, 'demo', example('demo.yml'), VERSION))
+const cluster = await Cluster.start(isOwnOnly ? 3 : 5, 'environments', { shared })
 const { nodes } = cluster.started
 const [first, second] = nodes as [TestNode, TestNode]
 let operator: Environments
@@ -136,6 +141,7 @@ const ROWS: readonly Row[] = [
     target: 1.5,
     measure: async () => [await peakMib(1000), await peakMib(100)],
   },
+  ...ownRows(cluster, second, () => operator),
 ]
 
 try {

@@ -1,5 +1,5 @@
 // cluster-os env: the conda environments of the cluster. `add`, `remove` and `rollback` edit the
-// configuration; the role `environments` does the rest.
+// configuration; the role `environments` does the rest. An ordinary user's command is own-env.ts.
 import { createHash } from 'node:crypto'
 import { dirname, resolve } from 'node:path'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
@@ -16,10 +16,12 @@ import { addArtifact, addFile } from '../config/artifact.ts'
 import { activeConfig, applyDocument, type ConfigFlags } from '../config/config-apply.ts'
 import { askMembers } from '../node/members.ts'
 import { waitLimitMs } from '../node/services.ts'
+import { isOrdinaryUser, ownEnvCommand } from './own-env.ts'
 import { buildPacked, readPacked } from './packed.ts'
 import { hasCredentials, type Recipe, readRecipe } from './recipe.ts'
-import { listEnvironments, showEnvironment } from './show.ts'
-import { type Entry, environmentsIn, ROLE, type VersionState, versionStates } from './state.ts'
+import { listEnvironments, showEnvironment, versionsOf } from './show.ts'
+import { type Entry, environmentsIn, fieldsOf, ROLE, type VersionState } from './state.ts'
+import { entriesOf, operatorView, ownerOf, readNodes, type View } from './view.ts'
 
 export interface EnvFlags extends ConfigFlags {
   readonly channel?: readonly string[]
@@ -44,8 +46,12 @@ const OWN_FLAGS = {
 }
 /** `role.NAME` replaces the environment that a role would have the nodes build. */
 const NAME = /^(?:role\.)?[a-z][a-z0-9_-]{0,31}$/
-/** What a node can publish about them is limited. */
-const ENVIRONMENTS_MOST = 12
+const OWN_NAME = /^[a-z_][a-z0-9_.-]{0,63}\/[a-z][a-z0-9_-]{0,31}$/
+/** Each version is a mount on every node, and about 150 bytes of the configuration. */
+const ENVIRONMENTS_MOST = 256
+/** Nodes that write no reports can publish the state of so many. */
+const WITHOUT_REPORTS_MOST = 12
+const REMOVED = 'environments_removed'
 
 const usage = (message: string, hint: string): ClusterError =>
   new ClusterError('USAGE', message, { hint })
@@ -63,31 +69,52 @@ export async function envCommand(
   if (act !== 'list' && (name === undefined || (takesFile && file === undefined))) {
     throw usage(`env ${act} needs a name${takesFile ? ' and a file' : ''}`, example)
   }
-  if (name !== undefined && !NAME.test(name)) {
+  if (name !== undefined && !NAME.test(name) && (act === 'build' || !OWN_NAME.test(name))) {
     throw usage(`"${name}" is not a valid environment name`, 'lowercase letters, digits, - and _')
   }
   if (file !== undefined && fileKind(file) !== 'file') throw usage(`${file} is not a file`, example)
   if (act === 'build') return build(name ?? '', file ?? '', flags, context)
+  if (await isOrdinaryUser(flags, context)) {
+    const read = (): Recipe => recipeOf(file ?? '', flags, context)
+    return ownEnvCommand(
+      { act, name: name ?? '', file: file ?? '', readRecipe: read },
+      flags,
+      context,
+    )
+  }
+  return operate(act, name, file, flags, context)
+}
+
+async function operate(
+  act: string,
+  name: string | undefined,
+  file: string | undefined,
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<number> {
   const view = await activeConfig(flags, context)
-  const all = environmentsIn(view.documents.at(-1)?.text ?? '')
-  const members = await askMembers(flags, context)
+  const text = view.documents.at(-1)?.text ?? ''
+  const all = operatorView(text, await readNodes(await askMembers(flags, context), flags, context))
   if (act === 'list' || name === undefined) {
-    listEnvironments(all, members, flags.json === true, context)
+    listEnvironments(all, flags.json === true, context)
     return 0
   }
-  const entries = all.get(name) ?? []
-  if (act !== 'add' && !all.has(name)) {
-    throw usage(`there is no environment ${name}`, 'see: cluster-os env list')
-  }
-  if (!all.has(name) && all.size >= ENVIRONMENTS_MOST) {
-    throw usage(`a cluster has at most ${ENVIRONMENTS_MOST} environments`, 'remove one first')
-  }
-  const versions = versionStates(name, entries, members)
   if (act === 'show') {
-    showEnvironment(name, versions, flags, context)
+    showEnvironment(all, name, flags, context)
     return 0
   }
-  const before = { name, entries, versions }
+  const owner = ownerOf(name)
+  if (owner !== undefined && act !== 'remove') {
+    throw usage(`only ${owner} can ${act} ${name}`, `run it on a node as ${owner}`)
+  }
+  const isNew = act === 'add' && !all.configured.has(name)
+  if (isNew) refuseTooMany(all)
+  const versions = isNew ? [] : versionsOf(all, name)
+  if (owner !== undefined) {
+    const document = withRemoval(text, all, name)
+    return applyDocument({ document, name: `env ${name}` }, view, flags, context)
+  }
+  const before = { name, entries: entriesOf(all, name) ?? [], versions }
   const after =
     act === 'add'
       ? await added(before, file ?? '', flags, context)
@@ -100,6 +127,27 @@ export async function envCommand(
     context.write(`for its state on each node: cluster-os env show ${name}\n`)
   }
   return code
+}
+
+function refuseTooMany({ configured, nodes }: View): void {
+  if (configured.size >= ENVIRONMENTS_MOST) {
+    throw usage(`a cluster has at most ${ENVIRONMENTS_MOST} environments`, 'remove one first')
+  }
+  const old = nodes.find(({ values }) => 'versions' in values && !('format' in values))
+  if (old !== undefined && configured.size >= WITHOUT_REPORTS_MOST) {
+    const message = `${old.name} runs a release that takes at most ${WITHOUT_REPORTS_MOST} environments`
+    throw usage(message, 'upgrade it first: cluster-os upgrade')
+  }
+}
+
+/** Nodes remove the user's environment for good, so earlier removals that are done are dropped. */
+function withRemoval(text: string, { own }: View, name: string): string {
+  const listed = parseDesired(text, 'the configuration').roles.get(ROLE)?.vars[REMOVED]
+  const open = [...own].filter(
+    ([each, { created }]) => each === name || fieldsOf(listed)[each] === created,
+  )
+  const value = open.map(([each, { created }]) => `${each}: ${created}`).join(', ')
+  return withValue(text, ['roles', ROLE, 'vars', REMOVED], `{${value}}`)
 }
 
 interface Before {

@@ -1,7 +1,5 @@
 // The environments of the configuration, and what the nodes publish about them.
 import { type Desired, parseDesired } from '../../cluster/config/document.ts'
-import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
-import { parseValues } from '../../cluster/rollout/values.ts'
 
 export const ROLE = 'environments'
 export const ENVS_FOLDER = '/opt/cluster-os/envs'
@@ -11,11 +9,20 @@ export interface Entry {
   readonly version: string
   readonly source?: string
   readonly images?: Readonly<Record<string, string>>
+  /** Of a user's own: the size of its image. */
+  readonly bytes?: number
+}
+
+/** What a node has published, and the report that holds the rest. */
+export interface NodeValues {
+  readonly name: string
+  readonly values: Fields
+  readonly report: Fields
 }
 
 export interface NodeState {
   readonly node: string
-  /** mounted, unpacked, fetching, building, waiting, failed, blocked or absent. */
+  /** mounted, unpacked, fetching, building, waiting, failed, blocked, absent or over the limit. */
   readonly state: string
   /** `module load NAME` gives this version there. */
   readonly isDefault: boolean
@@ -26,22 +33,26 @@ export interface NodeState {
 export interface VersionState {
   readonly version: string
   readonly prefix: string
-  readonly state: 'in use' | 'failed' | 'rolling out' | 'previous'
+  readonly state: 'in use' | 'failed' | 'rolling out' | 'previous' | 'over the limit'
+  readonly bytes?: number
   readonly nodes: readonly NodeState[]
 }
 
-type Fields = Readonly<Record<string, unknown>>
-const fieldsOf = (value: unknown): Fields =>
+export type Fields = Readonly<Record<string, unknown>>
+export const fieldsOf = (value: unknown): Fields =>
   typeof value === 'object' && value !== null ? (value as Fields) : {}
-const textOf = (value: unknown): string | undefined =>
+export const textOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? value : undefined
 
 /** By name: the newest version, then the one before. */
-export function environmentsOf({ roles }: Desired): Map<string, readonly Entry[]> {
-  const listed = Object.entries(fieldsOf(roles.get(ROLE)?.vars[ROLE]))
+export function entriesByName(environments: unknown): Map<string, readonly Entry[]> {
+  const listed = Object.entries(fieldsOf(environments))
   const isEntry = (each: unknown): each is Entry => textOf(fieldsOf(each)['version']) !== undefined
   return new Map(listed.map(([name, all]) => [name, Array.isArray(all) ? all.filter(isEntry) : []]))
 }
+
+export const environmentsOf = ({ roles }: Desired): Map<string, readonly Entry[]> =>
+  entriesByName(roles.get(ROLE)?.vars[ROLE])
 
 export const environmentsIn = (document: string): Map<string, readonly Entry[]> =>
   environmentsOf(parseDesired(document, 'the configuration'))
@@ -49,37 +60,43 @@ export const environmentsIn = (document: string): Map<string, readonly Entry[]> 
 export const isInstalled = ({ state }: NodeState): boolean =>
   state === 'mounted' || state === 'unpacked'
 
-function nodeState(member: MemberView, name: string, version: string): NodeState[] {
-  const report = member.details?.cluster?.roles?.[ROLE]
-  if (report?.state === undefined || !isPresent(member)) return []
-  const values = parseValues(report.values) ?? {}
-  const own = fieldsOf(fieldsOf(values['versions'])[`${name}/${version}`])
+/** In paths and in what nodes publish, USER/NAME is user.USER.NAME. */
+const internalName = (name: string): string =>
+  name.includes('/') ? `user.${name.replace('/', '.')}` : name
+
+function nodeState(node: NodeValues, name: string, version: string): NodeState {
+  const partWith = (field: string, key: string): Fields =>
+    Object.hasOwn(fieldsOf(node.values[field]), key) ? node.values : node.report
+  const key = `${name}/${version}`
+  const part = partWith('versions', key)
+  const own = fieldsOf(fieldsOf(part['versions'])[key])
   const error = textOf(own['error'])
-  const image = textOf(fieldsOf(values['artifacts'])[String(own['image'])])
-  return [
-    {
-      node: member.name ?? member.hostname,
-      state: textOf(own['state']) ?? 'waiting',
-      isDefault: fieldsOf(values['defaults'])[name] === version,
-      ...(error === undefined ? {} : { error }),
-      ...(image === undefined ? {} : { image }),
-    },
-  ]
+  const image = textOf(fieldsOf(part['artifacts'])[String(own['image'])])
+  return {
+    node: node.name,
+    state: textOf(own['state']) ?? 'waiting',
+    isDefault: fieldsOf(partWith('defaults', name)['defaults'])[name] === version,
+    ...(error === undefined ? {} : { error }),
+    ...(image === undefined ? {} : { image }),
+  }
 }
 
 export function versionStates(
   name: string,
   entries: readonly Entry[],
-  members: readonly MemberView[],
+  all: readonly NodeValues[],
 ): VersionState[] {
-  return entries.map(({ version }, at) => {
-    const nodes = members
-      .flatMap((member) => nodeState(member, name, version))
+  const internal = internalName(name)
+  return entries.map(({ version, bytes }, at) => {
+    const nodes = all
+      .map((node) => nodeState(node, internal, version))
       .toSorted((a, b) => (a.node < b.node ? -1 : 1))
-    const isStuck = nodes.every(({ state }) => state !== 'building' && state !== 'waiting')
-    const hasFailed = isStuck && nodes.some(({ state }) => state === 'failed')
+    const isAnywhere = (wanted: string): boolean => nodes.some(({ state }) => state === wanted)
+    const hasFailed = !isAnywhere('building') && !isAnywhere('waiting') && isAnywhere('failed')
     const other = at > 0 ? 'previous' : hasFailed ? 'failed' : 'rolling out'
-    const state = nodes.some(({ isDefault }) => isDefault) ? 'in use' : other
-    return { version, prefix: `${ENVS_FOLDER}/${name}/${version}`, state, nodes }
+    const unused = isAnywhere('over the limit') ? 'over the limit' : other
+    const state = nodes.some(({ isDefault }) => isDefault) ? 'in use' : unused
+    const prefix = `${ENVS_FOLDER}/${internal}/${version}`
+    return { version, prefix, state, ...(typeof bytes === 'number' ? { bytes } : {}), nodes }
   })
 }

@@ -2,6 +2,7 @@
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { environmentsIn, isInstalled, ROLE, versionStates } from '../environments/state.ts'
+import { readNodes } from '../environments/view.ts'
 import {
   type Check,
   counted,
@@ -19,18 +20,27 @@ const SCRIPT = `. /opt/cluster-os/modules.sh; module load "$0" || exit
 if test -x "$CONDA_PREFIX/bin/python"; then python -c 'import sys; print(sys.prefix)'
 else test -d "$CONDA_PREFIX/conda-meta" && echo "$CONDA_PREFIX"; fi`
 
+/** So many are loaded; of the others it is only checked that all nodes have them. */
+const LOADED_MOST = 12
+
 async function environments(subject: Subject): Promise<Verdict> {
   const { members, flags, context } = subject
   if (!isOn(subject, ROLE)) return skipped(`the role ${ROLE} is off`)
   const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
+  const nodes = await readNodes(members, flags, context)
   const seen: string[] = []
+  let more = 0
   for (const [name, entries] of environmentsIn(documents.at(-1)?.text ?? '')) {
     // A role's own environment is not offered as a module.
     if (name.startsWith('role.')) continue
-    const used = versionStates(name, entries, members).find(({ state }) => state === 'in use')
+    const used = versionStates(name, entries, nodes).find(({ state }) => state === 'in use')
     const without = used?.nodes.filter((node) => !isInstalled(node)).map(({ node }) => node)
     if (used === undefined || without?.length !== 0) {
       return failed(`${name} is missing on ${without?.join(', ') ?? 'all nodes'}`)
+    }
+    if (seen.length >= LOADED_MOST) {
+      more++
+      continue
     }
     const program = ['bash', '-c', SCRIPT, name] as const
     const judged = (printed: string, count: number, how: string): Verdict =>
@@ -53,6 +63,7 @@ async function environments(subject: Subject): Promise<Verdict> {
     if (verdict.result === 'failed') return verdict
     seen.push(verdict.saw)
   }
+  if (more > 0) seen.push(`${more} more are installed`)
   return seen.length === 0 ? skipped('there is no environment') : ok(seen.join('; '))
 }
 

@@ -95,7 +95,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     list: 'list the environments and their versions',
     'show NAME': 'its state on each node',
     'rollback NAME': 'return to the previous version',
-    'remove NAME': 'remove it from the nodes',
+    'remove NAME': "remove it from the nodes; the operator names a user's as USER/NAME",
     'build NAME FILE': 'build a packed file on this machine',
   },
   artifact: { 'add FILE': 'store a file, and print its SHA-256', list: 'list those of a node' },

@@ -1,0 +1,196 @@
+// Users' own environments through failures, limits and lost nodes, and 200 environments in one
+// cluster, with tiny packages from a channel in a folder. The acceptance tests have real ones.
+import assert from 'node:assert/strict'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { VersionState } from '../../agent/src/cli/environments/state.ts'
+import { withValue } from '../../agent/src/cluster/config/edit.ts'
+import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
+import { trustLikeThisMachine } from '../../lab/environment.ts'
+import { labSuite } from '../harness.ts'
+import { untilThere } from './agents.ts'
+import { makeChannel } from './channel.ts'
+import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { Environments } from './environments.ts'
+import type { Ran, TestNode } from './nodes.ts'
+
+const test = labSuite('lab/own-environments', {
+  costSeconds: 0,
+  timeoutMs: 1_500_000,
+  campaign: true,
+})
+
+const SECRET = 'only-root-reads-this'
+/** Packages whose link scripts run in the build. */
+const SCRIPTS = {
+  prying: `id -un >$PREFIX/builder; ln -s /root/secret $PREFIX/link`,
+  linking: 'ln -s /root $PREFIX/folder',
+  slow: 'touch /tmp/slow-began; sleep 600',
+}
+
+let shared: string
+let cluster: Cluster
+let operator: Environments
+let nodes: [TestNode, TestNode, TestNode, TestNode]
+
+const tryAs = (user: string, script: string, node = nodes[0]): Promise<Ran> =>
+  node.sh(`runuser -l ${user} -c ${quoteWord(script)}`)
+
+async function as(user: string, script: string, node = nodes[0]): Promise<string> {
+  const { exitCode, stdout, stderr } = await tryAs(user, script, node)
+  assert.equal(exitCode, 0, `${script}\n${stdout}\n${stderr}`)
+  return stdout.trim()
+}
+
+const add = (name: string, specs: string): string =>
+  `echo '{channels: [file:///mnt/shared/channel], dependencies: [${specs}]}' >env.yml
+  cluster-os env add ${name} env.yml`
+
+const greeting = (name: string, node: TestNode): Promise<string> =>
+  as('nobody -s /bin/bash', `module load ${name} && greet`, node)
+
+async function untilOffered(name: string, isOffered: boolean, on = cluster.up): Promise<void> {
+  const script = `test ${isOffered ? '' : '!'} -e /opt/cluster-os/modules/${name}/.modulerc.lua`
+  for (const node of on) await untilThere(node, CONVERGED_MS, script)
+}
+
+async function configure(variable: string, value: string): Promise<void> {
+  const text = await operator.node.read('cluster-os config show')
+  const changed = withValue(`${text}\n`, ['roles', 'environments', 'vars', variable], value)
+  await operator.operated(`config apply ${await operator.write(changed)}`)
+}
+
+test.before(async () => {
+  shared = mkdtempSync(join(tmpdir(), 'cluster-os-channel-'))
+  chmodSync(shared, 0o755)
+  makeChannel(join(shared, 'channel'), [
+    ...['1', '2'].map((version) => ({ name: 'greet', version })),
+    { name: 'large', version: '1', bytes: 3_000_000 },
+    ...Object.entries(SCRIPTS).map(([name, postLink]) => ({ name, version: '1', postLink })),
+  ])
+  cluster = await Cluster.start(4, 'users,environments', { shared })
+  nodes = cluster.started.nodes as typeof nodes
+  await trustLikeThisMachine(nodes)
+  await cluster.join(...nodes.slice(0, 3))
+  operator = await Environments.on(nodes[0], cluster)
+  await cluster.ready('environments')
+  for (const user of ['demo', 'other']) await operator.operated(`user add ${user}`)
+})
+
+test.after(async () => {
+  await cluster.started.remove()
+  rmSync(shared, { recursive: true })
+})
+
+test('a user adds a version on any node and rolls back, and a failed build changes nothing', async () => {
+  await as('demo', add('tools', 'greet=1'))
+  await as('demo', add('tools', 'greet=2'), nodes[1])
+  for (const node of cluster.up) assert.match(await greeting('demo/tools', node), /^greet 2 activ/)
+  const shown = await as('demo', 'cluster-os env show tools')
+  assert.match((await tryAs('demo', add('tools', 'greet=2'))).stderr, /the file is unchanged/)
+  const failed = await tryAs('demo', add('tools', 'greet=99'))
+  assert.notEqual(failed.exitCode, 0)
+  assert.match(failed.stderr, /the build failed: [^]*greet/)
+  assert.equal(await as('demo', 'cluster-os env show tools'), shown)
+  await as('demo', 'cluster-os env rollback tools', nodes[2])
+  for (const node of cluster.up) assert.match(await greeting('demo/tools', node), /^greet 1 /)
+  assert.match(await as('demo', 'cluster-os env show tools --lock'), /greet-1-0.tar.bz2#/)
+  const stranger = await tryAs('nobody -s /bin/bash', 'cluster-os env remove demo/tools')
+  assert.match(stranger.stderr, /only users of the cluster/)
+})
+
+test('a build runs as its user, ends with their command, and packs no file of root', async () => {
+  const [node] = nodes
+  await node.read(`echo ${SECRET} >/root/secret; chmod 600 /root/secret`)
+  await as('other', add('prying', 'prying, linking'))
+  const { prefix } = await operator.newest('other/prying')
+  assert.equal(await node.read(`cat ${prefix}/builder`), 'other')
+  assert.match((await tryAs('other', `cat ${prefix}/link`)).stderr, /Permission denied/)
+  assert.equal((await node.sh(`grep -r ${SECRET} ${prefix}`)).exitCode, 1)
+  const interrupted = `${add('slow', 'slow')} & until test -e /tmp/slow-began; do sleep 0.2; done
+    cluster-os env remove prying; kill $!`
+  assert.match((await tryAs('other', interrupted)).stderr, /you have a build running/)
+  const jobs = '/var/cache/cluster-os-environments/users/*/job'
+  await untilThere(node, CONVERGED_MS, `! pgrep -u other -x sleep && ! ls -d ${jobs}`)
+})
+
+test("the operator's limits and removal override what a user has stored", async () => {
+  await configure('environments_user_limits', '{other: {count: 1}, demo: {gib: 0.001}}')
+  assert.match((await tryAs('other', add('more', 'greet'))).stderr, /limit of 1 environment\b/)
+  assert.match((await tryAs('demo', add('big', 'large'))).stderr, /needs more than the 1.0 MiB/)
+  await configure('environments_user_limits', '{other: {count: 0}}')
+  await untilOffered('other/prying', false)
+  const isShown = async () => (await operator.newest('other/prying')).state === 'over the limit'
+  await untilSlowly('it is shown as over the limit', isShown)
+  await configure('environments_user_limits', '{}')
+  await untilOffered('other/prying', true)
+  await operator.operated('env remove other/prying')
+  await untilOffered('other/prying', false)
+  await as('other', add('prying', 'greet'))
+  assert.match(await greeting('other/prying', nodes[2]), /^greet 2 /)
+})
+
+test('the record outlives its node, and a node that was down brings back no removed environment', async () => {
+  const [first, , third] = nodes
+  await as('demo', add('late', 'greet=1'), third)
+  await cluster.kill(third)
+  await as('demo', 'cluster-os env remove tools')
+  await as('demo', add('meanwhile', 'greet=2'))
+  await operator.operated('user remove other')
+  await untilOffered('other/prying', false)
+  await operator.operated('user add other')
+  assert.match(await greeting('demo/late', first), /^greet 1 /)
+  await cluster.restart(third)
+  await untilOffered('demo/meanwhile', true)
+  for (const name of ['demo/tools', 'other/prying']) await untilOffered(name, false)
+  const listed = await third.read('cluster-os env list')
+  assert.deepEqual(listed.match(/^\w+\/\w+/gm), ['demo/late', 'demo/meanwhile'])
+})
+
+/** Prints the configuration's entries for 198 environments, each with two images of its own. */
+const MAKE_IMAGES = `cd $(mktemp -d); cat >one <<'END'
+folder=$1-$2; mkdir -p $folder/bin $folder/.cluster-os
+printf '#!/bin/sh\\necho greet %s\\n' $folder >$folder/bin/greet; chmod 755 $folder/bin/greet
+mksquashfs $folder $folder.image -quiet -no-progress -mem 64M >/dev/null
+echo "$1 $2 $(cluster-os artifact add $folder.image)"
+END
+for n in $(seq 198); do echo e$n aaaaaaaaaa e$n bbbbbbbbbb; done | xargs -n 2 -P 3 sh -e one`
+
+test('200 environments with two versions each reach all nodes, also one that joins later', async () => {
+  const [first, second, , late] = nodes
+  for (const name of ['late', 'meanwhile']) await as('demo', add(name, 'greet=1, large'))
+  // The lab's nodes share the machine's loop devices, so only one mounts; the others unpack.
+  await first.read('for n in $(seq 128 1023); do mknod -m 600 /dev/loop$n b 7 $n; done')
+  for (const node of nodes.slice(1)) await node.read('rm /dev/loop*')
+  const made = (await first.read(MAKE_IMAGES)).split('\n').toSorted()
+  const platform = (await first.read('uname -m')) === 'x86_64' ? 'linux-64' : 'linux-aarch64'
+  const entries = [...Map.groupBy(made, (line) => line.split(' ')[0])].map(([name, lines]) => {
+    const versions = lines
+      .map((line) => line.split(' '))
+      .map(([, version, image]) => `{version: ${version}, images: {${platform}: "${image}"}}`)
+    return `${name}: [${versions.join(', ')}]`
+  })
+  await configure('environments', `{${entries.join(', ')}}`)
+  await cluster.join(late)
+  const installed = async (): Promise<number> => {
+    const listed = await second.read('cluster-os env list --json')
+    return (JSON.parse(listed) as { versions: VersionState[] }[])
+      .flatMap(({ versions }) => versions.flatMap((version) => version.nodes))
+      .filter(({ state }) => state === 'mounted' || state === 'unpacked').length
+  }
+  await cluster.ready('environments')
+  const count = async (): Promise<string> => String(await installed())
+  await untilSlowly('all have all', async () => (await installed()) === 4 * 400, count)
+  assert.equal(await first.read('findmnt -rn -t squashfs | wc -l'), '400')
+  assert.equal(await greeting('e198', late), 'greet e198-aaaaaaaaaa')
+  assert.equal(await greeting('e7/bbbbbbbbbb', first), 'greet e7-bbbbbbbbbb')
+  assert.match(await greeting('demo/late', late), /^greet 1 /)
+  const recipe = '{channels: [file:///mnt/shared/channel], dependencies: [greet=2]}'
+  await operator.operated(`env add built ${await operator.write(recipe)}`)
+  const images = (await operator.newest('built')).nodes.map(({ image }) => image)
+  assert.deepEqual(images, Array(4).fill(images[0]))
+  assert.match(await greeting('built', late), /^greet 2 /)
+})
+
+test.run()
