@@ -18,6 +18,6 @@
     - import_tasks: ../tasks/slurm/ssh-access.yml
       vars: {slurm_is_compute_node: false}
 
-    - name: Remove the key and the time settings
+    - name: Remove the key, and the settings of chrony and Dask
       file: {path: "{{ item }}", state: absent}
-      loop: [/etc/munge/munge.key, /etc/chrony/conf.d/cluster-os.conf]
+      loop: [/etc/munge/munge.key, /etc/chrony/conf.d/cluster-os.conf, /etc/dask/cluster-os.yaml]

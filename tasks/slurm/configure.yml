@@ -72,6 +72,18 @@
     mode: '0640'
   no_log: true
 
+- name: Create the folder for Dask's settings
+  file: {path: /etc/dask, state: directory, mode: '0755'}
+  when: slurm_is_cluster
+
+# Dask would listen on the address of the default route: unencrypted, and not reachable from other networks.
+- name: Keep Dask's traffic in the mesh
+  copy:
+    dest: /etc/dask/cluster-os.yaml
+    content: "# Written by the role slurm of Cluster-OS.\njobqueue: {slurm: {interface: cos0}}\n"
+    mode: '0644'
+  when: slurm_is_cluster
+
 - name: List the nodes that are down or have departed
   template: {src: absent-nodes.j2, dest: /etc/slurm/absent-nodes, mode: '0644'}
   when: slurm_is_cluster and slurm_is_controller
