@@ -12,6 +12,7 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { notebookTests } from './acceptance/notebooks.ts'
 import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
+import { workflowTests } from './acceptance/workflows.ts'
 
 const test = labSuite('lab/all-services', { costSeconds: 0, timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
@@ -45,5 +46,6 @@ kubernetesTests(test, lab)
 notebookTests(test, lab)
 
 accountingFaultTests(test, lab)
+workflowTests(test, lab)
 
 test.run()

@@ -1,0 +1,13 @@
+# The four tools of docs/cluster/workflows.md.
+name: workflows
+channels:
+  - conda-forge
+dependencies:
+  - python=3.12
+  - dask-jobqueue
+  - submitit
+  - parsl
+  # conda-forge has no Snakemake.
+  - pip:
+      - snakemake
+      - snakemake-executor-plugin-slurm
