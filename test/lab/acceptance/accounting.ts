@@ -44,7 +44,8 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
 
   test('of two users, the one who has used less starts first', async () => {
     const whole = '--nodes 3 --exclusive'
-    await lab.node.read('sacctmgr --immediate modify user other account=users set RawUsage=0')
+    const account = '$(sacctmgr -nP show user other format=DefaultAccount)'
+    await lab.node.read(`sacctmgr --immediate modify user other account=${account} set RawUsage=0`)
     const blocker = await sbatch(lab, 'demo', 'sleep infinity', whole)
     await untilState(lab.node, blocker, 'RUNNING')
     const first = await sbatch(lab, 'demo', 'date +%s%N', whole)
