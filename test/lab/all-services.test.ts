@@ -45,7 +45,8 @@ kubernetesTests(test, lab)
 
 notebookTests(test, lab)
 
-accountingFaultTests(test, lab)
 workflowTests(test, lab)
+
+accountingFaultTests(test, lab)
 
 test.run()

@@ -14,7 +14,7 @@ import { PEER, startPeer } from './peer.ts'
 const HEADING = '## SLURM and MPI'
 const shared = mkdtempSync(join(tmpdir(), 'cluster-os-bench-'))
 chmodSync(shared, 0o755)
-const cluster = await Cluster.start(3, 'users,slurm', { shared })
+const cluster = await Cluster.start(3, 'users,slurm,accounting', { shared })
 
 async function both(script: (slurm: string) => string, times = 1): Promise<Pair> {
   const ours = await timed(cluster.first, script('env'))
@@ -89,10 +89,10 @@ async function useNetwork(network: string): Promise<void> {
 const ROWS: readonly Row[] = [
   {
     id: 'srun',
-    title: '`srun -N3 hostname`, warm',
+    title: '`srun -N3 hostname`, warm, with accounting',
     peer: 'static SLURM',
     unit: 's',
-    target: 1.2,
+    target: 0.6,
     measure: () =>
       both((slurm) => `for run in $(seq 10); do ${slurm} srun -N3 hostname || exit; done`, 10),
   },
@@ -138,6 +138,7 @@ const ROWS: readonly Row[] = [
 
 try {
   await cluster.join(...cluster.started.nodes)
+  await cluster.ready('accounting')
   await startPeer(await inOrder())
   await both((slurm) => `${slurm} srun -N3 hostname`)
   await runRows(HEADING, ROWS)

@@ -8,6 +8,7 @@ import type { Suite } from '../../harness.ts'
 import { untilState } from '../jobs.ts'
 import { followOutput } from '../shared.ts'
 import type { ServicesLab } from './lab.ts'
+import { untilRecorded } from './slurm.ts'
 
 const PROGRAMS =
   'cc c++ gfortran make cmake mpicc mpicxx mpifort git curl rsync unzip nano vi vim tmux htop man'
@@ -69,6 +70,16 @@ function compilingTests(test: Suite, lab: ServicesLab): void {
         expected,
       )
       assert.equal(new Set(output.match(/node\d/g)).size, 3)
+      const leader = await lab.cluster.leaderOf('accounting')
+      const elsewhere = lab.nodes.find((node) => node !== leader)
+      await untilRecorded(lab, id, 'COMPLETED')
+      const steps = await lab.as('demo', `sacct -nP -j ${id} -o JobID,NNodes,State`, elsewhere)
+      for (const step of [0, 1]) assert.ok(steps.includes(`${id}.${step}|3|COMPLETED`), steps)
+      const efficiency = await lab.as('demo', `seff ${id}`, elsewhere)
+      assert.match(
+        efficiency,
+        /^State: COMPLETED \(exit code 0\)\nNodes: 3\n[^]*^CPU Efficiency: /m,
+      )
     }))
 }
 
