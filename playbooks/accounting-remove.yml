@@ -9,8 +9,8 @@
       register: accounting_file
 
     # slurm.conf includes the file, so it has to exist.
-    - name: Empty SLURM's accounting settings
-      copy: {dest: /etc/slurm/accounting.conf, content: '', mode: '0644'}
+    - name: Clear SLURM's accounting settings
+      copy: {dest: /etc/slurm/accounting.conf, content: "# Accounting is off.\n", mode: '0644'}
       when: accounting_file.stat.exists
       notify: Reconfigure SLURM
 

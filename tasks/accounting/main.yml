@@ -25,7 +25,7 @@
 - name: Read how SLURM is set up on this node
   shell: |
     if grep -qs proctrack/cgroup /etc/slurm/node.conf; then echo cgroup; else echo linux; fi
-    if test -s /etc/slurm/accounting.conf; then echo connected; fi
+    if grep -qs ^AccountingStorageType /etc/slurm/accounting.conf; then echo connected; fi
   register: accounting_node
   check_mode: false
   changed_when: false

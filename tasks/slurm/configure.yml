@@ -29,8 +29,9 @@
 - name: Create the file for the first job id
   copy: {dest: /etc/slurm/first-job-id.conf, content: "FirstJobId=1\n", force: false, mode: '0644'}
 
+# Every SLURM command would warn of an empty file.
 - name: Create the file for the accounting settings
-  copy: {dest: /etc/slurm/accounting.conf, content: '', force: false, mode: '0644'}
+  copy: {dest: /etc/slurm/accounting.conf, content: "# Accounting is off.\n", force: false, mode: '0644'}
 
 - name: Write this node's settings
   template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0644'}
