@@ -29,7 +29,7 @@ format: setup
 test: setup
 	@$(RUNTIME) test/run.ts $(if $(NAME),--name "$$NAME") $(FILE)
 
-# test-cluster: run the tests on nodes in Docker; select with FILE= or NAME=
+# test-cluster: run the tests on nodes in Docker; select with FILE= or NAME=; LAB=up runs those of all-services on the lab of make up
 test-cluster: setup
 	@$(RUNTIME) test/run.ts --lab $(if $(NAME),--name "$$NAME") $(FILE)
 

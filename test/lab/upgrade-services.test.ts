@@ -35,7 +35,8 @@ const HUB = `import http.cookiejar, json, ssl, sys, urllib.parse, urllib.request
 jar = http.cookiejar.CookieJar()
 tls = web.HTTPSHandler(context=ssl._create_unverified_context())
 hub = web.build_opener(tls, web.HTTPCookieProcessor(jar))
-def ask(path, body=None, headers={}): return hub.open(web.Request(sys.argv[1] + path, body, headers)).read()
+def ask(path, body=None, headers={}):
+    return hub.open(web.Request(sys.argv[1] + path, body, headers)).read()
 xsrf = lambda: next(cookie.value for cookie in jar if cookie.name == "_xsrf")
 if token := sys.stdin.read().strip():
     print(json.loads(ask("/hub/api/user", None, {"Authorization": "token " + token}))["name"])

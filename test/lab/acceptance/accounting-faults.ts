@@ -17,7 +17,7 @@ async function untilCopied(standbys: readonly TestNode[], name: string): Promise
   for (const node of standbys) await untilThere(node, CONVERGED_MS, has)
 }
 
-export function accountingFaultTests(test: Suite, lab: ServicesLab): void {
+function failoverTests(test: Suite, lab: ServicesLab): void {
   const others = (node: TestNode) =>
     lab.nodes.filter((each) => each !== node) as [TestNode, TestNode]
 
@@ -78,6 +78,10 @@ export function accountingFaultTests(test: Suite, lab: ServicesLab): void {
       assert.equal(await sacct(lab, meanwhile, 'State'), 'COMPLETED')
     },
   )
+}
+
+export function accountingFaultTests(test: Suite, lab: ServicesLab): void {
+  failoverTests(test, lab)
 
   test.campaign(
     'switched off and on again, accounting keeps the queue and the history',

@@ -16,6 +16,8 @@ while time.time() < end or time.process_time() < 1: time.sleep(0.01); sum(range(
 
 const reasonOf = (id: string): string => `$(squeue --noheader --jobs ${id} --format %r)`
 
+const priority = (id: string): string => `$(squeue --noheader --jobs ${id} --format %Q)`
+
 export function historyTests(test: Suite, lab: ServicesLab): void {
   test('sacct, seff, sshare and sreport answer a user on every node', async () => {
     const id = await sbatch(lab, 'demo', `${WORK}; exit 3`, '--mem 400 --job-name work')
@@ -50,7 +52,6 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
     await untilState(lab.node, blocker, 'RUNNING')
     const first = await sbatch(lab, 'demo', 'date +%s%N', whole)
     const second = await sbatch(lab, 'other', 'date +%s%N', whole)
-    const priority = (id: string): string => `$(squeue --noheader --jobs ${id} --format %Q)`
     await untilThere(
       lab.node,
       CONVERGED_MS,

@@ -7,6 +7,9 @@ import { untilState } from '../jobs.ts'
 import type { ServicesLab } from './lab.ts'
 import { sbatch, withVariables } from './slurm.ts'
 
+const array = (word: string) =>
+  `sbatch --wait --quiet --array 1-2%1 --output task-%a.out --wrap 'srun echo ${word}'`
+
 export function jobTests(test: Suite, lab: ServicesLab): void {
   const outputOf = async (command: string, options = ''): Promise<string> => {
     const id = await sbatch(lab, 'demo', command, `--output job.out ${options}`)
@@ -42,8 +45,6 @@ export function jobTests(test: Suite, lab: ServicesLab): void {
     await untilState(lab.node, id, 'COMPLETED')
     assert.match(await lab.as('demo', 'cat job.out'), /^start 0\n.*REQUEUE.*\nstart 1$/)
     assert.match(await outputOf('echo more', '--open-mode append'), /start 1\nmore$/)
-    const array = (word: string) =>
-      `sbatch --wait --quiet --array 1-2%1 --output task-%a.out --wrap 'srun echo ${word}'`
     const twice = `${array('old')}; ${array('new')}; cat task-?.out`
     assert.equal(await lab.as('demo', twice), 'new\nnew')
   })
@@ -74,7 +75,8 @@ export function jobOptionTests(test: Suite, lab: ServicesLab): void {
       const submit = "sbatch --mail-type END --job-name $'thesis\\nBcc: x@example.org' --wrap true"
       assert.equal((await lab.tryAs('demo', submit)).stderr, '')
       await untilThere(relay, CONVERGED_MS, 'ls /root/mail/new | grep -q .')
-    }).finally(() => relay.read('systemctl stop relay'))
+    })
+    await relay.read('systemctl stop relay')
     const mail = await relay.read('cat /root/mail/new/*')
     assert.match(mail, /^X-RcptTo: demo@example\.org$/m)
     assert.match(mail, /^Subject: Slurm Job_id=\d+ Name=thesis Bcc: /m)
