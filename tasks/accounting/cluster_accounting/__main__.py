@@ -38,7 +38,11 @@ def start() -> None:
     slurmdbd = Slurmdbd()
     slurmdbd.wait()
     slurmdbd.register(read_plan()["cluster_id"])
-    sync()
+    try:
+        sync()
+    except AccountingError as error:
+        # One account that cannot be changed must not keep slurmdbd from starting.
+        print(error, file=sys.stderr)
 
 
 def maintain() -> None:

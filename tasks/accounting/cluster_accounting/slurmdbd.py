@@ -91,7 +91,9 @@ class Slurmdbd:
             ended = subprocess.run(self.sacctmgr, input=text, capture_output=True, text=True)
             errors += ended.stderr
         if added:
-            raise AccountingError(f"sacctmgr could not {added[0]}: {last_line(errors)}")
+            failure = f"sacctmgr could not {added[0]}: {last_line(errors)}"
+            write(RUN / "waiting", f"{failure}\n")
+            raise AccountingError(failure)
         limits = [*plan["accounts"].values(), *(user["limits"] for user in plan["users"].values())]
         is_waiting = not found.has_gpus and any(each.get("gpus") is not None for each in limits)
         write(RUN / "waiting", "the GPU limits wait for slurmctld\n" if is_waiting else "")
