@@ -5,8 +5,7 @@ RUNTIME := node_modules/.bin/node
 
 # The shell quotes it, whatever it holds.
 export NAME
-LAB ?=
-export LAB
+export LAB := $(LAB)
 
 .DEFAULT_GOAL := help
 .PHONY: help setup check format test test-cluster verify docs build node clean
