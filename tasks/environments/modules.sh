@@ -9,6 +9,8 @@ test "$(command -v module)" = module || {
     . /etc/profile.d/cluster-os-environments.sh
     . /etc/profile.d/lmod.sh
     BASH_ENV=${__cluster_os_bash_env:-${BASH_ENV-}}
+    # Without Lmod's function, /usr/local/bin/module would call this one again.
+    test "$(command -v module)" = module || { echo 'module: Lmod is not set up' >&2; return 127; }
     module "$@"
   }
   ml() {
