@@ -24,6 +24,7 @@
         - /etc/profile.d/zz-cluster-os-tools.sh
         - /opt/cluster-os/tools.sh
         - /etc/conda/condarc.d/cluster-os.yml
+        - /etc/xdg/pip/pip.conf
         - /etc/systemd/system/cluster-os-caches.service
         - /etc/systemd/system/cluster-os-caches.timer
         - /var/lib/cluster-os-environments/roles/tools.json

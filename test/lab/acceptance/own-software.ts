@@ -61,7 +61,7 @@ function condaTests(test: Suite, lab: ServicesLab): void {
     await untilConda(lab)
     const script = `#!/bin/bash
 set -eu
-conda activate empty; echo $CONDA_PREFIX; conda deactivate; echo \${CONDA_PREFIX-none}
+conda activate empty; echo $CONDA_PREFIX; conda deactivate; echo \${CONDA_PREFIX:-none}
 micromamba activate empty; echo $CONDA_PREFIX`
     await lab.as('demo', 'conda create -qy --offline --name empty')
     try {
