@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict'
 import { resolve } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
-import { put } from '../../lab/agents.ts'
-import { Cluster } from '../../lab/cluster.ts'
+import { put, untilThere } from '../../lab/agents.ts'
+import { Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
 import { attachNodes, type TestNode } from '../../lab/nodes.ts'
 import { asUser, untilSafe } from '../../lab/shared.ts'
@@ -15,6 +15,7 @@ import { type Pair, type Row, runRows, timed } from '../ratios.ts'
 const FILES = Number(process.env['FILES'] || 2000)
 const FOLDER = '/shared/home/demo/bench'
 const ARCHIVE = '/tmp/small-files.tar'
+const VOLUME_INFO = '/var/lib/glusterd/vols/shared/info'
 /** GlusterFS' defaults of the options that tasks/shared/program/gluster.py sets for the cache. */
 const WITHOUT_CACHE = {
   'features.cache-invalidation': 'off',
@@ -52,6 +53,7 @@ const setOptions = (options: string) => node.read(`gluster volume set shared ${o
 async function inTurns(once: () => Promise<number>): Promise<Pair> {
   await setOptions(Object.entries(WITHOUT_CACHE).flat().join(' '))
   const without = await once()
+  assert.match(await node.read(`cat ${VOLUME_INFO}`), /md-cache-timeout=1$/m, 'the role ran')
   await setOptions(withCache)
   return [await once(), without]
 }
@@ -86,8 +88,7 @@ const ROWS = [
 
 async function measure(operator: Environments): Promise<void> {
   const keys = Object.keys(WITHOUT_CACHE).join('|')
-  const info = '/var/lib/glusterd/vols/shared/info'
-  withCache = await node.read(`grep -E '^(${keys})=' ${info} | tr = ' ' | xargs`)
+  withCache = await node.read(`grep -E '^(${keys})=' ${VOLUME_INFO} | tr = ' ' | xargs`)
   await put(node, Buffer.from(PACK), '/tmp/small-files.sh')
   await node.read(`chmod 644 /tmp/small-files.sh; ${asUser('demo', 'sh /tmp/small-files.sh')}`)
   // The role would put its options back.
@@ -106,8 +107,10 @@ try {
   if (!checkout) await cluster.join(...nodes)
   const operator = await Environments.on(node, cluster)
   if (!checkout) {
+    await cluster.ready('mesh')
     await operator.operated('user add demo')
     await untilSafe(cluster, ...nodes)
+    await untilThere(node, CONVERGED_MS, 'test ~demo = /shared/home/demo')
   }
   await measure(operator)
 } finally {
