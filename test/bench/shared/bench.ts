@@ -89,6 +89,7 @@ const ROWS = [
 async function measure(operator: Environments): Promise<void> {
   const keys = Object.keys(WITHOUT_CACHE).join('|')
   withCache = await node.read(`grep -E '^(${keys})=' ${VOLUME_INFO} | tr = ' ' | xargs`)
+  await node.read(`rm -rf ${FOLDER} ${ARCHIVE}`)
   await put(node, Buffer.from(PACK), '/tmp/small-files.sh')
   await node.read(`chmod 644 /tmp/small-files.sh; ${asUser('demo', 'sh /tmp/small-files.sh')}`)
   // The role would put its options back.
