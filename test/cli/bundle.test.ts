@@ -55,7 +55,7 @@ test('a role that its members could not run is told where, and not written', asy
   writeFileSync(at('role', 'site.yml'), playbook)
   const { stderr, error } = await call('bundle build HOME/role -o HOME/motd.bundle')
   assert.match(String(error), /members cannot run motd/)
-  assert.match(stderr, /role\/site\.yml:4:7: error: run_once cannot be.*\n {2}hint: /)
+  assert.match(stderr, /role\/site\.yml:4:7: error: run_once is not allowed.*\n {2}hint: /)
   assert.equal(existsSync(at('motd.bundle')), false)
   writeFileSync(at('role', 'role.yml'), 'name: mesh\nversion: 1.0.0\n')
   assert.match((await failed('bundle build HOME/role')).message, /role mesh is built in/)

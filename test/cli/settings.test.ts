@@ -273,7 +273,7 @@ test('SSH arguments that mean nothing here are named, in ad-hoc commands and in 
     ['run', book],
   ]) {
     const { stdout } = await callCli([...words, '-i', hosts], {})
-    const told = stdout.match(/SSH arguments of h that mean nothing here: -A, -4\n/g)
+    const told = stdout.match(/SSH arguments of h that are ignored: -A, -4\n/g)
     assert.equal(told?.length, 1, stdout)
   }
 })

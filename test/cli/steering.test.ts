@@ -187,11 +187,11 @@ test('--step takes answers from a pipe, wants no more when they end, and needs o
   assert.equal(one.status, 0, one.stderr)
   assert.equal(one.stderr.match(/Run TASK: /g)?.length, 6)
   assert.equal(JSON.parse(one.stdout).stats.h1.ok, 1)
-  assert.match(answer('').stderr, /--step needs somebody to ask/)
+  assert.match(answer('').stderr, /--step needs interactive input/)
 })
 
 test('--step where nobody can answer is refused', async () => {
-  await assert.rejects(run(['--step']), /--step needs somebody/)
+  await assert.rejects(run(['--step']), /--step needs interactive input/)
 })
 
 const atHome = (name: string) => (name === 'HOME' ? folder : undefined)

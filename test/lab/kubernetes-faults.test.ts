@@ -104,7 +104,10 @@ test('all nodes restart at once, and everything returns', async () => {
 test('a lost quorum is recovered by one command, and the former servers join afresh', async () => {
   const [survivor, ...lost] = (await kubernetes.serversOf(cluster)) as [TestNode, ...TestNode[]]
   await kubernetes.untilWritable(survivor, 'before-the-loss')
-  assert.match((await survivor.sh('cluster-os kubernetes recover')).stderr, /nothing to recover/)
+  assert.match(
+    (await survivor.sh('cluster-os kubernetes recover')).stderr,
+    /a recovery needs --snapshot/,
+  )
   for (const node of lost) await cluster.kill(node)
   await untilThere(survivor, CONVERGED_MS, 'cluster-os kubernetes recover')
   await kubernetes.untilWritable(survivor, 'after-the-loss')

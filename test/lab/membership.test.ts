@@ -170,7 +170,7 @@ test('a revoked node is out and stays out', async () => {
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   await until('it says itself that it is alone, and why that may be', DEADLINE_MS, async () => {
     const said = await node(5).read('cluster-os status; cluster-os doctor || true')
-    return /no other member is heard[^]*A revoked node also hears nobody/.test(said)
+    return /no other member answers[^]*A revoked node also gets no answers/.test(said)
   })
   await node(5).read('systemctl restart cluster-os')
   await pause(systemClock, 5000)

@@ -33,7 +33,7 @@ def download(line: str, folder: Path) -> Path:
     expected = expected.removeprefix("sha256:")
     name = urllib.parse.unquote(url.rsplit("/", 1)[1]).replace("/", "_")
     if not re.fullmatch(r"[0-9a-f]{32}|[0-9a-f]{64}", expected):
-        raise BuildError(f"the channel gives no hash for {name}", True)
+        raise BuildError(f"the channel lists no hash for {name}", True)
     path = folder / expected / name
     if not (path.exists() and matches(path, expected)):
         path.parent.mkdir(parents=True, exist_ok=True)

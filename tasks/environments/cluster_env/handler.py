@@ -167,7 +167,7 @@ class Handler:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            raise Refusal("you have a build running on this node", "wait for its end") from None
+            raise Refusal("you have a build running on this node", "wait until it ends") from None
         return lock
 
     def _read_recipe(self, file: IO[bytes]) -> str:

@@ -80,18 +80,18 @@ def purge() -> None:
     if "error" not in next(ask({"ask": "work", "role": "kubernetes"})):
         raise Failure("the role kubernetes is on: set `state: off` for it first")
     if not STATE.exists():
-        return say("this node has no data of Kubernetes")
+        return say("this node has no Kubernetes data")
     stop()
     distribution = distribution_of(Member.load().distribution or read_settings()["distribution"])
     for folder in (*distribution.data, Path("/var/lib/kubelet"), LEADER_PLAN.parent, STATE):
         shutil.rmtree(folder, ignore_errors=True)
-    say("the data of Kubernetes on this node is deleted")
+    say("the Kubernetes data on this node is deleted")
 
 
 def server() -> Member:
     member = Member.load()
     if not member.is_server:
-        raise Failure("this node is no server; cluster-os status names the servers")
+        raise Failure("this node is not a server; cluster-os status names the servers")
     return member
 
 
@@ -103,10 +103,10 @@ def recover(file: Path | None) -> None:
     """Makes this server the only one. Former servers that return start afresh."""
     member, plan, view = server(), kept_plan(), read_view()
     if plan is None or (file is not None and not file.is_file()):
-        raise Failure(f"{file} is no file")
+        raise Failure(f"{file} is not a file")
     # By the members that are up: servers that are only starting do not serve yet.
     if file is None and 2 * sum(node.is_up for node in view.servers(plan)) > len(plan.servers):
-        raise Failure("most servers are up, so there is nothing to recover but from a --snapshot")
+        raise Failure("most servers are up, so a recovery needs --snapshot")
     distribution = distribution_of(member.distribution)
     systemctl("stop", SERVICE, *distribution.units)
     try:

@@ -97,7 +97,7 @@ class Upstream(Distribution):
             etcdctl("member", "add", node.name, "--learner", f"--peer-urls={peer_url(node)}")
         except Failure as error:
             # etcd refuses until all members have been connected for five seconds.
-            raise Waiting(f"etcd takes no member yet: {error}") from error
+            raise Waiting(f"etcd does not accept a new member yet: {error}") from error
         listed = [f"{each.get('name') or node.name}={url}" for url, each in members().items()]
         return f"MEMBERS={','.join(listed)}\nSTATE=existing\n"
 

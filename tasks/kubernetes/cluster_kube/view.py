@@ -104,7 +104,7 @@ def read_view() -> View:
     except (OSError, KeyError, StopIteration, ValueError) as error:
         raise Waiting("waiting for the agent") from error
     if own not in nodes:
-        raise Waiting("this node has no mesh address yet, or a name that Kubernetes does not take")
+        raise Waiting("this node has no mesh address yet, or a name that Kubernetes refuses")
     leader = next((node for node in nodes.values() if node.name == data["cluster_os_leader"]), None)
     departed = frozenset(each["name"] for each in data["cluster_os_departed"])
     return View(nodes[own], nodes, leader, departed)

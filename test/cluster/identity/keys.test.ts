@@ -142,7 +142,7 @@ test('a derived secret of X25519 is clamped, and two sides agree by it', () => {
 
 test('an index that is none is a fault', () => {
   for (const index of [-1, 0.5, Number.NaN]) {
-    assert.throws(() => deriveKey(secret('a'), 'gossip', index), /no index/)
+    assert.throws(() => deriveKey(secret('a'), 'gossip', index), /not a valid key index/)
   }
 })
 

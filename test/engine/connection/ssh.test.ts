@@ -150,7 +150,7 @@ test('a host key that changed is told as such, with how to forget the old one', 
   withSshd('known hosts', async (sshd, known, optionsOf) => {
     const name = `[127.0.0.1]:${sshd.port}`
     const options = optionsOf('-o GlobalKnownHostsFile=none')
-    const kinds = { ed25519: 'it is not the one in', rsa: 'it shows none of the kinds in' }
+    const kinds = { ed25519: 'it is not the one in', rsa: 'it offers none of the key types in' }
     for (const [kind, what] of Object.entries(kinds)) {
       const other = ssh2.utils.generateKeyPairSync(kind as 'rsa', { bits: 2048 })
       const key = other.public.split(' ').slice(0, 2).join(' ')

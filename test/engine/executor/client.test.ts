@@ -70,7 +70,7 @@ test('a host that stands elsewhere is left, and allowed nothing from then on', a
   const { leader, orders, left } = begin()
   leader.hear({ wants: '3', index: 0, batch: 1 })
   assert.equal(statusOf(await leader.try(step(2))), 'ok')
-  assert.deepEqual(left, ['it has come to another task'])
+  assert.deepEqual(left, ['it has reached a different task'])
   leader.hear({ wants: '3', index: 0, batch: 1 })
   assert.equal(statusOf(await leader.try(step(3))), 'ok')
   assert.deepEqual(orders, [])

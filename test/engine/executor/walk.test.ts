@@ -152,7 +152,7 @@ test('a host without the program is worked with from afar, and that is told', as
     const left: string[] = []
     const executor = { ...checkoutExecutor(left), program: () => ':' }
     assert.deepEqual((await run(executor)).said, ['h file a changed'])
-    assert.deepEqual(left, ['h: no executor of this very version runs there'])
+    assert.deepEqual(left, ['h: no executor of the same version runs there'])
   })
 })
 

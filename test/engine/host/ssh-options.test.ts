@@ -88,7 +88,7 @@ const STRANGE = [
 
 for (const word of STRANGE) {
   test(`no host is at ${JSON.stringify(word)}, whatever runs or is written with it`, () => {
-    const refused = { code: 'INVENTORY', message: /is no address for SSH/ }
+    const refused = { code: 'INVENTORY', message: /is not a valid address for SSH/ }
     assert.throws(() => resolve('node1', { address: word }), refused)
     assert.throws(() => resolve(word), refused)
     const args = `-o "HostKeyAlias=${word.replaceAll('"', '')}"`
@@ -98,7 +98,7 @@ for (const word of STRANGE) {
 
 for (const word of ['-x', 'a;b', '$(id)', '`id`', 'a\nb', "a'b"]) {
   test(`nobody logs in as ${JSON.stringify(word)}`, () => {
-    assert.throws(() => resolve('node1', { user: word }), /is no user for SSH/)
+    assert.throws(() => resolve('node1', { user: word }), /is not a valid user for SSH/)
   })
 }
 
@@ -108,7 +108,7 @@ test('a user of a Windows domain and an address with a zone are what they are', 
 })
 
 test('a port that is none is refused', () => {
-  assert.throws(() => resolve('node1', { arguments: '-o Port=ssh' }), /"ssh" is no port/)
+  assert.throws(() => resolve('node1', { arguments: '-o Port=ssh' }), /"ssh" is not a valid port/)
 })
 
 const TIMES: readonly (readonly [string, Partial<SshWishes>, number])[] = [
@@ -137,7 +137,7 @@ test('connecting may take ten seconds where nobody says more, and times have uni
 })
 
 test('a time that is none is refused', () => {
-  const refused = { code: 'INVENTORY', message: /the time that connecting may take is none/ }
+  const refused = { code: 'INVENTORY', message: /the connection timeout is not valid/ }
   for (const connectLimitMs of [0, -1000, Number.NaN]) {
     assert.throws(() => resolve('node1', { connectLimitMs }), refused)
   }
@@ -177,7 +177,7 @@ test('several jumps are passed in their order', () => {
 })
 
 test('jumps that lead in a circle are refused', () => {
-  assert.throws(() => resolve('circle'), /leads in a circle/)
+  assert.throws(() => resolve('circle'), /forms a loop/)
 })
 
 test('host keys are checked unless it is said otherwise', () => {

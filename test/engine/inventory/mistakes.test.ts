@@ -12,9 +12,9 @@ test.after(() => folder.remove())
 
 /** File, its text, line:column, words of the message, words of the hint. */
 const FILES: [file: string, text: string, place: string, message: string, hint: string][] = [
-  ['hosts', '[web\nh1\n', '1:1', '"[web" is no section', '[group:vars]'],
-  ['hosts', '[web:hostz]\nh1\n', '1:1', 'is no section', '[group:children]'],
-  ['hosts', 'h1\n  h2 user\n', '2:6', '"user" behind the host h2 has no value', 'key=value'],
+  ['hosts', '[web\nh1\n', '1:1', '"[web" is not a valid section header', '[group:vars]'],
+  ['hosts', '[web:hostz]\nh1\n', '1:1', 'is not a valid section header', '[group:children]'],
+  ['hosts', 'h1\n  h2 user\n', '2:6', '"user" after the host h2 has no value', 'key=value'],
   ['hosts', 'h1 x="a\n', '1:6', 'a quote is opened here', 'closing "'],
   ['hosts', '[web]\nh1\n[web:vars]\nport 80\n', '4:1', '"port 80" has no value', 'key=value'],
   ['hosts', '[wbe:vars]\nx=1\n[web]\nh1\n', '1:1', 'the group wbe has variables', '"web"'],
@@ -87,8 +87,8 @@ const PATTERNS: [pattern: string, column: number, message: string, hint: string]
   ['web,!dd', 5, 'called "dd"', '"db"'],
   ['all:&nothing-like-it', 5, 'called "nothing-like-it"', 'the groups are all'],
   ['web[2]', 1, 'reaches beyond its 2 hosts', 'from 0'],
-  ['web[:2]', 1, '"[:2]" is no subscript', '[0:2]'],
-  ['~[', 1, 'no regular expression', ''],
+  ['web[:2]', 1, '"[:2]" is not a valid subscript', '[0:2]'],
+  ['~[', 1, 'not a valid regular expression', ''],
 ]
 
 for (const [pattern, column, message, hint] of PATTERNS) {

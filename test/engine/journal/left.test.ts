@@ -94,7 +94,7 @@ test('a journal that cannot be written stops the run, and it goes on once there 
   const full = await start(tried, RUN, { before: 'ulimit -f 16' }).ended
   assert.equal(full.code, 1, full.out + full.err)
   const path = join(tried.runs, readdirSync(tried.runs)[0] ?? '')
-  assert.ok(full.err.includes(`cannot write ${path}: it is larger`), full.err)
+  assert.ok(full.err.includes(`cannot write ${path}: it exceeds the file size limit`), full.err)
   const before = [...lines(tried, 'log-a'), ...lines(tried, 'log-b')]
   assert.ok(before.length > 2 && before.length < 50, `${before.length} lines`)
   assert.deepEqual([lines(tried, 'saved'), lines(tried, 'tidied')], [[], []])

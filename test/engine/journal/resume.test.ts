@@ -231,7 +231,7 @@ for (const [signal, exitCode] of [
     const { code, err } = await run.ended
     const [id = ''] = (await call(tried, ['resume', '--list'])).out.split(' ')
     assert.equal(code, exitCode)
-    assert.ok(err.includes(`go on where it was stopped: cluster-os resume ${id}\n`), err)
+    assert.ok(err.includes(`to continue the run: cluster-os resume ${id}\n`), err)
   })
 }
 

@@ -1,19 +1,19 @@
 # What a role of the cluster cannot do; ⟦ stands right before the place that is told. `task` is a task
 # of its playbook, `play` more of the play, `files` are others.
-- { task: "command: ls\n⟦delegate_to: other", said: "delegate_to cannot be" }
-- { task: "command: ls\n⟦run_once: true", said: "run_once cannot be" }
-- { task: "⟦local_action: command ls", said: "local_action cannot be" }
-- { task: "⟦add_host: { name: x }", said: "add_host cannot be" }
-- { task: "⟦ansible.builtin.group_by: { key: x }", said: "group_by cannot be" }
-- { task: "⟦fetch: { src: /x, dest: y }", said: "fetch cannot be" }
+- { task: "command: ls\n⟦delegate_to: other", said: "delegate_to is not allowed" }
+- { task: "command: ls\n⟦run_once: true", said: "run_once is not allowed" }
+- { task: "⟦local_action: command ls", said: "local_action is not allowed" }
+- { task: "⟦add_host: { name: x }", said: "add_host is not allowed" }
+- { task: "⟦ansible.builtin.group_by: { key: x }", said: "group_by is not allowed" }
+- { task: "⟦fetch: { src: /x, dest: y }", said: "fetch is not allowed" }
 - { task: "⟦pause:", said: "wait for a person" }
-- { task: "block:\n  - command: ls\n    ⟦run_once: true", said: "run_once cannot be" }
-- { play: "⟦vars_prompt: [{ name: x }]", said: "vars_prompt cannot be" }
-- { play: "⟦any_errors_fatal: true", said: "any_errors_fatal cannot be" }
-- { task: "command: ls\n⟦any_errors_fatal: true", said: "any_errors_fatal cannot be" }
-- { task: "command: ls\n⟦throttle: 1", said: "throttle cannot be" }
-- { play: "⟦max_fail_percentage: 20", said: "max_fail_percentage cannot be" }
-- { play: "roles: [{ role: r, ⟦delegate_to: x }]", files: { roles/r/tasks/main.yml: "[]" }, said: "delegate_to cannot be" }
+- { task: "block:\n  - command: ls\n    ⟦run_once: true", said: "run_once is not allowed" }
+- { play: "⟦vars_prompt: [{ name: x }]", said: "vars_prompt is not allowed" }
+- { play: "⟦any_errors_fatal: true", said: "any_errors_fatal is not allowed" }
+- { task: "command: ls\n⟦any_errors_fatal: true", said: "any_errors_fatal is not allowed" }
+- { task: "command: ls\n⟦throttle: 1", said: "throttle is not allowed" }
+- { play: "⟦max_fail_percentage: 20", said: "max_fail_percentage is not allowed" }
+- { play: "roles: [{ role: r, ⟦delegate_to: x }]", files: { roles/r/tasks/main.yml: "[]" }, said: "delegate_to is not allowed" }
 - { task: "debug: { msg: \"{{ ⟦hostvars[groups['all'][0]].ansible_hostname }}\" }", said: "ansible_hostname of another" }
 - { task: "debug: { msg: \"{{ ⟦hostvars['x']['ansible_facts'].y }}\" }", said: "ansible_facts of another" }
 - { task: "debug: { msg: \"{{ groups['all'] | map('extract', ⟦hostvars, 'ansible_eth0') }}\" }", said: "ansible_eth0 of another" }
@@ -31,7 +31,7 @@
 - { play: "vars_files: [⟦../x.yml]", said: "outside of the folder" }
 - { task: "debug: { msg: x }", files: { vars/x.yml: "⟦$ANSIBLE_VAULT;1.1;AES256\n00\n" }, said: "no password for a vault" }
 - { task: "⟦copyy: { src: x }", said: "copyy" }
-- { task: "debug: { msg: x }", files: { tasks/x.yml: "- name: X\n  debug: { msg: x }\n  ⟦run_once: true\n" }, said: "run_once cannot be" }
+- { task: "debug: { msg: x }", files: { tasks/x.yml: "- name: X\n  debug: { msg: x }\n  ⟦run_once: true\n" }, said: "run_once is not allowed" }
 # All of these can be.
 - { task: "debug: { msg: \"{{ hostvars[inventory_hostname].ansible_hostname }}\" }" }
 - { task: "debug: { msg: \"{{ hostvars[groups['all'] | first].cluster_os_labels }}\" }" }

@@ -60,7 +60,7 @@ const opened = (v: string, password: Buffer) =>
 
 test('the bytes of a vault password count', async () => {
   assert.equal(await opened(vault(latin1('grün')), latin1('grün\n')), '=open')
-  assert.match(await opened(vault(latin1('grün')), latin1('grän\n')), /not opened/)
+  assert.match(await opened(vault(latin1('grün')), latin1('grän\n')), /cannot be decrypted/)
   assert.equal(await opened(vault(latin1('word')), utf16('word\r\n')), '=open')
 })
 

@@ -79,7 +79,7 @@ const MISTAKES: [source: string, expected: RegExp][] = [
   ['{{ one.x.y }}', /^10:12 TEMPLATE_UNDEFINED 'int object' has no attribute 'x'/],
   ['{{ [1, foo] }}', /^10:12 TEMPLATE_UNDEFINED 'foo' is undefined/],
   ['{{ text.nosuch() }}', /^10:13 TEMPLATE_UNDEFINED 'str object' has no attribute 'nosuch'/],
-  ["{{ '[' | from_json }}", /^10:14 TEMPLATE_TYPE the text is no json/i],
+  ["{{ '[' | from_json }}", /^10:14 TEMPLATE_TYPE the text is not valid json/i],
   ["{{ text | regex_search('(') }}", /^10:15 TEMPLATE_TYPE the regular expression '\(' is wrong/],
 ]
 
@@ -112,11 +112,11 @@ test('a template file has its own places', () => {
 })
 
 const HEADERS: readonly (readonly [string, RegExp])[] = [
-  [' trim_blocks=False', /^1:9 .*'trim_blocks=False' in the line #jinja2: is no NAME:VALUE/],
+  [' trim_blocks=False', /^1:9 .*'trim_blocks=False' in the line #jinja2: is not NAME:VALUE/],
   [' trim_blocks:True,', /^1:27 .*'' in the line/],
-  ['trim_blocks:no', /^1:9 .*trim_blocks is no True or False/],
-  ["trim_blocks:1,lstrip_blocks:'x'", /^1:23 .*lstrip_blocks is no True or False/],
-  ['block_start_string:5', /^1:9 .*block_start_string is no text in quotes/],
+  ['trim_blocks:no', /^1:9 .*trim_blocks must be True or False/],
+  ["trim_blocks:1,lstrip_blocks:'x'", /^1:23 .*lstrip_blocks must be True or False/],
+  ['block_start_string:5', /^1:9 .*block_start_string must be a quoted string/],
   ["line_statement_prefix:'%%'", /^1:9 .*no option is named 'line_statement_prefix'/],
 ]
 

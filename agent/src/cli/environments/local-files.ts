@@ -144,7 +144,9 @@ export function readLocalFiles(
     }
     const link = linkOf(folder, entry.path)
     if (link === undefined) {
-      note(`${join(folder, entry.path)} is left out: it is no file, or links out of the folder`)
+      note(
+        `${join(folder, entry.path)} is left out: it is not a regular file, or links outside the folder`,
+      )
       continue
     }
     files.push({ path: entry.path, link })

@@ -14,7 +14,7 @@ export interface KeyPair {
 
 /** X25519 for `wireguard` and `gossip`, Ed25519 for the keys of SSH. */
 export function deriveKey(seed: Uint8Array, purpose: Purpose, index = 0): KeyPair {
-  if (!Number.isInteger(index) || index < 0) throw new Error(`${index} is no index of a key`)
+  if (!Number.isInteger(index) || index < 0) throw new Error(`${index} is not a valid key index`)
   const secret = suite.hkdf(seed, SALT, Buffer.from(`${purpose}/${index}`))
   const isExchange = purpose === 'wireguard' || purpose === 'gossip'
   if (!isExchange) return { secret, publicKey: publicKeyOf(secret) }

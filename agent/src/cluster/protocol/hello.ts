@@ -61,7 +61,7 @@ export const hello: Codec<HandshakeMessage> = {
     return { type: 'hello', wantsAnswer, isAnswer, sentTo, echo, statements }
   },
   write: (writer, message) => {
-    if (!isEchoed(message)) throw new RangeError('an echo is of an answer, and of no question')
+    if (!isEchoed(message)) throw new RangeError('only an answer can have an echo')
     FLAGS.write(writer, message)
     address.write(writer, message.sentTo)
     ECHO.write(writer, message.echo)

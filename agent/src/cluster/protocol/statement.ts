@@ -158,7 +158,7 @@ export const statement: Codec<Statement | Refused> = {
     })
   },
   write: (writer, value) => {
-    if (isRefused(value)) throw new RangeError('a statement that was refused is not sent on')
+    if (isRefused(value)) throw new RangeError('a refused statement cannot be forwarded')
     writer.bytes(value.bytes)
   },
 }
@@ -208,7 +208,7 @@ export function makeStatement<K extends StatementKind>(
   bytes.set(unsigned)
   bytes.set(signature, unsigned.length)
   const made = decodeStatement(bytes, suite)
-  if (isRefused(made)) throw new Error(`a ${kind} has no spelling: ${made.refused}`)
+  if (isRefused(made)) throw new Error(`a ${kind} cannot be encoded: ${made.refused}`)
   return made as Statement & StatementOf<K>
 }
 

@@ -14,7 +14,7 @@ export function executorsFor(
   const onAgentless = (host: string, reason: string): void => {
     executor.onAgentless?.(host, reason)
     if (verbosity > 0)
-      writeError(`${escapeLine(host)} does not walk by itself: ${escapeLine(reason)}\n`)
+      writeError(`${escapeLine(host)} does not run the play locally: ${escapeLine(reason)}\n`)
   }
   return executorsOf({ ...executor, onAgentless })
 }

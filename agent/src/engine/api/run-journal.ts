@@ -92,7 +92,7 @@ export function extraVarsAgain(journal: Journal, given: readonly string[]): stri
     if (found !== undefined) return found
     const shown = (names ?? []).join(', ')
     throw new ClusterError('MOVED', `the value of ${shown} is not in the journal`, {
-      hint: 'give resume the same -e words that the run had',
+      hint: 'give resume the same -e arguments that the run had',
     })
   })
 }
@@ -114,7 +114,7 @@ export function refuseMoved(journal: Journal, now: Now, isLive = false): void {
   const shown = moved.slice(0, SHOWN_MAX).join(', ')
   const more = moved.length > SHOWN_MAX ? ` and ${moved.length - SHOWN_MAX} more` : ''
   throw new ClusterError('MOVED', `changed since the run began: ${shown}${more}`, {
-    hint: 'start a new run, or go on all the same with --force',
+    hint: 'start a new run, or continue anyway with --force',
   })
 }
 

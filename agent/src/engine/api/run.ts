@@ -167,7 +167,7 @@ async function runAll(
       if (!options.isCheck) keepFailed(playbook.file, summary, flags, context)
       isChanging ||= [...summary.hosts.values()].some(({ changed }) => changed > 0)
       if (summary.wasAborted) {
-        const words = `go on where it was stopped: cluster-os resume ${journal?.run}\n`
+        const words = `to continue the run: cluster-os resume ${journal?.run}\n`
         if (journal !== undefined) context.writeError(words)
         return summary.exitCode
       }
@@ -232,7 +232,7 @@ function stepper({ ask, askLine }: CommandContext): RunOptions['step'] {
 }
 
 function nobodyToAsk(): ClusterError {
-  return new ClusterError('USAGE', '--step needs somebody to ask', {
+  return new ClusterError('USAGE', '--step needs interactive input', {
     hint: 'run it in a terminal, or pipe the answers in: a line each, y, n or c',
   })
 }

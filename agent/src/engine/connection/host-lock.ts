@@ -83,7 +83,7 @@ export function judgeLease(answer: ShellAnswer): boolean {
   const run = id.replace(/\.[^.]*$/, '')
   throw new ClusterError('LEASE', `the host is held by the run ${run} of ${words.join(' ')}`, {
     hint:
-      'if it is still going, --wait-lease SECONDS waits for it; if it was killed, ' +
-      'cluster-os resume ends what it left and goes on',
+      'if it is still running, --wait-lease SECONDS waits for it; if it was killed, ' +
+      'cluster-os resume ends its processes and continues it',
   })
 }

@@ -87,7 +87,7 @@ export function optionsBy(way: SshWay, name: string, wishes: SshWishes): SshOpti
 
 export function resolveSshOptions(name: string, wishes: SshWishes, depth = 0): SshOptions {
   if (depth > JUMPS_MAX) {
-    throw new ClusterError('INVENTORY', `${name}: ProxyJump leads in a circle`, {
+    throw new ClusterError('INVENTORY', `${name}: ProxyJump forms a loop`, {
       hint: 'check the ProxyJump lines of ssh_config',
     })
   }
@@ -157,16 +157,20 @@ function refuseStrange(
   strange: RegExp,
 ): void {
   if (value === undefined || !strange.test(value)) return
-  throw new ClusterError('INVENTORY', `${name}: ${JSON.stringify(value)} is no ${what} for SSH`, {
-    hint: 'it begins with a dash, or holds a blank or a sign that shells give a meaning to',
-    where: { host: name },
-  })
+  throw new ClusterError(
+    'INVENTORY',
+    `${name}: ${JSON.stringify(value)} is not a valid ${what} for SSH`,
+    {
+      hint: 'it begins with a dash, or contains a space or a shell metacharacter',
+      where: { host: name },
+    },
+  )
 }
 
 function portOf(name: string, given: string | number): number {
   const port = Number(given)
   if (Number.isInteger(port) && port > 0 && port < 65_536) return port
-  throw new ClusterError('INVENTORY', `${name}: ${JSON.stringify(given)} is no port`, {
+  throw new ClusterError('INVENTORY', `${name}: ${JSON.stringify(given)} is not a valid port`, {
     hint: 'a port is a whole number from 1 to 65535',
     where: { host: name },
   })
@@ -179,7 +183,7 @@ const CONNECT_LIMIT_MAX_MS = 86_400_000
 function connectLimit(name: string, said: readonly (number | undefined)[]): number {
   const limitMs = said.find((each) => each !== undefined) ?? CONNECT_LIMIT_MS
   if (limitMs > 0) return Math.min(limitMs, CONNECT_LIMIT_MAX_MS)
-  throw new ClusterError('INVENTORY', `${name}: the time that connecting may take is none`, {
+  throw new ClusterError('INVENTORY', `${name}: the connection timeout is not valid`, {
     hint: 'ansible_ssh_timeout, ansible_timeout and ConnectTimeout are seconds, above 0',
     where: { host: name },
   })

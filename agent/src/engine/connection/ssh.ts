@@ -65,7 +65,7 @@ export function sshTransport(options: SshOptions): Transport {
     // No room for one more channel (MaxSessions): a sibling connection has it.
     const retried = await openChannel(options.name, await add(), command)
     if (retried !== undefined) return retried
-    throw new ClusterError('UNREACHABLE', `${options.name}: sshd opens no session`, {
+    throw new ClusterError('UNREACHABLE', `${options.name}: sshd refuses to open a session`, {
       hint: 'check MaxSessions in its sshd_config',
       where: { host: options.name },
     })
@@ -269,7 +269,7 @@ function openSocket(options: SshOptions): Promise<Duplex> {
     const opening = way.open()
     const isLate = (): Error => {
       opening.then((late) => late.destroy()).catch(() => undefined)
-      return unreachable(name, 'it does not answer within the time')
+      return unreachable(name, 'the connection timed out')
     }
     return withLimit(systemClock, opening, connectLimitMs, isLate)
   }
@@ -307,7 +307,7 @@ function connectionError(options: SshOptions, error: unknown): ClusterError {
     )
   }
   if (/no matching host key/i.test(message)) {
-    return changedKeyError(options, 'it shows none of the kinds in')
+    return changedKeyError(options, 'it offers none of the key types in')
   }
   if (code !== undefined && NO_ADDRESS.has(code)) return noAddress(options, error)
   return unreachable(options.name, code === undefined ? message : `${message} (${code})`, error)

@@ -114,7 +114,7 @@ function statusOf({ stderr, ended }: ShellStreams, path: string): Promise<void> 
 }
 
 function stalled(): ClusterError {
-  return new ClusterError('TIMEOUT', `a transfer was silent for ${SILENCE_LIMIT_MS / 1000} s`, {
+  return new ClusterError('TIMEOUT', `a transfer stalled for ${SILENCE_LIMIT_MS / 1000} s`, {
     hint: 'check the network and the disk of the host',
   })
 }

@@ -97,7 +97,7 @@ export class Leader implements Partner {
       const what = toGraph(guarded(finished()))
       this.#say?.({ finished: task, batch: this.#options.batch, what })
     } catch {
-      this.leave('what a task came to cannot be sent')
+      this.leave('the result of a task cannot be sent')
     }
   }
 
@@ -116,7 +116,7 @@ export class Leader implements Partner {
     const told = await this.#next(step, 'try')
     if (told === undefined) return step.here()
     if (told.error !== undefined) throw told.error
-    if (told.attempt === undefined) throw new Error(`${this.#options.host} told no result`)
+    if (told.attempt === undefined) throw new Error(`${this.#options.host} reported no result`)
     return told.attempt
   }
 
@@ -158,14 +158,14 @@ export class Leader implements Partner {
         if (('wants' in first ? first.wants : first.task) === word && first.index === index) {
           return first
         }
-        this.#part('it has come to another task')
+        this.#part('it has reached a different task')
       } else if (this.#isLeft) {
         return this.#alone()
       } else if (this.#yours === word) {
-        if (this.#isActing) throw this.#stopped('it needs the controller in the midst of it')
+        if (this.#isActing) throw this.#stopped('it needs the controller during the task')
         return undefined
       } else if (this.#yours !== undefined) {
-        this.#part('it has come to another task')
+        this.#part('it has reached a different task')
       } else {
         await this.#news()
       }
@@ -229,7 +229,7 @@ export class Leader implements Partner {
 }
 
 function halfDone(reason: string): ClusterError {
-  return new ClusterError('TASK_FAILED', `the host stopped in the midst of it: ${reason}`, {
+  return new ClusterError('TASK_FAILED', `the host stopped during the task: ${reason}`, {
     hint: 'run it again: what was done stays done',
   })
 }

@@ -127,7 +127,7 @@ class HostExecutors implements Executors {
     this.#walkers.set(key, opening)
     opening
       .then((walker) => {
-        if (walker === undefined) return leader.leave('no executor of this very version runs there')
+        if (walker === undefined) return leader.leave('no executor of the same version runs there')
         if (walker.loss !== undefined) return leader.leave(walker.loss, unreachable(walker.loss))
         walker.leader = leader
         leader.meet((order) => send(walker.streams.stdin, order))

@@ -100,5 +100,5 @@ export function isFact(name: string): boolean {
 export function wrongSubset(words: readonly string[]): string | undefined {
   const { odd } = new Subsets(words, [...FACTS, localFacts()])
   if (odd === undefined) return undefined
-  return `gather_subset knows no ${odd}; it knows ${SUBSETS.join(', ')}, all`
+  return `gather_subset has no subset ${odd}; the subsets are ${SUBSETS.join(', ')}, all`
 }

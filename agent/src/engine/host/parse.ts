@@ -34,7 +34,7 @@ export function parseStat(path: string, answer: ExecResult): FileState | null {
   if (answer.rc !== 0) {
     const said = answer.stderr.toString('utf8').trim()
     if (said === '' || /No such file|Not a directory/.test(said)) return null
-    throw new ClusterError('HOST_STATE', `cannot look at ${path}: ${said}`, {
+    throw new ClusterError('HOST_STATE', `cannot inspect ${path}: ${said}`, {
       hint: 'check permissions, or set become: true',
     })
   }

@@ -64,7 +64,7 @@ class IniReader {
     const kind = match?.[2] ?? 'hosts'
     if (match === null || !isKind(kind)) {
       const hint = 'sections are [group], [group:vars] and [group:children]'
-      throw refuse(`"${line}" is no section`, at, hint)
+      throw refuse(`"${line}" is not a valid section header`, at, hint)
     }
     const group = match[1] ?? ''
     this.#section = { group, kind }
@@ -84,7 +84,7 @@ class IniReader {
     if (first === undefined) return
     const where = { ...at, column: first.column }
     if (first.text === '---') {
-      throw refuse('"---" starts YAML, not INI', where, 'give the file the ending .yml')
+      throw refuse('"---" starts YAML, not INI', where, 'give the file the extension .yml')
     }
     const { names, port } = hostNames(first.text, where)
     for (const name of names) {
@@ -95,7 +95,7 @@ class IniReader {
       const place = { ...at, column: word.column }
       if (split < 0) {
         const hint = 'write key=value after the host; quote a value that has spaces'
-        throw refuse(`"${word.text}" behind the host ${first.text} has no value`, place, hint)
+        throw refuse(`"${word.text}" after the host ${first.text} has no value`, place, hint)
       }
       const key = word.text.slice(0, split)
       const value = this.#value(word.text.slice(split + 1), {

@@ -100,7 +100,7 @@ function matchTerm(inventory: Inventory, term: Term): string[] {
 function refuseSubscript(inventory: Inventory, term: Term): void {
   const [, name = '', subscript] = /^([^~[]+)\[([-\d]*[:-][-\d]*)\]$/.exec(term.text) ?? []
   if (subscript === undefined || !(inventory.groups.has(name) || name === 'all')) return
-  throw new ClusterError('PATTERN', `"[${subscript}]" is no subscript`, {
+  throw new ClusterError('PATTERN', `"[${subscript}]" is not a valid subscript`, {
     where: term.at,
     hint: 'write [0], [-1], [0:2] with both ends included, or [1:]',
   })
@@ -146,7 +146,7 @@ function matcher(name: string, term: Term): (other: string) => boolean {
     const regex = isRegex ? new RegExp(`^(?:${name.slice(1)})`, 's') : globPattern(name)
     return (other) => regex.test(other)
   } catch (cause) {
-    throw new ClusterError('PATTERN', `"${name}" is no regular expression`, {
+    throw new ClusterError('PATTERN', `"${name}" is not a valid regular expression`, {
       where: term.at,
       hint: cause instanceof Error ? cause.message : undefined,
       cause,

@@ -112,7 +112,7 @@ function listOf(value: Value | undefined): Value[] {
 
 function textOf(value: Value, group: string, at: Position): string {
   if (typeof value === 'string') return value
-  throw new ClusterError('INVENTORY', `the group ${group} lists what is no name`, {
+  throw new ClusterError('INVENTORY', `the group ${group} has an entry that is not a name`, {
     where: at,
     hint: 'hosts and children are lists of names',
   })

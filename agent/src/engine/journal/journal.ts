@@ -238,7 +238,7 @@ function parseLine(line: string, path: string): Entry {
 }
 
 function unreadable(path: string): ClusterError {
-  return new ClusterError('JOURNAL', `${path} is no journal that this version can read`, {
+  return new ClusterError('JOURNAL', `${path} is not a journal that this version can read`, {
     hint: 'remove it: cluster-os resume --forget RUNID',
   })
 }

@@ -22,7 +22,7 @@ const LOOKUPS: Readonly<Record<string, string>> = {
   pipe: 'use command with changed_when: false, and register',
   lines: 'use command with changed_when: false, and register',
   env: VARS,
-  password: 'have a task make it where it is needed, with creates',
+  password: 'create it in a task on the host that needs it, with creates',
   url: 'use uri or get_url with a checksum',
   unvault: 'members have no password for a vault',
   random_choice: 'choose by the name of the host: inventory_hostname | hash',
@@ -74,7 +74,7 @@ function lookupProblems({ text, at }: Code): Problem[] {
     const name = shortLookup(match[2] ?? '')
     const hint = Object.hasOwn(LOOKUPS, name) ? LOOKUPS[name] : undefined
     if (hint === undefined) return []
-    const message = `the lookup ${name} does not say the same at each member`
+    const message = `the lookup ${name} may give a different result on each member`
     return [{ at: moved(at, text, match.index), message, hint }]
   })
 }
@@ -88,7 +88,7 @@ function hostProblems({ text, at }: Code, made: ReadonlySet<string>): Problem[] 
       {
         at: moved(at, text, index),
         message: `a member does not know ${name} of another host`,
-        hint: 'what is known of others: cluster-os inventory -i cluster --host NAME',
+        hint: 'to see what members know about a host: cluster-os inventory -i cluster --host NAME',
       },
     ]
   })

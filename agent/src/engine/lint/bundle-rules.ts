@@ -22,8 +22,8 @@ export interface Problem {
 }
 
 const ONE_HOST = "choose the host by a condition: when: inventory_hostname == groups['all'] | first"
-const OTHER_HOST = 'let a play of its own go to that host, or have it find by itself what is to do'
-const ONE_BY_ONE = 'serial: 1 on the play keeps what fails on one machine from the next'
+const OTHER_HOST = 'give that host a play of its own, or let it work out what to do'
+const ONE_BY_ONE = 'serial: 1 on the play stops a failure from reaching the next machine'
 
 /** Keywords of plays, roles, blocks and tasks, with what to do instead. */
 const KEYWORDS: Readonly<Record<string, string>> = {
@@ -33,7 +33,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   run_once: ONE_HOST,
   any_errors_fatal: ONE_BY_ONE,
   max_fail_percentage: ONE_BY_ONE,
-  throttle: 'serial on the play says how many machines it goes through at once',
+  throttle: 'serial on the play sets how many machines run it at once',
   vars_prompt: 'set it in the configuration of the cluster, in the vars of the role',
 }
 
@@ -87,7 +87,7 @@ function keywordProblems({ entries }: MappingNode): Problem[] {
   return entries.flatMap(({ key: { text, at } }) => {
     const hint = Object.hasOwn(KEYWORDS, text) ? KEYWORDS[text] : undefined
     if (hint === undefined) return []
-    return [{ at, hint, message: `${text} cannot be: each member does its own tasks, by itself` }]
+    return [{ at, hint, message: `${text} is not allowed: each member runs only its own tasks` }]
   })
 }
 
@@ -101,7 +101,7 @@ function actionProblems({ action }: TaskView): Problem[] {
   }
   const hint = Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined
   if (hint === undefined) return []
-  return [{ at, hint, message: `${name} cannot be: each member does its own tasks, by itself` }]
+  return [{ at, hint, message: `${name} is not allowed: each member runs only its own tasks` }]
 }
 
 function fileNames({ action }: TaskView): YamlNode[] {

@@ -27,7 +27,7 @@ export function playDrafts(root: YamlNode): Draft[] {
 const ROLE_NAME = /^[a-z][a-z0-9_]*$/
 
 function badRoleName(name: string, at: Position): Draft {
-  return { rule: 'role-name', at, message: `${name} is a name other tools refuse` }
+  return { rule: 'role-name', at, message: `${name} is a name that other tools refuse` }
 }
 
 function roleName(node: YamlNode): Draft[] {
@@ -53,7 +53,9 @@ function badName(key: ScalarNode): Draft[] {
   const name = key.text
   if (name.includes('{{')) return []
   const isGood = /^[a-z_][a-z0-9_]*$/.test(name) && !RESERVED.has(name)
-  return isGood ? [] : [{ rule: 'var-naming', at: key.at, message: `${name} is no good name` }]
+  return isGood
+    ? []
+    : [{ rule: 'var-naming', at: key.at, message: `${name} is not a valid variable name` }]
 }
 
 /** Names in a mapping of variables. */

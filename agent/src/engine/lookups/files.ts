@@ -133,7 +133,7 @@ function firstFound(call: LookupCall): Value {
   if (isSkipped) return []
   throw new ClusterError('FILE_UNREADABLE', 'first_found found none of its files', {
     where: call.at,
-    hint: `looked for ${candidates.join(', ')}; add skip=true where none is fine`,
+    hint: `looked for ${candidates.join(', ')}; add skip=true if the file is optional`,
   })
 }
 

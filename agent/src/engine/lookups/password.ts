@@ -79,7 +79,7 @@ function randomSecret(call: LookupCall, { options }: Wish): string {
     throw refused(call, `length cannot be ${str(options.get('length') ?? '')}`, 'a number above 0')
   }
   const from = characters(options.get('chars'))
-  if (from === '') throw refused(call, 'chars leaves no character', 'for instance chars=digits')
+  if (from === '') throw refused(call, 'chars selects no characters', 'for instance chars=digits')
   return Array.from({ length }, () => from[Math.floor(call.random() * from.length)]).join('')
 }
 
@@ -87,7 +87,7 @@ export function password(call: LookupCall): Value {
   return call.terms.map((term) => {
     const wish = readTerm(term, call)
     if (wish.options.has('seed')) {
-      throw refused(call, 'seed is not supported', "the choice of Python's generator is its own")
+      throw refused(call, 'seed is not supported', "Python's random generator cannot be reproduced")
     }
     const isKept = wish.path !== '/dev/null'
     const text = isKept ? readTextIfThere(wish.path) : undefined

@@ -59,7 +59,7 @@ function url(call: LookupCall): Value {
     if ('failure' in answer) {
       throw new ClusterError('TASK_FAILED', `cannot get ${str(term)}: ${answer.failure}`, {
         where: call.at,
-        hint: 'the controller itself asks; try it there with curl',
+        hint: 'the request is sent from the controller; try it there with curl',
       })
     }
     return truth(option('split_lines') ?? true) ? splitLines(answer.text) : [answer.text]

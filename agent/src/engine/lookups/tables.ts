@@ -139,7 +139,7 @@ function refuseBare(sections: ConfigSections, where: Position): void {
       if (value !== null) continue
       throw new ClusterError('TEMPLATE_TYPE', `the line ${JSON.stringify(name)} has no value`, {
         where,
-        hint: 'write allow_no_value=true where that is meant',
+        hint: 'add allow_no_value=true if that is intended',
       })
     }
   }
@@ -150,7 +150,7 @@ function matching(section: IniSection, key: string): Value[] {
   try {
     pattern = new RegExp(`^(?:${key})`)
   } catch (cause) {
-    throw new ClusterError('TEMPLATE_TYPE', `'${key}' is no regular expression`, { cause })
+    throw new ClusterError('TEMPLATE_TYPE', `'${key}' is not a valid regular expression`, { cause })
   }
   return [...section].flatMap(([name, value]) => (pattern.test(name) ? [value] : []))
 }

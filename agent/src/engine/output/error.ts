@@ -22,7 +22,7 @@ const SNIPPET_COLUMNS_MAX = 1000
 export function formatError(error: unknown, paint: Paint): string {
   if (!(error instanceof ClusterError)) {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
-    return `${paint('red', 'error:')} this is a fault of cluster-os itself\n${escapeText(text)}\n`
+    return `${paint('red', 'error:')} this is a bug in cluster-os\n${escapeText(text)}\n`
   }
   const code = paint('dim', `[${error.code}]`)
   const lines = [`${paint('red', 'error:')} ${escapeText(error.message)} ${code}`]

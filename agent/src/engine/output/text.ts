@@ -57,7 +57,10 @@ export function makeTextReport(options: TextOptions): (event: RunEvent) => void 
         break
       case 'unheld':
         write(
-          paint('yellow', `not held against other runs: ${escapeLine(event.host)} has no flock\n`),
+          paint(
+            'yellow',
+            `not locked against other runs: ${escapeLine(event.host)} has no flock\n`,
+          ),
         )
         break
       case 'ignored':
@@ -87,7 +90,7 @@ export function makeTextReport(options: TextOptions): (event: RunEvent) => void 
 /** Of SSH arguments, in plays and in ad-hoc commands. */
 export function formatIgnored({ host, words }: Extract<RunEvent, { kind: 'ignored' }>): string {
   const named = words.map(escapeLine).join(', ')
-  return `SSH arguments of ${escapeLine(host)} that mean nothing here: ${named}\n`
+  return `SSH arguments of ${escapeLine(host)} that are ignored: ${named}\n`
 }
 
 /** What the person must know: a command may have had its effect already. */

@@ -120,7 +120,7 @@ export function writePlan(path: string, told: Plan): void {
 
 export function readPlan(path: string): Plan {
   const refused = (what: string, cause?: unknown) =>
-    new ClusterError('PLAN_SHAPE', `${path} is no plan: ${what}`, {
+    new ClusterError('PLAN_SHAPE', `${path} is not a plan: ${what}`, {
       hint: NEW_PLAN_HINT,
       cause,
     })
@@ -134,5 +134,5 @@ export function readPlan(path: string): Plan {
   const parsed = plan.safeParse(data)
   if (parsed.success) return parsed.data
   const [issue] = parsed.error.issues
-  throw refused(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'it has another shape'}`)
+  throw refused(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'unexpected structure'}`)
 }

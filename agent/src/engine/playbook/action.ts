@@ -166,7 +166,7 @@ function unknownAction(key: ScalarNode, name: string, level: Level): ClusterErro
   if (MISSING_MODULES.has(name.split('.').at(-1) ?? name)) {
     return new ClusterError('KEYWORD_UNSUPPORTED', `the module ${name} is not supported yet`, {
       where: key.at,
-      hint: 'see: cluster-os doc; command and shell may do meanwhile',
+      hint: 'see: cluster-os doc; use command or shell instead',
     })
   }
   const close = nearest(name, knownWords(level))

@@ -43,7 +43,7 @@ function cut(text: string, at: Position): Word[] {
 function openQuote(mark: string, where: Position): ClusterError {
   return new ClusterError('MODULE_ARGUMENT', `the quote ${mark} is not closed`, {
     where,
-    hint: 'a quote behind a backslash closes none; a mapping below the module takes any text',
+    hint: 'a quote after a backslash is escaped; a mapping below the module takes any text',
   })
 }
 

@@ -41,7 +41,7 @@ function loadInto(
       continue
     }
     if (depth > IMPORT_DEPTH_MAX) {
-      throw new ClusterError('PLAYBOOK_SHAPE', 'playbooks import each other in a circle', {
+      throw new ClusterError('PLAYBOOK_SHAPE', 'playbooks import each other in a cycle', {
         where: node.at,
         hint: 'remove one of the imports',
       })

@@ -289,8 +289,12 @@ function wholeArguments(task: Task, scope: VariableScope): ReadonlyMap<string, V
   const rendered = render(whole.value, scope.context)
   if (rendered instanceof Unknown) throw new UnknownUsed(rendered)
   if (isDict(rendered)) return asVariables(rendered)
-  throw new ClusterError('MODULE_ARGUMENT', `the arguments of ${task.action.value} are no dict`, {
-    where: whole.at,
-    hint: 'write them as a mapping below the module',
-  })
+  throw new ClusterError(
+    'MODULE_ARGUMENT',
+    `the arguments of ${task.action.value} are not a dict`,
+    {
+      where: whole.at,
+      hint: 'write them as a mapping below the module',
+    },
+  )
 }

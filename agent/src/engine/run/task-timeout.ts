@@ -9,7 +9,7 @@ export class TaskTimeout extends ClusterError {
 
   constructor(seconds: number) {
     super('TIMEOUT', `the task took longer than ${seconds} s`, {
-      hint: 'what it had started was ended; raise the time with `timeout:` or --task-timeout',
+      hint: 'its processes were ended; raise the limit with `timeout:` or --task-timeout',
     })
     this.seconds = seconds
   }

@@ -30,7 +30,7 @@ function range(args: Value[]): Value {
   const count = Math.max(0, Math.ceil((to - from) / step))
   if (count > RANGE_LIMIT) {
     throw new ClusterError('TEMPLATE_REFUSED', `a range of ${count} items is too big`, {
-      hint: `the most is ${RANGE_LIMIT}`,
+      hint: `the limit is ${RANGE_LIMIT}`,
     })
   }
   return Array.from({ length: count }, (_, index) => from + index * step)

@@ -38,7 +38,7 @@ export function readHeader(source: string): Headed | undefined {
   for (const pair of line.split(',')) {
     const [, name = '', value] = /^\s*([^:]*?)\s*:(.*)$/s.exec(pair) ?? []
     if (value === undefined) {
-      const words = `'${pair.trim()}' in the line ${MARK} is no NAME:VALUE`
+      const words = `'${pair.trim()}' in the line ${MARK} is not NAME:VALUE`
       throw new SyntaxMistake(words, 0, column, 'write it as trim_blocks:False, with a colon')
     }
     Object.assign(options, optionOf(name, literal(value.trim()), column))
@@ -52,13 +52,23 @@ function optionOf(name: string, value: Value | undefined, column: number): FileO
     if (typeof value === 'boolean' || typeof value === 'number') {
       return { [SWITCHES[name as keyof typeof SWITCHES]]: value !== false && value !== 0 }
     }
-    throw new SyntaxMistake(`${name} is no True or False`, 0, column, 'Python writes them so')
+    throw new SyntaxMistake(
+      `${name} must be True or False`,
+      0,
+      column,
+      'write it as in Python, with a capital letter',
+    )
   }
   if (Object.hasOwn(MARKS, name)) {
     if (typeof value === 'string' && value !== '') {
       return { [MARKS[name as keyof typeof MARKS]]: value }
     }
-    throw new SyntaxMistake(`${name} is no text in quotes`, 0, column, `write it as ${name}:'[%'`)
+    throw new SyntaxMistake(
+      `${name} must be a quoted string`,
+      0,
+      column,
+      `write it as ${name}:'[%'`,
+    )
   }
   const known = [...Object.keys(SWITCHES), ...Object.keys(MARKS)].join(', ')
   throw new SyntaxMistake(`no option is named '${name}'`, 0, column, `there are ${known}`)

@@ -60,5 +60,5 @@ function read(node: Node, lines: string[]): Value {
   }
   if ((node as SymbolNode).value === 'null') return null
   const name = node.typename === 'Symbol' ? (node as SymbolNode).value : node.typename
-  throw new SyntaxMistake(`'${name}' is no literal`, node.lineno, node.colno)
+  throw new SyntaxMistake(`'${name}' is not a literal`, node.lineno, node.colno)
 }

@@ -104,7 +104,7 @@ function outputPath(folder: string, name: string, options: ControllerOptions): s
   if (!isOutside(way) && !isStray && !path.includes('\0')) return path
   throw new ClusterError('TEMPLATE_REFUSED', `${JSON.stringify(name)} leads out of ${folder}`, {
     where: task.at,
-    hint: 'what a host names stays below the folder that the playbook names',
+    hint: 'a path that comes from a host must stay inside the folder that the playbook names',
   })
 }
 
@@ -116,7 +116,7 @@ function search(
   { planned, files }: Sources,
 ): string {
   if (name.includes('\0')) {
-    throw new ClusterError('TEMPLATE_REFUSED', 'a file name holds a NUL', {
+    throw new ClusterError('TEMPLATE_REFUSED', 'a file name contains a NUL', {
       where: at,
       hint: 'check where the name comes from',
     })

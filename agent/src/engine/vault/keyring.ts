@@ -81,10 +81,14 @@ export class Keyring {
       }
     }
     const ids = this.passwords.map(({ id }) => id).join(', ')
-    throw new ClusterError('VAULT', `${named(envelope)} is not opened by the passwords given`, {
-      where,
-      hint: `tried those of the vault ids ${ids}; check the password, or that the text is whole`,
-    })
+    throw new ClusterError(
+      'VAULT',
+      `${named(envelope)} cannot be decrypted with the given passwords`,
+      {
+        where,
+        hint: `tried those of the vault ids ${ids}; check the password, and that the text is complete`,
+      },
+    )
   }
 }
 

@@ -85,7 +85,7 @@ function unwritable(path: string, cause: unknown): ClusterError {
   const reasons: Record<string, string> = {
     ENOSPC: 'no space is left on the disk',
     EDQUOT: 'the quota is used up',
-    EFBIG: 'it is larger than files may be here',
+    EFBIG: 'it exceeds the file size limit',
   }
   return new ClusterError('JOURNAL', `cannot write ${path}: ${reasons[code ?? ''] ?? message}`, {
     hint: 'free space, then continue the run: cluster-os resume',

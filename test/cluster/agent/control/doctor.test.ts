@@ -65,7 +65,7 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
   [
     'that is alone on the interface of its settings',
     { others: 0, ...choosing('eth1'), interfaces: ['eth1', 'eth0'] },
-    /^no other node has been heard .* that agent\.yml names: eth1; others here: eth0$/,
+    /^no other node has answered .* that agent\.yml names: eth1; others here: eth0$/,
   ],
   ['that was revoked', { standing: 'revoked' }, /was revoked/],
   ['above the most of its seed', { standing: 'quarantined' }, /than the seed allows/],
@@ -109,7 +109,7 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
     /10 datagrams .* do not advertise/,
   ],
   ['that cannot send', { sendFailures: { EPERM: 5 } }, /5 datagrams .* EPERM/],
-  ['that is alone', { others: 0 }, /no other node has been heard/],
+  ['that is alone', { others: 0 }, /no other node has answered/],
 ]
 
 test('a few strays and a few datagrams that were not sent are nothing wrong', () => {

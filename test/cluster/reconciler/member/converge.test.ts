@@ -332,7 +332,10 @@ test('a name that no member bears stops no round, and a plan tells it', async ()
 test('a round that cannot begin fails, and says why in its report', async () => {
   const { exitCode, stdout } = await planned('~(')
   assert.equal(exitCode, 2)
-  assert.match(stdout, /"failure":"no play can begin: .*no regular expression at .*site.yml:1:/)
+  assert.match(
+    stdout,
+    /"failure":"no play can begin: .*not a valid regular expression at .*site.yml:1:/,
+  )
 })
 
 /** What a coordinator may have taken for the basis, as it is told by a member's own agent. */

@@ -45,7 +45,7 @@
     script: [apt-get -q, rm -f -- /etc/apt/sources.list.d/e_org_d.list, '-ge 2 ]']
 - name: refuses what is no source
   params: { repo: "http://e.org/d s main" }
-  expect: { status: failed, message: "this is no source of packages: http://e.org/d s main" }
+  expect: { status: failed, message: "not a valid package source: http://e.org/d s main" }
 - name: refuses a personal archive by name
   params: { repo: "ppa:a/b" }
   expect: { status: failed, message: /ppa.*not supported/ }

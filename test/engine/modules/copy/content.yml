@@ -146,7 +146,7 @@
   expect: { status: changed, after: { files: { /srv/a: { content: "" } } } }
 - name: refuses a folder as the destination of a content
   params: { content: x, dest: /srv/ }
-  expect: { status: failed, message: "a content needs a file as dest, not the folder /srv/" }
+  expect: { status: failed, message: "content needs a file as dest, not the folder /srv/" }
 - name: refuses a content together with a source
   params: { content: x, src: a, dest: /srv/a }
   expect: { status: failed, message: src and content are mutually exclusive }

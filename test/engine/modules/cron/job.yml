@@ -51,10 +51,10 @@
   expect: { status: changed, result: { state: absent }, after: { files: { /etc/cron.d/own: null } } }
 - name: needs the user of a job in a file
   params: { name: a, job: /bin/a, cron_file: own }
-  expect: { status: failed, message: "cron_file needs user: a file of jobs names who runs them" }
+  expect: { status: failed, message: "cron_file needs user, the account that runs the job" }
 - name: takes no second line into a table
   params: { name: a, job: "/bin/a\n* * * * * /bin/evil" }
-  expect: { status: failed, message: "/one line each/" }
+  expect: { status: failed, message: "/must each be one line/" }
 - name: keeps the old table
   params: { name: a, job: /bin/b, backup: true }
   state: { asks: [{ match: "crontab -l", stdout: "#Ansible: a\n* * * * * /bin/a\n" }] }

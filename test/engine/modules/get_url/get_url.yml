@@ -45,7 +45,7 @@
 - name: refuses a checksum without an algorithm
   params: { url: "http://h/tool", dest: /srv/d/f, checksum: abc }
   state: { files: { /srv/d/f: { content: "old\n" } }, asks: [] }
-  expect: { status: failed, message: /checksum is ALGORITHM:DIGEST/ }
+  expect: { status: failed, message: /checksum must be ALGORITHM:DIGEST/ }
 - name: takes the name of the address in a folder
   params: { url: "http://h/tool", dest: /srv/d }
   state: { files: { /srv/d/x: { content: "" } }, asks: [{ match: "h/tool", stdout: "0 1 34 4 389cc6b7ae5a659383eab5dfc253764eccf84732 9cd599a3523898e6a12e13ec787da50a - 7aa7a5359173d05b63cfd682e3c38487f3cb4f7f1d60659fe59fab1505977d4c -\n\nHTTP/1.1 200 OK\nContent-Length: 4\n" }] }
@@ -65,4 +65,4 @@
 - name: takes no other kind of address
   params: { url: "ftp://h/tool", dest: /srv/d/f }
   state: { files: { /srv/d/f: { content: "old\n" } }, asks: [] }
-  expect: { status: failed, message: /url is an address with http/ }
+  expect: { status: failed, message: /url must begin with http/ }

@@ -67,7 +67,7 @@
     again: changed
 - name: takes no version for an option
   params: { repo: https://h/r, dest: /srv/r, version: --upload-pack=x }
-  expect: { status: failed, message: version does not begin with a dash }
+  expect: { status: failed, message: version must not begin with a dash }
 - name: tells that there is no git
   params: { repo: https://h/r, dest: /srv/r }
   state: { asks: [{ match: ls-remote, rc: 9, stderr: "the host needs git\n" }] }

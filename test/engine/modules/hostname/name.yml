@@ -20,4 +20,4 @@
   expect: { status: changed }
 - name: refuses what is no name
   params: { name: "a b" }
-  expect: { status: failed, message: /no name of a machine/ }
+  expect: { status: failed, message: /not a valid hostname/ }

@@ -36,4 +36,4 @@
   expect: { status: failed, message: '/Host parameter "h.example" does not match/' }
 - name: refuses what is no line
   params: { name: h.example, key: AAAA }
-  expect: { status: failed, message: "key is a line with names, type and key, not AAAA" }
+  expect: { status: failed, message: "key must be a line with names, type and key, not AAAA" }

@@ -13,7 +13,7 @@
 - name: refuses one that there is not
   params: { name: xx_YY.UTF-8 }
   state: { files: { /etc/locale.gen: { content: "# de_CH.UTF-8 UTF-8\n" } } }
-  expect: { status: failed, message: "the host knows no locale xx_YY.UTF-8" }
+  expect: { status: failed, message: "the host does not support the locale xx_YY.UTF-8" }
 - name: says which package is missing
   params: { name: de_CH.UTF-8 }
   expect: { status: failed, message: /install the package locales/ }

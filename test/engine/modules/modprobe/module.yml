@@ -26,4 +26,4 @@
   expect: { status: changed, after: { files: { /etc/modules-load.d/x.conf: { content: "other\n" }, /etc/modprobe.d/dummy.conf: null } } }
 - name: refuses what is no module
   params: { name: ../x }
-  expect: { status: failed, message: ../x is no name of a module }
+  expect: { status: failed, message: ../x is not a valid module name }

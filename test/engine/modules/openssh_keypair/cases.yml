@@ -110,13 +110,13 @@
   expect: { status: failed, message: /etc is a directory }
 - name: refuses a size that no curve has
   params: { path: /etc/k, type: ecdsa, size: 300 }
-  expect: { status: failed, message: "an ecdsa key has 256, 384 or 521 bits" }
+  expect: { status: failed, message: "an ecdsa key must have 256, 384 or 521 bits" }
 - name: refuses an rsa key that is too small
   params: { path: /etc/k, size: 512 }
-  expect: { status: failed, message: an rsa key has 1024 bits or more }
+  expect: { status: failed, message: an rsa key must have at least 1024 bits }
 - name: refuses a comment of two lines
   params: { path: /etc/k, comment: "a\nb" }
-  expect: { status: failed, message: comment is one line }
+  expect: { status: failed, message: comment must be one line }
 - name: fails without ssh-keygen
   params: { path: /etc/k }
   state: { programs: [] }

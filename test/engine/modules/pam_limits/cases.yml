@@ -40,13 +40,13 @@
   expect: { status: changed, result: { msg: "joe\thard\tnproc\t4" } }
 - name: refuses a value that is no limit
   params: { domain: joe, limit_type: hard, limit_item: nproc, value: many, dest: /etc/l }
-  expect: { status: failed, message: '"many" is no limit of nproc' }
+  expect: { status: failed, message: '"many" is not a valid limit for nproc' }
 - name: refuses a niceness without limit
   params: { domain: joe, limit_type: hard, limit_item: nice, value: unlimited, dest: /etc/l }
-  expect: { status: failed, message: '"unlimited" is no limit of nice' }
+  expect: { status: failed, message: '"unlimited" is not a valid limit for nice' }
 - name: refuses a domain that would be more than one word
   params: { domain: "joe hard", limit_type: hard, limit_item: nproc, value: 1, dest: /etc/l }
-  expect: { status: failed, message: '"joe hard" is no domain' }
+  expect: { status: failed, message: '"joe hard" is not a valid domain' }
 - name: refuses use_max with use_min
   params: { domain: j, limit_type: "-", limit_item: as, value: 1, use_max: true, use_min: true }
   expect: { status: failed, message: use_max and use_min exclude each other }

@@ -156,10 +156,10 @@
   expect: { status: failed, message: state args_present needs module_arguments }
 - name: refuses a control that is none
   params: { name: s, type: auth, control: required, module_path: m, new_control: bogus }
-  expect: { status: failed, message: bogus is no control of a rule }
+  expect: { status: failed, message: bogus is not a valid rule control }
 - name: refuses a rule of two lines
   params: { name: s, type: auth, control: required, module_path: m, new_module_path: "a\nb" }
-  expect: { status: failed, message: a rule is one line }
+  expect: { status: failed, message: a rule must be one line }
 - name: fails without the service
   params: { name: none, type: auth, control: required, module_path: m }
   expect: { status: failed, message: there is no PAM service /etc/pam.d/none }

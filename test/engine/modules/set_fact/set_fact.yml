@@ -11,7 +11,7 @@
   expect: { status: ok, facts: { a: "<unknown", b: 2 } }
 - name: refuses a name that is no name
   params: { "a-b": 1 }
-  expect: { status: failed, message: '"a-b" is not a valid name of a variable' }
+  expect: { status: failed, message: '"a-b" is not a valid variable name' }
 - name: takes cacheable for no variable
   params: { a: 1, cacheable: true }
   expect: { status: ok, facts: { a: 1 } }

@@ -7,7 +7,7 @@
   expect: { status: ok }
 - name: refuses a subset that does not exist
   params: { gather_subset: [hardwear] }
-  expect: { status: failed, message: "/gather_subset knows no hardwear; it knows min, hardware/" }
+  expect: { status: failed, message: "/gather_subset has no subset hardwear; the subsets are min, hardware/" }
 - name: asks only for the subset that is named, and for min
   params: { gather_subset: [hardware] }
   state: { asks: [{ match: "^(?!.*sys.class.net).*[^]*meminfo", stdout: "" }] }

@@ -19,4 +19,4 @@
   expect: { status: failed, message: there is no folder /none }
 - name: keeps to its folder
   params: { suffix: /../x }
-  expect: { status: failed, message: prefix and suffix of a temporary name hold no slash }
+  expect: { status: failed, message: prefix and suffix must not contain a slash }

@@ -55,7 +55,7 @@
 - name: needs an archive
   params: { src: a.tar, dest: /srv }
   controller: { a.tar: no archive }
-  expect: { status: failed, message: a.tar is no archive of tar or zip that is known }
+  expect: { status: failed, message: a.tar is not a supported tar or zip archive }
 - name: needs the archive of the host
   params: { src: /srv/none.tgz, dest: /srv, remote_src: true }
   expect: { status: failed, message: Source '/srv/none.tgz' does not exist }

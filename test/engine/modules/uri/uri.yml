@@ -45,7 +45,7 @@
 - name: refuses a structure without a format
   params: { url: "http://h/", body: { a: 1 } }
   state: {}
-  expect: { status: failed, message: a body that is no text needs body_format json or form-urlencoded }
+  expect: { status: failed, message: a body that is not a string needs body_format json or form-urlencoded }
 - name: sends a password before it is asked for
   params: { url: "http://h/", user: u, password: p, force_basic_auth: true }
   state: {}
@@ -67,8 +67,8 @@
 - name: refuses a status that is no number
   params: { url: "http://h/", status_code: ok }
   state: {}
-  expect: { status: failed, message: status_code is a list of numbers; ok is none }
+  expect: { status: failed, message: status_code must be a list of numbers; ok is not a number }
 - name: refuses a line break in a header
   params: { url: "http://h/", method: "GET X" }
   state: {}
-  expect: { status: failed, message: method holds only letters }
+  expect: { status: failed, message: method must contain only letters }

@@ -10,12 +10,12 @@
   expect:
     {
       status: failed,
-      message: "arguments do not fit:\nport is missing and required",
+      message: "the arguments are not valid:\nport is missing and required",
       result: { argument_errors: [port is missing and required] },
     }
 - name: names what is of another type
   params: { argument_spec: { port: { type: int } }, provided_arguments: { port: x } }
-  expect: { status: failed, result: { argument_errors: ["port is no int: 'x'"] } }
+  expect: { status: failed, result: { argument_errors: ["port is not of type int: 'x'"] } }
 - name: names what is none of the choices
   params: { argument_spec: { m: { choices: [a, b] } }, provided_arguments: { m: c } }
   expect: { status: failed, result: { argument_errors: ["m is one of a, b, not c"] } }
@@ -43,6 +43,6 @@
       result:
         {
           argument_errors:
-            ["all[1].depth is missing and required", "all[1].live is no bool: 'maybe'"],
+            ["all[1].depth is missing and required", "all[1].live is not of type bool: 'maybe'"],
         },
     }

@@ -287,12 +287,12 @@ function alone(symptoms: Symptoms): Diagnosis | undefined {
   const { others, uptimeMs, addresses, ignored, interfaces, settings } = symptoms
   if (others > 0 || uptimeMs < ALONE_MS || addresses.length === 0) return undefined
   const heard = Object.values(ignored).reduce((sum, count) => sum + count, 0)
-  const what = heard === 0 ? 'no other node has been heard' : 'no other member was found'
+  const what = heard === 0 ? 'no other node has answered' : 'no other member was found'
   const mend =
     `if there are others: is UDP port ${settings.port} open both ways, are they on this network, or ` +
     'does agent.yml name one of them under hints, and was the agent restarted since? Behind a ' +
     'NAT router, set advertise to the outer address. A revoked node also ' +
-    'hears nobody: check with cluster-os revoke ID --explain on another machine'
+    'gets no answers: check with cluster-os revoke ID --explain on another machine'
   const isNote = isFounding(symptoms)
   if (settings.interfaces.length === 0) return { what, mend, isNote }
   return {

@@ -51,7 +51,7 @@ export function warningsOf(worries: WarningInputs): string[] {
   const { record, seed, seedFailure, roles, roleWarnings } = worries
   const { figuresFailure, gateFailure, configWarning } = worries
   const { addresses, status } = record
-  const cutOff = 'no other member is heard any more; why: cluster-os doctor'
+  const cutOff = 'no other member answers any more; why: cluster-os doctor'
   const isOfSeed =
     seedFailure === undefined
       ? 'could admit other machines: remove it'

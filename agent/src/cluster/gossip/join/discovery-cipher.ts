@@ -36,7 +36,7 @@ export class Discovery {
     const { salt, tagKey } = this.#secrets
     // A process that sends a beacon each millisecond comes to this after seven weeks; it ends, and
     // systemd starts it anew.
-    if (this.#counter >= 2 ** 32 - 1) throw new Error('the counter of discovery is used up')
+    if (this.#counter >= 2 ** 32 - 1) throw new Error('the discovery counter is exhausted')
     const header = { form: 'discovery', salt, counter: this.#counter++ } as const
     return sealDatagram(header, this.#ownKey, tagKey, plain, this.#suite)
   }

@@ -53,7 +53,7 @@ export const address: Codec<Address> = {
   },
   write: (writer, value) => {
     if (parseAddress(addressKey(value)) === undefined) {
-      throw new RangeError(`${addressKey(value)} is no canonical address`)
+      throw new RangeError(`${addressKey(value)} is not a canonical address`)
     }
     writer.u8(value.family)
     if (value.family === 4) ipv4.write(writer, value.host)
@@ -81,7 +81,7 @@ export const ipv4: Codec<string> = {
   read: (reader) => reader.bytes(4).join('.'),
   write: (writer, value) => {
     const four = readFour(value)
-    if (four === undefined) throw new RangeError(`${value} is no IPv4 address`)
+    if (four === undefined) throw new RangeError(`${value} is not an IPv4 address`)
     for (const byte of four) writer.u8(byte)
   },
 }

@@ -218,7 +218,7 @@ export class Writer {
   text(value: string, max: number): void {
     const bytes = encodeText(value)
     whole(bytes.length, max)
-    if (!isPrintable(value)) throw new RangeError('a text holds what cannot be printed')
+    if (!isPrintable(value)) throw new RangeError('a string contains unprintable characters')
     this.u8(bytes.length)
     this.bytes(bytes)
   }

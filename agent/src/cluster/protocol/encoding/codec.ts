@@ -109,7 +109,7 @@ export function choice<T extends string>(names: readonly T[], first = 0): Codec<
     },
     write: (writer, value) => {
       const index = names.indexOf(value)
-      if (index < 0) throw new RangeError(`${value} is no choice`)
+      if (index < 0) throw new RangeError(`${value} is not one of the choices`)
       writer.u8(index + first)
     },
   }

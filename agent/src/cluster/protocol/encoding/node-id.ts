@@ -19,7 +19,7 @@ export function nodeIdOf(key: Uint8Array): NodeId {
 
 /** The 32 bytes of the key. Throws for what is no node id: texts from outside are parsed first. */
 export function keyOf(id: NodeId): Uint8Array<ArrayBuffer> {
-  if (!NODE_ID.test(id)) throw new Error(`${id} is no node id`)
+  if (!NODE_ID.test(id)) throw new Error(`${id} is not a node id`)
   return new Uint8Array(Buffer.from(id.slice(PREFIX.length), 'hex'))
 }
 

@@ -16,7 +16,7 @@ const schema = z.object({
 })
 
 const MEANINGS: Readonly<Record<number, string>> = {
-  1: 'getent knows no such database',
+  1: 'getent has no such database',
   2: 'the database has no such entry',
   3: 'the database cannot be listed; give a key',
 }

@@ -68,8 +68,8 @@ function refuse(params: Params, key: Line | undefined): string | undefined {
   if (params.key === undefined) {
     return params.state === 'present' ? 'No key specified when adding a host' : undefined
   }
-  if (key === undefined) return `key is a line with names, type and key, not ${params.key}`
-  if (/[\r\n]/.test(params.key.trim())) return 'key is one line'
+  if (key === undefined) return `key must be a line with names, type and key, not ${params.key}`
+  if (/[\r\n]/.test(params.key.trim())) return 'key must be one line'
   return namesMatch(key.names, params.name.toLowerCase())
     ? undefined
     : `Host parameter "${params.name}" does not match hashed host field "${key.names}"`

@@ -91,11 +91,11 @@ function isForced({ force, regenerate }: Params): boolean {
 }
 
 function refusalOf({ type, comment = '' }: Params, size: number): string | undefined {
-  if (/[\r\n]/.test(comment)) return 'comment is one line'
-  if (type === 'rsa' && size < 1024) return 'an rsa key has 1024 bits or more'
-  if (type === 'dsa' && size !== 1024) return 'a dsa key has 1024 bits'
+  if (/[\r\n]/.test(comment)) return 'comment must be one line'
+  if (type === 'rsa' && size < 1024) return 'an rsa key must have at least 1024 bits'
+  if (type === 'dsa' && size !== 1024) return 'a dsa key must have 1024 bits'
   if (type === 'ecdsa' && ![256, 384, 521].includes(size)) {
-    return 'an ecdsa key has 256, 384 or 521 bits'
+    return 'an ecdsa key must have 256, 384 or 521 bits'
   }
   return undefined
 }

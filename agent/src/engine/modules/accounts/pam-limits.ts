@@ -77,10 +77,11 @@ export const pamLimits = defineModule({
 
 function refusalOf({ domain, limit_item: item, value, use_max, use_min }: Params) {
   if (use_max && use_min) return 'use_max and use_min exclude each other'
-  if (/[\s#]/.test(domain) || domain === '') return `${JSON.stringify(domain)} is no domain`
+  if (/[\s#]/.test(domain) || domain === '')
+    return `${JSON.stringify(domain)} is not a valid domain`
   const isNumber = NICE.has(item) ? /^-?\d+$/.test(value) : /^\d+$/.test(value)
   if (isNumber || (!NICE.has(item) && NO_LIMIT.has(value))) return undefined
-  return `${JSON.stringify(value)} is no limit of ${item}`
+  return `${JSON.stringify(value)} is not a valid limit for ${item}`
 }
 
 /** The lines with the limit in them: where it stood, or at the end. */

@@ -78,10 +78,11 @@ function refusalOf(params: Params): string | undefined {
   if (isArguments && params.module_arguments === undefined) {
     return `state ${state} needs module_arguments`
   }
-  if (control !== undefined && !CONTROL.test(control)) return `${control} is no control of a rule`
+  if (control !== undefined && !CONTROL.test(control))
+    return `${control} is not a valid rule control`
   const texts = [params.new_module_path, ...(params.module_arguments ?? [])]
   return texts.some((each) => each !== undefined && /[\r\n]/.test(each))
-    ? 'a rule is one line'
+    ? 'a rule must be one line'
     : undefined
 }
 

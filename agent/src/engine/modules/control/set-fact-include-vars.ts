@@ -22,7 +22,7 @@ export const setFact = defineModule({
     const values = new Map<string, Value>()
     for (const [name, value] of Object.entries(given)) {
       if (!/^[A-Za-z_]\w*$/.test(name)) {
-        return { failure: `${JSON.stringify(name)} is not a valid name of a variable` }
+        return { failure: `${JSON.stringify(name)} is not a valid variable name` }
       }
       values.set(name, fromPlain(value))
     }

@@ -30,7 +30,7 @@ export const validateArgumentSpec = defineModule({
       port: 8080`,
   probe: (params, { controller }) => {
     const spec = params.argument_spec as Value
-    if (!isDict(spec)) return { failure: 'argument_spec is a dict of names' }
+    if (!isDict(spec)) return { failure: 'argument_spec must be a dict of names' }
     const given = new Map<string, Value>()
     for (const name of spec.keys()) {
       const value = controller.variable(keyText(name))
@@ -44,7 +44,7 @@ export const validateArgumentSpec = defineModule({
       return { result: { ...result, msg: 'The arg spec validation passed' } }
     }
     const told = { ...result, argument_errors: errors, argument_spec_data: spec }
-    return { result: told, failure: `arguments do not fit:\n${errors.join('\n')}` }
+    return { result: told, failure: `the arguments are not valid:\n${errors.join('\n')}` }
   },
 })
 
@@ -82,7 +82,7 @@ function aliasesOf(option: Value): string[] {
 
 function checkOption(option: Value, value: Value, way: string): string[] {
   const type = str(get(option, 'type') ?? 'str')
-  if (!isOf(type, value)) return [`${way} is no ${type}: ${repr(value).slice(0, 200)}`]
+  if (!isOf(type, value)) return [`${way} is not of type ${type}: ${repr(value).slice(0, 200)}`]
   const items = type === 'list' ? listItems(value) : undefined
   const errors = choiceErrors(option, items ?? [value], way)
   const elements = get(option, 'elements')
@@ -90,7 +90,7 @@ function checkOption(option: Value, value: Value, way: string): string[] {
   for (const [index, item] of (items ?? []).entries()) {
     const at = `${way}[${index}]`
     if (elements !== undefined && elements !== null && !isOf(str(elements), item)) {
-      errors.push(`${at} is no ${str(elements)}: ${repr(item).slice(0, 200)}`)
+      errors.push(`${at} is not of type ${str(elements)}: ${repr(item).slice(0, 200)}`)
     } else if (isDict(options)) errors.push(...checkDict(options, item, at))
   }
   if (items === undefined && isDict(options)) errors.push(...checkDict(options, value, way))

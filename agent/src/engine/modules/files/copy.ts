@@ -86,7 +86,7 @@ async function planGivenContent(params: Params, context: ModuleContext): Promise
   const content = params.content
   const data = content instanceof Unknown ? content : encodeText(contentText(content))
   if (params.dest.endsWith('/')) {
-    return { failure: `a content needs a file as dest, not the folder ${params.dest}` }
+    return { failure: `content needs a file as dest, not the folder ${params.dest}` }
   }
   return planOne(params, context, params.dest, data, 'content')
 }

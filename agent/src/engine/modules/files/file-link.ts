@@ -96,7 +96,7 @@ export async function planHardLink({ params, context, state }: Situation): Promi
   const there = known(await host.stat(src, { follow: true }))
   const result = { dest: path, src }
   if (there === null) return { failure: `src does not exist: ${src}`, result }
-  if (there.type === 'directory') return { failure: `a directory has no hard link: ${src}`, result }
+  if (there.type === 'directory') return { failure: `cannot hard-link a directory: ${src}`, result }
   const isSame = state !== null && state.inode === there.inode && state.inode !== 0
   const isPlanned = state !== null && state.inode === 0 && state.links > 1
   if (isSame || isPlanned) return { result: { ...result, ...attributeFields(state) } }

@@ -30,7 +30,7 @@ export const tempfile = defineModule({
     dest: "{{ work.path }}"`,
   probe: async (params, { host }) => {
     if (`${params.prefix}${params.suffix}`.includes('/')) {
-      return { failure: 'prefix and suffix of a temporary name hold no slash' }
+      return { failure: 'prefix and suffix must not contain a slash' }
     }
     if (params.path !== undefined) {
       const folder = known(await host.stat(params.path, { follow: true }))

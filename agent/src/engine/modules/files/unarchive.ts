@@ -89,7 +89,7 @@ export const unarchive = defineModule({
     if (source === undefined) return { failure: `Source '${params.src}' does not exist` }
     const archive = archiveOf(source.head)
     if (archive === undefined) {
-      return { failure: `${params.src} is no archive of tar or zip that is known` }
+      return { failure: `${params.src} is not a supported tar or zip archive` }
     }
     const { uid } = await host.identity()
     const wish = wishOf(

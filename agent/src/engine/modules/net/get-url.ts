@@ -96,12 +96,12 @@ async function wantedDigest(params: Params, context: ModuleContext): Promise<Dig
   const [, name, value = ''] = /^(\w+):(.*)$/s.exec(params.checksum.trim()) ?? []
   const algorithm = ALGORITHMS.find((known) => known === name?.toLowerCase())
   if (algorithm === undefined) {
-    return { failure: `checksum is ALGORITHM:DIGEST, with one of ${ALGORITHMS.join(', ')}` }
+    return { failure: `checksum must be ALGORITHM:DIGEST, with one of ${ALGORITHMS.join(', ')}` }
   }
   if (!/^https?:/.test(value)) {
     const digest = value.replaceAll(/\W+/g, '').toLowerCase()
     if (/^[0-9a-f]+$/.test(digest)) return { algorithm, digest }
-    return { failure: 'the digest of checksum is a hexadecimal number' }
+    return { failure: 'the digest in checksum must be hexadecimal' }
   }
   const request = { ...requestOf({ ...params, url: value }), isTold: true }
   const answer = await fetchFrom(context, request)

@@ -68,11 +68,11 @@ export const git = defineModule({
 })
 
 function refuse(params: GitParams): string | undefined {
-  if (params.version.startsWith('-')) return 'version does not begin with a dash'
-  if (params.remote.startsWith('-')) return 'remote does not begin with a dash'
-  if (params.depth !== undefined && params.depth < 1) return 'depth is at least 1'
+  if (params.version.startsWith('-')) return 'version must not begin with a dash'
+  if (params.remote.startsWith('-')) return 'remote must not begin with a dash'
+  if (params.depth !== undefined && params.depth < 1) return 'depth must be at least 1'
   if (params.umask !== undefined && !/^0?[0-7]{1,4}$/.test(params.umask)) {
-    return 'umask is an octal number, quoted'
+    return 'umask must be an octal number, quoted'
   }
   return undefined
 }
@@ -121,7 +121,7 @@ async function look(
   ].join('\n')
   const answer = await host.ask(script, REMOTE_LIMIT_MS)
   const said = answer.stderr.toString('utf8').trim()
-  if (answer.rc !== 0) return { failure: said === '' ? 'git could not be asked' : said }
+  if (answer.rc !== 0) return { failure: said === '' ? 'git could not be run' : said }
   return readFound(answer.stdout.toString('utf8').split('\n'), said)
 }
 

@@ -28,7 +28,7 @@ export type HttpParams = z.output<z.ZodObject<typeof httpParams>>
 
 export function checkUrl(url: string): string | undefined {
   const isKnown = URL.canParse(url) && /^https?:$/.test(new URL(url).protocol)
-  return isKnown ? undefined : `url is an address with http:// or https://, not ${url}`
+  return isKnown ? undefined : `url must begin with http:// or https://, not ${url}`
 }
 
 /** The part of a request that the shared arguments say. */

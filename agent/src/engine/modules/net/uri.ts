@@ -131,11 +131,11 @@ async function runNow({ host }: ModuleContext, script: string): Promise<ExecResu
 }
 
 function refuse(params: Params): string | undefined {
-  if (!/^[A-Za-z]+$/.test(params.method)) return 'method holds only letters'
+  if (!/^[A-Za-z]+$/.test(params.method)) return 'method must contain only letters'
   if (params.body !== undefined && params.src !== undefined)
     return 'body and src exclude each other'
   const wrong = params.status_code.find((code) => !/^\d+$/.test(code))
-  if (wrong !== undefined) return `status_code is a list of numbers; ${wrong} is none`
+  if (wrong !== undefined) return `status_code must be a list of numbers; ${wrong} is not a number`
   return checkUrl(params.url)
 }
 
@@ -186,10 +186,10 @@ async function bodyOf(
   if (params.body_format === 'form-urlencoded') {
     const pairs = pairsOf(body)
     return pairs === undefined
-      ? 'a form is a dict, or a list of pairs'
+      ? 'a form must be a dict or a list of pairs'
       : Buffer.from(new URLSearchParams(pairs).toString(), 'latin1')
   }
-  return 'a body that is no text needs body_format json or form-urlencoded'
+  return 'a body that is not a string needs body_format json or form-urlencoded'
 }
 
 /** A list among the values gives its name several times. */

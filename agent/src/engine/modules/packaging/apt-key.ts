@@ -50,7 +50,7 @@ export const aptKey = defineModule({
       }
     }
     if (params.id !== undefined && !/^(0x)?[0-9a-f]+$/i.test(params.id)) {
-      return { failure: `id is no hexadecimal number: ${params.id}` }
+      return { failure: `id is not a hexadecimal number: ${params.id}` }
     }
     return params.state === 'present' ? add(params, host) : remove(params, host)
   },

@@ -64,7 +64,7 @@ export const aptRepository = defineModule({
     }
     const wish = parseLine(params.repo)
     if (wish.source === undefined || !wish.isEnabled) {
-      return { failure: `this is no source of packages: ${params.repo}` }
+      return { failure: `not a valid package source: ${params.repo}` }
     }
     const before = await readSources(context.host)
     if (params.state === 'absent' && !hasSource(before, wish)) {

@@ -111,9 +111,9 @@ function slugOf(name: string): string {
 }
 
 function refuse(params: Params): string | undefined {
-  if (slugOf(params.name) === '') return `no name of a file can be made of ${params.name}`
+  if (slugOf(params.name) === '') return `cannot derive a file name from ${params.name}`
   if (params.types.some((type) => !['deb', 'deb-src'].includes(type))) {
-    return `types are deb and deb-src, not ${params.types.join(' ')}`
+    return `types must be deb or deb-src, not ${params.types.join(' ')}`
   }
   const isPath = params.suites?.every((suite) => suite.endsWith('/')) ?? false
   if (!isPath && params.suites !== undefined && (params.components ?? []).length === 0) {

@@ -89,7 +89,7 @@ export async function planDnf(params: DnfParams, context: ModuleContext): Promis
     return { failure: 'one of name, list, autoremove and update_cache is required' }
   }
   if (params.autoremove && state !== 'absent') {
-    return { failure: 'autoremove goes with state absent' }
+    return { failure: 'autoremove needs state absent' }
   }
   const update: Change[] = params.update_cache
     ? [

@@ -121,7 +121,7 @@ function refuse(params: Params): string | undefined {
     return 'the version is given twice: in name and in version'
   }
   if (params.umask !== undefined && !/^0?o?[0-7]{1,4}$/.test(params.umask)) {
-    return 'umask is an octal number'
+    return 'umask must be an octal number'
   }
   return undefined
 }

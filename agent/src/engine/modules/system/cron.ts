@@ -94,7 +94,7 @@ function refuse(params: Params): string | undefined {
     return 'special_time and the five fields exclude each other'
   }
   if (params.state === 'present' && params.cron_file !== undefined && params.user === undefined) {
-    return 'cron_file needs user: a file of jobs names who runs them'
+    return 'cron_file needs user, the account that runs the job'
   }
   if (params.state === 'present' && (params.job ?? '') === '') {
     return 'job is required with state present'
@@ -107,7 +107,7 @@ function refuse(params: Params): string | undefined {
   }
   const lines = [params.name, params.job ?? '', params.minute, params.hour, params.day]
   return [...lines, params.month, params.weekday].some((value) => /[\r\n]/.test(value))
-    ? 'a job, its name and its times are one line each'
+    ? 'a job, its name and its times must each be one line'
     : undefined
 }
 

@@ -25,7 +25,7 @@ export const hostname = defineModule({
     const { name } = params
     if (name === '' || name.length > 64 || /[\s/]/.test(name)) {
       return {
-        failure: `${JSON.stringify(name)} is no name of a machine: up to 64 signs without blanks`,
+        failure: `${JSON.stringify(name)} is not a valid hostname: at most 64 characters, no spaces`,
       }
     }
     const asked = await host.ask(

@@ -88,7 +88,7 @@ function refuse(params: Params): string | undefined {
   }
   const isLog = params.jump === undefined || params.jump.toUpperCase() === 'LOG'
   if (!isLog && (params.log_level !== undefined || params.log_prefix !== undefined)) {
-    return 'log_prefix and log_level go with jump LOG'
+    return 'log_prefix and log_level need jump LOG'
   }
   return undefined
 }

@@ -38,7 +38,7 @@ export const localeGen = defineModule({
     const missing = params.name.filter((name) => !available.has(name))
     if (missing.length > 0) {
       return {
-        failure: `the host knows no locale ${missing.join(', ')}`,
+        failure: `the host does not support the locale ${missing.join(', ')}`,
       }
     }
     return plan(params.name, params.state === 'present', text, context)

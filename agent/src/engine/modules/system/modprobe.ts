@@ -31,7 +31,8 @@ export const modprobe = defineModule({
     persistent: present`,
   probe: async (params, context) => {
     const { host } = context
-    if (!/^[\w-]+$/.test(params.name)) return { failure: `${params.name} is no name of a module` }
+    if (!/^[\w-]+$/.test(params.name))
+      return { failure: `${params.name} is not a valid module name` }
     const isLoaded = await loaded(params.name, host)
     const changes: Change[] = []
     const value = params.state

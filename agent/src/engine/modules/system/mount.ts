@@ -68,7 +68,7 @@ export const mount = defineModule({
       }
     }
     if (params.state === 'ephemeral' && params.fstab !== '/etc/fstab') {
-      return { failure: 'fstab means nothing with state ephemeral' }
+      return { failure: 'fstab cannot be used with state ephemeral' }
     }
     const src = params.src ?? ''
     const isMounting = params.state === 'mounted' || params.state === 'ephemeral'

@@ -67,7 +67,7 @@ async function carryOut(params: Params, host: Host, connection: Connection): Pro
   const before = await host.ask(params.boot_time_command)
   if (before.rc !== 0) {
     const said = before.stderr.toString('utf8').trim()
-    return { failure: `cannot tell when the host was started: ${said}`, result: told(false) }
+    return { failure: `cannot read the boot time of the host: ${said}`, result: told(false) }
   }
   const command = params.reboot_command ?? (await shutdownCommand(params, host))
   if (command === undefined) {

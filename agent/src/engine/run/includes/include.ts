@@ -115,7 +115,7 @@ function refuseWay(word: string, at: Position): void {
   if (/^[\w.-]+$/.test(word) && !word.startsWith('.')) return
   throw new ClusterError('TEMPLATE_REFUSED', `${JSON.stringify(word)} leads out of the playbook`, {
     where: at,
-    hint: 'the name of a role or its file that holds a value of a host is a plain name',
+    hint: 'a role or file name that comes from a host must be a plain name, not a path',
   })
 }
 

@@ -70,7 +70,7 @@ function insideInclude(
     const what = `the task ${JSON.stringify(pattern)} is in what is included`
     return new ClusterError(
       'USAGE',
-      `${what} at ${file}:${line}:${column}: no run can start there`,
+      `${what} at ${file}:${line}:${column}: a run cannot start there`,
       {
         hint: `start at the include, ${JSON.stringify(taskTitle(include))}, or import it`,
       },

@@ -246,7 +246,7 @@ function linkBy(transport: Transport): Link {
 
 function unreached(host: string): ClusterError {
   return new ClusterError('UNREACHABLE', `no connection to ${host} within the time`, {
-    hint: 'raise connect_timeout where the host is slow to answer',
+    hint: 'raise connect_timeout if the host is slow to answer',
   })
 }
 

@@ -29,7 +29,7 @@ export function setReuse(door: Reuse): void {
 }
 
 function door(): Reuse {
-  if (reuse === undefined) throw new Error('no one told the compiler how to load templates')
+  if (reuse === undefined) throw new Error('the compiler has no template loader')
   return reuse
 }
 

@@ -124,7 +124,7 @@ export function fromJson(text: string): Value {
     return parsed as Value
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
-    throw typeError(`the text is no JSON: ${error.message.toLowerCase()}`)
+    throw typeError(`the text is not valid JSON: ${error.message.toLowerCase()}`)
   }
 }
 

@@ -33,7 +33,7 @@ const UUID_NAMESPACE = '361e6d51-faec-444a-9079-341386da8e2e'
 
 function uuid(text: string, namespace: string): string {
   const space = Buffer.from(namespace.replaceAll('-', ''), 'hex')
-  if (space.length !== 16) throw typeError(`'${namespace}' is no UUID`)
+  if (space.length !== 16) throw typeError(`'${namespace}' is not a UUID`)
   const bytes = createHash('sha1').update(space).update(text, 'utf8').digest().subarray(0, 16)
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x50
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80
@@ -107,7 +107,7 @@ export const ENCODINGS_AND_TIMES: Filters = {
     run: (input, [name, urlsafe]) => {
       const given = asText(input, 'what b64decode reads')
       const text = boolOr(urlsafe, false) ? given.replaceAll('-', '+').replaceAll('_', '/') : given
-      if (!/^[A-Za-z0-9+/\s]*={0,2}\s*$/.test(text)) throw typeError('the text is no base64')
+      if (!/^[A-Za-z0-9+/\s]*={0,2}\s*$/.test(text)) throw typeError('the text is not valid base64')
       return decodeAs(Buffer.from(text, 'base64'), textOr(name, 'utf-8'))
     },
   },

@@ -135,12 +135,12 @@ function humanToBytes(text: string, unit: Arg, isBits: boolean): Value {
   }
   const name = found[2] ?? textOr(unit, '')
   const row = UNITS.find(([letter]) => letter === name.slice(0, 1).toUpperCase())
-  if (name !== '' && row === undefined) throw typeError(`'${name}' is no unit of size`)
+  if (name !== '' && row === undefined) throw typeError(`'${name}' is not a unit of size`)
   const rest = name.slice(1).toLowerCase()
   const words =
     row?.[0] === 'B' ? ['', 'yte', 'ytes', 'its', 'it'] : ['', 'b', 'yte', 'ytes', 'bits']
   if (!words.includes(rest) || (!isBits && row?.[0] !== 'B' && name.slice(1) === 'b')) {
-    throw typeError(`'${name}' is no unit of ${isBits ? 'bits' : 'bytes'}`)
+    throw typeError(`'${name}' is not a unit of ${isBits ? 'bits' : 'bytes'}`)
   }
   return int(BigInt(Math.round(Number(found[1]) * (row?.[1] ?? 1))))
 }

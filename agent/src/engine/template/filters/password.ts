@@ -174,9 +174,9 @@ function unvault(input: Value, [secret]: Arg[]): Value {
     if (opened !== undefined) return opened.toString('utf8')
   } catch (error) {
     if (!(error instanceof BadEnvelope)) throw error
-    throw new ClusterError('VAULT', `what unvault reads is no vault: ${error.message}`)
+    throw new ClusterError('VAULT', `the input of unvault is not a vault: ${error.message}`)
   }
-  throw new ClusterError('VAULT', 'the secret of unvault does not open it', {
+  throw new ClusterError('VAULT', 'the secret given to unvault does not decrypt it', {
     hint: 'check which password it was made with',
   })
 }

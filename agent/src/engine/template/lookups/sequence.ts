@@ -55,7 +55,7 @@ function numbers(options: Map<string, string>): Value[] {
   if (end === undefined) throw typeError('must specify count or end in with_sequence')
   if (stride === 0) return []
   if (stride > 0 !== end >= start && end !== start)
-    throw typeError('to count in that direction give stride another sign')
+    throw typeError('to count in that direction, change the sign of stride')
   const size = Math.floor((end - start) / stride) + 1
   if (size > RANGE_LIMIT) {
     throw new ClusterError('TEMPLATE_REFUSED', `a sequence of ${size} items is too big`)
