@@ -1,5 +1,6 @@
 // What came out of vaults, so that it can be taken out of everything that is printed. Not here:
 // no_log, which hides a result as a whole (output/).
+import { escapeRegExp } from '../../shared/text/escape-regexp.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
 import { repr } from '../../shared/value/python.ts'
 
@@ -30,7 +31,7 @@ export class Secrets {
     this.#pattern ??= new RegExp(
       [...this.#texts]
         .toSorted((a, b) => b.length - a.length)
-        .map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'))
+        .map(escapeRegExp)
         .join('|'),
       'g',
     )

@@ -1,5 +1,7 @@
 // file: the times of a path, and files made by touching them.
+
 import { dirname } from 'node:path'
+import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWord } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
@@ -113,9 +115,10 @@ const DIRECTIVES: Readonly<Record<string, string>> = {
 
 /** A written time as date(1) reads it: `2020-01-02 03:04:05`, in the host's own time zone. */
 function readTime(text: string, format: string): string {
-  const source = format
-    .replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')
-    .replaceAll(/%(.)/g, (whole, letter: string) => DIRECTIVES[letter] ?? whole)
+  const source = escapeRegExp(format).replaceAll(
+    /%(.)/g,
+    (whole, letter: string) => DIRECTIVES[letter] ?? whole,
+  )
   const found = new RegExp(`^${source}$`).exec(text)?.groups
   if (found === undefined) {
     throw new AttributeFailure(`the time ${text} is not written as ${format}`)

@@ -1,5 +1,7 @@
 // locale_gen: locales that the host makes, by /etc/locale.gen. Not here: the locale that is used.
+
 import * as z from 'zod'
+import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
 import type { Change } from '../../host/change.ts'
 import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
 import { choice, words } from '../common/params.ts'
@@ -95,7 +97,7 @@ function normal(name: string): string {
 }
 
 function linePattern(name: string): RegExp {
-  const source = name.replaceAll(/[.+^${}()|[\]\\?*]/g, '\\$&')
+  const source = escapeRegExp(name)
   return new RegExp(`^#?\\s*${source}(?= )`)
 }
 

@@ -1,6 +1,8 @@
 // ini_file: an option in a section of an INI file, there or not. The lines around it stay as they
 // are.
+
 import * as z from 'zod'
+import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
 import { attributeParams } from '../common/file-attributes.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
 import { bool, choice, path, text, unsafeWrites, words } from '../common/params.ts'
@@ -121,10 +123,6 @@ function spelled(params: Params, own: (word: string) => string): Wish {
   }
 }
 
-function escaped(word: string): string {
-  return word.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&')
-}
-
 interface OptionLine {
   readonly at: number
   readonly isComment: boolean
@@ -145,7 +143,7 @@ class Edit {
     if (last !== undefined && !last.endsWith('\n')) this.lines[this.lines.length - 1] = `${last}\n`
     this.#wish = wish
     const heads = lines.flatMap((line, index) => (line.startsWith('[') ? [index] : []))
-    const head = new RegExp(`^\\[\\s*${escaped(wish.section?.trim() ?? '')}\\s*\\]`)
+    const head = new RegExp(`^\\[\\s*${escapeRegExp(wish.section?.trim() ?? '')}\\s*\\]`)
     const own = heads.find((index) => head.test(lines[index] ?? ''))
     this.#start = wish.section === undefined ? 0 : own === undefined ? -1 : own + 1
     this.#end = heads.find((index) => index >= this.#start) ?? lines.length
@@ -219,7 +217,7 @@ class Edit {
 
   /** Lines of the option, commented ones too. */
   #found(option: string): OptionLine[] {
-    const name = escaped(option)
+    const name = escapeRegExp(option)
     const pattern = new RegExp(`^[ \\t]*([#;]?)[ \\t]*${name}[ \\t]*(?:=|$)[ \\t]*(.*)$`)
     return this.lines.slice(this.#start, this.#end).flatMap((line, index) => {
       const match = pattern.exec(line.replace(/\r?\n$/, ''))

@@ -1,5 +1,7 @@
 // lineinfile: one line of a file, there or not.
+
 import * as z from 'zod'
+import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
 import type { FileState } from '../../host/host.ts'
 import { compileRegex, expand, type Match, matchAll } from '../../template/runtime/regex.ts'
 import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
@@ -145,7 +147,7 @@ function matcher(params: Params): Matcher | undefined {
   if (params.regexp !== undefined) return patternMatcher(params.regexp)
   const text = params.search_string
   if (text === undefined) return undefined
-  return patternMatcher(text.replaceAll(/[.*+?^${}()|[\]\\/-]/g, '\\$&'))
+  return patternMatcher(escapeRegExp(text))
 }
 
 /** A line is searched with its newline, which `\s` and `\n` match. */

@@ -1,6 +1,8 @@
 // Dates and times as templates see them: Timestamps with Python's attributes, and the difference
 // of two. The clock itself is the caller's (TemplateContext.now).
+
 import { offsetText, type Zone } from '../../../shared/sys/clock.ts'
+import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
 import { str, typeError } from '../../../shared/value/python.ts'
 import { Callable, float, Timestamp, type Value } from '../../../shared/value/value.ts'
 import { TemplateObject } from './objects.ts'
@@ -166,7 +168,7 @@ const PARSERS: Readonly<Record<string, string>> = {
 
 /** Python's strptime for the directives that people use. */
 export function strptime(text: string, format: string): Timestamp {
-  const quoted = format.replace(/[.*+?^${}()|[\]\\/]/g, '\\$&')
+  const quoted = escapeRegExp(format)
   const pattern = quoted.replace(/%(.)/g, (all, code: string) => {
     const part = PARSERS[code]
     if (part === undefined) throw typeError(`'${all}' is not supported in the format '${format}'`)

@@ -1,7 +1,9 @@
 // Jinja's lexer, on nunjucks' tokenizer: its tokens, its cursor and its tags stay; how text and
 // code are cut into tokens is Jinja's (numbers, escapes, braces before `}}`, trimmed newlines).
 // Not here: what tokens mean (parser.ts, expression.ts).
+
 import nunjucksLexer, { type Token, type Tokenizer } from 'nunjucks/src/lexer.js'
+import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
 import { characterOf, LETTERS } from '../../../shared/value/escapes.ts'
 import { SyntaxMistake } from './syntax-error.ts'
 
@@ -213,12 +215,11 @@ interface Start {
 }
 
 function startPattern(tags: Tokenizer['tags']): RegExp {
-  const groups = [`(${quote(tags.BLOCK_START)}[-+]?)`, `(${quote(tags.VARIABLE_START)}-?)`]
-  return new RegExp(`${groups.join('|')}|(${quote(tags.COMMENT_START)}[-+]?)`, 'g')
-}
-
-export function quote(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\/]/g, '\\$&')
+  const groups = [
+    `(${escapeRegExp(tags.BLOCK_START)}[-+]?)`,
+    `(${escapeRegExp(tags.VARIABLE_START)}-?)`,
+  ]
+  return new RegExp(`${groups.join('|')}|(${escapeRegExp(tags.COMMENT_START)}[-+]?)`, 'g')
 }
 
 /** A backslash at the end of a line takes it away. */

@@ -1,9 +1,11 @@
 // Jinja's statements, on nunjucks' parser: `if`, macros, calls, blocks and imports are its own,
 // loops, assignments and what it lacks are ours. Expressions are in expression.ts.
+
 import type { Token } from 'nunjucks/src/lexer.js'
 import nunjucksParser from 'nunjucks/src/parser.js'
+import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
 import { ExpressionParser } from './expression.ts'
-import { JinjaLexer, quote } from './lexer.ts'
+import { JinjaLexer } from './lexer.ts'
 import { make, type Node } from './nodes.ts'
 import { mistake, SyntaxMistake, TYPE_WORDS, unexpectedToken } from './syntax-error.ts'
 
@@ -113,7 +115,10 @@ export class JinjaParser extends nunjucksParser.Parser {
     const tag = this.expect('symbol')
     const begun = this.advanceAfterBlockEnd('raw')
     const { tokens } = this
-    const [start, end] = [quote(tokens.tags.BLOCK_START), quote(tokens.tags.BLOCK_END)]
+    const [start, end] = [
+      escapeRegExp(tokens.tags.BLOCK_START),
+      escapeRegExp(tokens.tags.BLOCK_END),
+    ]
     const closing = new RegExp(`${start}([-+]?)\\s*endraw\\s*([-+]?)${end}`, 'g')
     closing.lastIndex = tokens.index
     const found = closing.exec(tokens.str)
