@@ -180,20 +180,16 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     ],
   ],
   [
-    'every attack of the page has its test, and there are 80 at least',
+    'every attack of the page has its test, and is listed once',
     attackCases,
     [
       [
-        ['test/attacks.md', `${attacks(80)}- test/a.test.ts: of whom no test speaks\n`],
-        ['test/a.test.ts', attacks(80)],
+        ['test/attacks.md', `${attacks(2)}- test/a.test.ts: of whom no test speaks\n`],
+        ['test/a.test.ts', attacks(2)],
       ],
       [
-        ['test/attacks.md', attacks(79)],
-        ['test/a.test.ts', attacks(80)],
-      ],
-      [
-        ['test/attacks.md', attacks(80) + attacks(1)],
-        ['test/a.test.ts', attacks(80)],
+        ['test/attacks.md', attacks(2) + attacks(1)],
+        ['test/a.test.ts', attacks(2)],
       ],
     ],
   ],

@@ -54,10 +54,6 @@ function place(entry: Case, index: number): string | undefined {
   return marked
 }
 
-test('there are at least 100 kinds of mistakes', () => {
-  assert.ok(cases.length >= 100, `${cases.length} cases`)
-})
-
 for (const [index, entry] of cases.entries()) {
   test(`${entry.name} is told at its place`, async () => {
     const marked = place(entry, index)

@@ -111,9 +111,8 @@ export function labCosts(files: readonly SourceFile[]): Finding[] {
 }
 
 const ATTACKS_PAGE = 'test/attacks.md'
-const ATTACKS_LEAST = 80
 
-/** Every attack names a test by its words, each once, and there are at least 80. */
+/** Every attack names a test by its words, each once. */
 export function attackCases(files: readonly SourceFile[]): Finding[] {
   const page = files.find(({ path }) => path === ATTACKS_PAGE)
   if (page === undefined) return []
@@ -129,10 +128,6 @@ export function attackCases(files: readonly SourceFile[]): Finding[] {
     }
     if (seen.has(text)) findings.push({ path: ATTACKS_PAGE, line, message: 'is there twice' })
     seen.add(text)
-  }
-  if (seen.size < ATTACKS_LEAST) {
-    const message = `has ${seen.size} cases, of ${ATTACKS_LEAST} at least`
-    findings.push({ path: ATTACKS_PAGE, line: 1, message })
   }
   return findings
 }

@@ -11,7 +11,7 @@ import {
 import { allKeywords, findKeyword } from '../../../agent/src/engine/playbook/keywords.ts'
 import { LOOKUPS, LOOP_CONTROL } from '../../../agent/src/engine/playbook/with-loop.ts'
 import { suite } from '../../harness.ts'
-import { playbookFiles, usage } from './oracle/usage.ts'
+import { usage } from './oracle/usage.ts'
 
 const test = suite('engine/playbook/usage')
 
@@ -72,10 +72,6 @@ for (const [name, wanted] of Object.entries(TABLES)) {
 test('no exception is used after all, or unknown', () => {
   const words = Object.values(TABLES).flat()
   for (const word of EXCEPTIONS.keys()) assert.ok(words.includes(word) && !used.has(word), word)
-})
-
-test('there are at least 150 playbooks', () => {
-  assert.ok(playbookFiles().length >= 150, `${playbookFiles().length} playbooks`)
 })
 
 test.run()

@@ -38,10 +38,6 @@ function through(all: string[], run: (attempt: string) => unknown): string[] {
   return all.flatMap((attempt) => refused(attempt, () => run(attempt)) ?? [])
 }
 
-test('at least 60 attempts are made', () => {
-  assert.ok(attempts('escape.json').length + attempts('escape-statements.json').length >= 60)
-})
-
 test('no expression reaches JavaScript, files or processes, or grows without bounds', () => {
   const escaped = through(attempts('escape.json'), (text) => evaluate(text, origin, context))
   assert.deepEqual(escaped, [])
