@@ -1,4 +1,4 @@
-// Vectors of what two members compare (docs/reference/protocol.md, sections 3 and 8): versions, the
+// Vectors of what two members compare (docs/reference/protocol/, sections 3 and 8): versions, the
 // view, the sums of buckets, ids with their versions, and which of two records is newer. Made by
 // the agent's own parts. Used by generate.ts.
 

@@ -1,5 +1,5 @@
 // The keys of datagrams, all made from the discovery secret, the gossip keys and the salts of the
-// two sides (docs/reference/protocol.md, section 2). Not here: where secrets lie and which keys are
+// two sides (docs/reference/protocol/keys.md). Not here: where secrets lie and which keys are
 // kept.
 
 import type { Suite } from './crypto/suite.ts'

@@ -1,4 +1,4 @@
-"""Messages and datagrams: sections 4 and 5 of docs/reference/protocol.md, and the keys of section 2."""
+"""Messages and datagrams: sections 4 and 5 of docs/reference/protocol/, and the keys of section 2."""
 
 from typing import NamedTuple
 

@@ -1,4 +1,4 @@
-"""Elections: section 11 of docs/reference/protocol.md, as far as bytes tell: the names of sets of voters,
+"""Elections: section 11 of docs/reference/protocol/elections.md, as far as bytes tell: the names of sets of voters,
 what voters sign, and whether enough of them have."""
 
 import hashlib

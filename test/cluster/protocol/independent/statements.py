@@ -1,4 +1,4 @@
-"""Statements: section 3 of docs/reference/protocol.md, its table of kinds and its table of fields."""
+"""Statements: section 3 of docs/reference/protocol/keys.md, its table of kinds and its table of fields."""
 
 import hashlib
 import re

@@ -1,4 +1,4 @@
-"""What two members compare: section 8 of docs/reference/protocol.md, and which of two records is newer by
+"""What two members compare: section 8 of docs/reference/protocol/, and which of two records is newer by
 section 3. Written from the page, but by one who knew the agent's code."""
 
 import hashlib

@@ -169,7 +169,7 @@ export class Handshake {
 
   /**
    * Only to a place that the record names, so that whoever sends a captured hello again before its
-   * sender is heard gets nothing; see docs/reference/protocol.md.
+   * sender is heard gets nothing; see docs/reference/protocol/joining.md.
    */
   #answerTo(record: RecordStatement, from: Address, knownBoot: number): Address | undefined {
     const { addresses, boot } = record.body

@@ -1,5 +1,5 @@
 // The versions of the protocol that this program speaks, and with whom it shares one; the rule is
-// in docs/reference/protocol.md, section 4. Not here: their format (wire/).
+// in docs/reference/protocol/datagrams.md. Not here: their format (wire/).
 import type { RecordBody } from '../../protocol/record.ts'
 
 export const PROTOCOL = { lowest: 1, highest: 1 } as const

@@ -1,5 +1,5 @@
 // Which 32 bytes are a public key: the canonical spelling of a point that is not of small order
-// (docs/reference/protocol.md, section 2). Whether they lie on the curve is seen when they are
+// (docs/reference/protocol/keys.md). Whether they lie on the curve is seen when they are
 // used. Not here: signatures and agreement (suite.ts).
 
 /** The field's prime is 2^255 - 19, little-endian: `ed`, thirty times `ff`, `7f`. */
