@@ -4,12 +4,13 @@ import assert from 'node:assert/strict'
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import type { VersionState } from '../../agent/src/cli/environments/state.ts'
 import { withValue } from '../../agent/src/cluster/config/edit.ts'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
+import { until, untilThere } from './agents.ts'
 import { makeChannel } from './channel.ts'
 import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
 import { Environments } from './environments.ts'
@@ -17,7 +18,7 @@ import type { Ran, TestNode } from './nodes.ts'
 
 const test = labSuite('lab/own-environments', {
   costSeconds: 0,
-  timeoutMs: 1_500_000,
+  timeoutMs: 2_400_000,
   campaign: true,
 })
 
@@ -25,7 +26,8 @@ const SECRET = 'only-root-reads-this'
 /** Packages whose link scripts run in the build. */
 const SCRIPTS = {
   prying: `id -un >$PREFIX/builder; ln -s /root/secret $PREFIX/link`,
-  linking: 'ln -s /root $PREFIX/folder',
+  linking: `ln -s /root $PREFIX/folder; mkdir -p $PREFIX/etc/conda/activate.d
+    echo 'touch $HOME/activated' >$PREFIX/etc/conda/activate.d/note.sh`,
   slow: 'touch /tmp/slow-began; sleep 600',
 }
 
@@ -108,6 +110,8 @@ test('a build runs as its user, ends with their command, and packs no file of ro
   assert.equal(await node.read(`cat ${prefix}/builder`), 'other')
   assert.match((await tryAs('other', `cat ${prefix}/link`)).stderr, /Permission denied/)
   assert.equal((await node.sh(`grep -r ${SECRET} ${prefix}`)).exitCode, 1)
+  await as('demo', 'module show other/prying && module spider && test ! -e activated')
+  await as('demo', 'module load other/prying && test -e activated')
   const interrupted = `${add('slow', 'slow')} & until test -e /tmp/slow-began; do sleep 0.2; done
     cluster-os env remove prying; kill $!`
   assert.match((await tryAs('other', interrupted)).stderr, /you have a build running/)
@@ -157,11 +161,18 @@ echo "$1 $2 $(cluster-os artifact add $folder.image)"
 END
 for n in $(seq 198); do echo e$n aaaaaaaaaa e$n bbbbbbbbbb; done | xargs -n 2 -P 3 sh -e one`
 
+/** Takes loop devices above the 128 that the nodes of other labs can use. */
+const MOUNT = `#!/bin/sh
+n=$((256 + $(grep -c squashfs /proc/mounts)))
+test -e /dev/loop$n || mknod -m 600 /dev/loop$n b 7 $n
+exec /usr/bin/mount $(echo "$*" | sed "s|,loop,|,loop=/dev/loop$n,|")
+`
+
 test('200 environments with two versions each reach all nodes, also one that joins later', async () => {
   const [first, second, , late] = nodes
   for (const name of ['late', 'meanwhile']) await as('demo', add(name, 'greet=1, large'))
-  // The lab's nodes share the machine's loop devices, so only one mounts; the others unpack.
-  await first.read('for n in $(seq 128 1023); do mknod -m 600 /dev/loop$n b 7 $n; done')
+  // All labs share the machine's loop devices, so only one node mounts; the others unpack.
+  await first.read(`printf %s ${quoteWord(MOUNT)} | install /dev/stdin /usr/local/sbin/mount`)
   for (const node of nodes.slice(1)) await node.read('rm /dev/loop*')
   const made = (await first.read(MAKE_IMAGES)).split('\n').toSorted()
   const platform = (await first.read('uname -m')) === 'x86_64' ? 'linux-64' : 'linux-aarch64'
@@ -179,9 +190,13 @@ test('200 environments with two versions each reach all nodes, also one that joi
       .flatMap(({ versions }) => versions.flatMap((version) => version.nodes))
       .filter(({ state }) => state === 'mounted' || state === 'unpacked').length
   }
-  await cluster.ready('environments')
   const count = async (): Promise<string> => String(await installed())
-  await untilSlowly('all have all', async () => (await installed()) === 4 * 400, count)
+  const isSpread = async (): Promise<boolean> => {
+    await setTimeout(5000)
+    return (await installed()) === 4 * 400
+  }
+  await until('all nodes have all versions', 3 * CONVERGED_MS, isSpread, count)
+  await cluster.ready('environments')
   assert.equal(await first.read('findmnt -rn -t squashfs | wc -l'), '400')
   assert.equal(await greeting('e198', late), 'greet e198-aaaaaaaaaa')
   assert.equal(await greeting('e7/bbbbbbbbbb', first), 'greet e7-bbbbbbbbbb')
@@ -191,6 +206,16 @@ test('200 environments with two versions each reach all nodes, also one that joi
   const images = (await operator.newest('built')).nodes.map(({ image }) => image)
   assert.deepEqual(images, Array(4).fill(images[0]))
   assert.match(await greeting('built', late), /^greet 2 /)
+})
+
+test('switching the role off leaves no mount, module, socket or cache', async () => {
+  await operator.operated(
+    `config apply ${await operator.write('roles: {environments: {state: off}}')}`,
+  )
+  const left =
+    `/opt/cluster-os/envs/* /opt/cluster-os/modules/* /run/cluster-os-environments/user.sock
+    /var/cache/cluster-os-environments`.replace('\n', '')
+  for (const node of cluster.up) await untilThere(node, CONVERGED_MS, `! ls -d ${left} | grep .`)
 })
 
 test.run()

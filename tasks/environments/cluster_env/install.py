@@ -116,7 +116,11 @@ def module_text(key: str) -> str:
         f'prepend_path("PATH", "{prefix}/bin")',
     ]
     if has_file(prefix, INFO, "activate.sh"):
-        lines.append(f'source_sh("bash", "{prefix / INFO / "activate.sh"}")')
+        source = f'source_sh("bash", "{prefix / INFO / "activate.sh"}")'
+        # `module show` would run the script, and a user's is trusted only by those who load it.
+        lines.append(
+            f'if mode() ~= "show" then {source} end' if key.startswith(OF_USER) else source
+        )
     return "\n".join(lines) + "\n"
 
 

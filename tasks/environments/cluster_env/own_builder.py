@@ -145,19 +145,17 @@ class OwnBuild:
             f"User={PACKER}",
             f"BindReadOnlyPaths={self._job}/built/root:{ROOT}",
             "ProtectHome=yes",
+            "LimitCORE=0",
             f"LimitFSIZE={room + 1}",
+            # Nodes know an unpacked environment by this folder.
+            f"ExecStartPre=/usr/bin/test -d {prefix / INFO}",
         ]
-        # Nodes know an unpacked environment by this folder.
-        script = (
-            f'test -d "$0/{INFO}" || {{ echo the build left no environment; exit 1; }}; exec "$@"'
-        )
-        command = ["sh", "-c", script.replace("$", "$$"), str(prefix), *pack_command(prefix, image)]
         lines: list[str] = []
 
         def keep_last(line: str) -> None:
             lines[:] = [*lines[-2:], line]
 
-        code = self._run(properties, command, keep_last)
+        code = self._run(properties, pack_command(prefix, image), keep_last)
         if image.exists() and image.stat().st_size > room:
             return None
         if code != 0:
