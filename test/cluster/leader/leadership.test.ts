@@ -110,8 +110,7 @@ class World {
   }
 }
 
-async function led(): Promise<World> {
-  const world = new World()
+async function led(world = new World()): Promise<World> {
   world.elect(world.nodes[0])
   await world.clock.pass(2000)
   assert.deepEqual(world.starts, ['a'])
@@ -182,12 +181,12 @@ test('start_timeout gives units longer to start, but not to recover from a failu
     [STARTING, 600_000],
     ['a.service is not active', 60_000],
   ] as const) {
-    const world = await led()
+    const world = await led(Object.assign(new World(), { startTimeoutMs: 600_000 }))
     const [a] = world.nodes
-    world.startTimeoutMs = 600_000
     a.failure = failure
     await world.clock.pass(limitMs - 2000)
-    assert.equal(a.isRunning, true, failure)
+    const message = failure === STARTING ? undefined : failure
+    assert.deepEqual([a.isRunning, a.leadership.claim?.message], [true, message])
     await world.clock.pass(5000)
     assert.deepEqual([a.isRunning, world.moves], [false, ['a>b']])
   }

@@ -81,6 +81,7 @@ interface Running {
   phase: 'running' | 'stopping'
   readonly spec: string
   readonly guard: RunningGuard
+  readonly startTimeoutMs: number | undefined
   deadlineMs: number
   unhealthySinceMs: number | undefined
   stopped?: Promise<void>
@@ -124,7 +125,7 @@ export class Leadership {
     }
     const { copies } = this.#port.state
     const isReady = stage.unhealthySinceMs === undefined
-    const isLate = nowMs - (stage.unhealthySinceMs ?? nowMs) > QUIET_MS
+    const isLate = nowMs - (stage.unhealthySinceMs ?? nowMs) > (this.#startMs(stage) ?? QUIET_MS)
     const message = isLate ? { message: brief(stage.guard.failure() ?? '') } : {}
     return { ...claim, isReady, ...(copies === undefined ? {} : { copies }), ...message }
   }
@@ -195,15 +196,17 @@ export class Leadership {
     void this.stepDown(reason.isMoving ? next : undefined)
   }
 
+  /** The role's own limit, while its units are starting. One that has failed is not starting. */
+  #startMs({ guard, startTimeoutMs }: Running): number | undefined {
+    return guard.failure() === STARTING ? startTimeoutMs : undefined
+  }
+
   #reasonToStop(stage: Running, nowMs: number, view?: LeaderView) {
     if (view === undefined) return { text: 'the role is off', isMoving: false }
     if (!view.candidates.includes(this.#port.self)) {
       return { text: 'this node may no longer lead', isMoving: true }
     }
-    // A unit that has failed is not starting any more, however long a start may take.
-    const isStarting = stage.guard.failure() === STARTING
-    const limitMs = (isStarting ? view.startTimeoutMs : undefined) ?? UNHEALTHY_MS
-    if (nowMs - (stage.unhealthySinceMs ?? nowMs) >= limitMs) {
+    if (nowMs - (stage.unhealthySinceMs ?? nowMs) >= (this.#startMs(stage) ?? UNHEALTHY_MS)) {
       return { text: `it is not ready: ${stage.guard.failure()}`, isMoving: true }
     }
     const isChanged = JSON.stringify(view.spec) !== stage.spec
@@ -275,12 +278,13 @@ export class Leadership {
     )
   }
 
-  #start(restore: string | undefined, lease: Lease, { spec, failoverAfterMs }: LeaderView): void {
+  #start(restore: string | undefined, lease: Lease, view: LeaderView): void {
+    const { spec, failoverAfterMs, startTimeoutMs } = view
     const { log, now } = this.#port
     const deadlineMs = lease.untilMs + graceMs(failoverAfterMs)
     const guard = this.#port.guard(spec, restore, deadlineMs)
     const own = { spec: JSON.stringify(spec), guard, deadlineMs, unhealthySinceMs: now() }
-    const stage: Running = { phase: 'running', ...own }
+    const stage: Running = { phase: 'running', startTimeoutMs, ...own }
     this.#stage = stage
     log(`this node is the leader term=${lease.term} restored=${restore !== undefined}`)
     void guard.ended.then((how) => {
