@@ -20,10 +20,6 @@ const WORDED = ['strategy', 'order']
 /** Names such as `play: serial`, `module: copy`, `meta: noop`, `include_role: apply`. */
 export type Usage = ReadonlySet<string>
 
-export function playbookFiles(): string[] {
-  return readdirSync(BOOKS).filter((name) => name.endsWith('.yml') && name !== 'inventory.yml')
-}
-
 /** What is used by all that ansible-core has been asked about. */
 export function usage(): Usage {
   const found = new Set<string>()
