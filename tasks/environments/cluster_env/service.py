@@ -306,7 +306,7 @@ def judged(
 ) -> tuple[int, str]:
     is_retried = any(peer.state(newest.key) in ("building", "waiting") for peer in cluster.peers)
     if standing.state == "failed" and is_retried and not standing.final:
-        return WORKING, f"another node tries, as here {standing.note}"
+        return WORKING, f"another node is trying; here: {standing.note}"
     if standing.state in ("failed", "blocked"):
         return FAILED, standing.note
     if standing.state not in INSTALLED:
