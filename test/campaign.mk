@@ -1,5 +1,5 @@
 # Long trials, included by the Makefile: each looks further than the tests of every day. SEED chooses
-# where they look; WRITE=1 writes what they found into docs/development/benchmarks.md.
+# where they look; WRITE=1 writes what they found into docs/development/benchmarks/campaigns.md.
 SEED ?= 7
 
 .PHONY: campaign sim elections

@@ -1,7 +1,7 @@
 // Rows of the services' benchmarks: ours in turns with a peer, and their table in the manual.
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import type { TestNode } from '../lab/nodes.ts'
-import { machine, median, PAGE, replaceSection } from './report.ts'
+import { machine, median, pageWith, writeSection } from './report.ts'
 
 export type Pair = readonly [ours: number, peer: number]
 
@@ -41,7 +41,7 @@ function lineOf({ id, title, peer, unit, target }: Row, pairs: readonly Pair[]):
 
 /** Rows that were not measured keep their line. */
 function write(heading: string, all: readonly Row[], lines: ReadonlyMap<string, string>): void {
-  const page = readFileSync(PAGE, 'utf8')
+  const page = readFileSync(pageWith(heading), 'utf8')
   const before = page.slice(page.indexOf(heading)).split('\n## ')[0] ?? ''
   const kept = (id: string) => before.split('\n').find((line) => line.startsWith(`| ${id} |`))
   const rows = all.flatMap(({ id }) => lines.get(id) ?? kept(id) ?? [])
@@ -50,7 +50,7 @@ function write(heading: string, all: readonly Row[], lines: ReadonlyMap<string, 
     /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m,
     `${[head, ...rows].join('\n')}\n`,
   )
-  writeFileSync(PAGE, replaceSection(page, heading, text))
+  writeSection(heading, text)
 }
 
 export function isChosen(id: string): boolean {

@@ -1,7 +1,7 @@
 // What is told of figures, and that the page of others stays as it is.
 import assert from 'node:assert/strict'
 import { suite } from '../harness.ts'
-import { HEADING, median, replaceSection, summarize, tell } from './report.ts'
+import { HEADING, median, pageWith, replaceSection, summarize, tell } from './report.ts'
 import { ROWS } from './rows.ts'
 
 const test = suite('benchmark report')
@@ -11,6 +11,12 @@ test('only the section of the benchmark is replaced', () => {
   const made = replaceSection(page, HEADING, `${HEADING}\n\nnew\n`)
   assert.deepEqual(made, `# Page\n\n${HEADING}\n\nnew\n\n## Campaigns\n\nkept\n`)
   assert.deepEqual(replaceSection(made, HEADING, `${HEADING}\n\nnew\n`), made)
+})
+
+test('a section is written to the page that has its heading', () => {
+  assert.match(pageWith(HEADING), /benchmarks\/engine\.md$/)
+  assert.match(pageWith('## SLURM and MPI'), /benchmarks\/services\.md$/)
+  assert.throws(() => pageWith('## SLURM'), /no heading/)
 })
 
 test('a page without the heading is refused', () => {

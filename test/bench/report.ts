@@ -1,6 +1,6 @@
-// What the benchmark found: figures kept as data, and the section of docs/development/benchmarks.md
-// made from them. A row that is measured again replaces itself only. Not here: measuring.
-import { readFileSync, writeFileSync } from 'node:fs'
+// What the benchmark found: figures kept as data, and the section of the engine's benchmark page
+// made from them. A row that is measured again replaces itself only.
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { ClusterError } from '../../agent/src/shared/errors.ts'
@@ -8,7 +8,6 @@ import { ROOT } from '../../lab/site.ts'
 import { ROWS } from './rows.ts'
 
 const FIGURES = join(ROOT, 'test/bench/figures.json')
-export const PAGE = join(ROOT, 'docs/development/benchmarks.md')
 
 export const HEADING = '## Runs beside peers'
 
@@ -80,14 +79,30 @@ export function keepFigures(figures: Figures): void {
   const place = ({ id }: Figures): number => (order.includes(id) ? order.indexOf(id) : order.length)
   all.sort((a, b) => place(a) - place(b))
   writeFileSync(FIGURES, `${JSON.stringify(all, null, 2)}\n`)
-  writeFileSync(PAGE, replaceSection(readFileSync(PAGE, 'utf8'), HEADING, section(all)))
+  writeSection(HEADING, section(all))
+}
+
+/** The path of the benchmark page that has this heading. */
+export function pageWith(heading: string): string {
+  const folder = join(ROOT, 'docs/development/benchmarks')
+  const page = readdirSync(folder)
+    .map((name) => join(folder, name))
+    .find((path) => readFileSync(path, 'utf8').includes(`\n${heading}\n`))
+  if (page === undefined) throw new ClusterError('LAB', `${folder} has no heading ${heading}`)
+  return page
+}
+
+/** Replaces a section, on whichever benchmark page has it. */
+export function writeSection(heading: string, text: string): void {
+  const page = pageWith(heading)
+  writeFileSync(page, replaceSection(readFileSync(page, 'utf8'), heading, text))
 }
 
 /** The page with the text from a heading to the next one replaced; the rest is of others. */
 export function replaceSection(page: string, heading: string, text: string): string {
   const start = page.indexOf(`${heading}\n`)
   if (start === -1) {
-    throw new ClusterError('LAB', `docs/development/benchmarks.md has no heading ${heading}`)
+    throw new ClusterError('LAB', `the page has no heading ${heading}`)
   }
   const next = page.indexOf('\n## ', start)
   return page.slice(0, start) + text + (next === -1 ? '' : page.slice(next))

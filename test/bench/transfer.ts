@@ -1,6 +1,6 @@
 // `copy` and `fetch` of a large file beside scp: whole processes in turns on one lab node, with
 // equal checksums as the gate. A smaller file shows whether memory depends on the size.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { LargeFile } from '../../agent/src/shared/sys/large-files.ts'
@@ -8,7 +8,7 @@ import { $ } from '../../lab/command.ts'
 import { type Started, startNodes, type TestNode } from '../lab/nodes.ts'
 import { measure } from './measure.ts'
 import { ownCommand } from './peers.ts'
-import { type Cost, machine, median, PAGE, replaceSection } from './report.ts'
+import { type Cost, machine, median, writeSection } from './report.ts'
 import { nodeTargets, writeTargets } from './targets.ts'
 
 const HEADING = '## Transfers beside scp'
@@ -88,7 +88,7 @@ ${rows.join('\n')}
 `
   process.stdout.write(section)
   if (flags.includes('--write')) {
-    writeFileSync(PAGE, replaceSection(readFileSync(PAGE, 'utf8'), HEADING, section))
+    writeSection(HEADING, section)
   }
 } finally {
   await started.remove()

@@ -1,4 +1,4 @@
-// The long trials, one after the other, and their rows in docs/development/benchmarks.md. A trial
+// The long trials, one after the other, and their rows on the benchmark pages. A trial
 // is a lab test that tells what it has tried in a file of its own. The suites `upgrade` and
 // `faults` have no rows: `faults` runs every other file with campaign-only tests (see harness.ts).
 import { spawnSync } from 'node:child_process'
@@ -164,7 +164,7 @@ const LIMIT_SECONDS = 10_800
 /** Clusters of each earlier release are upgraded to this checkout. */
 const UPGRADE_FILES = ['test/lab/upgrade-services.test.ts', 'test/lab/upgrade.test.ts']
 
-const PAGE = join(ROOT, 'docs/development/benchmarks.md')
+const PAGE = join(ROOT, 'docs/development/benchmarks/campaigns.md')
 const HEADING = '## Campaigns'
 const INTRO = `${HEADING}
 
@@ -173,8 +173,8 @@ const INTRO = `${HEADING}
 - Members that share one table have no anti-entropy, so losing half the cluster is measured only
   with 300 full members.
 
-| campaign | tried | failures | seed | date |
-|---|---|---|---|---|
+| campaign | tried | failures | seed |
+|---|---|---|---|
 `
 
 /** The page with this row instead of the campaign's last one. */
@@ -235,10 +235,9 @@ for (const { name, suite, file, row, environment } of CAMPAIGNS) {
   }
   const figures = JSON.parse(readFileSync(result, 'utf8')) as Record<string, number>
   rmSync(result)
-  const date = new Date().toISOString().slice(0, 10)
   // What a test counts is of its own trials: another one of the same file may have failed.
   const failures = Math.max(figures['failures'] ?? 0, status === 0 ? 0 : 1)
-  const line = `| ${name} | ${row(figures)} | ${failures} | ${seed} | ${date} |`
+  const line = `| ${name} | ${row(figures)} | ${failures} | ${seed} |`
   console.log(line)
   if (process.argv.includes('--write')) {
     writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), name, line))

@@ -1,9 +1,9 @@
-// The figures of membership, kept as data, and their section of docs/development/benchmarks.md. A
+// The figures of membership, kept as data, and their section of the benchmark pages. A
 // row that is measured again replaces itself only. Not here: measuring.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
-import { PAGE, replaceSection } from '../report.ts'
+import { writeSection } from '../report.ts'
 import { GOALS, ROWS } from './rows.ts'
 import type { Figures } from './steps.ts'
 
@@ -43,7 +43,7 @@ export function keep(found: Found): void {
   const order = ROWS.map(({ id }) => id)
   all.sort((a, b) => order.indexOf(a.id) - order.indexOf(b.id))
   writeFileSync(FIGURES, `${JSON.stringify(all, null, 2)}\n`)
-  writeFileSync(PAGE, replaceSection(readFileSync(PAGE, 'utf8'), HEADING, section(all)))
+  writeSection(HEADING, section(all))
 }
 
 function section(all: readonly Found[]): string {

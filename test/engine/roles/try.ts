@@ -1,8 +1,8 @@
 // Tries roles that others wrote: each FOLDER holds a play.yml (`hosts: all`) with its roles or
 // collections beside it. Of two fresh nodes ansible makes one and cluster-os the other; told are
 // what differs in the end, what a second run changes, and where check mode was wrong. The roles are
-// fetched by hand and never part of this repository (docs/development/benchmarks.md, "Public
-// roles").
+// fetched by hand and never part of this repository ("Public roles" in
+// docs/development/benchmarks/compatibility.md).
 //
 //   node test/engine/roles/try.ts FOLDER...
 //
