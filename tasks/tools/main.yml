@@ -23,7 +23,7 @@
 
 # A program that an administrator has installed under such a name stays.
 - name: Put conda, micromamba and Apptainer on the PATH
-  command:
+  command: # noqa command-instead-of-module
     argv: [ln, -sfT, "{{ tools_folder }}/launch", "/usr/local/bin/{{ item }}"]
     creates: /usr/local/bin/{{ item }}
   loop: "{{ tools_commands }}"

@@ -39,6 +39,7 @@ const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 4 : 1))
 const IS_MEASURING = COUNT >= 30
 const RESTARTS = Number(process.env['RESTARTS'] ?? (isCampaign ? 2 : 1))
 const test = labSuite('lab/coordinators', {
+  campaign: true,
   costSeconds: 210,
   timeoutMs: LAB_LIMIT_MS + (COUNT + RESTARTS) * 90_000,
 })

@@ -13,7 +13,11 @@ import { batch, Environments, outputOf } from './environments.ts'
 import { heldBy, release } from './jobs.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/environments', { costSeconds: 240, timeoutMs: 1_200_000 })
+const test = labSuite('lab/environments', {
+  campaign: true,
+  costSeconds: 240,
+  timeoutMs: 1_200_000,
+})
 
 const CHANNEL = 'file:///mnt/shared/channel'
 const greet = (version: string, channel = CHANNEL): string =>

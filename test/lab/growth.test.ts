@@ -12,7 +12,11 @@ import { untilThrough } from './steps.ts'
 
 const COUNT = Number(process.env['COUNT'] ?? 2)
 
-const test = labSuite('lab/growth', { costSeconds: 50, timeoutMs: LAB_LIMIT_MS + COUNT * 120_000 })
+const test = labSuite('lab/growth', {
+  campaign: true,
+  costSeconds: 50,
+  timeoutMs: LAB_LIMIT_MS + COUNT * 120_000,
+})
 
 let lab: Started
 let desired: Desired

@@ -15,7 +15,7 @@ import { LAB_LIMIT_MS, type Ran, type Started, startNodes, type TestNode } from 
 import { MOVES, type Move, PREPARE } from './plan/moves.ts'
 import { access } from './trial.ts'
 
-const test = labSuite('lab/plan', { costSeconds: 20, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/plan', { campaign: true, costSeconds: 20, timeoutMs: LAB_LIMIT_MS })
 
 const KINDS_LEAST = 50
 

@@ -18,6 +18,7 @@ const SEED = Number(process.env['SEED'] ?? 61)
 const SECONDS_EACH = 20
 
 const test = labSuite('lab/random', {
+  campaign: true,
   costSeconds: 12,
   timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
 })

@@ -10,7 +10,11 @@ import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { clusterOs, runSite } from './engine.ts'
 import { LAB_LIMIT_MS, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/real-machines', { costSeconds: 30, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/real-machines', {
+  campaign: true,
+  costSeconds: 30,
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 /** What Ubuntu's AppArmor profile allows: no key file outside /etc/wireguard, not even as input. */
 const CONFINED_WG = `#!/bin/sh

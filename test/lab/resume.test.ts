@@ -18,6 +18,7 @@ import { type Running, start } from './trial.ts'
 const COUNT = process.env['COUNT'] ?? (isCampaign ? '5' : '1')
 
 const test = labSuite('lab/resume', {
+  campaign: true,
   costSeconds: 25,
   timeoutMs: COUNT === 'all' ? 60 * 60_000 : LAB_LIMIT_MS,
 })
