@@ -203,8 +203,9 @@ test('200 environments with two versions each reach all nodes, also one that joi
   assert.match(await greeting('demo/late', late), /^greet 1 /)
   const recipe = '{channels: [file:///mnt/shared/channel], dependencies: [greet=2]}'
   await operator.operated(`env add built ${await operator.write(recipe)}`)
-  const images = (await operator.newest('built')).nodes.map(({ image }) => image)
-  assert.deepEqual(images, Array(4).fill(images[0]))
+  const images = async () => (await operator.newest('built')).nodes.map(({ image }) => image)
+  await untilSlowly('all nodes name their image', async () => (await images()).every(Boolean))
+  assert.equal(new Set(await images()).size, 1)
   assert.match(await greeting('built', late), /^greet 2 /)
 })
 

@@ -25,7 +25,7 @@ VALUES_MOST_BYTES = 7800
 REPORT_MOST_BYTES = 32 * 2**20
 # Of the versions under way, so many are in the values also where the others are not.
 UNDER_WAY_MOST = 8
-# Every report is an artifact that is kept for a day.
+# Between reports while images arrive, as each is an artifact that is kept for a day.
 PAUSE_S = 3
 # A peer's report is waited for this long.
 PATIENCE_S = 90
@@ -107,7 +107,7 @@ class Reports:
         self._last: dict[str, tuple[str, dict[str, Any]]] = {}
         self._missing_since: dict[str, float] = {}
 
-    def store(self, report: dict[str, Any] | None, artifacts: Path) -> None:
+    def store(self, report: dict[str, Any] | None, artifacts: Path, may_wait: bool) -> None:
         self.is_own_late = False
         if report is None:
             self.own = None
@@ -116,7 +116,7 @@ class Reports:
         sha256 = hashlib.sha256(packed).hexdigest()
         if not (artifacts / f"{sha256}.chunks").exists():
             self.is_own_late = True
-            if time.monotonic() - self._stored_at < PAUSE_S:
+            if may_wait and time.monotonic() - self._stored_at < PAUSE_S:
                 return
             try:
                 (RUN / "report").write_bytes(packed)

@@ -283,7 +283,8 @@ class Service:
                 standing.state, version.source, image, is_held, standing.note, standing.final
             )
         values, rest = report.split(told, self.defaults, records)
-        self.reports.store(rest, cluster.artifacts)
+        is_fetching = any(each.state == "fetching" for each in told.values())
+        self.reports.store(rest, cluster.artifacts, may_wait=is_fetching)
         reports = [self.reports.own, *self.reports.named]
         background = [each for each in reports if each] + (rest["artifacts"] if rest else [])
         builder = self.builder
