@@ -2,7 +2,7 @@
 // acceptance/ adds its tests. It needs both cores of a small machine for itself.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
-import { historyTests, limitTests } from './acceptance/accounting.ts'
+import { dumpTests, historyTests, limitTests } from './acceptance/accounting.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
 import { dailyWorkTests } from './acceptance/daily-work.ts'
 import { environmentTests } from './acceptance/environments.ts'
@@ -34,6 +34,7 @@ jobOptionTests(test, lab)
 
 historyTests(test, lab)
 limitTests(test, lab)
+dumpTests(test, lab)
 
 dailyWorkTests(test, lab)
 

@@ -70,13 +70,14 @@ def dump(is_urgent: bool) -> None:
             raise AccountingError("the database has not been loaded")
         position = query("show global status like 'Innodb_lsn_current'").split()[-1]
         dumped, due = read(RUN / "dumped").split() or ["", "0"]
-        if position == dumped or (not is_urgent and time.monotonic() < float(due)):
-            return
-        started = time.monotonic()
-        write_dump()
-        next_due = started + PAUSE_FACTOR * (time.monotonic() - started)
-        write(RUN / "dumped", f"{position} {next_due}")
-        write(RUN / "dump-failure", "")
+        if position != dumped:
+            if not is_urgent and time.monotonic() < float(due):
+                return
+            started = time.monotonic()
+            write_dump()
+            next_due = started + PAUSE_FACTOR * (time.monotonic() - started)
+            write(RUN / "dumped", f"{position} {next_due}")
+        (RUN / "dump-failure").unlink(missing_ok=True)
     except (AccountingError, OSError) as error:
         write(RUN / "dump-failure", f"{error}\n")
         raise

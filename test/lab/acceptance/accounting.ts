@@ -65,6 +65,18 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
   })
 }
 
+export function dumpTests(test: Suite, lab: ServicesLab): void {
+  test('a failed dump shows in the probe, and clears once the dump is current', async () => {
+    const leader = await lab.cluster.leaderOf('accounting')
+    const [role, run] = ['/usr/share/cluster-os/tasks/accounting', '/run/cluster-os-accounting']
+    const dump = `runuser -u slurm -- ${role}/cluster-os-accounting dump`
+    const { stdout } = await leader.sh(`${dump}; mv ${run}/db.sock ${run}/away; ${dump}
+      ${role}/ready; mv ${run}/away ${run}/db.sock`)
+    assert.match(stdout, /^the job history is not being copied: mariadb failed/)
+    await untilThere(leader, CONVERGED_MS, `sleep 1; ${role}/ready`)
+  })
+}
+
 export function limitTests(test: Suite, lab: ServicesLab): void {
   const refusal = async (user: string, options: string): Promise<string> => {
     const { exitCode, stderr } = await lab.tryAs(user, `sbatch ${options} --wrap true`)
