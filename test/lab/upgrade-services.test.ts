@@ -31,7 +31,7 @@ const ENVIRONMENTS = {
 }
 
 /** Logs in with the password, and prints an API token. With a token, prints whose it is. */
-const HUB = `import http.cookiejar, json, ssl, sys, urllib.parse, urllib.request as web
+const HUB = `import http.cookiejar, json, re, ssl, sys, urllib.parse, urllib.request as web
 jar = http.cookiejar.CookieJar()
 tls = web.HTTPSHandler(context=ssl._create_unverified_context())
 hub = web.build_opener(tls, web.HTTPCookieProcessor(jar))
@@ -44,7 +44,10 @@ else:
     ask("/hub/login")
     form = {"username": "demo", "password": "correct horse", "_xsrf": xsrf()}
     ask("/hub/login?next=/hub/home", urllib.parse.urlencode(form).encode())
-    print(json.loads(ask("/hub/api/users/demo/tokens", b"{}", {"X-XSRFToken": xsrf()}))["token"])`
+    page = ask("/hub/token", None, {"Sec-Fetch-Mode": "navigate"}).decode()
+    headers = {"X-XSRFToken": re.search('xsrf_token: "(.*)"', page)[1]}
+    headers["Content-Type"] = "application/json"
+    print(json.loads(ask("/hub/api/users/demo/tokens", b"{}", headers))["token"])`
 
 let cluster: Cluster
 let node: TestNode
