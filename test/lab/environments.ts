@@ -120,8 +120,10 @@ export async function outputOf(cluster: Cluster, id: string): Promise<string> {
     const all = await Promise.all(cluster.up.map((node) => node.sh(`cat /tmp/job-${id}.out`)))
     return all.map(({ stdout }) => stdout).join('')
   }
-  const isOver = async () =>
-    (await cluster.first.sh(`squeue --noheader --jobs ${id}`)).stdout === ''
+  const isOver = async (): Promise<boolean> => {
+    const { exitCode, stdout } = await cluster.first.sh(`squeue --noheader --jobs ${id}`)
+    return exitCode === 0 && stdout === ''
+  }
   await untilSlowly(`the job ${id} ends`, isOver, read)
   const state = await cluster.first.read(`squeue --noheader --states all --jobs ${id} --format %T`)
   assert.equal(state, 'COMPLETED', await read())
