@@ -46,7 +46,8 @@ export function ownEnvironmentTests(test: Suite, lab: ServicesLab): void {
   test("an own environment is a kernel of the hub's notebooks, in a pod and in a job", async () => {
     if (!(await lab.has('jupyterhub'))) return console.log('not run: this lab has no hub')
     const cell = `import subprocess, sys
-print(subprocess.check_output([sys.executable, "-c", ${JSON.stringify(IN_KERNEL)}], text=True))`
+command = [sys.executable, "-c", ${JSON.stringify(IN_KERNEL)}]
+print(subprocess.check_output(command, text=True, stderr=subprocess.DEVNULL).strip())`
     for (const where of ['kubernetes', 'slurm']) {
       assert.match(await runCell(lab.node, where, cell, false), new RegExp(`^${PRINTED}$`))
     }
