@@ -323,7 +323,7 @@ def verdict(
     found = [(FAILED, mistake) for mistake in cluster.mistakes]
     for name, (newest, *_) in cluster.environments.items():
         code, note = judged(cluster, newest, standings[newest.key], defaults)
-        # A role reports on its own environment, and a user's is no matter of the cluster's health.
+        # A role reports on its own environment. A user's does not affect the cluster's health.
         if code != READY and not name.startswith((OF_ROLE, OF_USER)):
             found.append((code, f"{name}: {note}"))
     return max(found, key=lambda each: each[0], default=(READY, ""))

@@ -38,7 +38,7 @@ interface Answer {
   readonly done?: string
   readonly versions?: readonly string[]
   readonly view?: {
-    /** Empty for an account that is no user of the cluster. */
+    /** Empty for an account that is not a user of the cluster. */
     readonly user: string
     readonly limit: { readonly count: number; readonly gib: number }
     readonly environments: unknown
