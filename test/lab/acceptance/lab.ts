@@ -6,7 +6,7 @@ import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { put } from '../agents.ts'
-import { Cluster, statusOn } from '../cluster.ts'
+import { Cluster } from '../cluster.ts'
 import { Environments, KNOWN_ENVIRONMENTS, packedFile } from '../environments.ts'
 import { converge } from '../kubernetes.ts'
 import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
@@ -61,12 +61,6 @@ export class ServicesLab {
     }
     await this.operator.addPacked(...KNOWN_ENVIRONMENTS)
     await converge(this.node)
-  }
-
-  /** A lab of `make up SERVICES=...` may lack a role. */
-  async has(name: string): Promise<boolean> {
-    const { services = [] } = (await statusOn(this.node)) ?? {}
-    return services.some(({ role, isOff }) => role === name && isOff !== true)
   }
 
   /** Runs a bash script in the user's login shell, which starts in their home. */

@@ -44,7 +44,6 @@ export function ownEnvironmentTests(test: Suite, lab: ServicesLab): void {
   })
 
   test("an own environment is a kernel of the hub's notebooks, in a pod and in a job", async () => {
-    if (!(await lab.has('jupyterhub'))) return console.log('not run: this lab has no hub')
     const cell = `import subprocess, sys
 command = [sys.executable, "-c", ${JSON.stringify(IN_KERNEL)}]
 print(subprocess.check_output(command, text=True, stderr=subprocess.DEVNULL).strip())`
