@@ -100,10 +100,12 @@ export class Services {
       },
       placement: () => this.placement,
       isOn: (role) => this.#isOn(role),
-      isApplied: ({ role, version, pausedUntilMs }) => {
+      isApplied: ({ role, version, bundle, pausedUntilMs }) => {
         const entry = this.progress.of(role)
-        // A paused role has no rounds, and fails over with what the node has.
-        if (pausedUntilMs !== undefined) return entry?.hasSucceeded === true
+        // While a role has no rounds, it fails over with what the node has.
+        const isFrozen =
+          pausedUntilMs !== undefined || (bundle === undefined && this.#isUpgrading())
+        if (isFrozen) return entry?.hasSucceeded === true
         return entry?.state === 'ok' && entry.version === version && entry.isLeader === true
       },
       isRevoked,
@@ -273,6 +275,11 @@ export class Services {
     return isLeading ? stopped : undefined
   }
 
+  #isUpgrading(): boolean {
+    const present = this.placement.members.filter(isPresent)
+    return new Set(present.map(({ agentDigest }) => agentDigest)).size > 1
+  }
+
   #isOn(role: string): boolean {
     return this.#port.desired().roles.get(role)?.isOff === false
   }
@@ -346,9 +353,9 @@ export class Services {
       const work = works.find((each) => each.role === role)
       const targets = this.#port.token(role) && this.#targets.get(role)
       const obstacle = work && this.#obstacle(work)
-      const own = obstacle
-        ? { version: work.version ?? '', ...obstacle }
-        : this.progress.report(role, work)
+      const applied = this.progress.report(role, work)
+      // What is already applied may be ready while the next version waits: `upgrade` reads that.
+      const own = obstacle ? { ...applied, version: work.version ?? '', ...obstacle } : applied
       const full = work ? this.#inputs.report(work, own, works) : own
       return [role, { ...full, ...this.#leaders.report(role), ...(targets ? { targets } : {}) }]
     })

@@ -86,12 +86,16 @@ export class NodeProgress {
     return pausedUntilMs !== undefined || (entry.version === version && entry.state !== 'applying')
   }
 
-  /** Probes the roles that are applied here and have a `ready` program, and no others. */
+  /**
+   * Probes the roles that are applied here and have a `ready` program, and no others. A built-in
+   * role is probed at any version: during an upgrade it is not applied until all nodes are upgraded.
+   */
   watch(works: readonly RoleWork[]): void {
     const { clock, probe: run, onChange, onRun } = this.#port
-    const applied = works.filter(({ role, version }) => {
-      const entry = this.of(role)
-      return entry?.state === 'ok' && entry.version === version
+    const applied = works.flatMap((work) => {
+      const { state, version } = this.of(work.role) ?? {}
+      const isCurrent = version === work.version || work.bundle === undefined
+      return state === 'ok' && isCurrent ? [{ ...work, version }] : []
     })
     for (const [role, { version, probe }] of this.#probes) {
       if (applied.some((work) => work.role === role && work.version === version)) continue

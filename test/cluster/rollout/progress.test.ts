@@ -1,0 +1,35 @@
+// Which applied roles a node probes.
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { RoleWork } from '../../../agent/src/cluster/reconciler/assignment.ts'
+import { NodeProgress } from '../../../agent/src/cluster/rollout/progress.ts'
+import { suite } from '../../harness.ts'
+import { handClock } from '../manual-clock.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'cluster-os-progress-'))
+process.on('exit', () => rmSync(folder, { recursive: true }))
+const test = suite('cluster/rollout/progress')
+
+test('after an upgrade a built-in role is probed before it is applied again, and a new bundle is not', async () => {
+  const clock = handClock()
+  const progress = new NodeProgress({
+    clock,
+    file: join(folder, 'progress.json'),
+    probe: async () => undefined,
+    onChange: () => undefined,
+    onRun: () => undefined,
+  })
+  const builtIn = { role: 'queue', version: 'new', service: { ready: '/ready' } } as RoleWork
+  const works = [builtIn, { ...builtIn, role: 'web', bundle: 'abc' }]
+  for (const { role } of works) progress.take(role, { version: 'old', state: 'ok' })
+  progress.watch(works)
+  await clock.pass(0)
+  assert.deepEqual(
+    works.map((work) => progress.report(work.role, work).isReady),
+    [true, undefined],
+  )
+})
+
+test.run()
