@@ -1,15 +1,1 @@
-# Compilers, everyday programs, conda and Apptainer on every node: docs/cluster/software.md.
-- name: Tools
-  hosts: all
-  become: true
-  gather_facts: false
-  vars_files:
-    - ../tasks/tools/vars.yml
-  tasks:
-    - import_tasks: ../tasks/tools/main.yml
-  handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}
-
-    - name: Wake the role environments
-      shell: systemctl try-reload-or-restart cluster-os-environments.service || true # noqa command-instead-of-module
+- import_playbook: ../tasks/tools/site.yml

@@ -1,12 +1,1 @@
-# The cluster's accounts, with the same ids on every node: docs/cluster/users.md.
-- name: Users
-  hosts: all
-  become: true
-  gather_facts: false
-  vars_files:
-    - ../tasks/users/vars.yml
-  tasks:
-    - import_tasks: ../tasks/users/main.yml
-  handlers:
-    - name: Reload sshd
-      command: systemctl try-reload-or-restart ssh.service # noqa command-instead-of-module
+- import_playbook: ../tasks/users/site.yml

@@ -8,7 +8,7 @@
 #   accounting_local_users    accounts outside the configuration that may submit jobs
 #   accounting_keep_months    how long jobs stay in the history (default: 12)
 accounting_packages: [slurmdbd, mariadb-server-core, mariadb-client, python3]
-accounting_program: "{{ playbook_dir | dirname }}/tasks/accounting/cluster-os-accounting"
+accounting_program: "{{ playbook_dir }}/cluster-os-accounting"
 accounting_folder: /var/lib/cluster-os-accounting
 
 # A cluster that switches the role on later has users whose jobs expect no time limit.

@@ -8,7 +8,7 @@
 #   shared_nfs_options    its mount options (default: hard,nosuid,nodev)
 #
 # The group shared_servers, if the configuration has it, limits which nodes keep copies.
-shared_run: "{{ playbook_dir | dirname }}/tasks/shared/run"
+shared_run: "{{ playbook_dir }}/run"
 shared_is_nfs: "{{ shared_nfs | default('') != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
 

@@ -1,7 +1,7 @@
 # The configuration's vars may set (docs/cluster/software.md):
 #
 #   tools_extra_packages  a list of further packages from the distribution
-tools_folder: "{{ playbook_dir | dirname }}/tasks/tools"
+tools_folder: "{{ playbook_dir }}"
 tools_extra: "{{ tools_extra_packages | default([]) }}"
 # The images have these too (lab/image.ts), so that their nodes need no archive.
 tools_packages:

@@ -1,6 +1,6 @@
 - name: Compare the users with the local accounts
   command:
-    argv: [sh, -c, "{{ lookup('file', '../tasks/users/survey.sh') }}", survey, "{{ users_folder }}"]
+    argv: [sh, -c, "{{ lookup('file', 'survey.sh') }}", survey, "{{ users_folder }}"]
     stdin: |
       {% for user in users_all %}
       {{ user.name }} {{ user.uid }}{% for group in user.groups %} {{ group.name }}:{{ group.gid }}{% endfor %}

@@ -1,5 +1,5 @@
-// The built-in services as the package has installed them: tasks/NAME/role.yml, whose paths begin
-// at the package's shared folder.
+// The built-in services as the package has installed them: each folder tasks/NAME has the shape of
+// a site's role.
 import { join } from 'node:path'
 import { readTextIfThere } from '../../shared/sys/files.ts'
 import { SERVICES, SHARED_FOLDER } from '../services/builtin-roles.ts'
@@ -12,9 +12,10 @@ export interface InstalledRole {
 }
 
 /** Those whose files are there. */
-export function readBuiltIn(folder = SHARED_FOLDER): ReadonlyMap<string, InstalledRole> {
+export function readBuiltIn(root = SHARED_FOLDER): ReadonlyMap<string, InstalledRole> {
   const found = SERVICES.flatMap((name) => {
-    const file = join(folder, 'tasks', name, ROLE_FILE)
+    const folder = join(root, 'tasks', name)
+    const file = join(folder, ROLE_FILE)
     const text = readTextIfThere(file)
     return text === undefined ? [] : [[name, { role: parseRoleFile(text, file), folder }] as const]
   })

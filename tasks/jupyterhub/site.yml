@@ -1,0 +1,30 @@
+# JupyterHub in Kubernetes, with notebooks in pods and in SLURM jobs: docs/cluster/notebooks.md.
+# Every node gets the hub's environment and its gate, as the hub may run on any. The servers of
+# Kubernetes deploy it. Variables: vars.yml.
+- name: JupyterHub
+  hosts: all
+  become: true
+  gather_facts: false
+  vars_files:
+    - vars.yml
+  tasks:
+    - name: Check that the roles which it needs are on
+      assert:
+        that: "['users', 'environments'] is subset(cluster_os_roles)"
+        fail_msg: jupyterhub needs the roles users, environments and kubernetes
+        quiet: true
+
+    - import_tasks: main.yml
+      when: "'k8s_node' in group_names"
+  handlers:
+    - name: Reload systemd
+      systemd: {daemon_reload: true}
+
+    - name: Wake the role environments
+      command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module
+
+    - name: Deploy the hub
+      command: systemctl restart --no-block cluster-os-jupyterhub.service # noqa command-instead-of-module
+
+    - name: Tell SLURM
+      shell: test ! -x /usr/local/sbin/cluster-os-slurm || /usr/local/sbin/cluster-os-slurm node-features || true

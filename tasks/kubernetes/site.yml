@@ -1,0 +1,26 @@
+# Kubernetes that assembles itself: docs/cluster/kubernetes.md. The playbook installs packages and
+# units. The service cluster-os-kubernetes then founds or joins the cluster, and starts them.
+# Variables: vars.yml.
+- name: Kubernetes
+  hosts: all
+  become: true
+  gather_facts: false
+  vars_files:
+    - ../lib/node-share.yml
+    - vars.yml
+  tasks:
+    - import_tasks: prepare.yml
+    - import_tasks: upstream/main.yml
+      when: kubernetes_kind == 'upstream' and not kubernetes_left_out
+    - import_tasks: k3s/main.yml
+      when: kubernetes_kind == 'k3s' and not kubernetes_left_out
+    - import_tasks: start.yml
+  handlers:
+    - name: Reload systemd
+      systemd: {daemon_reload: true}
+
+    - name: Wake the service
+      command: systemctl try-reload-or-restart cluster-os-kubernetes.service # noqa command-instead-of-module
+
+    - name: Wake the role environments
+      command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

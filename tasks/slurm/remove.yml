@@ -1,0 +1,23 @@
+# Stops SLURM on a host. The packages, the queue and the job history stay.
+- name: Stop SLURM
+  hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Find the installed units
+      shell: systemctl list-unit-files --no-legend slurmd.service slurmctld.service munge.service || true
+      register: slurm_units
+      check_mode: false
+      changed_when: false
+
+    - name: Stop and disable the daemons
+      systemd: {name: "{{ item }}", state: stopped, enabled: false}
+      loop: [slurmd.service, slurmctld.service, munge.service]
+      when: item in slurm_units.stdout
+
+    - import_tasks: ssh-access.yml
+      vars: {slurm_is_compute_node: false}
+
+    - name: Remove the key, and the settings of chrony and Dask
+      file: {path: "{{ item }}", state: absent}
+      loop: [/etc/munge/munge.key, /etc/chrony/conf.d/cluster-os.conf, /etc/dask/cluster-os.yaml]

@@ -1,0 +1,17 @@
+# SLURM with munge and Open MPI: docs/cluster/jobs.md. Every host is a worker. In a cluster the agent
+# starts slurmctld on the role's leader; by hand it runs on the first host of the group
+# slurm_controller. Variables: vars.yml.
+- name: SLURM
+  hosts: all
+  become: true
+  gather_facts: false
+  vars_files:
+    - ../lib/node-share.yml
+    - vars.yml
+  tasks:
+    - import_tasks: install.yml
+    - import_tasks: configure.yml
+    - import_tasks: ssh-access.yml
+    - import_tasks: start.yml
+  handlers:
+    - import_tasks: handlers.yml

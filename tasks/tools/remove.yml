@@ -1,0 +1,31 @@
+# Removes conda, micromamba, Apptainer, the shells' settings and the caches. The distribution's
+# packages stay, because users' programs are linked against them.
+- name: Remove the tools
+  hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Find the timer
+      stat: {path: /etc/systemd/system/cluster-os-caches.timer}
+      register: tools_timer
+
+    - name: Stop the timer
+      systemd: {name: cluster-os-caches.timer, state: stopped, enabled: false}
+      when: tools_timer.stat.exists
+
+    - name: Remove the commands
+      command: find /usr/local/bin -maxdepth 1 -lname '*/tasks/tools/launch' -print -delete
+      register: tools_links
+      changed_when: tools_links.stdout != ''
+
+    - name: Remove the files
+      file: {path: "{{ item }}", state: absent}
+      loop:
+        - /etc/profile.d/zz-cluster-os-tools.sh
+        - /opt/cluster-os/tools.sh
+        - /etc/conda/condarc.d/cluster-os.yml
+        - /etc/xdg/pip/pip.conf
+        - /etc/systemd/system/cluster-os-caches.service
+        - /etc/systemd/system/cluster-os-caches.timer
+        - /var/lib/cluster-os-environments/roles/tools.json
+        - /var/cache/cluster-os-users
