@@ -98,6 +98,8 @@ for (const unit of UNITS) put(join(PARTS, unit), `usr/lib/systemd/system/${unit}
 put(join(PARTS, 'ssh.conf'), 'usr/lib/systemd/system/ssh.service.d/cluster-os.conf', 0o644)
 put(join(PARTS, 'needrestart.conf'), NEEDRESTART, 0o644)
 for (const folder of ['playbooks', 'tasks']) putTree(folder, `usr/share/cluster-os/${folder}`)
+// So that a site's controller can import it.
+putTree('tasks/lib/cluster_os', 'usr/lib/python3/dist-packages/cluster_os')
 // Hints name pages of it.
 putTree('docs', 'usr/share/doc/cluster-os/docs')
 put(join(ROOT, 'LICENSE'), 'usr/share/doc/cluster-os/copyright', 0o644)
@@ -151,6 +153,7 @@ function put(from: string, to: string, mode: number): void {
 
 function putTree(from: string, to: string): void {
   for (const entry of readdirSync(join(ROOT, from), { withFileTypes: true })) {
+    if (entry.name === 'tests' || entry.name === '__pycache__') continue
     const [source, place] = [join(from, entry.name), join(to, entry.name)]
     if (entry.isDirectory()) putTree(source, place)
     else put(join(ROOT, source), place, modeOf(source))

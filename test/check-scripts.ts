@@ -1,9 +1,10 @@
 // Lints and type-checks the Python and shell scripts, but for those of the first release.
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensurePrograms } from '../lab/programs.ts'
 import { ROOT } from '../lab/site.ts'
+import { ensurePythonTools } from './python-tools.ts'
 
 const FOLDERS = [
   'tasks',
@@ -13,25 +14,9 @@ const FOLDERS = [
   'test/bench/kubernetes',
   ':!tasks/wireguard',
 ]
-const TOOLS = join(ROOT, '.cache/python-tools')
-const REQUIREMENTS = join(ROOT, 'test/python-requirements.txt')
 
-await ensurePrograms({ shellcheck: 'shellcheck', '/usr/bin/pip3': 'python3-pip' })
-const [wanted, stamp] = [readFileSync(REQUIREMENTS, 'utf8'), join(TOOLS, 'requirements.txt')]
-if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== wanted) {
-  rmSync(TOOLS, { recursive: true, force: true })
-  const install = [
-    'install',
-    '--quiet',
-    '--root-user-action=ignore',
-    '--target',
-    TOOLS,
-    '-r',
-    REQUIREMENTS,
-  ]
-  execFileSync('/usr/bin/pip3', install, { stdio: 'inherit' })
-  writeFileSync(stamp, wanted)
-}
+await ensurePrograms({ shellcheck: 'shellcheck' })
+const TOOLS = await ensurePythonTools()
 
 const listing = ['ls-files', '--cached', '--others', '--exclude-standard', '--', ...FOLDERS]
 const files = execFileSync('git', listing, { cwd: ROOT, encoding: 'utf8' })
@@ -41,7 +26,9 @@ const startsWith = (file: string, pattern: RegExp): boolean =>
   pattern.test(readFileSync(join(ROOT, file), 'utf8'))
 const python = files.filter((file) => file.endsWith('.py') || startsWith(file, /^#!.*python/))
 const shell = files.filter((file) => file.endsWith('.sh') || startsWith(file, /^#!.*sh\b/))
-const source = python.filter((file) => !/^(?:examples|test)\//.test(file))
+const source = python.filter((file) => !/^(?:examples\/(?!etcd)|test\/)|\/tests\//.test(file))
+/** Each service by itself: their modules have the same names, and none may import another. */
+const byService = Map.groupBy(source, (file) => file.split('/', 2).join('/'))
 
 const RUFF = ['--no-cache', '--line-length=100', '--target-version=py310']
 const MYPY = [
@@ -53,7 +40,7 @@ const MYPY = [
 const COMMANDS = [
   [join(TOOLS, 'bin/ruff'), 'format', '--check', ...RUFF, ...python],
   [join(TOOLS, 'bin/ruff'), 'check', '--select=E4,E7,E9,F,B,I,UP', ...RUFF, ...python],
-  ['/usr/bin/python3', '-m', 'mypy', ...MYPY, ...source],
+  ...[...byService.values()].map((own) => ['/usr/bin/python3', '-m', 'mypy', ...MYPY, ...own]),
   // A file that is sourced has no first line to name its shell.
   ['shellcheck', '--external-sources', '--severity=warning', '--exclude=SC2148', ...shell],
 ]

@@ -12,6 +12,7 @@ import type { KnownNode } from '../placement/directory.ts'
 import type { PlacedMember } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
+import type { Obstacle } from '../rollout/obstacle.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import { publishByUnit } from '../rollout/readiness.ts'
 import { isTarget } from '../rollout/summary.ts'
@@ -29,8 +30,6 @@ export interface RoleInputsPort {
   readonly log: (line: string) => void
   readonly onChange: () => void
 }
-
-type Obstacle = Required<Pick<RoleReport, 'state' | 'message'>>
 
 export class RoleInputs {
   readonly artifacts: Artifacts
@@ -102,7 +101,7 @@ export class RoleInputs {
     const { store } = this.artifacts
     const paths = this.#pinned(role).map(([name, sha256]) => [name, store.path(sha256)])
     const pinned = paths.length === 0 ? {} : { cluster_os_artifacts: Object.fromEntries(paths) }
-    if (service?.publish === undefined) return pinned
+    if ((service?.publish ?? service?.controller) === undefined) return pinned
     return {
       ...pinned,
       cluster_os_published: this.values.byName(role, this.#port.nodes()),

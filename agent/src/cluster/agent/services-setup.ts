@@ -5,6 +5,8 @@ import type { Clock } from '../../shared/sys/clock.ts'
 import { fileStamp } from '../../shared/sys/files.ts'
 import type { Desired } from '../config/document.ts'
 import { openValue } from '../config/sealed.ts'
+import { Controllers } from '../controllers/controllers.ts'
+import { SYSTEMD } from '../controllers/unit.ts'
 import type { Elections } from '../election/driver/driver.ts'
 import { VOTERS } from '../election/reconfiguration.ts'
 import type { ElectionEvent, Role } from '../election/types.ts'
@@ -21,6 +23,7 @@ import type { RoleWork, TokenView, Work } from '../reconciler/assignment.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
 import type { RoleSecrets } from '../reconciler/role-secrets.ts'
 import * as inputs from '../rollout/inputs.ts'
+import { type Obstacle, obstacleOf } from '../rollout/obstacle.ts'
 import { NodeProgress } from '../rollout/progress.ts'
 import { probeByUnit } from '../rollout/readiness.ts'
 import { Removals, removeByUnit } from '../rollout/removal.ts'
@@ -58,6 +61,7 @@ export class Services {
   readonly #self: NodeId
   readonly #directory: Directory
   readonly #leaders: Leaders
+  readonly #controllers: Controllers
   readonly #removals: Removals
   readonly #inputs: RoleInputs
   readonly #targets = new Map<string, Targets>()
@@ -80,7 +84,10 @@ export class Services {
     )
     this.#directory = new Directory({ clock, folder: settings.state, sinceS, isRevoked })
     const file = join(settings.state, 'progress.json')
-    const onRun = (role: string): void => this.#inputs.values.refresh(role)
+    const onRun = (role: string): void => {
+      this.#inputs.values.refresh(role)
+      this.#controllers.refresh(role)
+    }
     this.progress = new NodeProgress({ clock, file, probe: probeByUnit, onChange, onRun })
     this.#inputs = new RoleInputs({
       ...port,
@@ -111,11 +118,27 @@ export class Services {
       isRevoked,
       onChange,
     })
+    this.#controllers = this.#makeControllers(isRevoked)
     const due = (role: string): string | undefined => {
       const isDue = this.progress.of(role) !== undefined && this.#leaders.of(role) === undefined
-      return isDue ? this.removal(role)?.playbook : undefined
+      return isDue && !this.#controllers.isRunning(role) ? this.removal(role)?.playbook : undefined
     }
     this.#removals = new Removals({ clock, log, due, run: removeByUnit })
+  }
+
+  #makeControllers(isRevoked: (id: NodeId) => boolean): Controllers {
+    const { state, socket } = this.#port.settings
+    return new Controllers({
+      ...this.#port,
+      folders: { state: join(state, 'controllers'), run: join(dirname(socket), 'controllers') },
+      units: SYSTEMD,
+      isRevoked,
+      progress: this.progress,
+      values: this.#inputs.values,
+      view: () => this.#view(),
+      isOn: (role) => this.#isOn(role),
+      onChange: () => this.changed(),
+    })
   }
 
   /** Members, roles or elections may have changed. */
@@ -270,6 +293,7 @@ export class Services {
     this.#cancel?.()
     this.#cancelChoices()
     this.#removals.close()
+    this.#controllers.close()
     this.progress.close()
     this.#inputs.close()
     return isLeading ? stopped : undefined
@@ -302,24 +326,8 @@ export class Services {
     }
   }
 
-  /** Why this node does not apply a role yet. */
-  #obstacle(work: RoleWork): Required<Pick<RoleReport, 'state' | 'message'>> | undefined {
-    const { self, desired, open, placement } = this.#view()
-    const [sealed] = inputs.unopened(work, desired, open)
-    if (sealed !== undefined) {
-      return { state: 'failed', message: `${sealed} was not sealed for this cluster` }
-    }
-    for (const name of (work.service?.after ?? []).filter((each) => this.#isOn(each))) {
-      const before = this.works().find(({ role }) => role === name)
-      const isFor = before === undefined || summary.isTarget(self, before, placement.members)
-      if (!isFor || (before !== undefined && this.progress.allowsNext(before))) continue
-      const { state, hasSucceeded } = this.progress.of(name) ?? {}
-      const hasFailed = state === 'failed' && hasSucceeded !== true
-      if (hasFailed)
-        return { state: 'failed', message: `needs the role ${name}, which has failed here` }
-      return { state: 'waiting', message: `waiting for the role ${name}` }
-    }
-    return this.#inputs.obstacle(work)
+  #obstacle(work: RoleWork, works: readonly RoleWork[] = this.works()): Obstacle | undefined {
+    return obstacleOf(work, works, this.#view(), this.progress) ?? this.#inputs.obstacle(work)
   }
 
   #look(): void {
@@ -342,6 +350,7 @@ export class Services {
     this.progress.watch(works)
     this.#inputs.look(works)
     this.#leaders.look(works)
+    this.#controllers.update(works, this.#program ?? '')
     this.#removals.look(this.progress.roles())
     this.#publish(works)
     onChange()
@@ -352,8 +361,8 @@ export class Services {
     const roles = [...names].toSorted().map((role): [string, RoleReport] => {
       const work = works.find((each) => each.role === role)
       const targets = this.#port.token(role) && this.#targets.get(role)
-      const obstacle = work && this.#obstacle(work)
-      const applied = this.progress.report(role, work)
+      const obstacle = work && this.#obstacle(work, works)
+      const applied = this.#controllers.report(role, this.progress.report(role, work))
       // What is already applied may be ready while the next version waits: `upgrade` reads that.
       const own = obstacle ? { ...applied, version: work.version ?? '', ...obstacle } : applied
       const full = work ? this.#inputs.report(work, own, works) : own

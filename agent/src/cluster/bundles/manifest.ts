@@ -56,6 +56,7 @@ export function parseRoleFile(text: string, file: string): RoleFile {
   if (role.scope === 'node' && service !== undefined) {
     const shared = service.leader !== undefined || Object.keys(service.secrets).length > 0
     if (shared) throw fields.fail('scope', 'a role with a leader or secrets needs scope: cluster')
+    if (service.servers) throw fields.fail('scope', 'servers needs scope: cluster')
     if (service.isSerialStrict) throw fields.fail('scope', 'strict_serial needs scope: cluster')
   }
   return service === undefined ? role : { ...role, service }

@@ -8,12 +8,14 @@ import {
 } from '../identity/strict-yaml.ts'
 import {
   DEFAULT_FAILOVER_MS,
+  durationMs,
   FAILOVER_AFTER,
   failoverAfterMs,
   GROUP_NAME,
   type LeaderSpec,
   SECRET_NAME,
   type SecretSpec,
+  type ServersSpec,
   type ServiceSpec,
 } from '../services/service-keys.ts'
 import { isPath } from './archive.ts'
@@ -32,6 +34,9 @@ export const SERVICE_KEYS = [
   'after',
   'leader_units',
   ...LEADER_KEYS,
+  'controller',
+  'controller_unit',
+  'servers',
   'secrets',
   'ready',
   'publish',
@@ -96,6 +101,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     secrets: fields.maybe('secrets', secretsOf(kind)) ?? {},
     hasUsers: fields.maybe('users', yesOrNo) ?? false,
     ...some('leader', readLeader(fields)),
+    ...readController(fields, kind),
     ...some('ready', fields.maybe('ready', path)),
     ...some('publish', fields.maybe('publish', path)),
     ...some('isRerunOnRoles', fields.maybe('rerun_on_roles', yesOrNo)),
@@ -105,6 +111,58 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     ...some('nodeRole', fields.maybe('node_role', role)),
     ...some('publishedRoles', fields.maybe('published_roles', listOf(ITEMS_MOST, role))),
     ...some('isSerialStrict', fields.maybe('strict_serial', yesOrNo)),
+  }
+}
+
+function readController(fields: Fields, kind: FileKind): Partial<ServiceSpec> {
+  const controller = fields.maybe('controller', path)
+  const firstOf = (...keys: string[]) => keys.find((key) => fields.maybe(key, () => true))
+  if (controller === undefined) {
+    const stray = firstOf('controller_unit', 'servers')
+    if (stray === undefined) return {}
+    throw fields.fail(stray, `${stray} needs controller`)
+  }
+  const clash = firstOf('ready', 'publish', 'strict_serial')
+  if (clash !== undefined) {
+    throw fields.fail(clash, `${clash} cannot be combined with controller`, {
+      hint: 'the controller reports readiness and values, and servers orders restarts',
+    })
+  }
+  const service = matching(/^\w[\w.-]{0,200}\.service$/, 'the name of a unit, NAME.service')
+  return {
+    controller,
+    isRerunOnPublish: false,
+    ...some('controllerUnit', fields.maybe('controller_unit', service)),
+    ...some('servers', fields.maybe('servers', serversOf(kind))),
+  }
+}
+
+const count = matching(/^[1-9]\d?$/, 'numbers from 1 to 99')
+const ascending: FieldReader<number[]> = (node, fail) => {
+  const counts = listOf(ITEMS_MOST, count)(node, fail).map(Number)
+  if (counts.length > 0 && counts.every((each, at) => each > (counts[at - 1] ?? 0))) return counts
+  throw fail('must be ascending numbers, such as [1, 3, 5]')
+}
+
+const duration: FieldReader<number> = (node, fail) => {
+  const ms = durationMs(plainText(node, fail)) ?? 0
+  if (ms >= 10_000) return ms
+  throw fail('must be a time of at least 10s, such as 10m')
+}
+
+function serversOf(kind: FileKind): FieldReader<ServersSpec> {
+  const own = { ...kind, what: 'server set', names: ['sizes', 'min_nodes', 'replace_after'] }
+  return (node) => {
+    const fields = new Fields(node, own)
+    const sizes = fields.get('sizes', ascending)
+    const minNodes = fields.maybe('min_nodes', ascending) ?? sizes
+    if (minNodes.length !== sizes.length) {
+      throw fields.fail('min_nodes', 'min_nodes must have one number for each of sizes')
+    }
+    return {
+      sizes: sizes.map((size, at) => ({ size, minNodes: minNodes[at] ?? size })),
+      replaceAfterMs: fields.maybe('replace_after', duration) ?? 600_000,
+    }
   }
 }
 

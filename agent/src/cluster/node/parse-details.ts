@@ -1,7 +1,14 @@
 // Details as another node has told them: bytes of its own making, of which only what has the shape
 // is taken, so that nobody who shows or writes them on meets anything else. Not here: making one's
 // own (details.ts).
-import type { Choices, LeaderClaim, Published, RoleReport, Targets } from './published.ts'
+import type {
+  Choices,
+  LeaderClaim,
+  Published,
+  RoleReport,
+  ServerSet,
+  Targets,
+} from './published.ts'
 
 export interface Details {
   readonly cpu?: { readonly model?: string; readonly cores?: number }
@@ -85,6 +92,21 @@ function having<T extends object>(names: (keyof T)[], take: Take<T>): Take<T> {
   }
 }
 
+const count: Take<number> = (value) => (Number.isSafeInteger(value) ? Number(value) : undefined)
+
+export const readServerSet = having(
+  ['id', 'epoch', 'serial', 'founded', 'members'],
+  fields<ServerSet>({
+    id: (value) => text(value)?.match(/^[0-9a-f]{16}$/)?.[0],
+    epoch: count,
+    serial: count,
+    founded: flag,
+    members: (value) => [listOf(text)(value)].find((ids) => ids?.length),
+    restarting: text,
+    term: count,
+  }),
+)
+
 const ROLE_REPORT = fields<RoleReport>({
   version: text,
   state: oneOf('waiting', 'applying', 'ok', 'failed', 'removing'),
@@ -97,6 +119,7 @@ const ROLE_REPORT = fields<RoleReport>({
   status: text,
   nodeRoles: listOf(text),
   inputs: text,
+  servers: readServerSet,
   lead: having(
     ['term', 'phase', 'failoverAfterMs'],
     fields<LeaderClaim>({

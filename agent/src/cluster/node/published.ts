@@ -22,6 +22,22 @@ export interface Targets {
   readonly nodes: readonly string[]
 }
 
+/** The servers of a role with `servers`. */
+export interface ServerSet {
+  /** Random, and new when the service is founded afresh. */
+  readonly id: string
+  /** Rises with every recovery, and `serial` with every change. */
+  readonly epoch: number
+  readonly serial: number
+  /** Its first server has worked. */
+  readonly founded: boolean
+  /** Node ids, in the order in which they joined. */
+  readonly members: readonly string[]
+  readonly restarting?: string
+  /** Of the coordinator that recorded it; an adopted set has none. */
+  readonly term?: number
+}
+
 export interface RoleReport {
   /** Digest of the role's files and configuration that `state` is about. */
   readonly version?: string
@@ -40,6 +56,8 @@ export interface RoleReport {
   /** Digest of what this node would give the playbook now; a change of it starts a round. */
   readonly inputs?: string
   readonly lead?: LeaderClaim
+  /** The newest that this node has seen. */
+  readonly servers?: ServerSet
   /** From the role's coordinator. */
   readonly targets?: Targets
 }

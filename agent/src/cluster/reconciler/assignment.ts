@@ -123,7 +123,7 @@ function serviceOf(spec: ServiceSpec, folder: string, said: DesiredRole): Servic
     const paths = keys.filter((key) => key in of).map((key) => [key, join(folder, String(of[key]))])
     return { ...of, ...Object.fromEntries(paths) }
   }
-  const service = resolved(spec, 'ready', 'publish', 'drain', 'remove')
+  const service = resolved(spec, 'controller', 'ready', 'publish', 'drain', 'remove')
   if (spec.leader === undefined) return service
   const { leaderGroup: group, failoverAfterMs = spec.leader.failoverAfterMs } = said
   const own = { failoverAfterMs, ...(group === undefined ? {} : { group }) }

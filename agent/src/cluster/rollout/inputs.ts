@@ -126,7 +126,10 @@ function ownData({ self, desired }: LocalView): Record<string, unknown> {
   }
 }
 
-function secretsOf({ role, service }: RoleWork, { self, desired, secrets, open }: LocalView) {
+export function secretsOf(
+  { role, service }: RoleWork,
+  { self, desired, secrets, open }: LocalView,
+) {
   const values: Record<string, string> = {}
   const earlier: string[] = []
   const specs = service?.secrets ?? {}

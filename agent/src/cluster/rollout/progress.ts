@@ -88,7 +88,7 @@ export class NodeProgress {
 
   /**
    * Probes the roles that are applied here and have a `ready` program, and no others. A built-in
-   * role is probed at any version: during an upgrade it is not applied until all nodes are upgraded.
+   * role is probed at any version: an upgrade applies it only when all nodes have the package.
    */
   watch(works: readonly RoleWork[]): void {
     const { clock, probe: run, onChange, onRun } = this.#port
@@ -121,7 +121,7 @@ export class NodeProgress {
     if (entry === undefined) return {}
     const { version, state, message } = entry
     if (state !== 'ok') return { version, state, ...(message === undefined ? {} : { message }) }
-    const isProbed = work?.service?.ready !== undefined
+    const isProbed = (work?.service?.ready ?? work?.service?.controller) !== undefined
     const readiness = isProbed ? this.#probes.get(role)?.probe.readiness : { isReady: true }
     return { version, state, ...readiness }
   }

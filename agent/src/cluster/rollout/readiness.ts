@@ -15,7 +15,7 @@ const FIRST_MS = 1000
 const FAILING_MOST_MS = 10_000
 const READY_MS = 60_000
 /** A service may take this long to start, or to follow a new leader. */
-const OVERDUE_MS = 90_000
+export const OVERDUE_MS = 90_000
 const LIMIT_S = 20
 /** Exit codes of sysexits.h: long work is under way; waiting will not help. */
 const WORKING = '75'

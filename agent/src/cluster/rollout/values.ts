@@ -1,5 +1,5 @@
-// Published values: what a role's `publish` program prints on each node. This runs the program,
-// keeps its last good answer, and remembers the answers of nodes that are down.
+// Published values: what a role's controller or `publish` program reports on each node. This runs
+// the program, keeps the last good answer, and remembers the answers of nodes that are down.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { SHA256 } from '../artifacts/store.ts'
 import { VALUES_MOST_BYTES } from '../node/parse-details.ts'
@@ -9,7 +9,7 @@ import { type PlacedMember, reportOf } from '../placement/placement.ts'
 import { Stored } from '../placement/stored.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
 
-type Values = Readonly<Record<string, unknown>>
+export type Values = Readonly<Record<string, unknown>>
 /** By role, then by node id: the JSON of its values. */
 type Remembered = Readonly<Record<string, Readonly<Record<string, string>>>>
 
@@ -31,9 +31,13 @@ interface Reader {
   isDue: boolean
   /** While the role converges; it grows as long as the values stay the same. */
   delayMs: number
-  status?: string | undefined
-  failure?: string | undefined
-  background?: readonly string[]
+}
+
+/** The part of an answer that other nodes do not get as values. */
+interface Extras {
+  readonly status?: string | undefined
+  readonly background?: readonly string[]
+  readonly local?: Values
 }
 
 const CONVERGING_MS = 2000
@@ -55,6 +59,7 @@ export class PublishedValues {
   readonly #port: ValuesPort
   readonly #known: Stored<Remembered>
   readonly #readers = new Map<string, Reader>()
+  readonly #extras = new Map<string, Extras>()
 
   constructor(port: ValuesPort) {
     this.#port = port
@@ -68,6 +73,7 @@ export class PublishedValues {
       if (programs.get(role) === reader.program) continue
       reader.cancel()
       this.#readers.delete(role)
+      this.#extras.delete(role)
     }
     for (const [role, program] of programs) {
       if (program === undefined || this.#readers.has(role)) continue
@@ -90,17 +96,15 @@ export class PublishedValues {
   }
 
   async #read(role: string, reader: Reader): Promise<void> {
-    const { run, clock, self, isConverging, onChange } = this.#port
+    const { run, clock, isConverging, onChange } = this.#port
     reader.cancel()
     Object.assign(reader, { isRunning: true, isDue: false })
-    const seen = (): string => JSON.stringify([this.report(role), reader.background])
+    const seen = (): string => JSON.stringify([this.report(role), this.#extras.get(role)])
     const before = seen()
     try {
-      const { status, background, text } = checked(await run(role, reader.program))
-      this.#known.set({ ...this.#known.value, [role]: { ...this.#of(role), [self]: text } })
-      Object.assign(reader, { status, background, failure: undefined })
+      this.take(role, await run(role, reader.program))
     } catch (error) {
-      reader.failure = brief(`publish: ${error instanceof Error ? error.message : String(error)}`)
+      this.#fail(role, error)
     }
     reader.isRunning = false
     if (this.#readers.get(role) !== reader) return
@@ -111,6 +115,25 @@ export class PublishedValues {
     if (isNew) onChange()
   }
 
+  /** This node's new values. Invalid ones leave the last, and `status` says why. */
+  take(role: string, json: string): void {
+    try {
+      const { text, ...extras } = checked(json)
+      this.#known.set({
+        ...this.#known.value,
+        [role]: { ...this.#of(role), [this.#port.self]: text },
+      })
+      this.#extras.set(role, extras)
+    } catch (error) {
+      this.#fail(role, error)
+    }
+  }
+
+  #fail(role: string, error: unknown): void {
+    const status = brief(`publish: ${error instanceof Error ? error.message : String(error)}`)
+    this.#extras.set(role, { ...this.#extras.get(role), status })
+  }
+
   #of(role: string): Readonly<Record<string, string>> {
     return Object.hasOwn(this.#known.value, role) ? (this.#known.value[role] ?? {}) : {}
   }
@@ -118,8 +141,7 @@ export class PublishedValues {
   /** This node's part of the role's report. A program that fails leaves the last values. */
   report(role: string): Pick<RoleReport, 'values' | 'status' | 'nodeRoles'> {
     const values = this.#of(role)[this.#port.self]
-    const { failure, status = '' } = this.#readers.get(role) ?? {}
-    const shown = failure ?? status
+    const shown = this.#extras.get(role)?.status
     const listed = parseValues(values)?.['node_roles']
     return {
       ...(values === undefined ? {} : { values }),
@@ -136,7 +158,17 @@ export class PublishedValues {
 
   /** Those that it asks for without telling other nodes; the role does not wait for them. */
   backgroundArtifacts(role: string): readonly string[] {
-    return this.#readers.get(role)?.background ?? []
+    return this.#extras.get(role)?.background ?? []
+  }
+
+  /** The values that only controllers on this node get. */
+  local(role: string): Values {
+    return this.#extras.get(role)?.local ?? {}
+  }
+
+  byId(role: string): Record<string, Values> {
+    const entries = Object.entries(this.#of(role)).toSorted(byKey)
+    return Object.fromEntries(entries.map(([id, text]) => [id, parseValues(text) ?? {}]))
   }
 
   /** Takes what the members publish now; forgets departed nodes, and roles that are not named. */
@@ -154,6 +186,7 @@ export class PublishedValues {
         : [[role, Object.fromEntries(entries.toSorted(byKey))] as const]
     })
     this.#known.set(Object.fromEntries(all))
+    for (const role of this.#extras.keys()) if (!roles.includes(role)) this.#extras.delete(role)
   }
 
   /** `cluster_os_published`. */
@@ -174,14 +207,15 @@ const isSha256 = (value: unknown): value is string =>
   typeof value === 'string' && SHA256.test(value)
 
 /** `status` is for people; it is kept apart, so that a line of progress starts no round. */
-function checked(printed: string): Pick<Reader, 'status' | 'background'> & { text: string } {
+function checked(printed: string): Extras & { text: string } {
   const all = parseValues(printed)
   if (all === undefined) throw new Error('the program did not print one JSON object')
-  const { status, background_artifacts: listed, ...values } = all
+  const { status, background_artifacts: listed, local_values: own, ...values } = all
   const text = JSON.stringify(values)
   if (Buffer.byteLength(text) > VALUES_MOST_BYTES) {
     throw new Error(`the program printed more than ${VALUES_MOST_BYTES} bytes`)
   }
   const background = Array.isArray(listed) ? listed.filter(isSha256) : []
-  return { status: typeof status === 'string' ? brief(status) : undefined, background, text }
+  const local = parseValues(JSON.stringify(own)) ?? {}
+  return { status: typeof status === 'string' ? brief(status) : undefined, background, local, text }
 }

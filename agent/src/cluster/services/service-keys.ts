@@ -27,12 +27,22 @@ export interface LeaderSpec {
   readonly nodeRole?: string
 }
 
+export interface ServersSpec {
+  /** Ascending: the numbers of servers, each with the eligible nodes that it needs. */
+  readonly sizes: readonly { readonly size: number; readonly minNodes: number }[]
+  readonly replaceAfterMs: number
+}
+
 /** Paths of programs are relative in role.yml, and absolute once the agent has resolved them. */
 export interface ServiceSpec {
   /** Roles that a node applies first. */
   readonly after: readonly string[]
   readonly leader?: LeaderSpec
   readonly secrets: Readonly<Record<string, SecretSpec>>
+  /** A program that keeps running, gets views and answers with statuses. */
+  readonly controller?: string
+  readonly controllerUnit?: string
+  readonly servers?: ServersSpec
   /** A program that succeeds when this node's part works. */
   readonly ready?: string
   /** A program that prints this node's published values. */
@@ -75,9 +85,13 @@ export function durationMs(text: string): number | undefined {
 
 /** The files of the role that the keys name; `isProgram`: it must be executable. */
 export function filesOfService(spec: ServiceSpec): { path: string; isProgram: boolean }[] {
-  const programs = [spec.ready, spec.publish, spec.drain, spec.leader?.ready].filter(
-    (path) => path !== undefined,
-  )
+  const programs = [
+    spec.controller,
+    spec.ready,
+    spec.publish,
+    spec.drain,
+    spec.leader?.ready,
+  ].filter((path) => path !== undefined)
   const playbooks = spec.remove === undefined ? [] : [{ path: spec.remove, isProgram: false }]
   return [...programs.map((path) => ({ path, isProgram: true })), ...playbooks]
 }

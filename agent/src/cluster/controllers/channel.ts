@@ -1,0 +1,123 @@
+// The socket of one role's controller: views go out and statuses come in, as lines of JSON.
+import { dirname } from 'node:path'
+import type { Duplex } from 'node:stream'
+import { serveBytes, type UnixServer } from '../../shared/net/unix.ts'
+import type { Clock } from '../../shared/sys/clock.ts'
+import { makeFolders } from '../../shared/sys/files.ts'
+import { linesOf } from '../../shared/sys/lines.ts'
+import { brief } from '../node/published.ts'
+import { OVERDUE_MS } from '../rollout/readiness.ts'
+import { parseValues } from '../rollout/values.ts'
+
+/** Of the view and of the status. Added fields do not change it. */
+export const CONTRACT_VERSION = 1
+const MAX_STATUS_CHARS = 2 ** 20
+const STATES = ['ready', 'working', 'failed'] as const
+
+export interface ControllerStatus {
+  /** Of the view that it answers. */
+  readonly revision: number
+  readonly state: (typeof STATES)[number]
+  readonly message: string
+}
+
+export interface ChannelPort {
+  readonly clock: Clock
+  readonly path: string
+  readonly log: (line: string) => void
+  readonly onValues: (json: string) => void
+  readonly onChange: () => void
+}
+
+export class Channel {
+  /** Undefined while no controller is connected that has answered. */
+  status: ControllerStatus | undefined
+  /** No status has come for too long, and nobody is connected or the controller keeps ending. */
+  isDead = false
+  readonly #port: ChannelPort
+  readonly #server: Promise<UnixServer | undefined>
+  /** With the last view that each was sent. */
+  readonly #clients = new Map<Duplex, string>()
+  #controller: Duplex | undefined
+  #view = ''
+  #isLate = false
+  #cancel: () => void = () => undefined
+
+  constructor(port: ChannelPort) {
+    this.#port = port
+    this.#server = this.#listen().catch((error: unknown) => {
+      port.log(String(error))
+      return undefined
+    })
+    this.#awaitStatus()
+  }
+
+  send(view: object): void {
+    this.#view = `${JSON.stringify({ version: CONTRACT_VERSION, ...view })}\n`
+    for (const client of this.#clients.keys()) this.#flush(client)
+  }
+
+  async close(): Promise<void> {
+    this.#cancel()
+    this.#controller = undefined
+    await (await this.#server)?.close()
+  }
+
+  async #listen(): Promise<UnixServer> {
+    makeFolders(dirname(this.#port.path))
+    return serveBytes(this.#port.path, (client) => void this.#serve(client))
+  }
+
+  /** A client that is busy gets only the newest view, once it reads again. */
+  #flush(client: Duplex): void {
+    if (client.writableNeedDrain || this.#clients.get(client) === this.#view) return
+    this.#clients.set(client, this.#view)
+    client.write(this.#view)
+  }
+
+  async #serve(client: Duplex): Promise<void> {
+    this.#clients.set(client, '')
+    client.on('drain', () => this.#flush(client))
+    this.#flush(client)
+    try {
+      for await (const line of linesOf(client, MAX_STATUS_CHARS)) this.#receive(client, line)
+    } catch {
+      // A reset ends the connection like a close.
+    }
+    client.destroy()
+    this.#clients.delete(client)
+    if (this.#controller === client) this.#awaitStatus()
+    if (this.status === undefined) this.#checkAlive()
+  }
+
+  #receive(client: Duplex, line: string): void {
+    const { version, revision, state: word, message = '', values = null } = parseValues(line) ?? {}
+    const state = version === CONTRACT_VERSION ? STATES.find((each) => each === word) : undefined
+    this.#cancel()
+    this.#controller = client
+    this.isDead = false
+    if (state === undefined || typeof revision !== 'number' || typeof message !== 'string') {
+      const invalid = `the controller's answer is not a status of version ${CONTRACT_VERSION}`
+      this.status = { revision: Number.POSITIVE_INFINITY, state: 'failed', message: invalid }
+    } else {
+      this.status = { revision, state, message: brief(message) }
+      if (values !== null) this.#port.onValues(JSON.stringify(values))
+    }
+    this.#port.onChange()
+  }
+
+  #awaitStatus(): void {
+    this.status = undefined
+    this.#controller = undefined
+    this.#isLate = false
+    this.#cancel = this.#port.clock.after(OVERDUE_MS, () => {
+      this.#isLate = true
+      this.#checkAlive()
+    })
+  }
+
+  #checkAlive(): void {
+    this.isDead ||= this.#isLate && this.#clients.size === 0
+    this.#port.onChange()
+  }
+}

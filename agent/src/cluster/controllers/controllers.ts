@@ -1,0 +1,132 @@
+// The controllers of this node's roles, and the view that each gets: docs/cluster/controllers.md.
+import { join } from 'node:path'
+import type { RoleReport } from '../node/published.ts'
+import type { RoleWork } from '../reconciler/assignment.ts'
+import { type LocalView, secretsOf } from '../rollout/inputs.ts'
+import type { NodeProgress } from '../rollout/progress.ts'
+import type { PublishedValues } from '../rollout/values.ts'
+import { Controller } from './controller.ts'
+import { Servers, type ServersPort, type ServersView } from './servers.ts'
+import type { Units } from './unit.ts'
+
+export interface ControllersPort extends Omit<ServersPort, 'file'> {
+  readonly folders: { readonly state: string; readonly run: string }
+  readonly units: Units
+  readonly progress: Pick<NodeProgress, 'of'>
+  readonly values: Pick<PublishedValues, 'take' | 'byId' | 'local'>
+  readonly view: () => LocalView
+  readonly isOn: (role: string) => boolean
+}
+
+export class Controllers {
+  readonly #port: ControllersPort
+  readonly #running = new Map<string, Controller>()
+  readonly #stopping = new Set<string>()
+  readonly #servers = new Map<string, Servers>()
+
+  constructor(port: ControllersPort) {
+    this.#port = port
+  }
+
+  /** Call it whenever roles, members or values have changed. `builtIn`: the digest of their files. */
+  update(works: readonly RoleWork[], builtIn: string): void {
+    for (const [role, controller] of this.#running) {
+      const work = works.find((each) => each.role === role)
+      // It keeps running while the role's next bundle is on the way.
+      if (!(work ? work.service?.controller : this.#port.isOn(role))) this.#stop(role, controller)
+    }
+    let cluster: LocalView | undefined
+    for (const work of works) {
+      const { role, bundle, service: { controller: program, controllerUnit } = {} } = work
+      if (program === undefined || this.#stopping.has(role)) continue
+      cluster ??= this.#port.view()
+      const view = this.#viewOf(work, cluster)
+      const { hasSucceeded, state, version } = this.#port.progress.of(role) ?? {}
+      if (hasSucceeded !== true) continue
+      const applied = state === 'ok' ? version : undefined
+      const name = controllerUnit ?? `cluster-os-controller-${role}.service`
+      const controller = this.#running.get(role) ?? this.#add(role)
+      controller.run({ role, name, program, files: bundle ?? builtIn }, applied === work.version)
+      controller.send(view, applied)
+    }
+  }
+
+  refresh(role: string): void {
+    this.#running.get(role)?.refresh()
+    if (this.#running.has(role)) this.#port.onChange()
+  }
+
+  isRunning(role: string): boolean {
+    return this.#running.has(role) || this.#stopping.has(role)
+  }
+
+  /** Adds the controller's readiness and the server set to this node's report. */
+  report(role: string, own: RoleReport): RoleReport {
+    const readiness = own.state === 'ok' ? this.#running.get(role)?.readiness : undefined
+    const servers = this.#servers.get(role)?.current
+    return { ...own, ...readiness, ...(servers === undefined ? {} : { servers }) }
+  }
+
+  close(): void {
+    for (const controller of this.#running.values()) void controller.close()
+    for (const servers of this.#servers.values()) servers.close()
+  }
+
+  #viewOf(work: RoleWork, cluster: LocalView): object {
+    const { role, service, vars, pausedUntilMs } = work
+    const { values, isOn } = this.#port
+    const nodes = cluster.nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    const roles = [role, ...(service?.after ?? []).filter(isOn)]
+    const groups = Object.entries(cluster.groups)
+    return {
+      role,
+      node: cluster.self.id,
+      paused: pausedUntilMs !== undefined,
+      vars,
+      secrets: secretsOf(work, cluster).values,
+      nodes: nodes.map(({ id, name, ipv4 = '', state }) => ({ id, name, ipv4, state })),
+      groups: Object.fromEntries(
+        groups.map(([name, members]) => [name, members.map(({ id }) => id).toSorted()]),
+      ),
+      published: Object.fromEntries(roles.map((each) => [each, values.byId(each)])),
+      local: Object.fromEntries(roles.map((each) => [each, values.local(each)])),
+      servers: this.#serversOf(work, { ...cluster, nodes }),
+    }
+  }
+
+  /** Also on a node that does not run the role: it may be the coordinator. */
+  #serversOf(work: RoleWork, { placement: { members }, nodes }: LocalView): ServersView | null {
+    const { role, service: { servers: spec } = {} } = work
+    if (spec === undefined) return null
+    const file = join(this.#port.folders.state, role, 'servers.json')
+    const servers = this.#servers.get(role) ?? new Servers({ ...this.#port, file })
+    this.#servers.set(role, servers)
+    return servers.update(work, spec, { members, nodes, values: this.#port.values.byId(role) })
+  }
+
+  #add(role: string): Controller {
+    const { folders, values } = this.#port
+    const controller = new Controller({
+      ...this.#port,
+      path: join(folders.run, `${role}.sock`),
+      file: join(folders.state, role, 'unit.json'),
+      onValues: (json) => values.take(role, json),
+    })
+    this.#running.set(role, controller)
+    return controller
+  }
+
+  #stop(role: string, controller: Controller): void {
+    this.#running.delete(role)
+    this.#stopping.add(role)
+    void controller
+      .stop()
+      .catch((error: unknown) =>
+        this.#port.log(`${role}: cannot stop the controller: ${String(error)}`),
+      )
+      .then(() => {
+        this.#stopping.delete(role)
+        this.#port.onChange()
+      })
+  }
+}

@@ -1,0 +1,1 @@
+"""The library of Cluster-OS services: docs/cluster/controllers.md."""

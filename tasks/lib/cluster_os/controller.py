@@ -1,0 +1,99 @@
+"""The control loop: reads views, calls `reconcile`, retries, and reports the result."""
+
+import json
+import os
+import select
+import signal
+import socket
+import time
+from abc import ABC, abstractmethod
+from contextlib import suppress
+
+from .system import Failure, Waiting, log
+from .view import VERSION, Values, View, parse_view, socket_path
+
+# Views that arrive within this time are handled together.
+DEBOUNCE_S = 0.3
+
+
+class Controller(ABC):
+    # Without a new view, a ready controller runs again after this time. `reconcile` may change it.
+    interval_s: float = 60
+    # One that is not ready retries after 1 s, and backs off to this while its message stays the same.
+    max_retry_s: float = 10
+    # A failure counts as starting up until it has lasted this long.
+    grace_s: float = 90
+
+    _failing_since: float | None = None
+    _message: str | None = None
+    _retry_s: float = 1
+
+    @abstractmethod
+    def reconcile(self, view: View) -> None:
+        """Returns if this node's part is ready, and raises Waiting or Failure if it is not."""
+
+    def values(self, view: View) -> Values | None:
+        """This node's published values, read after every `reconcile`. None keeps the last."""
+        return {}
+
+    def status(self, view: View) -> Values:
+        """One pass of the loop."""
+        error: Exception | None = None
+        values = None
+        try:
+            self.reconcile(view)
+        except (Failure, OSError) as cause:
+            error = cause
+        try:
+            values = self.values(view)
+        except (Failure, OSError) as cause:
+            error = error or cause
+        state, message = self._state_after(error), str(error or "")
+        self._retry_s = min(1.5 * self._retry_s, self.max_retry_s)
+        if message != self._message:
+            log(message or "ready")
+            self._message, self._retry_s = message, 1
+        head = {"version": VERSION, "revision": view.revision}
+        return {**head, "state": state, "message": message, "values": values}
+
+    def _state_after(self, error: Exception | None) -> str:
+        if error is None or isinstance(error, Waiting):
+            self._failing_since = None
+            return "working" if error else "ready"
+        self._failing_since = self._failing_since or time.monotonic()
+        is_late = time.monotonic() - self._failing_since >= self.grace_s
+        return "failed" if is_late or getattr(error, "is_final", False) else "working"
+
+    def run(self, role: str = "") -> None:
+        """Never returns. It is idle while the agent is away, and SIGHUP starts a pass."""
+        path = socket_path(role or os.environ["CLUSTER_OS_ROLE"])
+        signals, writer = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+        signal.set_wakeup_fd(writer)
+        signal.signal(signal.SIGHUP, lambda *_: None)
+        while True:
+            with socket.socket(socket.AF_UNIX) as agent, suppress(OSError):
+                agent.connect(path)
+                self._follow(agent, signals)
+            time.sleep(1)
+
+    def _follow(self, agent: socket.socket, signals: int) -> None:
+        view, sent, rest = None, None, b""
+        delay_s: float | None = None
+        while True:
+            # Reads all that has arrived: only the newest view matters.
+            while readable := select.select([agent.fileno(), signals], [], [], delay_s)[0]:
+                if signals in readable:
+                    os.read(signals, 4096)
+                elif data := agent.recv(2**20):
+                    *lines, rest = (rest + data).split(b"\n")
+                    view = parse_view(lines[-1]) if lines else view
+                else:
+                    return
+                delay_s = None if rest or view is None else 0
+            assert view is not None
+            status = self.status(view)
+            if (line := json.dumps(status)) != sent:
+                agent.sendall(line.encode() + b"\n")
+                sent = line
+            time.sleep(DEBOUNCE_S)
+            delay_s = self.interval_s if status["state"] == "ready" else self._retry_s

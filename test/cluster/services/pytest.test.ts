@@ -1,0 +1,24 @@
+// Runs the pytest files in each service's folder, tasks/NAME/tests.
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { globSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { ROOT } from '../../../lab/site.ts'
+import { suite } from '../../harness.ts'
+import { ensurePythonTools } from '../../python-tools.ts'
+
+const test = suite('cluster/services/pytest', { timeoutMs: 300_000 })
+
+for (const folder of globSync('tasks/*/tests', { cwd: ROOT }).toSorted()) {
+  test(`the tests in ${folder} pass`, async () => {
+    const PYTHONPATH = `${await ensurePythonTools()}:${join(ROOT, 'tasks/lib')}`
+    const { status, stdout, stderr } = spawnSync(
+      '/usr/bin/python3',
+      ['-Bm', 'pytest', '-q', '-p', 'no:cacheprovider', 'tests'],
+      { cwd: join(ROOT, dirname(folder)), env: { ...process.env, PYTHONPATH }, encoding: 'utf8' },
+    )
+    assert.equal(status, 0, stdout + stderr)
+  })
+}
+
+test.run()
