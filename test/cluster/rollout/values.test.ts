@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { whileFetching } from '../../../agent/src/cluster/agent/role-inputs.ts'
 import type { KnownNode } from '../../../agent/src/cluster/placement/directory.ts'
 import type { PlacedMember } from '../../../agent/src/cluster/placement/placement.ts'
 import type { RoleWork } from '../../../agent/src/cluster/reconciler/assignment.ts'
@@ -54,6 +55,22 @@ test('background artifacts stay on the node, and do not count towards the limit'
   await clock.pass(0)
   assert.deepEqual(values.report('web'), { values: '{"joined":true}' })
   assert.deepEqual(values.backgroundArtifacts('web'), many)
+})
+
+test("a transfer is shown by its node-local name, else with the role's message", () => {
+  const { values } = valuesOf('names')
+  values.take('web', '{"artifact_names":{"aa":"demo","bb":1}}')
+  assert.deepEqual(values.report('web'), { values: '{}' })
+  const shown = (own: object, sha256: string, isFault = false) =>
+    whileFetching(own, sha256, values.artifactName('web', sha256), {
+      message: isFault ? 'lost' : '40 %',
+      isFault,
+    }).message
+  assert.equal(shown({ message: 'starting' }, 'aa'), 'demo: fetching, 40 %')
+  assert.equal(shown({ message: 'ml: fetching' }, 'bb'), 'ml: fetching, 40 %')
+  assert.equal(shown({}, 'bb'), 'fetching the artifact bb, 40 %')
+  assert.equal(shown({}, 'aa', true), 'cannot fetch demo: lost')
+  assert.equal(shown({ message: 'broken', isOverdue: true }, 'aa'), 'broken')
 })
 
 test('the values of a node that is down outlast a restart, and end when it has left', () => {

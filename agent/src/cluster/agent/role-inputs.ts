@@ -14,7 +14,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
 import type { Obstacle } from '../rollout/obstacle.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
-import { publishByUnit } from '../rollout/readiness.ts'
+import { publishByUnit, type Readiness } from '../rollout/readiness.ts'
 import { isTarget } from '../rollout/summary.ts'
 import { PublishedValues } from '../rollout/values.ts'
 
@@ -29,6 +29,20 @@ export interface RoleInputsPort {
   readonly nodes: () => KnownNode[]
   readonly log: (line: string) => void
   readonly onChange: () => void
+}
+
+/** The readiness of a role that lacks an artifact. A transfer never hides the role's own fault. */
+export function whileFetching(
+  own: Readiness,
+  sha256: string,
+  name: string | undefined,
+  { message, isFault }: ReturnType<Artifacts['pending']>,
+): Readiness {
+  if (own.isOverdue === true && !isFault) return own
+  const artifact = `the artifact ${sha256.slice(0, 12)}`
+  const doing = name ? `${name}: fetching` : (own.message ?? `fetching ${artifact}`)
+  const text = isFault ? `cannot fetch ${name ?? artifact}: ${message}` : `${doing}, ${message}`
+  return { isReady: false, isOverdue: isFault, message: brief(text) }
 }
 
 export class RoleInputs {
@@ -86,10 +100,8 @@ export class RoleInputs {
   /** A role waits for the artifacts that the configuration pins. */
   obstacle({ role }: RoleWork): Obstacle | undefined {
     const missing = this.#pinned(role).find(([, sha256]) => !this.artifacts.has(sha256))
-    return missing && this.#pending(...missing)
-  }
-
-  #pending(name: string, sha256: string): Obstacle {
+    if (missing === undefined) return undefined
+    const [name, sha256] = missing
     const { message, isFault } = this.artifacts.pending(sha256)
     return {
       state: isFault ? 'failed' : 'waiting',
@@ -125,9 +137,8 @@ export class RoleInputs {
     const report = { ...own, ...this.values.report(work.role), inputs }
     const missing = this.values.artifacts(work.role).find((each) => !this.artifacts.has(each))
     if (missing === undefined || own.state !== 'ok') return report
-    const { state, message } = this.#pending(missing.slice(0, 12), missing)
-    const isOverdue = state === 'failed' || own.isOverdue === true
-    return { ...report, isReady: false, isOverdue, message }
+    const name = this.values.artifactName(work.role, missing)
+    return { ...report, ...whileFetching(own, missing, name, this.artifacts.pending(missing)) }
   }
 
   close(): void {

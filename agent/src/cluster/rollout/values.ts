@@ -38,6 +38,7 @@ interface Extras {
   readonly status?: string | undefined
   readonly background?: readonly string[]
   readonly local?: Values
+  readonly names?: Values
 }
 
 const CONVERGING_MS = 2000
@@ -161,6 +162,12 @@ export class PublishedValues {
     return this.#extras.get(role)?.background ?? []
   }
 
+  /** What messages call an artifact, if the role has named it. */
+  artifactName(role: string, sha256: string): string | undefined {
+    const name = this.#extras.get(role)?.names?.[sha256]
+    return typeof name === 'string' ? name : undefined
+  }
+
   /** The values that only controllers on this node get. */
   local(role: string): Values {
     return this.#extras.get(role)?.local ?? {}
@@ -210,12 +217,20 @@ const isSha256 = (value: unknown): value is string =>
 function checked(printed: string): Extras & { text: string } {
   const all = parseValues(printed)
   if (all === undefined) throw new Error('the program did not print one JSON object')
-  const { status, background_artifacts: listed, local_values: own, ...values } = all
+  const { status, background_artifacts: listed, local_values, artifact_names, ...values } = all
   const text = JSON.stringify(values)
   if (Buffer.byteLength(text) > VALUES_MOST_BYTES) {
     throw new Error(`the program printed more than ${VALUES_MOST_BYTES} bytes`)
   }
   const background = Array.isArray(listed) ? listed.filter(isSha256) : []
-  const local = parseValues(JSON.stringify(own)) ?? {}
-  return { status: typeof status === 'string' ? brief(status) : undefined, background, local, text }
+  const [local = {}, names = {}] = [local_values, artifact_names].map((each) =>
+    parseValues(JSON.stringify(each)),
+  )
+  return {
+    status: typeof status === 'string' ? brief(status) : undefined,
+    background,
+    local,
+    names,
+    text,
+  }
 }
