@@ -11,7 +11,7 @@ import { brief, type RoleReport } from '../node/published.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import type { PlacedMember } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import type { RoleSpec } from '../reconciler/assignment.ts'
 import type { Obstacle } from '../rollout/obstacle.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import { publishByUnit, type Readiness } from '../rollout/readiness.ts'
@@ -82,7 +82,7 @@ export class RoleInputs {
     return Object.entries(this.#port.desired().roles.get(role)?.artifacts ?? {})
   }
 
-  look(works: readonly RoleWork[]): void {
+  look(works: readonly RoleSpec[]): void {
     const { desired, members, nodes, progress } = this.#port
     const on = [...desired().roles.values()].filter(({ isOff }) => !isOff).map(({ name }) => name)
     this.values.remember(on, members(), nodes())
@@ -98,7 +98,7 @@ export class RoleInputs {
   }
 
   /** A role waits for the artifacts that the configuration pins. */
-  obstacle({ role }: RoleWork): Obstacle | undefined {
+  obstacle({ role }: RoleSpec): Obstacle | undefined {
     const missing = this.#pinned(role).find(([, sha256]) => !this.artifacts.has(sha256))
     if (missing === undefined) return undefined
     const [name, sha256] = missing
@@ -109,7 +109,7 @@ export class RoleInputs {
     }
   }
 
-  variables({ role, service }: RoleWork): Record<string, unknown> {
+  variables({ role, service }: RoleSpec): Record<string, unknown> {
     const { store } = this.artifacts
     const paths = this.#pinned(role).map(([name, sha256]) => [name, store.path(sha256)])
     const pinned = paths.length === 0 ? {} : { cluster_os_artifacts: Object.fromEntries(paths) }
@@ -125,7 +125,7 @@ export class RoleInputs {
    * Adds to this node's report. A node may learn of a configuration or a value after the
    * coordinator has visited it; `inputs` then changes, which starts another round.
    */
-  report(work: RoleWork, own: RoleReport, works: readonly RoleWork[]): RoleReport {
+  report(work: RoleSpec, own: RoleReport, works: readonly RoleSpec[]): RoleReport {
     const watched = work.service?.isRerunOnPublish === false ? {} : this.variables(work)
     if (work.service === undefined && Object.keys(watched).length === 0) return own
     const on = [...this.#port.desired().roles.values()].map((each) => [each.isOff, each.group])

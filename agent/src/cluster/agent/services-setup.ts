@@ -19,7 +19,7 @@ import type { AgentSettings } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
 import { type PlacedMember, type Placement, place, reportOf } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { RoleWork, TokenView, Work } from '../reconciler/assignment.ts'
+import type { PlaybookView, RoleStatus, RoleWork, TokenView } from '../reconciler/assignment.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
 import type { RoleSecrets } from '../reconciler/role-secrets.ts'
 import * as inputs from '../rollout/inputs.ts'
@@ -199,7 +199,7 @@ export class Services {
     return work?.service?.leader ? { ...role, preferred: this.#leaders.candidates(work) } : role
   }
 
-  local(work: RoleWork): Partial<Work> {
+  local(work: RoleWork): PlaybookView & RoleStatus {
     const waiting = this.#obstacle(work)?.message
     return {
       ...inputs.localData(work, this.#view(), this.#inputs.variables(work)),

@@ -9,7 +9,7 @@ import type { RoleReport } from '../node/published.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { RoleWork, TokenView } from '../reconciler/assignment.ts'
+import type { RoleSpec, TokenView } from '../reconciler/assignment.ts'
 import { isTarget } from '../rollout/summary.ts'
 import { systemdGuard } from './guard.ts'
 import { Leadership, type LeaderView, type Lease } from './leadership.ts'
@@ -27,7 +27,7 @@ export interface LeadersPort {
   readonly token: (role: string) => TokenView | undefined
   readonly placement: () => Placement
   readonly isOn: (role: string) => boolean
-  readonly isApplied: (work: RoleWork) => boolean
+  readonly isApplied: (work: RoleSpec) => boolean
   readonly isRevoked: (id: NodeId) => boolean
   readonly onChange: () => void
 }
@@ -36,7 +36,7 @@ interface Entry {
   readonly leadership: Leadership
   readonly standby: Standby
   /** The last that was known: a service keeps running while its next bundle is on the way. */
-  work: RoleWork | undefined
+  work: RoleSpec | undefined
 }
 
 export class Leaders {
@@ -59,7 +59,7 @@ export class Leaders {
   }
 
   /** Call it whenever the roles, the members or this node's progress have changed. */
-  look(works: readonly RoleWork[]): void {
+  look(works: readonly RoleSpec[]): void {
     for (const { role, service } of works) {
       if (service?.leader !== undefined && !this.#entries.has(role))
         this.#entries.set(role, this.#make(role))
@@ -89,7 +89,7 @@ export class Leaders {
   }
 
   /** The members that may lead: the one that does, then those with the state, then the others. */
-  candidates(work: RoleWork): NodeId[] {
+  candidates(work: RoleSpec): NodeId[] {
     const { members } = this.#port.placement()
     const { role, version, service } = work
     const eligible = members
@@ -121,7 +121,7 @@ export class Leaders {
     const { clock, self, gate, folders, elections, placement, isRevoked, onChange } = this.#port
     const log = (line: string): void => this.#port.log(`${role}: ${line}`)
     const standby = new Standby(join(folders.state, role))
-    const workOf = (): RoleWork | undefined => this.#entries.get(role)?.work
+    const workOf = (): RoleSpec | undefined => this.#entries.get(role)?.work
     const replication = new Replication({
       clock,
       self,
@@ -181,7 +181,7 @@ export class Leaders {
     return { term: mandate.term, untilMs, wasMoved: mandate.reason === 'moved' }
   }
 
-  #viewOf(work: RoleWork | undefined): LeaderView | undefined {
+  #viewOf(work: RoleSpec | undefined): LeaderView | undefined {
     const leader = work?.service?.leader
     if (work === undefined || leader === undefined) return undefined
     const { members, addresses } = this.#port.placement()

@@ -6,7 +6,7 @@ import { groupName } from '../node/live-inventory.ts'
 import { isPresent, type MemberView } from '../node/member-view.ts'
 import type { Choices, LeaderClaim, RoleReport } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import type { RoleSpec } from '../reconciler/assignment.ts'
 import { groupsOf, isInGroup, type Selectable } from './groups.ts'
 import { assignNames } from './names.ts'
 
@@ -29,7 +29,7 @@ export interface Placement {
 
 export interface PlacementInput {
   readonly members: readonly MemberView[]
-  readonly works: readonly RoleWork[]
+  readonly works: readonly RoleSpec[]
   readonly groups: Groups
   readonly choices: Choices | undefined
   readonly acceptedAt: (id: NodeId) => number
@@ -124,7 +124,7 @@ function newestClaim(
 
 /** Each address follows from the role's name, and steps aside for those of members. */
 function addressesOf(
-  led: readonly RoleWork[],
+  led: readonly RoleSpec[],
   members: readonly MemberView[],
 ): Map<string, string> {
   const prefix = members[0]?.overlayNetwork.split('.').slice(0, 2).join('.')

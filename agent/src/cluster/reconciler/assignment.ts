@@ -1,6 +1,4 @@
-// What a role's coordinator and its members are to do, as this node's agent tells its own programs:
-// each takes it from its own verified view. Not here: who decides it (desired state, elections),
-// and doing it (cluster/reconciler/coordinator/round.ts, cluster/reconciler/member/apply.ts).
+// Derives each role's specification from the configuration and the role's files.
 
 import { join } from 'node:path'
 import type { InstalledRole } from '../bundles/builtin.ts'
@@ -11,106 +9,118 @@ import { BUILT_IN, MESH, SHARED_FOLDER } from '../services/builtin-roles.ts'
 import type { ServiceSpec } from '../services/service-keys.ts'
 import type { Secrecy } from './role-secrets.ts'
 
-/** By what a coordinator acts at members' gates; see cluster/gate/handlers.ts. */
+/** The token that authorises a coordinator's requests; see cluster/gate/handlers.ts. */
 export interface TokenView {
   readonly role: string
   readonly term: number
   readonly coordinator: NodeId
-  /** The statement of its mandate, base64. */
+  /** Its quorum certificate, base64. */
   readonly certificate: string
 }
 
-export interface Work {
+/** What to run. It is the same on every node. */
+export interface RoleSpec {
   readonly role: string
-  /** The whole path of its playbook. */
+  /** An absolute path, as are `watch` and the paths in `service`. */
   readonly playbook: string
-  /** SHA-256 of the site's bundle; undefined for what the package brings. */
+  /** SHA-256 of the site's bundle; undefined for a built-in role. */
   readonly bundle?: string
-  /** A script that says what must not change on a machine. */
+  /** A script whose output changes when the node drifts. */
   readonly watch?: string
   readonly scope: 'cluster' | 'node'
-  /** Version of the desired state; 0 while nobody has said anything. */
+  /** Version of the configuration; 0 before the first. */
   readonly config: number
   readonly vars: Readonly<Record<string, unknown>>
-  /** While nothing is to be done for it: when that ends, in milliseconds since 1970. */
+  /** The end of a pause, in milliseconds since 1970. */
   readonly pausedUntilMs?: number
-  /** Of a role whose machines share a secret. */
-  readonly secrecy?: Secrecy
-  /** The keys of role.yml for a service, with the configuration's overrides and absolute paths. */
+  /** The service keys of role.yml, with the configuration's overrides. */
   readonly service?: ServiceSpec
-  /** It runs only on members of this group. */
+  /** The role runs only on members of this group. */
   readonly group?: string
-  /** Digest of its files and its configuration: what a node reports to have reached. */
+  /** Digest of the role's files and configuration, which nodes report once they have applied it. */
   readonly version?: string
-  /** Variables that are data, never templates. Coordinator and member must agree on them. */
+}
+
+/** The playbook's view of the cluster. Its variables are data, never templates. */
+export interface PlaybookView {
+  /** Variables that coordinator and member must agree on. */
   readonly data?: Readonly<Record<string, unknown>>
-  /** The same from this node's own view, with its secrets. */
+  /** This node's own variables, including secrets. */
   readonly localData?: Readonly<Record<string, unknown>>
-  /** Texts of both that no output may show. */
+  /** Strings to redact from all output. */
   readonly hidden?: readonly string[]
-  /** What is revoked now: a named secret that was made before is replaced. */
+  /** The secret that the role's nodes share. */
+  readonly secrecy?: Secrecy
+  /** Digest of the current revocations. A named secret made under another is rotated. */
   readonly without?: string
-  /** Its playbook has succeeded on this node. */
+}
+
+/** The role's status on this node. Only its coordinator has the last three fields. */
+export interface RoleStatus {
+  /** The playbook has succeeded here. */
   readonly isHere?: boolean
-  /** Why this node does not apply it yet. */
+  /** Why this node does not apply the role yet. */
   readonly waiting?: string
-  /** Only where this node coordinates the role, as what follows. */
   readonly token?: TokenView
-  /** Something has changed since the round under way began: the next one is to begin soon. */
+  /** Inputs have changed during the current round, so another follows. */
   readonly isMoreDue?: boolean
-  /** Members that came a moment ago, and may not have their tunnels and gates yet. */
+  /** Members that have just joined, and may not have their tunnels and gates yet. */
   readonly newcomers?: readonly NodeId[]
 }
 
-type OfCoordinator = 'token' | 'isMoreDue' | 'newcomers'
+/** The answer to the `work` request. It is flat because older daemons read it during an upgrade. */
+export type Work = RoleSpec & PlaybookView & RoleStatus
 
-export type RoleWork = Omit<Work, OfCoordinator | 'secrecy'> & {
+/** A role inside the agent: its specification, and what elections and rounds depend on. */
+export interface RoleWork extends RoleSpec, Pick<PlaybookView, 'data'> {
   readonly isStateful: boolean
   readonly hasSecret?: true
 }
 
 export interface Able {
-  /** Undefined until its bundle is here and good, or where the package lacks the service. */
+  /** Undefined until its bundle is fetched and verified, or where the package lacks the service. */
   readonly ready: (role: DesiredRole) => InstalledRole | undefined
-  /** This machine is to have tunnels at all. */
+  /** The mesh is enabled on this node. */
   readonly isMeshed: boolean
   /** Milliseconds since 1970. */
   readonly nowMs: number
 }
 
-/** Of each role that is switched on, as the desired state has it and this node can run it. */
+/** The roles that are switched on and that this node can run. */
 export function roleWorks(
   { desired, version: config }: { readonly desired: Desired; readonly version: number },
   able: Able,
 ): readonly RoleWork[] {
-  return [...desired.roles.values()].flatMap((said): RoleWork[] => {
-    const files = said.isOff ? undefined : filesOf(said, able)
+  return [...desired.roles.values()].flatMap((entry): RoleWork[] => {
+    const files = entry.isOff ? undefined : filesOf(entry, able)
     if (files === undefined) return []
-    const { name: role, pausedUntilMs = 0 } = said
+    const { name: role, pausedUntilMs = 0 } = entry
     const paused = pausedUntilMs > able.nowMs ? { pausedUntilMs } : {}
-    return [{ role, config, vars: { ...desired.vars, ...said.vars }, ...paused, ...files }]
+    return [{ role, config, vars: { ...desired.vars, ...entry.vars }, ...paused, ...files }]
   })
 }
 
-/**
- * Each that is switched on, also while its bundle is on the way: that is no other coordinator's.
- */
+/** Includes roles whose bundle is still being fetched, so that they keep their coordinator. */
 export function electedRoles({ roles }: Desired, able: Able): readonly Role[] {
-  return [...roles.values()].flatMap((said) => {
-    if (said.isOff) return []
-    const files = filesOf(said, able)
+  return [...roles.values()].flatMap((entry) => {
+    if (entry.isOff) return []
+    const files = filesOf(entry, able)
     const isReady = files !== undefined
-    return [{ name: said.name, isStateful: files?.isStateful ?? true, isReady }]
+    return [{ name: entry.name, isStateful: files?.isStateful ?? true, isReady }]
   })
 }
 
 /** The removal playbook of a role that is switched off, where it has one. */
-export function removalWork(said: DesiredRole, desired: Desired, able: Able): RoleWork | undefined {
-  const { watch: _, hasSecret: _secret, service, ...files } = filesOf(said, able) ?? {}
+export function removalWork(
+  entry: DesiredRole,
+  desired: Desired,
+  able: Able,
+): RoleWork | undefined {
+  const { watch: _, hasSecret: _secret, service, ...files } = filesOf(entry, able) ?? {}
   if (service?.remove === undefined) return undefined
-  const vars = { ...desired.vars, ...said.vars }
+  const vars = { ...desired.vars, ...entry.vars }
   const own = { playbook: service.remove, scope: 'node', isStateful: false } as const
-  return { ...files, ...own, role: said.name, config: 0, vars }
+  return { ...files, ...own, role: entry.name, config: 0, vars }
 }
 
 type Files = Pick<
@@ -118,21 +128,21 @@ type Files = Pick<
   'playbook' | 'bundle' | 'watch' | 'scope' | 'isStateful' | 'hasSecret' | 'service' | 'group'
 >
 
-function serviceOf(spec: ServiceSpec, folder: string, said: DesiredRole): ServiceSpec {
+function serviceOf(spec: ServiceSpec, folder: string, entry: DesiredRole): ServiceSpec {
   const resolved = <T extends object>(of: T, ...keys: (keyof T)[]): T => {
     const paths = keys.filter((key) => key in of).map((key) => [key, join(folder, String(of[key]))])
     return { ...of, ...Object.fromEntries(paths) }
   }
   const service = resolved(spec, 'controller', 'ready', 'publish', 'drain', 'remove')
   if (spec.leader === undefined) return service
-  const { leaderGroup: group, failoverAfterMs = spec.leader.failoverAfterMs } = said
+  const { leaderGroup: group, failoverAfterMs = spec.leader.failoverAfterMs } = entry
   const own = { failoverAfterMs, ...(group === undefined ? {} : { group }) }
   return { ...service, leader: { ...resolved(spec.leader, 'ready'), ...own } }
 }
 
-function filesOf(said: DesiredRole, { ready, isMeshed }: Able): Files | undefined {
-  const { name, bundle, group } = said
-  const found = bundle === undefined && !isMeshed ? undefined : ready(said)
+function filesOf(entry: DesiredRole, { ready, isMeshed }: Able): Files | undefined {
+  const { name, bundle, group } = entry
+  const found = bundle === undefined && !isMeshed ? undefined : ready(entry)
   if (found !== undefined) {
     const { folder, role } = found
     const { scope, service } = role
@@ -143,7 +153,7 @@ function filesOf(said: DesiredRole, { ready, isMeshed }: Able): Files | undefine
       isStateful: role.isStateful || service?.leader !== undefined,
       ...(role.watch === undefined ? {} : { watch: join(folder, role.watch) }),
       ...(role.hasSecret ? { hasSecret: true } : {}),
-      ...(service === undefined ? {} : { service: serviceOf(service, folder, said) }),
+      ...(service === undefined ? {} : { service: serviceOf(service, folder, entry) }),
       ...(group === undefined ? {} : { group }),
     }
   }

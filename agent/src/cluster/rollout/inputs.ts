@@ -6,7 +6,7 @@ import { gidFor } from '../config/users.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, serviceName } from '../placement/placement.ts'
-import type { RoleWork, Work } from '../reconciler/assignment.ts'
+import type { PlaybookView, RoleSpec } from '../reconciler/assignment.ts'
 import { NEVER_ROTATED, type RoleSecrets, secretKey } from '../reconciler/role-secrets.ts'
 import { MESH } from '../services/builtin-roles.ts'
 
@@ -14,7 +14,7 @@ import { MESH } from '../services/builtin-roles.ts'
 export type Open = (sealed: string) => string | undefined
 
 /** `program`: digest of the package's playbooks, for a built-in role. */
-export function versionOf(work: RoleWork, desired: Desired, program: string): string {
+export function versionOf(work: RoleSpec, desired: Desired, program: string): string {
   const { role, bundle = program, vars, service } = work
   const { group, leaderGroup, failoverAfterMs, secrets, artifacts } = desired.roles.get(role) ?? {}
   const users = service?.hasUsers === true ? desired.users : undefined
@@ -24,7 +24,7 @@ export function versionOf(work: RoleWork, desired: Desired, program: string): st
 }
 
 /** The sealed values of a role that this cluster cannot open, in words. */
-export function unopened(work: RoleWork, desired: Desired, open: Open): string[] {
+export function unopened(work: RoleSpec, desired: Desired, open: Open): string[] {
   const secrets = Object.entries(desired.roles.get(work.role)?.secrets ?? {})
   const users = work.service?.hasUsers === true ? (desired.users ?? []) : []
   const sealed = [
@@ -36,7 +36,7 @@ export function unopened(work: RoleWork, desired: Desired, open: Open): string[]
 
 /** What coordinator and member must agree on. */
 export function sharedData(
-  { role, service }: RoleWork,
+  { role, service }: RoleSpec,
   placement: Placement,
 ): Record<string, unknown> {
   if (service?.leader === undefined) return {}
@@ -75,7 +75,7 @@ export function hostEntries({ nodes, placement, hasServices }: LocalView): strin
 }
 
 /** What a role knows of nodes that are not up. */
-export function nodeData({ service }: RoleWork, view: LocalView): Record<string, unknown> {
+export function nodeData({ service }: RoleSpec, view: LocalView): Record<string, unknown> {
   const departed = view.nodes.filter(({ state }) => state === 'left' || state === 'revoked')
   const groups = Object.entries(view.groups).map(([name, nodes]) => [
     name,
@@ -90,10 +90,10 @@ export function nodeData({ service }: RoleWork, view: LocalView): Record<string,
 
 /** What this node adds from its own view. */
 export function localData(
-  work: RoleWork,
+  work: RoleSpec,
   view: LocalView,
   more: Readonly<Record<string, unknown>> = {},
-): Pick<Work, 'localData' | 'hidden' | 'without'> {
+): PlaybookView {
   const hosts = hostEntries(view)
   if (work.role === MESH)
     return hosts.length === 0 ? {} : { localData: { cluster_os_hosts: hosts } }
@@ -127,7 +127,7 @@ function ownData({ self, desired }: LocalView): Record<string, unknown> {
 }
 
 export function secretsOf(
-  { role, service }: RoleWork,
+  { role, service }: RoleSpec,
   { self, desired, secrets, open }: LocalView,
 ) {
   const values: Record<string, string> = {}

@@ -1,6 +1,6 @@
 // Why this node does not apply a role yet.
 import type { RoleReport } from '../node/published.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import type { RoleSpec } from '../reconciler/assignment.ts'
 import { type LocalView, unopened } from './inputs.ts'
 import type { NodeProgress } from './progress.ts'
 import { isTarget } from './summary.ts'
@@ -9,8 +9,8 @@ export type Obstacle = Required<Pick<RoleReport, 'state' | 'message'>>
 
 /** A sealed value that cannot be opened, or a role under `after` that has not been applied. */
 export function obstacleOf(
-  work: RoleWork,
-  works: readonly RoleWork[],
+  work: RoleSpec,
+  works: readonly RoleSpec[],
   { self, desired, open, placement }: LocalView,
   progress: NodeProgress,
 ): Obstacle | undefined {

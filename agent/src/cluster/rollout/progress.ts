@@ -4,7 +4,7 @@ import type { Clock } from '../../shared/sys/clock.ts'
 import type { Progress } from '../client/requests.ts'
 import { brief, type RoleReport } from '../node/published.ts'
 import { Stored } from '../placement/stored.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import type { RoleSpec } from '../reconciler/assignment.ts'
 import { Probe, type RunProbe } from './readiness.ts'
 import { REMOVAL } from './summary.ts'
 
@@ -80,7 +80,7 @@ export class NodeProgress {
    * Whether a role that comes `after` this one may go ahead. A failure holds it back only on a node
    * where this one has never worked: one bad entry must not freeze a running service.
    */
-  allowsNext({ role, version, pausedUntilMs }: RoleWork): boolean {
+  allowsNext({ role, version, pausedUntilMs }: RoleSpec): boolean {
     const entry = this.of(role)
     if (entry?.hasSucceeded !== true) return false
     return pausedUntilMs !== undefined || (entry.version === version && entry.state !== 'applying')
@@ -90,7 +90,7 @@ export class NodeProgress {
    * Probes the roles that are applied here and have a `ready` program, and no others. A built-in
    * role is probed at any version: an upgrade applies it only when all nodes have the package.
    */
-  watch(works: readonly RoleWork[]): void {
+  watch(works: readonly RoleSpec[]): void {
     const { clock, probe: run, onChange, onRun } = this.#port
     const applied = works.flatMap((work) => {
       const { state, version } = this.of(work.role) ?? {}
@@ -116,7 +116,7 @@ export class NodeProgress {
     }
   }
 
-  report(role: string, work: RoleWork | undefined): RoleReport {
+  report(role: string, work: RoleSpec | undefined): RoleReport {
     const entry = this.of(role)
     if (entry === undefined) return {}
     const { version, state, message } = entry

@@ -4,7 +4,7 @@ import { isPresent, type MemberView } from '../node/member-view.ts'
 import { briefOf, type RoleReport } from '../node/published.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import type { RoleSpec } from '../reconciler/assignment.ts'
 
 export interface NodeReason {
   readonly node: string
@@ -37,7 +37,7 @@ export const CLUSTER = 'cluster'
 /** Whether the role's playbook is for a member, as far as its coordinator has published. */
 export function isTarget(
   member: MemberView,
-  work: RoleWork,
+  work: RoleSpec,
   members: readonly MemberView[],
 ): boolean {
   const targets = members
@@ -90,7 +90,7 @@ function leaderVerdict(role: string, placement: Placement, isStarting: boolean):
   return [name, ['pending', `leader is ${phase === 'running' ? 'starting' : phase}`]]
 }
 
-export function summarize(work: RoleWork, placement: Placement): ServiceStatus {
+export function summarize(work: RoleSpec, placement: Placement): ServiceStatus {
   const { role, version, service } = work
   const { members } = placement
   const isLed = service?.leader !== undefined

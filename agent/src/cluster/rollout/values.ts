@@ -7,7 +7,7 @@ import { brief, type RoleReport } from '../node/published.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { type PlacedMember, reportOf } from '../placement/placement.ts'
 import { Stored } from '../placement/stored.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import type { RoleSpec } from '../reconciler/assignment.ts'
 
 export type Values = Readonly<Record<string, unknown>>
 /** By role, then by node id: the JSON of its values. */
@@ -68,7 +68,7 @@ export class PublishedValues {
   }
 
   /** Runs the programs of these roles from now on, and no others. */
-  watch(works: readonly RoleWork[]): void {
+  watch(works: readonly RoleSpec[]): void {
     const programs = new Map(works.map(({ role, service }) => [role, service?.publish]))
     for (const [role, reader] of this.#readers) {
       if (programs.get(role) === reader.program) continue

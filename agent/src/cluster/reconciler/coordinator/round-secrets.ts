@@ -5,7 +5,7 @@ import { systemClock } from '../../../shared/sys/clock.ts'
 import { nodeIn } from '../../client/gate-client.ts'
 import type { Peers } from '../../gate/client.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import type { TokenView, Work } from '../assignment.ts'
+import type { PlaybookView, RoleSpec, TokenView } from '../assignment.ts'
 import { NEVER_ROTATED, type RoleSecret } from '../role-secrets.ts'
 import { chooseSharedSecret } from './shared-secret.ts'
 
@@ -17,7 +17,7 @@ export interface RoundSecrets {
 }
 
 interface Round {
-  readonly work: Work
+  readonly work: RoleSpec & PlaybookView
   readonly token: TokenView
   readonly inventory: Inventory
 }

@@ -6,7 +6,7 @@ import type { Stage } from '../../../engine/run/play-hosts.ts'
 import { groupName, labelGroup } from '../../node/live-inventory.ts'
 import { isPresent, type MemberView } from '../../node/member-view.ts'
 import { reportOf } from '../../placement/placement.ts'
-import type { Work } from '../assignment.ts'
+import type { PlaybookView } from '../assignment.ts'
 
 export interface RoundStage extends Stage {
   /** Set for a strict play. `down`: its hosts that are down, and so in none of its batches. */
@@ -16,7 +16,11 @@ export interface RoundStage extends Stage {
 type Groups = Readonly<Record<string, readonly { readonly name: string; readonly state: string }[]>>
 
 /** Adds the nodes that are down to an inventory, each in the groups that it was last in. */
-export function addDownNodes(draft: Draft, work: Work, members: readonly MemberView[]): void {
+export function addDownNodes(
+  draft: Draft,
+  work: PlaybookView,
+  members: readonly MemberView[],
+): void {
   const add = (name: string, group: string): void =>
     draft.addHost(name, group, undefined, { file: LIVE, line: 1, column: 1 })
   const groups = (work.localData?.['cluster_os_groups'] ?? {}) as Groups

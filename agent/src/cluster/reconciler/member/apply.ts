@@ -19,7 +19,7 @@ import { nodeIn, peersOf } from '../../client/gate-client.ts'
 import { utcText } from '../../identity/dates.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH, SHARED_FOLDER } from '../../services/builtin-roles.ts'
-import type { Work } from '../assignment.ts'
+import type { RoleSpec, Work } from '../assignment.ts'
 import { dataWords, folderDigest, inputDigestOf, localInputDigestOf } from '../input-digest.ts'
 import type { ApplyEvent } from '../reports/member-report.ts'
 import { openReport } from '../reports/round-report.ts'
@@ -93,11 +93,11 @@ export async function actCommand(
   return 0
 }
 
-const playsOf = ({ playbook }: Work) =>
+const playsOf = ({ playbook }: RoleSpec) =>
   loadPlaybook(playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring())).plays
 
 /** The program that must succeed after a play of a role with `strict_serial`. */
-function gateOf(work: Work, play: number): string | undefined {
+function gateOf(work: RoleSpec, play: number): string | undefined {
   if (work.service?.isSerialStrict !== true) return undefined
   return playsOf(work)[play]?.keywords.has('serial') ? work.service.ready : undefined
 }
@@ -176,7 +176,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
 }
 
 /** What was asked for a moment ago may be paused by now. */
-export function refusePaused({ role, pausedUntilMs }: Work): void {
+export function refusePaused({ role, pausedUntilMs }: RoleSpec): void {
   if (pausedUntilMs === undefined) return
   throw new ClusterError('FENCED', `${role} is paused until ${utcText(pausedUntilMs / 1000)}`, {
     hint: `to continue: cluster-os unpause ${role}`,

@@ -23,7 +23,7 @@ import { runProgram } from '../../../shared/sys/process.ts'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { membersReader } from '../../client/control-client.ts'
 import { MESH } from '../../services/builtin-roles.ts'
-import type { Work } from '../assignment.ts'
+import type { PlaybookView, RoleSpec } from '../assignment.ts'
 import {
   activeBackoff,
   afterRun,
@@ -50,7 +50,7 @@ const WATCH = '/usr/lib/cluster-os/watch'
 const WATCH_LIMIT_MS = 30_000
 
 /** The variables of the desired state stand above those of playbooks, as those of -e. */
-export function extraVarsOfWork({ vars, secrecy }: Work): string[] {
+export function extraVarsOfWork({ vars, secrecy }: RoleSpec & PlaybookView): string[] {
   // A word of its own, as journals leave out words with names of secrets.
   const secret = secrecy?.secret && { cluster_os_secret: secrecy.secret.value }
   return [vars, secret].flatMap((said = {}) =>
@@ -59,13 +59,13 @@ export function extraVarsOfWork({ vars, secrecy }: Work): string[] {
 }
 
 /** With the digest of the data, so that a stopped run is resumed only with the same data. */
-const runWords = (work: Work): string[] => [
+const runWords = (work: RoleSpec & PlaybookView): string[] => [
   ...extraVarsOfWork(work),
   ...dataWords({ ...work.data, ...work.localData }),
 ]
 
 /** The members, with the role's data as variables of all. */
-function readerOf({ data, localData }: Work, context: CommandContext) {
+function readerOf({ data, localData }: PlaybookView, context: CommandContext) {
   return async (draft: Draft): Promise<void> => {
     await membersReader({}, context)(draft)
     for (const [name, value] of Object.entries({ ...data, ...localData })) {

@@ -2,13 +2,13 @@
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { type AskFlags, askOnce } from '../../client/control-client.ts'
 import type { Progress } from '../../client/requests.ts'
-import type { Work } from '../assignment.ts'
+import type { RoleSpec } from '../assignment.ts'
 
 /** A run does not fail because its agent is restarting: the next run reports again. */
 const ignore = (): undefined => undefined
 
 export async function publishProgress(
-  { role, version }: Work,
+  { role, version }: RoleSpec,
   progress: Omit<Progress, 'version'>,
   flags: AskFlags,
   context: CommandContext,
@@ -20,7 +20,7 @@ export async function publishProgress(
 
 /** `nodes`: the members that the role's playbook is for. */
 export async function publishTargets(
-  { role, version }: Work,
+  { role, version }: RoleSpec,
   nodes: readonly string[],
   flags: AskFlags,
   context: CommandContext,

@@ -4,7 +4,7 @@
 // (cluster/reconciler/member/converge.ts).
 import { join } from 'node:path'
 import { listFolder, removeFolder } from '../../../shared/sys/files.ts'
-import type { RoleWork } from '../assignment.ts'
+import type { RoleSpec } from '../assignment.ts'
 
 export class Watches {
   /** Where each role has a folder, and in it one for each play that is watched. */
@@ -20,7 +20,7 @@ export class Watches {
   }
 
   /** Called as often as one likes, with all roles that are run here. */
-  keep(works: readonly RoleWork[]): void {
+  keep(works: readonly RoleSpec[]): void {
     const now = new Map(works.map(({ role, playbook }) => [role, playbook]))
     const before = this.#known ?? now
     this.#known = now

@@ -15,7 +15,7 @@ import type { MemberView } from '../../node/member-view.ts'
 import { RetryLoop } from '../../node/retry-loop.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH } from '../../services/builtin-roles.ts'
-import type { RoleWork, TokenView, Work } from '../assignment.ts'
+import type { PlaybookView, RoleStatus, RoleWork, TokenView, Work } from '../assignment.ts'
 import type { Secrecy } from '../role-secrets.ts'
 import type { UnitPort } from './apply-handler.ts'
 import { BUSY, DryRuns } from './dry-runs.ts'
@@ -43,7 +43,7 @@ export interface RoundSchedulerPort {
   readonly looks: UnitPort
   readonly services?: {
     /** What this node adds to a role's work from its own view. */
-    local(work: RoleWork): Partial<Work>
+    local(work: RoleWork): PlaybookView & RoleStatus
     /** What else a round of the role rests on; undefined while none is to begin. */
     roundInputs(work: RoleWork): unknown
   }
