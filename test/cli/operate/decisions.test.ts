@@ -47,7 +47,13 @@ const progress = (reason: string, more: Partial<ServiceStatus>) =>
 
 test('progress counts the nodes that are done, and gives only reasons that add something', () => {
   const applying = { nodes: 3, upToDate: 1, ready: 0 }
-  assert.equal(progress('not applied yet', applying), 'web: applying, 1 of 3 nodes done')
+  assert.equal(
+    progress('', {
+      ...applying,
+      pending: [{ node: 'a', reason: 'any words', code: 'not-applied' }],
+    }),
+    'web: applying, 1 of 3 nodes done',
+  )
   assert.equal(progress('fetching', applying), 'web: applying, 1 of 3 nodes done (a: fetching)')
   assert.equal(progress('no files', { nodes: 0, upToDate: 0 }), 'web: applying (a: no files)')
   assert.equal(progress('not ready', { ready: 0 }), 'web: 1/1 up to date, 0/1 ready (a: not ready)')
@@ -110,13 +116,29 @@ test('an upgraded node is ready when its agent is new and its services are ready
 const health = (services: ServiceStatus[], ...members: MemberView[]) =>
   healthOf({ stage: 'serve', warnings: [], services } as unknown as Status, members)
 
+test('different packages are reported by code, and by their digests where the agent sends none', () => {
+  for (const [code, agentDigest, fix] of [
+    [{ code: 'other-package' }, 'new', 'cluster-os upgrade'],
+    [{}, 'new', 'cluster-os upgrade'],
+    [{}, 'old', undefined],
+  ] as const) {
+    const web = service({ pending: [{ node: 'b', reason: 'any words', ...code }] })
+    const { problems } = health(
+      [web],
+      member('a', { agentDigest: 'old' }),
+      member('b', { agentDigest }),
+    )
+    assert.equal(problems[0]?.fix, fix)
+  }
+})
+
 test('status names each problem with its fix, and a full disk as a full disk', () => {
   assert.deepEqual(health([service({})], member('a', { health: ['loaded'] })), {
     health: 'healthy',
     problems: [],
   })
   assert.equal(health([service({ health: 'converging' })], member('a')).health, 'converging')
-  const failed = [{ node: 'a', reason: 'Copy: cat: write error: No space left on device' }]
+  const failed = [{ node: 'a', reason: 'any words', code: 'disk-full' } as const]
   const found = health(
     [service({ health: 'failed', failed })],
     member('a'),

@@ -4,12 +4,13 @@
 import assert from 'node:assert/strict'
 import { HOLD_MS } from '../../../agent/src/cluster/election/config.ts'
 import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
-import { type RunningGuard, STARTING } from '../../../agent/src/cluster/leader/guard.ts'
+import type { RunningGuard } from '../../../agent/src/cluster/leader/guard.ts'
 import { Leadership, type Lease, waitMs } from '../../../agent/src/cluster/leader/leadership.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { suite } from '../../harness.ts'
 import { handClock } from '../manual-clock.ts'
 
+const STARTING = 'starting'
 const test = suite('cluster/leader/leadership')
 
 const FAILOVER_MS = 10_000
@@ -66,7 +67,14 @@ class World {
       cancel()
       cancel = this.clock.after(deadlineMs - this.clock.now(), end)
     }
-    return { ended, extend, failure: () => node.failure, stop: async () => end(), kill: end }
+    return {
+      ended,
+      extend,
+      failure: () => node.failure,
+      isStarting: () => node.failure === STARTING,
+      stop: async () => end(),
+      kill: end,
+    }
   }
 
   #node(id: NodeId): Node {

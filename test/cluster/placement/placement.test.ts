@@ -166,7 +166,7 @@ test('the summary counts members that are up and that the playbook is for', () =
   const members = [
     member('1', 'old', web({ ...READY, version: 'v0' })),
     member('2', 'head', web({ ...READY, ...lead(5), targets })),
-    member('3', 'bad', web({ version: 'v1', state: 'failed', message: 'no disk' })),
+    member('3', 'bad', web({ version: 'v1', state: 'failed', message: 'No space left' })),
     member('4', 'down', web(READY), { state: 'dead' }),
     member('5', 'outside'),
     member('6', 'earlier', {}, { details: {} }),
@@ -179,13 +179,13 @@ test('the summary counts members that are up and that the playbook is for', () =
     upToDate: 1,
     ready: 1,
     leader: 'head',
-    pending: [{ node: 'old', reason: 'not applied yet' }],
-    failed: [{ node: 'bad', reason: 'no disk' }],
+    pending: [{ node: 'old', reason: 'not applied yet', code: 'not-applied' }],
+    failed: [{ node: 'bad', reason: 'No space left', code: 'disk-full' }],
   })
   const alone = summarize(WEB, placed([member('1', 'one', web(READY))]))
   assert.deepEqual(
     [alone.health, alone.failed],
-    ['failed', [{ node: 'cluster', reason: 'no leader' }]],
+    ['failed', [{ node: 'cluster', reason: 'no leader', code: 'no-leader' }]],
   )
 })
 
@@ -195,7 +195,7 @@ test('the summary names a member that has another version of the package', () =>
     member('3', 'newer', {}, { agentDigest: 'bb' }),
   ]
   assert.deepEqual(summarize(WEB, placed(members)).pending, [
-    { node: 'newer', reason: 'has another version of Cluster-OS' },
+    { node: 'newer', reason: 'has another version of Cluster-OS', code: 'other-package' },
   ])
 })
 

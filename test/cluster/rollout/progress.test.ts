@@ -12,15 +12,18 @@ const folder = mkdtempSync(join(tmpdir(), 'cluster-os-progress-'))
 process.on('exit', () => rmSync(folder, { recursive: true }))
 const test = suite('cluster/rollout/progress')
 
-test('after an upgrade a built-in role is probed before it is applied again, and a new bundle is not', async () => {
-  const clock = handClock()
-  const progress = new NodeProgress({
+const progressOf = (clock: ReturnType<typeof handClock>) =>
+  new NodeProgress({
     clock,
     file: join(folder, 'progress.json'),
     probe: async () => undefined,
     onChange: () => undefined,
     onRun: () => undefined,
   })
+
+test('after an upgrade a built-in role is probed before it is applied again, and a new bundle is not', async () => {
+  const clock = handClock()
+  const progress = progressOf(clock)
   const builtIn = { role: 'queue', version: 'new', service: { ready: '/ready' } } as RoleWork
   const works = [builtIn, { ...builtIn, role: 'web', bundle: 'abc' }]
   for (const { role } of works) progress.take(role, { version: 'old', state: 'ok' })
@@ -30,6 +33,14 @@ test('after an upgrade a built-in role is probed before it is applied again, and
     works.map((work) => progress.report(work.role, work).isReady),
     [true, undefined],
   )
+})
+
+test('an applied role is not ready before its controller answers, or while its files are unknown', () => {
+  const progress = progressOf(handClock())
+  progress.take('db', { version: 'new', state: 'ok' })
+  for (const work of [{ role: 'db', service: { controller: '/run' } } as RoleWork, undefined]) {
+    assert.deepEqual(progress.report('db', work), { version: 'new', state: 'ok' })
+  }
 })
 
 test.run()

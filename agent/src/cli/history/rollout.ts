@@ -44,8 +44,9 @@ export async function followRollout(
     }
     for (const [name, own] of Map.groupBy(found, (round) => round.role)) {
       // Failures that a retry has overcome are history.
-      const texts = summaryLines(own.flatMap(({ lines }) => lines)).filter((text) =>
-        code === 0 ? text.startsWith('changed') : !text.startsWith('waiting'),
+      const texts = summaryLines(
+        own.flatMap(({ lines }) => lines),
+        (status) => (code === 0 ? status === 'changed' : status !== 'waiting'),
       )
       for (const text of texts) {
         context.write(`${escapeText(`${name}: ${text}`).replaceAll('\n', '\n  ')}\n`)

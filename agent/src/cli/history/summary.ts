@@ -7,10 +7,14 @@ import { isTold, tellEvent } from './format-report.ts'
 const NAMES_SHOWN = 8
 
 /** Of one or more rounds; a text may have several lines. */
-export function summaryLines(lines: readonly ReportLine[]): string[] {
+export function summaryLines(
+  lines: readonly ReportLine[],
+  isShown: (status: string) => boolean = () => true,
+): string[] {
   const events = lines.filter((line) => line.kind === 'event')
   const hostsOf = new Map<string, Set<string>>()
   const note = (host: string, what: string, detail = ''): void => {
+    if (!isShown(what)) return
     const key = JSON.stringify([what, detail])
     hostsOf.set(key, (hostsOf.get(key) ?? new Set()).add(host))
   }

@@ -3,7 +3,7 @@
 
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
-import { OTHER_PACKAGE, type ServiceStatus } from '../../cluster/rollout/summary.ts'
+import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
 import { firstNames } from '../common/format.ts'
 
 export interface Problem {
@@ -17,7 +17,6 @@ export interface Health {
 }
 
 const NAMES_SHOWN = 5
-const FULL_DISK = /disk is full|no space (?:is )?left/i
 
 export const memberName = ({ name, hostname, id }: MemberView): string =>
   name ?? (hostname || id.slice(0, 20))
@@ -25,7 +24,11 @@ export const memberName = ({ name, hostname, id }: MemberView): string =>
 export function healthOf(status: Status, members: readonly MemberView[]): Health {
   const { services = [], warnings } = status
   const problems = [...nodeProblems(members, services), ...services.flatMap(roleProblems)]
-  if (services.some(({ pending }) => pending.some(({ reason }) => reason === OTHER_PACKAGE))) {
+  const isMixed = new Set(members.filter(isPresent).map((each) => each.agentDigest)).size > 1
+  // During an upgrade, the agent that answers may be too old to send codes.
+  const isOtherPackage = ({ code }: NodeReason): boolean =>
+    code === undefined ? isMixed : code === 'other-package'
+  if (services.some(({ pending }) => pending.some(isOtherPackage))) {
     problems.push({
       what: 'the nodes have different packages, so no role is applied',
       fix: 'cluster-os upgrade',
@@ -46,7 +49,7 @@ function nodeProblems(
   services: readonly ServiceStatus[],
 ): Problem[] {
   const full = services.flatMap(({ failed }) =>
-    failed.filter(({ reason }) => FULL_DISK.test(reason)).map(({ node }) => node),
+    failed.filter(({ code }) => code === 'disk-full').map(({ node }) => node),
   )
   const isFull = (member: MemberView): boolean => full.includes(memberName(member))
   const rules: [applies: (member: MemberView) => boolean, what: string, fix: string][] = [

@@ -76,7 +76,12 @@ interface Watched {
 }
 
 /** Reasons that say no more than that the playbook has not finished. */
-const ROUTINE = /^(?:applying|not applied yet|waiting for the role |leader is starting)/
+const ROUTINE = new Set<NodeReason['code']>([
+  'applying',
+  'not-applied',
+  'waiting-for-role',
+  'leader-starting',
+])
 
 /** While the playbook runs, no node counts as ready, though the service may well be working. */
 export function progressLine(service: ServiceStatus, withReason: boolean): string {
@@ -84,7 +89,7 @@ export function progressLine(service: ServiceStatus, withReason: boolean): strin
   const isApplying = isOff !== true && health === 'converging' && (upToDate < nodes || nodes === 0)
   const done = nodes === 0 ? '' : `, ${upToDate} of ${nodes} nodes done`
   const state = isApplying ? `applying${done}` : serviceLine(service)
-  const telling = pending.filter(({ reason }) => !isApplying || !ROUTINE.test(reason))
+  const telling = pending.filter(({ code }) => !isApplying || !ROUTINE.has(code))
   const [why] = withReason ? reasonLines([...failed, ...telling]) : []
   const end = `${why === undefined ? '' : ` (${why})`}${health === 'paused' ? ', paused' : ''}`
   return `${role}: ${state}${end}`

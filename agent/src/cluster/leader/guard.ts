@@ -20,6 +20,8 @@ export interface RunningGuard {
   extend(deadlineMs: number): void
   /** Why the service is not ready; undefined while it is. */
   failure(): string | undefined
+  /** True until systemd has started all units, or has failed to. */
+  isStarting(): boolean
   /** Stops the units in order, and takes a last snapshot. */
   stop(): Promise<void>
   kill(): void
@@ -38,9 +40,6 @@ export interface GuardFolders {
   /** Where snapshots are written. */
   readonly spool: string
 }
-
-/** The guard's failure until systemd has started all units, or has failed to. */
-export const STARTING = 'starting'
 
 const PROGRAM = '/usr/lib/cluster-os/leader'
 const SYSTEMCTL_MS = 120_000
@@ -120,9 +119,10 @@ export function systemdGuard(
       ended,
       extend,
       failure: () => {
-        const health = readTextIfThere(join(run, 'health')) ?? STARTING
+        const health = readTextIfThere(join(run, 'health')) ?? 'starting'
         return health === 'ok' ? undefined : health
       },
+      isStarting: () => readTextIfThere(join(run, 'health')) === undefined,
       kill: () => {
         isWanted = false
         extend(0)

@@ -9,7 +9,7 @@ import type { Clock } from '../../shared/sys/clock.ts'
 import { LEASE_MS } from '../election/config.ts'
 import { brief, type LeaderClaim } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import { type Guard, type GuardSpec, type RunningGuard, STARTING } from './guard.ts'
+import type { Guard, GuardSpec, RunningGuard } from './guard.ts'
 
 export interface Lease {
   readonly term: number
@@ -198,7 +198,7 @@ export class Leadership {
 
   /** The role's own limit, while its units are starting. One that has failed is not starting. */
   #startMs({ guard, startTimeoutMs }: Running): number | undefined {
-    return guard.failure() === STARTING ? startTimeoutMs : undefined
+    return guard.isStarting() ? startTimeoutMs : undefined
   }
 
   #reasonToStop(stage: Running, nowMs: number, view?: LeaderView) {

@@ -113,6 +113,7 @@ const ROLE_REPORT = fields<RoleReport>({
   isReady: flag,
   isOverdue: flag,
   message: text,
+  code: oneOf('waiting-for-role'),
   hasState: flag,
   values: (value) =>
     typeof value === 'string' && value.length <= VALUES_MOST_BYTES ? value : undefined,

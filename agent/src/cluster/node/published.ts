@@ -46,6 +46,8 @@ export interface RoleReport {
   /** It has not been ready for so long that this is a fault. */
   readonly isOverdue?: boolean
   readonly message?: string
+  /** The kind of `message`, where `state` does not imply it. */
+  readonly code?: 'waiting-for-role'
   /** It holds a snapshot of the service's state. */
   readonly hasState?: boolean
   /** The JSON object that the role's `publish` program has printed, and apart its `status`. */

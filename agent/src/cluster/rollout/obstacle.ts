@@ -5,7 +5,7 @@ import { type LocalView, unopened } from './inputs.ts'
 import type { NodeProgress } from './progress.ts'
 import { isTarget } from './summary.ts'
 
-export type Obstacle = Required<Pick<RoleReport, 'state' | 'message'>>
+export type Obstacle = Required<Pick<RoleReport, 'state' | 'message'>> & Pick<RoleReport, 'code'>
 
 /** A sealed value that cannot be opened, or a role under `after` that has not been applied. */
 export function obstacleOf(
@@ -26,7 +26,7 @@ export function obstacleOf(
     const { state, hasSucceeded } = progress.of(name) ?? {}
     return state === 'failed' && hasSucceeded !== true
       ? { state: 'failed', message: `needs the role ${name}, which has failed here` }
-      : { state: 'waiting', message: `waiting for the role ${name}` }
+      : { state: 'waiting', code: 'waiting-for-role', message: `waiting for the role ${name}` }
   }
   return undefined
 }

@@ -121,7 +121,8 @@ export class NodeProgress {
     if (entry === undefined) return {}
     const { version, state, message } = entry
     if (state !== 'ok') return { version, state, ...(message === undefined ? {} : { message }) }
-    const isProbed = (work?.service?.ready ?? work?.service?.controller) !== undefined
+    // Without the role's files, as just after a restart, it may have a controller yet to answer.
+    const isProbed = !work || (work.service?.ready ?? work.service?.controller) !== undefined
     const readiness = isProbed ? this.#probes.get(role)?.probe.readiness : { isReady: true }
     return { version, state, ...readiness }
   }

@@ -6,9 +6,22 @@ import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
 import type { RoleSpec } from '../reconciler/assignment.ts'
 
+export type ReasonCode =
+  | NonNullable<RoleReport['code']>
+  | Exclude<RoleReport['state'], 'ok' | undefined>
+  | 'not-applied'
+  | 'not-ready'
+  | 'other-package'
+  | 'disk-full'
+  | 'no-leader'
+  | 'leader-starting'
+  | 'leader-stopping'
+
 export interface NodeReason {
   readonly node: string
   readonly reason: string
+  /** Programs decide by this, never by `reason`. Notes and older agents have none. */
+  readonly code?: ReasonCode
 }
 
 export interface ServiceStatus {
@@ -52,42 +65,54 @@ export function isTarget(
 const isReporting = (member: MemberView): boolean =>
   isPresent(member) && (member.details === undefined || member.details.cluster !== undefined)
 
-export const OTHER_PACKAGE = 'has another version of Cluster-OS'
+type Outcome = readonly ['ready'] | readonly ['pending' | 'failed', ReasonCode, reason: string]
 
-type Verdict = readonly [kind: 'ready' | 'pending' | 'failed', reason: string]
+const OTHER_PACKAGE: Outcome = ['pending', 'other-package', 'has another version of Cluster-OS']
+/** The programs that a role runs report ENOSPC only as text. */
+const ENOSPC = /disk is full|no space (?:is )?left/i
+
+const failure = (reason: string): Outcome => [
+  'failed',
+  ENOSPC.test(reason) ? 'disk-full' : 'failed',
+  reason,
+]
 
 /** `hasLeader`: the role has a ready leader, or needs none. Without it no node can be ready. */
-function verdictOf(
+function outcomeOf(
   report: RoleReport | undefined,
   version: string | undefined,
   hasLeader: boolean,
-): Verdict {
+): Outcome {
   if (report?.state === undefined || report.version !== version)
-    return ['pending', 'not applied yet']
+    return ['pending', 'not-applied', 'not applied yet']
   const { state, message } = report
-  if (state === 'failed') return ['failed', message ?? 'failed']
-  if (state !== 'ok') return ['pending', message ?? state]
-  if (report.isReady === true) return ['ready', '']
+  if (state === 'failed') return failure(message ?? 'failed')
+  if (state !== 'ok') return ['pending', report.code ?? state, message ?? state]
+  if (report.isReady === true) return ['ready']
   const reason = message === undefined ? 'not ready' : `not ready: ${message}`
-  return [report.isOverdue === true && hasLeader ? 'failed' : 'pending', reason]
+  return report.isOverdue === true && hasLeader ? failure(reason) : ['pending', 'not-ready', reason]
 }
 
 function reasonsOf(
-  verdicts: readonly (readonly [string, Verdict])[],
-  kind: Verdict[0],
+  outcomes: readonly (readonly [string, Outcome])[],
+  kind: 'pending' | 'failed',
 ): NodeReason[] {
-  return verdicts.flatMap(([node, [its, reason]]) => (its === kind ? [{ node, reason }] : []))
+  return outcomes.flatMap(([node, own]) =>
+    own[0] === kind ? [{ node, reason: own[2], code: own[1] }] : [],
+  )
 }
 
 /** `isStarting`: some node has not applied the role yet, so a missing leader is no fault. */
-function leaderVerdict(role: string, placement: Placement, isStarting: boolean): [string, Verdict] {
+function leaderOutcome(role: string, placement: Placement, isStarting: boolean): [string, Outcome] {
   const leader = placement.leaders.get(role)
-  if (leader === undefined) return [CLUSTER, [isStarting ? 'pending' : 'failed', 'no leader']]
+  if (leader === undefined)
+    return [CLUSTER, [isStarting ? 'pending' : 'failed', 'no-leader', 'no leader']]
   const { phase, isReady = false, message } = leader.claim
   const { name } = leader.member
-  if (phase === 'running' && isReady) return [name, ['ready', '']]
-  if (message !== undefined) return [name, ['failed', `leader: ${message}`]]
-  return [name, ['pending', `leader is ${phase === 'running' ? 'starting' : phase}`]]
+  if (phase === 'running' && isReady) return [name, ['ready']]
+  if (message !== undefined) return [name, failure(`leader: ${message}`)]
+  const doing = phase === 'stopping' ? phase : 'starting'
+  return [name, ['pending', `leader-${doing}`, `leader is ${doing}`]]
 }
 
 export function summarize(work: RoleSpec, placement: Placement): ServiceStatus {
@@ -98,18 +123,18 @@ export function summarize(work: RoleSpec, placement: Placement): ServiceStatus {
   const hasLeader = !isLed || leader?.claim.isReady === true
   const targets = members.filter((each) => isReporting(each) && isTarget(each, work, members))
   const program = members.find(({ isSelf }) => isSelf)?.agentDigest
-  const own = targets.map((each): [string, Verdict] => {
+  const own = targets.map((each): [string, Outcome] => {
     const report = reportOf(each, role)
     // Its rounds are refused until all nodes have the same package.
     const isOther = report?.version !== version && ![undefined, each.agentDigest].includes(program)
-    return [each.name, isOther ? ['pending', OTHER_PACKAGE] : verdictOf(report, version, hasLeader)]
+    return [each.name, isOther ? OTHER_PACKAGE : outcomeOf(report, version, hasLeader)]
   })
   const upToDate = targets
     .map((each) => reportOf(each, role))
     .filter((report) => report?.version === version && report?.state === 'ok').length
   const isStarting = upToDate < targets.length
-  const verdicts = isLed ? [...own, leaderVerdict(role, placement, isStarting)] : own
-  const [pending, failed] = [reasonsOf(verdicts, 'pending'), reasonsOf(verdicts, 'failed')]
+  const outcomes = isLed ? [...own, leaderOutcome(role, placement, isStarting)] : own
+  const [pending, failed] = [reasonsOf(outcomes, 'pending'), reasonsOf(outcomes, 'failed')]
   const [address, copies] = [placement.addresses.get(role), leader?.claim.copies]
   const notes = targets.flatMap((each) => {
     const reason = reportOf(each, role)?.status
@@ -120,7 +145,7 @@ export function summarize(work: RoleSpec, placement: Placement): ServiceStatus {
     health: work.pausedUntilMs === undefined ? healthOf(pending, failed) : 'paused',
     nodes: targets.length,
     upToDate,
-    ready: reasonsOf(own, 'ready').length,
+    ready: own.filter(([, [kind]]) => kind === 'ready').length,
     pending,
     failed,
     ...(isLed ? { leader: leader?.member.name ?? null } : {}),
@@ -140,7 +165,7 @@ function healthOf(
 
 /** A role that is on, and that this node cannot run: its bundle is missing, for instance. */
 export function summarizeMissing(role: string, self: string, reason: string): ServiceStatus {
-  const pending = [{ node: self, reason }]
+  const pending = [{ node: self, reason, code: 'waiting' } as const]
   return { role, health: 'converging', nodes: 0, upToDate: 0, ready: 0, pending, failed: [] }
 }
 
@@ -149,15 +174,15 @@ export function summarizeRemoval(
   role: string,
   members: readonly PlacedMember[],
 ): ServiceStatus | undefined {
-  const verdicts = members.filter(isPresent).flatMap((member) => {
+  const outcomes = members.filter(isPresent).flatMap((member) => {
     const { state, version, message = 'failed' } = reportOf(member, role) ?? {}
     const hasFailed = state === 'failed' && version === REMOVAL
-    const verdict: Verdict = hasFailed ? ['failed', message] : ['pending', 'removing']
-    return state === undefined ? [] : [[member.name, verdict] as const]
+    const outcome: Outcome = hasFailed ? failure(message) : ['pending', 'removing', 'removing']
+    return state === undefined ? [] : [[member.name, outcome] as const]
   })
-  if (verdicts.length === 0) return undefined
-  const [pending, failed] = [reasonsOf(verdicts, 'pending'), reasonsOf(verdicts, 'failed')]
-  const counts = { nodes: verdicts.length, upToDate: 0, ready: 0 }
+  if (outcomes.length === 0) return undefined
+  const [pending, failed] = [reasonsOf(outcomes, 'pending'), reasonsOf(outcomes, 'failed')]
+  const counts = { nodes: outcomes.length, upToDate: 0, ready: 0 }
   return { role, health: healthOf(pending, failed), ...counts, pending, failed, isOff: true }
 }
 
