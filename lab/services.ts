@@ -72,11 +72,14 @@ export function runSelftest(
 ): number {
   say('waiting for the services; with all of them a new lab takes about 7 minutes on two cores')
   // All nodes share this machine's cores, so a step may time out once, and succeed when retried.
-  const wait = ['exec', node.container, 'cluster-os', 'status', '--wait']
+  const { isTTY, columns, rows } = process.stderr
+  const isLive = isTTY && process.env['TERM'] !== 'dumb'
+  // Without its input, docker does not pass on the terminal's size.
+  const resize = isLive ? `stty cols ${columns} rows ${rows} <&2; ` : ''
+  const script = `${resize}exec cluster-os status --wait --timeout ${CONVERGED_WITHIN} >/dev/null`
+  const wait = ['exec', ...(isLive ? ['--tty'] : []), node.container, 'sh', '-c', script]
   for (let attempt = 0; attempt < WAITS_MOST; attempt++) {
-    const ended = spawnSync('docker', [...wait, '--timeout', CONVERGED_WITHIN], {
-      stdio: ['ignore', 'ignore', 'inherit'],
-    })
+    const ended = spawnSync('docker', wait, { stdio: ['ignore', process.stderr, 'inherit'] })
     if (ended.status !== ROLE_FAILED) break
   }
   const command = ['cluster-os', 'selftest']

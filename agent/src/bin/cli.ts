@@ -73,6 +73,8 @@ const context: CommandContext = {
   isTerminal,
   isInputTerminal: process.stdin.isTTY,
   columns: Math.min(process.stdout.columns || COLUMNS_DEFAULT, 120),
+  errorTerminal:
+    process.stderr.isTTY && environment('TERM') !== 'dumb' ? process.stderr : undefined,
   paint: paintFor(isTerminal, environment),
   signal: abort.signal,
   environment,

@@ -56,7 +56,7 @@ test('progress counts the nodes that are done, and gives only reasons that add s
   )
   assert.equal(progress('fetching', applying), 'web: applying, 1 of 3 nodes done (a: fetching)')
   assert.equal(progress('no files', { nodes: 0, upToDate: 0 }), 'web: applying (a: no files)')
-  assert.equal(progress('not ready', { ready: 0 }), 'web: 1/1 up to date, 0/1 ready (a: not ready)')
+  assert.equal(progress('not ready', { ready: 0 }), 'web: 0/1 ready (a: not ready)')
 })
 
 test('a contact is a host with an optional user and port', () => {

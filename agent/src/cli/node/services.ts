@@ -7,10 +7,10 @@ import { parseDuration } from '../../cluster/identity/dates.ts'
 import { serviceName } from '../../cluster/placement/placement.ts'
 import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
-import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { firstNames } from '../common/format.ts'
+import { progressBoard } from './progress-board.ts'
 
 export interface WaitFlags extends AskFlags {
   readonly wait?: boolean
@@ -88,7 +88,10 @@ export function progressLine(service: ServiceStatus, withReason: boolean): strin
   const { role, health, nodes, upToDate, failed, pending, isOff } = service
   const isApplying = isOff !== true && health === 'converging' && (upToDate < nodes || nodes === 0)
   const done = nodes === 0 ? '' : `, ${upToDate} of ${nodes} nodes done`
-  const state = isApplying ? `applying${done}` : serviceLine(service)
+  // Short while it waits, so that the reason fits on the line.
+  const isWaiting = isOff !== true && health === 'converging'
+  const applied = isWaiting ? `${service.ready}/${nodes} ready` : serviceLine(service)
+  const state = isApplying ? `applying${done}` : applied
   const telling = pending.filter(({ code }) => !isApplying || !ROUTINE.has(code))
   const [why] = withReason ? reasonLines([...failed, ...telling]) : []
   const end = `${why === undefined ? '' : ` (${why})`}${health === 'paused' ? ', paused' : ''}`
@@ -123,23 +126,15 @@ export async function awaitConverged(
 ): Promise<number> {
   const startMs = systemClock.now()
   const limitMs = waitLimitMs(flags)
-  const say = (line: string): void => {
-    const seconds = String(Math.round((systemClock.now() - startMs) / 1000)).padStart(4)
-    context.writeError(`${seconds} s  ${escapeLine(line)}\n`)
-  }
-  const shown = new Map<string, string>()
+  const { say, update } = progressBoard(context, systemClock)
   const nodes = new Map<string, string>()
   let failedSinceMs: number | undefined
   for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
     const status = await askOnce<Status>({ ask: 'status' }, flags, context)
     const services = (status.services ?? []).filter(({ role }) => role === (only ?? role))
     const isActive = (status.config ?? version) >= version
-    if (isActive && isPerNode) for (const line of nodeChanges(services, nodes)) say(line)
-    for (const service of isActive ? services : []) {
-      const line = progressLine(service, !isPerNode)
-      if (shown.get(service.role) !== line) say(line)
-      shown.set(service.role, line)
-    }
+    const lines = services.map((service) => progressLine(service, !isPerNode))
+    if (isActive) update(lines, isPerNode ? nodeChanges(services, nodes) : [])
     const open = services.filter(({ health }) => health === 'converging' || health === 'failed')
     if (isActive && open.length === 0) return 0
     const failed = isActive ? open.filter(({ health }) => health === 'failed') : []

@@ -17,6 +17,8 @@ export interface CommandContext {
   /** Whether a person types what is read. */
   readonly isInputTerminal: boolean
   readonly columns: number
+  /** Standard error, if it is a terminal that can move its cursor. */
+  readonly errorTerminal?: Readonly<Record<'columns' | 'rows' | 'bytesWritten', number>> | undefined
   readonly paint: Paint
   readonly signal: AbortSignal
   readonly environment: (name: string) => string | undefined
