@@ -1,7 +1,6 @@
 name: environments
 version: 1.0.0
 remove: remove.yml
-ready: ready
-publish: publish
-rerun_on_publish: false
+controller: cluster-os-env
+controller_unit: cluster-os-environments.service
 rerun_on_roles: false

@@ -1,6 +1,5 @@
-# Conda environments on every node: docs/cluster/environments.md. The playbook tells the service
-# cluster-os-environments what is wanted. That builds, mounts and writes the modules, so that no
-# long work holds the node's lock.
+# Conda environments on every node: docs/cluster/environments.md. The playbook writes the list of
+# environments. The controller builds and mounts them, so that no long work holds the node's lock.
 - name: Environments
   hosts: all
   become: true
@@ -12,9 +11,3 @@
   handlers:
     - name: Reload systemd
       systemd: {daemon_reload: true}
-
-    - name: Restart the service
-      command: systemctl try-restart cluster-os-environments.service # noqa command-instead-of-module
-
-    - name: Wake the service
-      command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

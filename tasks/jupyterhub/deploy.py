@@ -1,42 +1,45 @@
-"""deploy.py deploy | remove | ready: the hub's objects in Kubernetes, and its state."""
+#!/usr/bin/python3 -IB
+"""The controller: deploys the hub from Kubernetes' acting server. `deploy.py remove` deletes it."""
 
 import base64
 import hashlib
+import http.client
 import json
+import os
 import re
 import secrets
 import ssl
-import subprocess
 import sys
 import time
 import urllib.request
 from pathlib import Path
 from typing import Any
 
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, Waiting, read_json, run
+from cluster_os.view import Values, View
+
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "kubernetes"))
-
-from cluster_kube import pki  # noqa: E402
-from cluster_kube.common import KUBECONFIG, Failure, read_json, run  # noqa: E402
-from cluster_kube.member import Member, distribution_of  # noqa: E402
-from cluster_kube.upstream import PROGRAMS  # noqa: E402
-
 SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
-ENVIRONMENT = Path("/run/cluster-os-environments/roles.json")
-RENEW_S = 180 * 86400
-WORKING, FAILED = 75, 78
+DAY_S = 86400
+RENEW_S = 180 * DAY_S
+# A first start waits for Kubernetes, and may be slow.
+STARTUP_S = 600
 
 
 def kubectl(*words: str, stdin: str = "") -> str:
-    own = [f"--kubeconfig={KUBECONFIG}", "--namespace=jupyter", "--request-timeout=60s"]
-    return run("/usr/local/bin/kubectl", *own, *words, stdin=stdin)
+    """With a home of its own, so that it takes this node's credentials and not root's."""
+    argv = ["/usr/local/bin/kubectl", "--namespace=jupyter", "--request-timeout=60s", *words]
+    return run(*argv, stdin=stdin, env={"HOME": str(SETTINGS.parent), "PATH": os.defpath})
 
 
 def apply(manifest: str) -> None:
     kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", stdin=manifest)
 
 
-def certificate(settings: dict[str, Any], kept: dict[str, str]) -> dict[str, str]:
+def certificate(
+    settings: dict[str, Any], stored: dict[str, str], issue: list[str]
+) -> dict[str, str]:
     """A new one restarts the hub, so it is made only for a new name, or in time."""
     if settings["certificate"]:
         return {
@@ -45,34 +48,31 @@ def certificate(settings: dict[str, Any], kept: dict[str, str]) -> dict[str, str
             "issued": "0",
         }
     names = {name for name in settings["names"] if re.fullmatch(r"[A-Za-z0-9*][\w.-]*", str(name))}
-    before = set(kept.get("names", "").split())
-    is_fresh = abs(time.time() - int(kept.get("issued", 0))) < RENEW_S
+    before = set(stored.get("names", "").split())
+    is_fresh = abs(time.time() - int(stored.get("issued", 0))) < RENEW_S
     if is_fresh and names <= before:
         return {}
     # Nodes that are down now keep their place in it.
     every = sorted(names | before if is_fresh else names)
-    authority = distribution_of(Member.load().distribution).server_authority
-    pem = pki.issue(authority, "JupyterHub", names=every)
+    pem = run(*issue, "JupyterHub", *every)
     return {"tls.pem": pem, "names": " ".join(every), "issued": str(int(time.time()))}
 
 
-def deploy(settings: dict[str, Any]) -> None:
-    if not Member.load().is_server:
-        return
-    while not (prefix := (read_json(ENVIRONMENT) or {}).get("jupyter", {}).get("prefix")):
-        time.sleep(1)
+def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
     apply(json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "jupyter"}}))
     found = kubectl("get", "secret", "hub", "--ignore-not-found", "--output=json")
     secret: dict[str, Any] = json.loads(found) if found else {"apiVersion": "v1", "kind": "Secret"}
-    kept = {name: base64.b64decode(text).decode() for name, text in secret.get("data", {}).items()}
-    data = {"cookie": secrets.token_hex(32)} | kept | certificate(settings, kept)
+    stored = {
+        name: base64.b64decode(text).decode() for name, text in secret.get("data", {}).items()
+    }
+    data = {"cookie": secrets.token_hex(32)} | stored | certificate(settings, stored, issue)
     data |= {"selftest": settings["token"], "settings.json": json.dumps(settings["hub"])}
-    if data != kept:
+    if data != stored:
         secret.setdefault("metadata", {"name": "hub"})
         secret["data"] = {
             name: base64.b64encode(text.encode()).decode() for name, text in data.items()
         }
-        # Either fails if another server has been faster, and the unit tries again.
+        # Either fails if another server has been faster, and the controller tries again.
         kubectl("replace" if found else "create", "-f", "-", stdin=json.dumps(secret))
     program = [path.read_text() for path in sorted((HERE / "hub").glob("*.py"))]
     digest = hashlib.sha256(json.dumps([data, program], sort_keys=True).encode()).hexdigest()[:16]
@@ -84,45 +84,66 @@ def deploy(settings: dict[str, Any]) -> None:
 
 def remove() -> None:
     """If Kubernetes or its programs' environment is being switched off too, that ends the pods."""
-    is_on = (
-        subprocess.run(["systemctl", "-q", "is-active", "cluster-os-kubernetes"]).returncode == 0
-    )
-    if is_on and (PROGRAMS / "bin/kubectl").exists() and Member.load().is_server:
+    try:
+        run("systemctl", "is-active", "cluster-os-kubernetes")
+        kubectl("version", "--client")
+    except Failure:
+        return
+    if read_json(SETTINGS)["is_server"]:
         kubectl("delete", "deployments,services,pods", "--all", "--wait=false")
 
 
-def ready(settings: dict[str, Any]) -> int:
-    about = (read_json(ENVIRONMENT) or {}).get("jupyter", {})
-    if "prefix" not in about:
-        print(f"its environment: {about.get('note', 'waiting')}")
-        return FAILED if about.get("failed") else WORKING
-    # Through this node's own port; whose certificate it is does not matter here.
+def is_answering(settings: dict[str, Any]) -> bool:
+    """Through this node's own port; whose certificate it is does not matter here."""
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
     url = f"https://{settings['mesh_address']}:{settings['port']}/hub/health"
     try:
         urllib.request.urlopen(url, timeout=10, context=tls).close()
-        return 0
-    except OSError:
-        # A first start waits for Kubernetes, and may be slow.
-        is_new = time.time() - max(SETTINGS.stat().st_mtime, ENVIRONMENT.stat().st_mtime) < 600
-        late = "the hub does not answer; see: kubectl -n jupyter describe pods"
-        print("the hub is starting" if is_new else late)
-        return WORKING if is_new else 1
+    except (OSError, http.client.HTTPException):
+        return False
+    return True
 
 
-def main(action: str) -> int:
-    settings = read_json(SETTINGS)
-    if action == "remove":
-        remove()
-    elif settings and action == "deploy":
-        deploy(settings)
-    elif settings:
-        return ready(settings)
-    return 0
+class Hub(Controller):
+    max_retry_s = 5
+    inputs: object = None
+    changed_at = 0.0
+    deploy_at = 0.0
+
+    def reconcile(self, view: View) -> None:
+        settings, kubernetes = read_json(SETTINGS), view.local.get("kubernetes", {})
+        if settings is None:
+            if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
+                raise Waiting("the hub is being installed")
+            return
+        about = view.local.get("environments", {}).get("jupyter", {})
+        if "prefix" not in about:
+            message = f"its environment: {about.get('note', 'waiting')}"
+            raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
+        now, inputs = time.monotonic(), (settings, about["prefix"], kubernetes)
+        if inputs != self.inputs:
+            self.inputs, self.changed_at, self.deploy_at = inputs, now, now
+        if kubernetes.get("acts_for") and now >= self.deploy_at:
+            deploy(settings, about["prefix"], kubernetes["issue"])
+            # Daily, to renew the certificate in time.
+            self.deploy_at = now + DAY_S
+        if is_answering(settings):
+            return
+        if now - self.changed_at < STARTUP_S:
+            raise Waiting("the hub is starting")
+        raise Failure("the hub does not answer; see: kubectl -n jupyter describe pods")
+
+    def values(self, view: View) -> Values:
+        url = (read_json(SETTINGS) or {}).get("url")
+        return {"status": f"{url}, or the same port of any node"} if url else {}
 
 
-try:
-    sys.exit(main(sys.argv[1]))
-except Failure as error:
-    sys.exit(str(error))
+if __name__ == "__main__":
+    try:
+        if sys.argv[1:] == ["remove"]:
+            remove()
+        else:
+            Hub().run("jupyterhub")
+    except Failure as error:
+        sys.exit(str(error))

@@ -4,23 +4,17 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Find its units
-      stat: {path: /etc/systemd/system/cluster-os-jupyterhub.path}
-      register: jupyterhub_unit
+    - import_tasks: old-units.yml
 
-    - name: Stop its units
-      systemd: {name: "{{ item }}", state: stopped, enabled: false}
-      loop:
-        - cluster-os-jupyterhub.path
-        - cluster-os-jupyterhub.timer
-        - cluster-os-jupyterhub.service
-        - cluster-os-jupyterhub-gate.socket
-      when: jupyterhub_unit.stat.exists
+    - name: Close the gate
+      command: # noqa command-instead-of-module
+        cmd: systemctl disable --now cluster-os-jupyterhub-gate.socket
+        removes: /etc/systemd/system/cluster-os-jupyterhub-gate.socket
 
     - name: Delete the hub and the notebooks
-      command: /usr/bin/python3 -IB {{ playbook_dir }}/deploy.py remove
-      changed_when: true
-      when: jupyterhub_unit.stat.exists
+      command:
+        argv: ["{{ playbook_dir }}/deploy.py", remove]
+        removes: /var/lib/cluster-os-jupyterhub/settings.json
 
     - name: Remove its files
       file: {path: "{{ item }}", state: absent}

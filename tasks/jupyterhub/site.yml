@@ -1,6 +1,6 @@
 # JupyterHub in Kubernetes, with notebooks in pods and in SLURM jobs: docs/cluster/notebooks.md.
-# Every node gets the hub's environment and its gate, as the hub may run on any. The servers of
-# Kubernetes deploy it. Variables: vars.yml.
+# Every node gets the hub's environment and its gate, as the hub may run on any. The controller,
+# deploy.py, deploys it. Variables: vars.yml.
 - name: JupyterHub
   hosts: all
   become: true
@@ -22,9 +22,6 @@
 
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module
-
-    - name: Deploy the hub
-      command: systemctl restart --no-block cluster-os-jupyterhub.service # noqa command-instead-of-module
 
     - name: Tell SLURM
       shell: test ! -x /usr/local/sbin/cluster-os-slurm || /usr/local/sbin/cluster-os-slurm node-features || true

@@ -25,5 +25,4 @@
       file: {path: "{{ item }}", state: absent}
       loop:
         - /usr/local/bin/kubectl
-        - /run/cluster-os-kubernetes
         - /var/lib/cluster-os-environments/roles/kubernetes.json

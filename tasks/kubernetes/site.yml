@@ -1,5 +1,5 @@
 # Kubernetes that assembles itself: docs/cluster/kubernetes.md. The playbook installs packages and
-# units. The service cluster-os-kubernetes then founds or joins the cluster, and starts them.
+# units. The controller then founds or joins the cluster, and starts them.
 # Variables: vars.yml.
 - name: Kubernetes
   hosts: all
@@ -18,9 +18,6 @@
   handlers:
     - name: Reload systemd
       systemd: {daemon_reload: true}
-
-    - name: Wake the service
-      command: systemctl try-reload-or-restart cluster-os-kubernetes.service # noqa command-instead-of-module
 
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

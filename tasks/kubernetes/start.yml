@@ -8,10 +8,9 @@
     dest: /var/lib/cluster-os-kubernetes/settings.json
     mode: '0600'
   no_log: true
-  notify: Wake the service
 
 - name: Apply the changes
   meta: flush_handlers
 
-- name: Run the service
-  systemd: {name: cluster-os-kubernetes.service, state: started, enabled: true}
+- name: Start the controller at boot
+  systemd: {name: cluster-os-kubernetes.service, enabled: true}

@@ -48,7 +48,7 @@ export const KNOWN_ENVIRONMENTS = Object.keys(SOURCES) as KnownEnvironment[]
 /** Built once for each text of its file and of the builder. Gives the packed file's path. */
 export async function packedFile(name: KnownEnvironment): Promise<string> {
   const text = readFileSync(join(ROOT, SOURCES[name]), 'utf8')
-  const builder = readFileSync(join(ROOT, 'tasks/environments/cluster_env/build.py'))
+  const builder = readFileSync(join(ROOT, 'tasks/environments/controller/build.py'))
   const version = createHash('sha256').update(text).update(builder).digest('hex').slice(0, 10)
   const folder = join(ROOT, '.cache/packed-environments', version)
   const file = join(folder, `${name}.env`)

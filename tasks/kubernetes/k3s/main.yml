@@ -1,5 +1,5 @@
 # k3s has not been run by this project's tests. Its configuration file is written by
-# tasks/kubernetes/cluster_kube/k3s.py, as it changes with the servers.
+# tasks/kubernetes/controller/k3s.py, as it changes with the servers.
 - name: Install the unit of k3s
   copy: {src: k3s.service, dest: /etc/systemd/system/k3s.service, mode: '0644'}
   notify: Reload systemd

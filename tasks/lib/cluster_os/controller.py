@@ -61,8 +61,11 @@ class Controller(ABC):
             self._failing_since = None
             return "working" if error else "ready"
         self._failing_since = self._failing_since or time.monotonic()
-        is_late = time.monotonic() - self._failing_since >= self.grace_s
-        return "failed" if is_late or getattr(error, "is_final", False) else "working"
+        return "failed" if self.is_overdue() or getattr(error, "is_final", False) else "working"
+
+    def is_overdue(self) -> bool:
+        since = self._failing_since
+        return since is not None and time.monotonic() - since >= self.grace_s
 
     def run(self, role: str = "") -> None:
         """Never returns. It is idle while the agent is away, and SIGHUP starts a pass."""

@@ -83,7 +83,8 @@ for (const [dependencies, message] of FAILURES) {
 
 const INSTALL = `import json, sys
 from pathlib import Path
-from cluster_env.pip_section import PipSection
+sys.path.append("../lib")
+from controller.pip_section import PipSection
 prefix, cache = map(Path, sys.argv[1:])
 section = PipSection(json.load(sys.stdin), ["c/noarch/python-3.11.0-0.conda", "c/noarch/pip-20.3-0.conda"])
 print(*(f"# pip {line}" for line in section.install(prefix, prefix, cache)), sep="\\n")`

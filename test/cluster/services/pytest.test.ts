@@ -14,7 +14,7 @@ for (const folder of globSync('tasks/*/tests', { cwd: ROOT }).toSorted()) {
     const PYTHONPATH = `${await ensurePythonTools()}:${join(ROOT, 'tasks/lib')}`
     const { status, stdout, stderr } = spawnSync(
       '/usr/bin/python3',
-      ['-Bm', 'pytest', '-q', '-p', 'no:cacheprovider', 'tests'],
+      ['-Bm', 'pytest', '-q', '--color=no', '-p', 'no:cacheprovider', 'tests'],
       { cwd: join(ROOT, dirname(folder)), env: { ...process.env, PYTHONPATH }, encoding: 'utf8' },
     )
     assert.equal(status, 0, stdout + stderr)

@@ -1,0 +1,181 @@
+"""Puts images at their paths, and offers them as modules, Jupyter kernels and SLURM features."""
+
+import fnmatch
+import json
+import os
+import re
+import shutil
+import stat
+import subprocess
+from pathlib import Path
+
+from cluster_os.system import Failure, write_file
+
+from .common import ENVS, INFO, ROOT
+from .image import OF_USER
+from .own import module_name
+
+MODULES = ROOT / "modules"
+KERNELS = Path("/usr/local/share/jupyter/kernels")
+# USER/kernels: JUPYTER_PATH names USER. It lies below ENVS, which a notebook's pod mounts.
+USER_KERNELS = ENVS / ".jupyter"
+KERNEL_PREFIX = "cluster-os-"
+FEATURES = Path("/etc/slurm/features.d/environments")
+SLURM = "/usr/local/sbin/cluster-os-slurm"
+
+
+def method_of(key: str) -> str | None:
+    if os.path.ismount(ENVS / key):
+        return "mounted"
+    return "unpacked" if (ENVS / key / INFO).is_dir() else None
+
+
+def install(key: str, image: Path) -> None:
+    prefix = ENVS / key
+    prefix.mkdir(parents=True, exist_ok=True)
+    mount = ["mount", "-t", "squashfs", "-o", "ro,loop,nodev,nosuid", str(image), str(prefix)]
+    mounted = subprocess.run(mount, capture_output=True, text=True, check=False)
+    if mounted.returncode != 0:
+        print(f"{key}: unpacking, as it cannot be mounted: {mounted.stderr.strip()}", flush=True)
+        unpack(image, prefix)
+
+
+def unpack(image: Path, prefix: Path) -> None:
+    private = prefix.with_name(".unpacking")
+    shutil.rmtree(private, ignore_errors=True)
+    private.mkdir(mode=0o700)
+    try:
+        command = ["unsquashfs", "-no-progress", "-no-xattrs", "-d", f"{private}/root", str(image)]
+        ended = subprocess.run(command, capture_output=True, text=True, check=False)
+        if ended.returncode != 0:
+            is_full = "No space left" in ended.stderr
+            raise Failure("the disk is full" if is_full else ended.stderr.strip()[-200:])
+        # What ro, nodev and nosuid do for a mount.
+        for path in [private / "root", *(private / "root").rglob("*")]:
+            mode = path.lstat().st_mode
+            if stat.S_ISREG(mode) or stat.S_ISDIR(mode):
+                os.chown(path, 0, 0)
+                path.chmod(mode & 0o755)
+            elif not stat.S_ISLNK(mode):
+                path.unlink()
+        os.sync()
+        (private / "root").replace(prefix)
+    finally:
+        shutil.rmtree(private, ignore_errors=True)
+
+
+def keys_in_use() -> set[str]:
+    """A job that has only loaded the module has no file of it open."""
+    prefix = re.compile(re.escape(str(ENVS).encode()) + rb"/([\w.-]+/[0-9a-f]{10})")
+    found: set[bytes] = set()
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            for name in ("environ", "maps"):
+                found.update(prefix.findall((process / name).read_bytes()))
+        except OSError:
+            continue
+    return {key.decode() for key in found}
+
+
+def uninstall(key: str, is_forced: bool = False) -> bool:
+    """False where it is busy. The caller has looked at `keys_in_use`."""
+    prefix = ENVS / key
+    if os.path.ismount(prefix):
+        command = ["umount", *(["--lazy"] if is_forced else []), str(prefix)]
+        if subprocess.run(command, capture_output=True, check=False).returncode != 0:
+            return False
+    shutil.rmtree(prefix, ignore_errors=True)
+    if prefix.parent.is_dir() and not any(prefix.parent.iterdir()):
+        prefix.parent.rmdir()
+    return True
+
+
+def has_file(folder: Path, *patterns: str) -> bool:
+    """Whether a file that is not empty lies at this path. No link is followed: users make them."""
+    first, *rest = patterns
+    for path in (folder / name for name in fnmatch.filter(os.listdir(folder), first)):
+        about = path.lstat()
+        if rest and stat.S_ISDIR(about.st_mode) and has_file(path, *rest):
+            return True
+        if not rest and stat.S_ISREG(about.st_mode) and about.st_size > 0:
+            return True
+    return False
+
+
+def module_key(key: str) -> str:
+    name, version = key.split("/")
+    return f"{module_name(name)}/{version}"
+
+
+def module_text(key: str) -> str:
+    prefix = ENVS / key
+    lines = [
+        "-- Written by the role environments of Cluster-OS.",
+        f'whatis("The conda environment {module_key(key)}")',
+        'family("conda")',
+        f'setenv("CONDA_PREFIX", "{prefix}")',
+        f'setenv("CONDA_DEFAULT_ENV", "{module_name(key.split("/")[0])}")',
+        f'prepend_path("PATH", "{prefix}/bin")',
+    ]
+    if has_file(prefix, INFO, "activate.sh"):
+        source = f'source_sh("bash", "{prefix / INFO / "activate.sh"}")'
+        # `module show` would run the script, and a user's is trusted only by those who load it.
+        lines.append(
+            f'if mode() ~= "show" then {source} end' if key.startswith(OF_USER) else source
+        )
+    return "\n".join(lines) + "\n"
+
+
+def kernel_text(key: str) -> str:
+    prefix, name = ENVS / key, module_name(key.split("/")[0])
+    script = (
+        f"export CONDA_PREFIX={prefix} CONDA_DEFAULT_ENV={name} PATH={prefix}/bin:$PATH; "
+        f". {prefix}/{INFO}/activate.sh; "
+        f'exec {prefix}/bin/python -m ipykernel_launcher -f "$0"'
+    )
+    argv = ["/bin/bash", "-c", script, "{connection_file}"]
+    return json.dumps({"display_name": name, "language": "python", "argv": argv}, indent=2) + "\n"
+
+
+def kernel_file(name: str) -> Path:
+    if not name.startswith(OF_USER):
+        return KERNELS / f"{KERNEL_PREFIX}{name}/kernel.json"
+    user, last = module_name(name).split("/")
+    return USER_KERNELS / user / f"kernels/{KERNEL_PREFIX}{user}.{last}/kernel.json"
+
+
+def offer(keys: set[str], defaults: dict[str, str]) -> None:
+    """Makes the modules and kernels those of `keys`, and no others."""
+    files = {
+        MODULES / f"{module_key(key)}.lua": module_text(key)
+        for key in keys
+        if key.split("/")[0] in defaults
+    }
+    for name, version in defaults.items():
+        key = f"{name}/{version}"
+        default = f'module_version("{module_key(key)}", "default")\n'
+        files[MODULES / module_name(name) / ".modulerc.lua"] = default
+        if has_file(ENVS / key, "lib", "python3*", "site-packages", "ipykernel_launcher.py"):
+            files[kernel_file(name)] = kernel_text(key)
+    for path, text in files.items():
+        write_file(path, text, 0o644)
+    written = [
+        (MODULES, "*/*"),
+        (MODULES, "*/*/*"),
+        (KERNELS, f"{KERNEL_PREFIX}*/kernel.json"),
+        (USER_KERNELS, "*/kernels/*/kernel.json"),
+    ]
+    for top, pattern in written:
+        for path in [each for each in top.glob(pattern) if each not in files and each.is_file()]:
+            path.unlink()
+            folder = path.parent
+            while folder != top and not any(folder.iterdir()):
+                folder.rmdir()
+                folder = folder.parent
+
+
+def set_features(names: list[str]) -> None:
+    """Where this fails, the role slurm's probe catches up within a minute."""
+    text = "".join(f"env_{name.removeprefix(OF_USER)}\n" for name in sorted(names))
+    if write_file(FEATURES, text, 0o644) and os.path.exists(SLURM):
+        subprocess.run([SLURM, "node-features"], capture_output=True, check=False)

@@ -1,0 +1,40 @@
+"""cluster-os-kubernetes [serve] | stop | leave | purge | snapshot | recover [SNAPSHOT] | issue NAME..."""
+
+import os
+import sys
+from pathlib import Path
+
+from cluster_os.system import Failure
+
+from . import operations
+from .common import ROLE
+from .service import Service
+
+
+def main(words: list[str]) -> int:
+    os.umask(0o022)
+    match words:
+        case [] | ["serve"]:
+            Service().run(ROLE)
+        case ["issue", subject, *names]:
+            print(operations.issue(subject, names), end="")
+        case ["stop"]:
+            operations.stop()
+        case ["leave"]:
+            operations.leave()
+        case ["purge"]:
+            operations.purge()
+        case ["snapshot"]:
+            print(operations.snapshot())
+        case ["recover", *snapshot] if len(snapshot) <= 1:
+            operations.recover(Path(snapshot[0]).resolve() if snapshot else None)
+        case _:
+            print(__doc__, file=sys.stderr)
+            return 2
+    return 0
+
+
+try:
+    sys.exit(main(sys.argv[1:]))
+except Failure as error:
+    sys.exit(str(error))

@@ -1,0 +1,116 @@
+"""What the acting server does for the whole cluster: taints, removals and rights."""
+
+from typing import Any
+
+from cluster_os.system import log
+from cluster_os.view import View
+
+from .api import Api
+from .common import KUBELET_PORT, Settings, answers
+from .distribution import Distribution
+from .plan import Plan
+
+DOWN = {"key": "cluster-os/down", "effect": "NoExecute"}
+SERVER_LABEL = "node-role.kubernetes.io/control-plane"
+RELEASE = "cluster-os/delete-when-down"
+RBAC = "rbac.authorization.k8s.io"
+# Set on the nodes that this program has seen as members, so that it removes no others.
+MEMBER = "cluster-os/node"
+
+
+def user_of(name: str) -> str:
+    return f"cluster-os:node:{name}"
+
+
+class Chores:
+    def __init__(self, distribution: Distribution) -> None:
+        self._distribution = distribution
+        self._done: object = None
+
+    def run(self, api: Api, view: View, plan: Plan, settings: Settings) -> bool:
+        """True while a node is down that is not tainted yet."""
+        items = api.call("GET", "/api/v1/nodes?resourceVersion=0")["items"]
+        is_pending = [self._sync_node(api, item, view, plan) for item in items]
+        names = [node.name for node in view.nodes.values()]
+        wanted = (names, plan, settings["worker_access"], settings["dns_forward"])
+        if wanted != self._done:
+            self._distribution.keep_only(plan.nodes(view))
+            bind(api, "proxy", "system:node-proxier", names)
+            bind(api, "view", "view", names)
+            bind(
+                api, "admin", "cluster-admin", names if settings["worker_access"] == "admin" else []
+            )
+            allow_selftest(api, names)
+            self._distribution.install_addons(settings)
+            self._done = wanted
+        return any(is_pending)
+
+    def _sync_node(self, api: Api, item: dict[str, Any], view: View, plan: Plan) -> bool:
+        name, labels = item["metadata"]["name"], item["metadata"].get("labels", {})
+        path = f"/api/v1/nodes/{name}"
+        node = next((each for each in view.nodes.values() if each.name == name), None)
+        known_as = item["metadata"].get("annotations", {}).get(MEMBER)
+        is_former_server = (
+            node is not None and SERVER_LABEL in labels and node.id not in plan.servers
+        )
+        is_other_machine = node is not None and known_as not in (None, node.id)
+        has_departed = node is None and any(each.name == name for each in view.departed)
+        if is_former_server or is_other_machine or has_departed:
+            log(f"removing the node {name}")
+            api.call("DELETE", path)
+            return False
+        if node is None:
+            return False
+        # An agent that restarts is no reason to evict pods.
+        is_down = not node.is_up and not answers(node.ipv4, KUBELET_PORT)
+        taints = item["spec"].get("taints", [])
+        others = [taint for taint in taints if taint["key"] != DOWN["key"]]
+        is_unlabelled = node in plan.serving(view) and SERVER_LABEL not in labels
+        if is_down != (len(others) < len(taints)) or known_as is None or is_unlabelled:
+            if is_down:
+                log(f"tainting {name}, which is down")
+            metadata = {
+                "resourceVersion": item["metadata"]["resourceVersion"],
+                "annotations": {MEMBER: node.id},
+                "labels": {SERVER_LABEL: "true"} if is_unlabelled else {},
+            }
+            patch = {"metadata": metadata, "spec": {"taints": others + [DOWN] * is_down}}
+            api.call("PATCH", path, patch, "merge-patch+json")
+        if is_down:
+            release_pods(api, name)
+        return not node.is_up and not is_down
+
+
+def release_pods(api: Api, node: str) -> None:
+    """Else a pod of a dead node stays Terminating, and keeps its name, until the node returns."""
+    found = api.call(
+        "GET", f"/api/v1/pods?labelSelector={RELEASE}&fieldSelector=spec.nodeName={node}"
+    )
+    for pod in (each["metadata"] for each in found["items"]):
+        path = f"/api/v1/namespaces/{pod['namespace']}/pods/{pod['name']}"
+        api.call("DELETE", f"{path}?gracePeriodSeconds=0")
+
+
+def bind(api: Api, suffix: str, role: str, names: list[str], namespace: str = "") -> None:
+    """By name, so that a node's certificate is worth nothing once the node has departed."""
+    name = f"cluster-os:nodes:{suffix}"
+    manifest = {
+        "apiVersion": f"{RBAC}/v1",
+        "kind": "RoleBinding" if namespace else "ClusterRoleBinding",
+        "metadata": {"name": name},
+        "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": role},
+        "subjects": [{"apiGroup": RBAC, "kind": "User", "name": user_of(each)} for each in names],
+    }
+    kind = f"namespaces/{namespace}/rolebindings" if namespace else "clusterrolebindings"
+    api.apply(f"/apis/{RBAC}/v1/{kind}/{name}", manifest)
+
+
+def allow_selftest(api: Api, names: list[str]) -> None:
+    """Root on any node may run pods there, but none with privileges."""
+    name = "cluster-os-selftest"
+    metadata = {"name": name, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}
+    api.apply(
+        f"/api/v1/namespaces/{name}",
+        {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata},
+    )
+    bind(api, "selftest", "edit", names, name)

@@ -1,0 +1,64 @@
+"""Paths, settings, and running programs."""
+
+import socket
+from pathlib import Path
+from typing import Any, TypedDict
+
+from cluster_os.system import Failure, read_json, run
+
+ROLE = "kubernetes"
+STATE = Path("/var/lib/cluster-os-kubernetes")
+# Held during a recovery, so that the controller does not start etcd meanwhile.
+RECOVERY_LOCK = STATE / "recovery.lock"
+# What root's kubectl uses.
+KUBECONFIG = STATE / "kubectl.conf"
+TOOL = Path(__file__).resolve().parent.parent
+PODS = "10.42.0.0/16"
+API_PORT, KUBELET_PORT = 6443, 10250
+# On every node it leads to a server that works.
+LOCAL_API = "https://127.0.0.1:6445"
+
+
+class Settings(TypedDict):
+    """Written by the playbook: tasks/kubernetes/vars.yml."""
+
+    distribution: str
+    left_out: str
+    container: bool
+    reserved_cpus: int
+    reserved_mb: int
+    worker_access: str
+    dns_forward: bool
+    artifact_folder: str
+    artifacts: dict[str, str]
+    k3s: dict[str, Any]
+    secret: str
+
+
+def read_settings() -> Settings:
+    settings: Settings | None = read_json(STATE / "settings.json")
+    if settings is None:
+        raise Failure("the role kubernetes has not run on this node")
+    return settings
+
+
+def link(path: Path, target: Path) -> None:
+    if path.is_symlink() and path.readlink() == target:
+        return
+    path.parent.mkdir(parents=True, exist_ok=True)
+    new = path.with_name(f".{path.name}.new")
+    new.unlink(missing_ok=True)
+    new.symlink_to(target)
+    new.replace(path)
+
+
+def systemctl(verb: str, *units: str) -> None:
+    run("systemctl", *verb.split(), *units)
+
+
+def answers(address: str, port: int) -> bool:
+    try:
+        socket.create_connection((address, port), timeout=1).close()
+        return True
+    except OSError:
+        return False

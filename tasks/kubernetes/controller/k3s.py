@@ -1,0 +1,163 @@
+"""Stock k3s: one program, one configuration file and one unit. Not run by the tests."""
+
+import json
+import platform
+import re
+import secrets
+import shutil
+import tempfile
+import threading
+import time
+from pathlib import Path
+
+from cluster_os.system import Failure, Waiting, run, write_file
+from cluster_os.view import Node, View
+
+from .common import API_PORT, STATE, Settings, link, read_settings, systemctl
+from .distribution import Distribution, put_aside
+from .join import Grant
+from .k3s_release import download, file_names
+
+PROGRAM = Path("/usr/local/bin/k3s")
+CONFIG = Path("/etc/rancher/k3s/config.yaml")
+DATA = Path("/var/lib/rancher/k3s")
+SERVER = STATE / "server"
+ARCH = {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
+RETRY_S = 600
+
+
+def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -> dict[str, object]:
+    """`via`: None for the first server. Tokens are named by their files."""
+    reserved = f"cpu={settings['reserved_cpus']},memory={settings['reserved_mb']}Mi"
+    config: dict[str, object] = {
+        "node-name": me.name,
+        "node-ip": me.ipv4,
+        "flannel-iface": "cos0",
+        "token-file": f"{SERVER}/token" if is_server else f"{STATE}/agent-token",
+        "kubelet-arg": [f"system-reserved={reserved}"],
+    }
+    if is_server:
+        config["agent-token-file"] = f"{STATE}/agent-token"
+        config["disable"] = ["traefik", "servicelb", "local-storage", "metrics-server"]
+    start = {"server": f"https://{via.ipv4}:{API_PORT}"} if via else {"cluster-init": True}
+    return config | start
+
+
+class K3s(Distribution):
+    client_authority = DATA / "server/tls/client-ca"
+    server_authority = DATA / "server/tls/server-ca"
+    units = ("k3s",)
+    ctr = (str(PROGRAM), "ctr")
+    data = (DATA, CONFIG.parent, Path("/etc/rancher/node"))
+
+    def __init__(self) -> None:
+        # The version and the architecture, then the artifacts of the program and of its images.
+        self._files: list[str] = []
+        self._download: threading.Thread | None = None
+        self._failure: tuple[str, float, object] | None = None
+        self._installed: list[Path] = []
+
+    def published(self) -> dict[str, object]:
+        return {"arch": ARCH, "k3s": self._files, "artifacts": self._files[2:]}
+
+    def install(self, view: View, settings: Settings) -> str:
+        supplied = [settings["artifacts"].get(f"k3s_{kind}{ARCH}") for kind in ("", "images_")]
+        paths = [Path(each) for each in supplied if each]
+        if len(paths) < 2:
+            folder = Path(settings["artifact_folder"])
+            paths = [folder / each for each in self._release(view, settings)]
+        if not all(path.exists() for path in paths):
+            raise Waiting("fetching k3s from the other nodes")
+        if paths != self._installed:
+            images = DATA / "agent/images/k3s-airgap-images.tar.zst"
+            for source, target in zip(paths, (PROGRAM, images), strict=True):
+                target.parent.mkdir(parents=True, exist_ok=True)
+                new = Path(shutil.copyfile(source, target.with_name(".k3s.new")))
+                new.chmod(0o755)
+                new.replace(target)
+            link(Path("/opt/cluster-os/kubernetes/bin/kubectl"), PROGRAM)
+            self._installed = paths
+        # The same on both architectures.
+        programs = [settings["artifacts"].get(f"k3s_{arch}") for arch in ("amd64", "arm64")]
+        return f"{settings['k3s']['version']} {programs}"
+
+    def _release(self, view: View, settings: Settings) -> list[str]:
+        release = settings["k3s"]
+        key = [release["version"], ARCH]
+        kept = STATE / "k3s.json"
+        offered = [self._files, json.loads(kept.read_text()) if kept.exists() else None]
+        offered += [node.values.get("k3s") for node in view.nodes.values()]
+        pinned = {name: release["sha256"].get(name) for name in file_names(ARCH)}
+        for files in offered:
+            if is_release(files, key, list(pinned.values())):
+                self._files = list(files or [])
+                write_file(kept, json.dumps(self._files))
+                return self._files[2:]
+        alike = [n for n in view.nodes.values() if n.is_up and n.values.get("arch") == ARCH]
+        if not alike or alike[0].id != view.me.id:
+            raise Waiting(f"{alike[0].name if alike else 'a node'} downloads k3s")
+        if self._failure and time.monotonic() < self._failure[1] and self._failure[2] == release:
+            raise Failure(self._failure[0])
+        if self._download is None or not self._download.is_alive():
+            self._download = threading.Thread(target=self._fetch, args=(settings,), daemon=True)
+            self._download.start()
+        raise Waiting(f"downloading k3s {release['version']}")
+
+    def _fetch(self, settings: Settings) -> None:
+        release = settings["k3s"]
+        try:
+            with tempfile.TemporaryDirectory(dir=STATE) as folder:
+                paths = download(release, ARCH, Path(folder))
+                added = [run("cluster-os", "artifact", "add", each, timeout=900) for each in paths]
+            self._files = [release["version"], ARCH, *(each.strip() for each in added)]
+        except Failure as error:
+            self._failure = (str(error), time.monotonic() + RETRY_S, release)
+
+    def found(self, me: Node) -> None:
+        for path in (SERVER / "token", STATE / "agent-token"):
+            if not path.exists():
+                write_file(path, secrets.token_hex(32))
+        self.configure(me, True, me, read_settings())
+        self.start(me, True, False)
+        if not Path(f"{self.client_authority}.key").exists():
+            raise Waiting("k3s makes its certificate authorities")
+
+    def grant(self, node: Node, as_server: bool, is_new: bool) -> Grant:
+        names = ["agent-token", *(["server/token"] if as_server else [])]
+        return {name: (STATE / name).read_text() for name in names}
+
+    def configure(self, me: Node, is_server: bool, via: Node, settings: Settings) -> None:
+        # With a database on the disk, k3s ignores `cluster-init` and `server`.
+        config = config_of(me, is_server, None if via.id == me.id else via, settings)
+        write_file(CONFIG, json.dumps(config, indent=2) + "\n")
+        write_file(STATE / "node.env", f"MODE={'server' if is_server else 'agent'}\n")
+
+    def start(self, me: Node, is_server: bool, restart: bool) -> None:
+        systemctl(f"{'restart' if restart else 'start'} --no-block", "k3s")
+
+    def retire(self) -> None:
+        systemctl("stop", "k3s")
+        put_aside(DATA / "server")
+        shutil.rmtree(SERVER, ignore_errors=True)
+
+    def snapshot(self) -> Path:
+        run(PROGRAM, "etcd-snapshot", "save", timeout=600)
+        return max((DATA / "server/db/snapshots").iterdir(), key=lambda each: each.stat().st_mtime)
+
+    def reset(self, me: Node, snapshot: Path | None) -> None:
+        # It refuses while the configuration names a server.
+        self.configure(me, True, me, read_settings())
+        restore = [f"--cluster-reset-restore-path={snapshot}"] if snapshot else []
+        run(PROGRAM, "server", "--cluster-reset", *restore, timeout=900)
+
+
+def is_release(files: object, key: list[str], pinned: list[str | None]) -> bool:
+    """Whether another node's values name this release, with the hashes that the operator has set."""
+    if not isinstance(files, list) or len(files) != 4 or files[:2] != key:
+        return False
+    return all(
+        isinstance(digest, str)
+        and re.fullmatch("[0-9a-f]{64}", digest)
+        and wanted in (None, digest)
+        for digest, wanted in zip(files[2:], pinned, strict=True)
+    )

@@ -1,0 +1,290 @@
+"""The controller: makes this node the server or worker that the plan names."""
+
+import fcntl
+import hashlib
+import threading
+import time
+from dataclasses import asdict
+from typing import Any
+
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, Waiting, log, write_file
+from cluster_os.view import Node, Values, View, read_view
+
+from . import join, operations
+from .api import Api, ApiFailure, is_ready
+from .chores import Chores
+from .common import (
+    API_PORT,
+    RECOVERY_LOCK,
+    ROLE,
+    STATE,
+    TOOL,
+    Settings,
+    answers,
+    read_settings,
+    systemctl,
+)
+from .images import Images
+from .member import LEAVING, Member, distribution_of, grant_for
+from .plan import Plan, current_plan, is_safe, is_usable, stored_plan, with_usable_nodes
+
+STARTUP_GRACE_S = 180
+# A server counts as working for this long after its last good health check.
+SERVING_S = 45
+REGISTER_S = 60
+
+
+class Service(Controller):
+    interval_s = 30
+    max_retry_s = 2
+
+    def __init__(self) -> None:
+        with RECOVERY_LOCK.open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        self.member = Member.load()
+        self.plan = stored_plan()
+        self.settings = read_settings()
+        self.name = self.member.distribution or self.settings["distribution"]
+        self.distribution = distribution_of(self.name)
+        self.images = Images(self.distribution.ctr)
+        self.chores = Chores(self.distribution)
+        self.listener: join.Listener | None = None
+        self.granting = threading.Lock()
+        self.via: Node | None = None
+        self.is_started = False
+        self.served: float | None = None
+        self.register_at = 0.0
+        # Of the programs and settings that the units should run with.
+        self.stamp = ""
+        # The id of the proposed change, once this node has accepted it.
+        self.accepted = ""
+
+    def reconcile(self, view: View) -> None:
+        self.grace_s = STARTUP_GRACE_S if self.member.cluster else 0
+        try:
+            self.step(with_usable_nodes(view))
+        except ApiFailure:
+            if self.is_overdue():
+                raise
+            raise Failure("waiting for the API server") from None
+
+    def step(self, view: View) -> None:
+        self.accepted = ""
+        self.settings = settings = read_settings()
+        self.plan = current_plan(view, self.plan, settings["distribution"])
+        if self.plan:
+            self.plan.save()
+        plan, member = self.plan, self.member
+        is_named = plan is not None and view.me.id in plan.servers
+        if settings["left_out"] and not is_named:
+            if member.cluster:
+                self.forget()
+            return
+        wanted = plan.distribution if plan and plan.founded else settings["distribution"]
+        if wanted != self.name:
+            if wanted != settings["distribution"]:
+                raise Failure(mismatch(wanted))
+            self.forget()
+            # The unit starts it again, for the other distribution.
+            raise SystemExit(f"changing to {wanted}")
+        version = self.distribution.install(view, settings)
+        digest = hashlib.sha256(version.encode()).hexdigest()[:8]
+        self.stamp = f"{digest} {settings['reserved_cpus']} {settings['reserved_mb']}"
+        if plan is None or plan.distribution != self.name:
+            raise Waiting("waiting for the choice of the first server")
+        if member.cluster not in ("", plan.cluster):
+            self.forget()
+        self.enrol(view, plan, settings)
+        self.start(view, plan, settings)
+        self.check(view, plan, settings)
+
+    def forget(self) -> None:
+        if self.member.cluster:
+            log("leaving the former cluster")
+            self.retire()
+            operations.stop()
+            for name in (
+                "kubectl.conf",
+                "kubectl.pem",
+                "kubelet.conf",
+                "kubelet.pem",
+                "agent-token",
+            ):
+                (STATE / name).unlink(missing_ok=True)
+        self.member, self.via, self.is_started = Member(), None, False
+        self.member.save()
+
+    def retire(self) -> None:
+        self.distribution.retire()
+        if self.listener:
+            self.listener.close()
+        self.listener, self.served, self.is_started = None, None, False
+        self.member.is_server, self.member.identity = False, ""
+        self.member.save()
+
+    def enrol(self, view: View, plan: Plan, settings: Settings) -> None:
+        me, member = view.me, self.member
+        is_named = me.id in plan.servers
+        # A server that is no longer named votes until etcd has let it go.
+        if member.is_server and (member.epoch != plan.epoch or not (is_named or self.is_serving())):
+            log("no longer a server")
+            self.retire()
+        is_new = is_named and not member.is_server
+        if not is_new and not member.is_due(me):
+            return
+        if is_new and not plan.founded:
+            self.distribution.found(me)
+        if member.is_server or (is_new and not plan.founded):
+            grant = grant_for(self.distribution, me, True, False)
+        else:
+            others = [node for node in plan.serving(view) if node.id != me.id]
+            if not others and member.identity and not is_new:
+                return
+            if not others:
+                raise Waiting("waiting for a server")
+            query = {"cluster": plan.cluster, "server": is_new}
+            grant = join.request(me, others[0], settings["secret"], query)
+        member.take(grant, me, plan, member.is_server or is_new)
+
+    def grant(self, address: str, query: dict[str, Any]) -> join.Grant:
+        view, plan = with_usable_nodes(read_view(ROLE)), self.plan
+        node = next((each for each in view.nodes.values() if each.ipv4 == address), None)
+        if node is None or plan is None or query["cluster"] != self.member.cluster:
+            raise Failure("it does not know this node or this cluster yet")
+        as_server = query["server"] is True
+        if as_server and (node.id not in plan.servers or node.id == view.me.id):
+            raise Failure("this node is not in the server set yet")
+        with self.granting:
+            if as_server:
+                self.distribution.keep_only(plan.nodes(view))
+            log(f"admitting {node.name} as a {'server' if as_server else 'worker'}")
+            return grant_for(self.distribution, node, as_server, as_server)
+
+    def start(self, view: View, plan: Plan, settings: Settings) -> None:
+        me, member = view.me, self.member
+        self.choose_server(view, plan)
+        restart = member.stamp != self.stamp and self.may_restart(view)
+        if self.is_started and not restart:
+            return
+        others = [node for node in plan.serving(view) if node.id != me.id]
+        self.distribution.configure(me, member.is_server, (others or [self.via or me])[0], settings)
+        self.distribution.start(me, member.is_server, restart)
+        self.is_started, self.register_at = True, time.monotonic() + REGISTER_S
+        if restart:
+            member.stamp, self.served = self.stamp, None
+            member.save()
+
+    def may_restart(self, view: View) -> bool:
+        """A working server waits for its turn."""
+        if not self.member.is_server or not self.member.stamp or not self.is_serving():
+            return True
+        return view.servers is not None and view.servers.restarting == view.me.id
+
+    def choose_server(self, view: View, plan: Plan) -> None:
+        """Where LOCAL_API leads: to this node's own server, or else to one that works."""
+        serving = plan.serving(view)
+        is_own = self.member.is_server and (self.is_serving() or not serving)
+        kept = [node for node in serving if self.via and node.id == self.via.id]
+        # Workers spread over the servers.
+        spread = sorted(
+            serving, key=lambda node: hashlib.sha256((node.id + view.me.id).encode()).digest()
+        )
+        known = [node for node in plan.nodes(view) if node.is_up]
+        via = ([view.me] * is_own + kept + spread + known + [view.me])[0]
+        if self.via is None or via.ipv4 != self.via.ipv4:
+            is_other = write_file(STATE / "api.env", f"SERVER={via.ipv4}:{API_PORT}\n")
+            systemctl("start", "kube-api-proxy.socket")
+            if is_other:
+                systemctl("try-restart", "kube-api-proxy.service")
+        self.via = via
+
+    def is_serving(self) -> bool:
+        return self.served is not None and time.monotonic() - self.served < SERVING_S
+
+    def check(self, view: View, plan: Plan, settings: Settings) -> None:
+        me = view.me
+        if not (self.member.is_server or (self.via and answers(self.via.ipv4, API_PORT))):
+            raise Failure(
+                "no server answers; if most are gone for good: cluster-os kubernetes recover"
+            )
+        api = Api(me.ipv4 if self.member.is_server or self.via is None else self.via.ipv4)
+        is_busy = False
+        if self.member.is_server:
+            try:
+                api.call("GET", "/readyz")
+            except Failure:
+                if self.served and not answers(me.ipv4, API_PORT) or me.id not in plan.servers:
+                    self.served = None
+                raise
+            self.served = time.monotonic()
+            self.listener = self.listener or join.Listener(
+                me.ipv4, lambda: self.settings["secret"], self.grant
+            )
+            if (servers := view.servers) and servers.actor == me.id:
+                with self.granting:
+                    is_busy = self.chores.run(api, view, plan, settings)
+                # etcd has now followed the last change.
+                self.accepted = servers.change.id if servers.change and is_safe(servers) else ""
+            if self.distribution.is_snapshot_due():
+                self.distribution.snapshot()
+        self.images.ensure_own(settings)
+        node = api.call("GET", f"/api/v1/nodes/{me.name}")
+        if node is None and time.monotonic() > self.register_at:
+            # kubelet registers only at its start.
+            self.member.stamp = ""
+        if not is_ready(node):
+            raise Failure("the node is not Ready yet: kubectl describe node " + me.name)
+        self.register_at = 0
+        self.images.ensure_imported(settings)
+        self.check_converged(view, plan, settings, is_busy)
+
+    def check_converged(self, view: View, plan: Plan, settings: Settings, is_busy: bool) -> None:
+        if settings["distribution"] != self.name:
+            raise Failure(mismatch(self.name))
+        if self.member.is_server and view.me.id not in plan.servers:
+            raise Waiting("leaving etcd")
+        joining = [n for n in plan.nodes(view) if n.is_up and n not in plan.serving(view)]
+        change = view.servers and view.servers.change
+        if is_busy or joining or not plan.founded or (change and change.kind == "join"):
+            raise Waiting("setting up the control plane")
+        if self.member.stamp.split()[:1] != self.stamp.split()[:1]:
+            raise Waiting("waiting for its turn to restart")
+
+    def values(self, view: View) -> Values:
+        member, plan, left_out = self.member, self.plan, self.settings["left_out"]
+        status = f"left out: {left_out}" if left_out else ""
+        if plan and not left_out:
+            names = [f"{n.name}{'' if n.is_up else ' (down)'}" for n in plan.nodes(view)]
+            status = f"{self.name}, servers: {', '.join(names)}"
+            status += "; k3s is not run by this project's tests" * (self.name == "k3s")
+        serving = f"{member.cluster}/{member.epoch}" if self.is_serving() else ""
+        is_actor = view.servers is not None and view.servers.actor == view.me.id
+        return {
+            "server": {
+                "eligible": not left_out and not LEAVING.exists() and is_usable(view.me),
+                "data": member.cluster,
+                "serving": serving,
+                "restart": self.stamp not in ("", member.stamp),
+                "done": self.accepted,
+                "adopt": plan and plan.as_server_set(),
+            },
+            "local_values": {
+                "acts_for": serving if is_actor else "",
+                "issue": [f"{TOOL}/cluster-os-kubernetes", "issue"],
+            },
+            # Nodes of earlier releases read these six during an upgrade.
+            "able": not left_out,
+            "leaving": LEAVING.exists(),
+            "cluster": member.cluster,
+            "serving": serving,
+            "stamp": member.stamp.partition(" ")[0],
+            "plan": asdict(plan) if plan and member.is_server else None,
+            "node_roles": [] if left_out else ["k8s-node", *["k8s-server"] * member.is_server],
+            "status": status,
+            **self.distribution.published(),
+        }
+
+
+def mismatch(founded: str) -> str:
+    return f"the cluster was founded with {founded}; to change that, switch it off and purge it"

@@ -1,0 +1,66 @@
+"""k3s' configuration and download. The release is two small text files; k3s itself is not run."""
+
+import hashlib
+import threading
+from functools import partial
+from http.server import HTTPServer, SimpleHTTPRequestHandler
+
+import pytest
+from cluster_os.system import Failure
+from cluster_os.view import Node
+from controller.k3s import config_of
+from controller.k3s_release import download
+
+STATE = "/var/lib/cluster-os-kubernetes"
+IMAGES = "k3s-airgap-images-arm64.tar.zst"
+
+
+def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it():
+    me, other = Node("", "node2", "10.77.0.2"), Node("", "node1", "10.77.0.1")
+    config = partial(config_of, me, settings={"reserved_cpus": 6, "reserved_mb": 12000})
+    node = {
+        "node-name": "node2",
+        "node-ip": "10.77.0.2",
+        "flannel-iface": "cos0",
+        "kubelet-arg": ["system-reserved=cpu=6,memory=12000Mi"],
+    }
+    server = node | {
+        "token-file": f"{STATE}/server/token",
+        "agent-token-file": f"{STATE}/agent-token",
+        "disable": ["traefik", "servicelb", "local-storage", "metrics-server"],
+    }
+    joining = {"server": "https://10.77.0.1:6443"}
+    assert config(True, None) == server | {"cluster-init": True}
+    assert config(True, other) == server | joining
+    assert config(False, other) == node | {"token-file": f"{STATE}/agent-token"} | joining
+
+
+@pytest.fixture
+def fetch(tmp_path, monkeypatch):
+    monkeypatch.setenv("no_proxy", "*")
+    folder = tmp_path / "v1+k3s1"
+    folder.mkdir()
+    with (folder / "sha256sum-arm64.txt").open("w") as sums:
+        for name, data in {"k3s-arm64": b"first", IMAGES: b"second"}.items():
+            (folder / name).write_bytes(data)
+            sums.write(f"{hashlib.sha256(data).hexdigest()}  {name}\n")
+    server = HTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path))
+    threading.Thread(target=server.serve_forever).start()
+    url = f"http://127.0.0.1:{server.server_port}"
+    release = {"url": url, "version": folder.name, "sha256": {}}
+    yield lambda **more: download(release | more, "arm64", tmp_path)
+    server.shutdown()
+
+
+def test_a_release_is_checked_by_its_list_or_by_the_configuration(fetch, tmp_path):
+    assert [path.read_text() for path in fetch()] == ["first", "second"]
+    with pytest.raises(Failure, match="^k3s-arm64 has the wrong SHA-256"):
+        fetch(sha256={"k3s-arm64": "0" * 64})
+    (tmp_path / "v1+k3s1" / IMAGES).write_text("damaged")
+    with pytest.raises(Failure, match=f"{IMAGES} has the wrong SHA-256"):
+        fetch()
+
+
+def test_a_failed_download_names_two_alternatives(fetch):
+    with pytest.raises(Failure, match="404.*as artifacts.*distribution: upstream$"):
+        fetch(version="v9")

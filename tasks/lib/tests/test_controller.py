@@ -1,0 +1,51 @@
+import os
+import time
+
+import pytest
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, Waiting, run, write_file
+from cluster_os.view import Node, View
+
+
+class Raising(Controller):
+    def reconcile(self, view):
+        if self.error:
+            raise self.error
+
+
+def test_a_failure_counts_after_the_grace_period_and_waiting_never(monkeypatch):
+    controller = Raising()
+    for now, error, state in [
+        (1, Failure("x"), "working"),
+        (91, OSError("x"), "failed"),
+        (92, Waiting("x"), "working"),
+        (900, Waiting("x"), "working"),
+        (901, Failure("x"), "working"),
+        (902, Failure("x", is_final=True), "failed"),
+        (903, None, "ready"),
+    ]:
+        monkeypatch.setattr(time, "monotonic", lambda now=now: now)
+        controller.error = error
+        assert controller.status(View(Node("a", "a", ""), {}))["state"] == state
+
+
+def test_a_written_file_is_private_and_a_failed_write_leaves_it_whole(tmp_path):
+    path = tmp_path / "file"
+    assert write_file(path, "old") and not write_file(path, "old")
+    with pytest.raises(UnicodeError):
+        write_file(path, "\ud800")
+    assert (path.read_text(), path.stat().st_mode & 0o777) == ("old", 0o600)
+    assert os.listdir(tmp_path) == ["file"]
+
+
+@pytest.mark.parametrize(
+    "argv, timeout, message",
+    [
+        (["sh", "-c", "echo first >&2; echo last >&2; exit 3"], None, "^sh: last$"),
+        (["/no/program"], None, "^program: No such file"),
+        (["sleep", "600"], 0.1, "^sleep did not finish"),
+    ],
+)
+def test_a_failed_program_is_named_with_its_reason(argv, timeout, message):
+    with pytest.raises(Failure, match=message):
+        run(*argv, timeout=timeout)
