@@ -5,8 +5,10 @@ import json
 import sys
 from collections.abc import Callable
 
+from cluster_os.system import Failure, read_text
+
 from . import database
-from .common import RUN, SETTINGS, AccountingError, read, run, write
+from .common import RUN, SETTINGS, run, write
 from .plan import Plan, make_plan
 from .slurmdbd import Slurmdbd
 
@@ -40,7 +42,7 @@ def start() -> None:
     slurmdbd.register(read_plan()["cluster_id"])
     try:
         sync()
-    except AccountingError as error:
+    except Failure as error:
         # One account that cannot be changed must not keep slurmdbd from starting.
         print(error, file=sys.stderr)
 
@@ -58,7 +60,7 @@ def maintain() -> None:
 
 def catch_up() -> None:
     """After a load. slurmctld rereads the accounts, and resends the ends of the jobs that it has."""
-    if read(database.LOADED) == "":
+    if read_text(database.LOADED) == "":
         run(["scontrol", "reconfigure"])
         write(database.LOADED, "reconfigured")
     else:
@@ -100,5 +102,5 @@ def main(verb: str) -> None:
 
 try:
     main("".join(sys.argv[1:2]))
-except (AccountingError, OSError) as failure:
+except (Failure, OSError) as failure:
     sys.exit(str(failure))

@@ -14,7 +14,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import IO
 
-from .common import RUN, SETTINGS, STATE, AccountingError, commit, last_line, read, run, write
+from cluster_os.system import Failure, commit, read_text
+
+from .common import RUN, SETTINGS, STATE, last_line, run, write
 
 DATABASE = STATE / "db"
 # The folder that follows the leader. Version 1 is a gzipped SQL dump and the token.
@@ -34,8 +36,8 @@ def query(statement: str) -> str:
 
 def prepare() -> None:
     """Before MariaDB starts: replaces a database that is stale, or whose load was cut off."""
-    token = read(OWN_TOKEN)
-    if token and (token == read(DUMP_TOKEN) or not DUMP.exists()):
+    token = read_text(OWN_TOKEN)
+    if token and (token == read_text(DUMP_TOKEN) or not DUMP.exists()):
         return
     if token:
         replaced = STATE / "db.replaced"
@@ -48,7 +50,7 @@ def prepare() -> None:
 
 def load() -> None:
     """After MariaDB has started: fills a new database from the dump."""
-    if not read(OWN_TOKEN):
+    if not read_text(OWN_TOKEN):
         query("create database if not exists slurm")
         if DUMP.exists():
             with (
@@ -60,16 +62,16 @@ def load() -> None:
             print("loaded the dump")
         query("flush engine logs")
         write(OWN_TOKEN, secrets.token_hex(16))
-    write(DUMP_TOKEN, read(OWN_TOKEN))
+    write(DUMP_TOKEN, read_text(OWN_TOKEN))
 
 
 def dump(is_urgent: bool) -> None:
     """Writes a dump if the database has changed. A failure leaves the last one, and is noted."""
     try:
-        if not read(OWN_TOKEN):
-            raise AccountingError("the database has not been loaded")
+        if not read_text(OWN_TOKEN):
+            raise Failure("the database has not been loaded")
         position = query("show global status like 'Innodb_lsn_current'").split()[-1]
-        dumped, due = read(RUN / "dumped").split() or ["", "0"]
+        dumped, due = read_text(RUN / "dumped").split() or ["", "0"]
         if position != dumped:
             if not is_urgent and time.monotonic() < float(due):
                 return
@@ -78,7 +80,7 @@ def dump(is_urgent: bool) -> None:
             next_due = started + PAUSE_FACTOR * (time.monotonic() - started)
             write(RUN / "dumped", f"{position} {next_due}")
         (RUN / "dump-failure").unlink(missing_ok=True)
-    except (AccountingError, OSError) as error:
+    except (Failure, OSError) as error:
         write(RUN / "dump-failure", f"{error}\n")
         raise
 
@@ -115,4 +117,4 @@ def piped(
         if has_failed:
             errors.seek(0)
             reason = last_line(errors.read().decode(errors="replace"))
-            raise AccountingError(f"{argv[0]} failed: {reason}")
+            raise Failure(f"{argv[0]} failed: {reason}")

@@ -3,7 +3,7 @@
 import re
 from typing import Any, TypedDict
 
-from .common import AccountingError
+from cluster_os.system import Failure
 
 FORMAT_VERSION = 1
 # slurmctld and slurmdbd each pick a random id for the cluster, and slurmctld exits if the two
@@ -62,8 +62,8 @@ def count_of(value: object, what: str, least: int, most: int = MAX_COUNT) -> int
     return value
 
 
-def refusal(what: str, expected: str, value: object) -> AccountingError:
-    return AccountingError(f"{what} must be {expected}, not {repr(value)[:60]}")
+def refusal(what: str, expected: str, value: object) -> Failure:
+    return Failure(f"{what} must be {expected}, not {repr(value)[:60]}")
 
 
 def mapping_of(value: object, what: str, example: str) -> dict[str, Any]:
@@ -79,7 +79,7 @@ def limits_of(value: object, what: str, keys: tuple[str, ...] = KEYS) -> Limits:
     for key, given in mapping_of(value, what, "{jobs: 4, cpus: 16}").items():
         if key not in keys:
             hint = "; the time limit of all users is accounting_max_time" if key == "time" else ""
-            raise AccountingError(f"{what} has no key {key[:40]!r}, only {', '.join(keys)}{hint}")
+            raise Failure(f"{what} has no key {key[:40]!r}, only {', '.join(keys)}{hint}")
         if key == "time":
             limits[key] = minutes_of(given, f"{what}.{key}")
         elif given == "unlimited" and key in COUNTS:

@@ -6,9 +6,11 @@ import subprocess
 import time
 from pathlib import Path
 
+from cluster_os.system import Failure, read_text
+
 from . import accounts, database
 from .accounts import Listing, Row
-from .common import RUN, AccountingError, last_line, read, run, write
+from .common import RUN, last_line, run, write
 from .plan import Plan
 
 START_LIMIT_S = 1500
@@ -19,9 +21,11 @@ PASSES = 3
 
 class Slurmdbd:
     def __init__(self) -> None:
-        names = re.findall(r"(?im)^ClusterName=([\w.-]+)$", read(Path("/etc/slurm/slurm.conf")))
+        names = re.findall(
+            r"(?im)^ClusterName=([\w.-]+)$", read_text(Path("/etc/slurm/slurm.conf"))
+        )
         if not names:
-            raise AccountingError("/etc/slurm/slurm.conf has no ClusterName")
+            raise Failure("/etc/slurm/slurm.conf has no ClusterName")
         self.cluster: str = names[-1].lower()
         # The node's own slurm.conf names the database only once that has the accounts.
         lines = [
@@ -46,7 +50,7 @@ class Slurmdbd:
             try:
                 self.rows("tres", "Type")
                 return
-            except AccountingError:
+            except Failure:
                 is_running = Path("/proc", os.environ.get("MAINPID", "self")).exists()
                 if not is_running or time.monotonic() > deadline:
                     raise
@@ -93,7 +97,7 @@ class Slurmdbd:
         if added:
             failure = f"sacctmgr could not {added[0]}: {last_line(errors)}"
             write(RUN / "waiting", f"{failure}\n")
-            raise AccountingError(failure)
+            raise Failure(failure)
         limits = [*plan["accounts"].values(), *(user["limits"] for user in plan["users"].values())]
         is_waiting = not found.has_gpus and any(each.get("gpus") is not None for each in limits)
         write(RUN / "waiting", "the GPU limits wait for slurmctld\n" if is_waiting else "")
