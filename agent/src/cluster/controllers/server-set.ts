@@ -75,8 +75,9 @@ export function proposal(set: ServerSet, pool: Pool): Change | undefined {
     node === undefined
       ? undefined
       : { id: [set.id, set.epoch, set.serial, kind, node].join('/'), kind, node }
+  // A former server has to stop before it can join again.
   const spares = pool.nodes.filter(
-    (each) => each.isUp && isEligible(each) && !members.includes(each),
+    (each) => each.isUp && isEligible(each) && !members.includes(each) && !each.report?.serving,
   )
   const lost = spares.length > 0 ? members.find(({ isLost }) => isLost) : undefined
   const gone = set.members.find((id) => pool.departed.includes(id)) ?? lost?.id

@@ -1,0 +1,121 @@
+// The agent's side of a controller against the Python library, over the real socket.
+import assert from 'node:assert/strict'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { EventEmitter, once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Controller } from '../../../agent/src/cluster/controllers/controller.ts'
+import { ROOT } from '../../../lab/site.ts'
+import { suite } from '../../harness.ts'
+import { handClock } from '../manual-clock.ts'
+
+const top = mkdtempSync(join(tmpdir(), 'cluster-os-controller-'))
+const children: ChildProcess[] = []
+const test = suite('cluster/controllers/controller')
+
+test.after(() => {
+  for (const child of children) child.kill()
+  rmSync(top, { recursive: true })
+})
+
+const PROGRAM = `from cluster_os.controller import *
+class Web(Controller):
+    def reconcile(self, view):
+        if "fail" in view.vars: raise Failure(view.vars["fail"], is_final=True)
+    def values(self, view):
+        return {"name": view.me.name}
+Web().run("web")`
+
+const viewWith = (vars: object) => ({
+  role: 'web',
+  node: 'a',
+  nodes: [{ id: 'a', name: 'node1', ipv4: '', state: 'up', later: 'field' }],
+  published: { web: {} },
+  servers: null,
+  vars,
+})
+
+const launchOf = (files: string) => ({ role: 'web', name: 'web.service', program: '/web', files })
+
+/** `starts`: for each start of the unit, whether it replaced a running one. */
+function agent(folder = mkdtempSync(`${top}/`)) {
+  const [clock, changes] = [handClock(), new EventEmitter()]
+  const seen = { starts: [] as boolean[], values: '' }
+  const controller = new Controller({
+    clock,
+    path: join(folder, 'web.sock'),
+    file: join(folder, 'unit.json'),
+    units: { start: async (_, isNew) => void seen.starts.push(isNew), stop: async () => undefined },
+    log: () => undefined,
+    onValues: (values) => void Object.assign(seen, { values }),
+    onChange: () => void changes.emit('change'),
+  })
+  controller.run(launchOf('1'), true)
+  controller.send(viewWith({}), 'first')
+  const until = async (holds: () => boolean | undefined): Promise<void> => {
+    while (!holds()) await once(changes, 'change')
+  }
+  return { folder, clock, seen, controller, until }
+}
+
+function startProgram(folder: string): ChildProcess {
+  const env = { PYTHONPATH: join(ROOT, 'tasks/lib'), CLUSTER_OS_CONTROLLERS: folder }
+  const child = spawn('/usr/bin/python3', ['-Bc', PROGRAM], { env, stdio: 'ignore' })
+  children.push(child)
+  return child
+}
+
+test('an answer to an earlier version does not count, and a large view arrives whole', async () => {
+  const { folder, seen, controller, until } = agent()
+  startProgram(folder)
+  await until(() => controller.readiness.isReady)
+  assert.equal(seen.values, '{"name":"node1"}')
+  controller.send(viewWith({ large: 'x'.repeat(3_000_000) }), 'second')
+  controller.send(viewWith({ fail: 'no disk' }), 'second')
+  assert.equal(controller.readiness.isReady, false)
+  await until(() => controller.readiness.isOverdue)
+  assert.equal(controller.readiness.message, 'no disk')
+  await controller.close()
+})
+
+test('a controller outlives the agent, and is replaced only after new files were applied', async () => {
+  const first = agent()
+  startProgram(first.folder)
+  await first.until(() => first.controller.readiness.isReady)
+  await first.controller.close()
+  const { seen, controller, until } = agent(first.folder)
+  controller.run(launchOf('2'), false)
+  await until(() => controller.readiness.isReady)
+  assert.deepEqual(seen.starts, [false])
+  controller.run(launchOf('2'), true)
+  await until(() => seen.starts[1])
+  await controller.close()
+})
+
+test('a controller that has died is not ready at once, and has failed after 90 s', async () => {
+  const { folder, clock, controller, until } = agent()
+  const child = startProgram(folder)
+  await until(() => controller.readiness.isReady)
+  child.kill()
+  await until(() => !controller.readiness.isReady)
+  assert.equal(controller.readiness.isOverdue, undefined)
+  await clock.pass(90_000)
+  assert.equal(controller.readiness.isOverdue, true)
+  assert.match(controller.readiness.message ?? '', /not running; see: journalctl -u web.service/)
+  await controller.close()
+})
+
+test('a line that is not a status fails the role, and publishes nothing', async () => {
+  const { folder, seen, controller, until } = agent()
+  const client = connect(join(folder, 'web.sock')).resume()
+  client.write('{"version": 2, "revision": 1, "state": "ready", "values": {}}\n')
+  await until(() => controller.readiness.isOverdue)
+  assert.match(controller.readiness.message ?? '', /not a status of version 1/)
+  assert.equal(seen.values, '')
+  client.destroy()
+  await controller.close()
+})
+
+test.run()
