@@ -1,5 +1,6 @@
 name: tools
 version: 1.0.0
+selftest: {rows: [compilers]}
 remove: remove.yml
 users: true
 # There is no `ready`: a cluster without internet converges, and `publish` says what is missing.

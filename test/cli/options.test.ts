@@ -61,7 +61,7 @@ const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
   role: ['cli/node/roles', 'cluster/client/control-client'],
   selftest: [
     'cli/selftest/selftest',
-    'cli/selftest/job-checks',
+    'cli/selftest/role-checks',
     'cli/node/services',
     'cluster/client/control-client',
   ],
@@ -92,7 +92,7 @@ const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
   metrics: ['cli/node/statement', 'cluster/client/control-client'],
   reload: ['cli/node/statement', 'cluster/client/control-client'],
   doctor: ['cli/node/doctor', 'cluster/client/control-client'],
-  cluster: ['cli/operator/cluster', 'cli/common/operator-keys'],
+  cluster: ['cli/operator/cluster', 'cluster/services/released', 'cli/common/operator-keys'],
   operator: ['cli/operator/operator', 'cli/common/operator-keys'],
   seed: ['cli/operator/seed', 'cli/common/operator-keys'],
   revoke: ['cli/operator/revoke', 'cli/common/operator-keys', 'cluster/client/control-client'],

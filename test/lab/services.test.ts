@@ -73,6 +73,11 @@ test('config apply --wait returns once the service answers on every node by its 
   assert.match(await cluster.first.read(`getent hosts ${third}`), /^10\.\d+\.\d+\.\d+ /)
 })
 
+test("the role's own programs extend the command line", async () => {
+  const { stdout } = await cluster.first.sh('cluster-os selftest')
+  assert.match(stdout, /^ok +counter +the count is 3$/m)
+})
+
 test('role move takes the service, its address and its last state to another node', async () => {
   const before = named((await cluster.ready('counter')).leader)
   const next = cluster.up.find((node) => node !== before) as TestNode

@@ -4,7 +4,7 @@ import type { Status } from '../../cluster/agent/control/server.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
-import { LATER_SERVICES } from '../../cluster/services/builtin-roles.ts'
+import { RELEASED } from '../../cluster/services/released.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { WaitFlags } from './services.ts'
 
@@ -14,7 +14,7 @@ export async function askAvailableRoles(
   context: CommandContext,
 ): Promise<string[]> {
   const on = services.filter(({ isOff }) => isOff !== true).map(({ role }) => role)
-  const absent = Object.entries(LATER_SERVICES)
+  const absent = Object.entries(RELEASED.addedLater)
     .filter(([name, base]) => on.includes(base) && !on.includes(name))
     .map(([name]) => name)
   if (absent.length === 0) return []

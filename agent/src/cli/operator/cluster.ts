@@ -23,7 +23,8 @@ import { publicKeyOf, SEED_BYTES } from '../../cluster/identity/keys.ts'
 import { parsePrefix, prefixOf, prefixText } from '../../cluster/identity/mesh-prefix.ts'
 import { readSettings } from '../../cluster/node/settings.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
-import { SERVICES, UPSTREAM_KUBERNETES } from '../../cluster/services/builtin-roles.ts'
+import { SERVICES } from '../../cluster/services/builtin-roles.ts'
+import { RELEASED } from '../../cluster/services/released.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -49,7 +50,7 @@ export interface ClusterFlags extends OperatingFlags {
   readonly name?: string
   readonly ipv4?: string
   readonly services?: string
-  readonly kubernetes?: string
+  readonly [RELEASED.distribution.flag]?: string
   readonly identity?: string
   readonly newRootKey?: string
 }
@@ -59,7 +60,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   name: ['init'],
   ipv4: ['init'],
   services: ['init'],
-  kubernetes: ['init'],
+  [RELEASED.distribution.flag]: ['init'],
   expires: ['init'],
   identity: ['init', 'rotate-root'],
   cluster: ['rotate-root'],
@@ -118,11 +119,13 @@ function wishesOf(flags: ClusterFlags, context: CommandContext): Wishes {
   return { name, folder, rootFile, ipv4, lastsS, store }
 }
 
-function distributionOf({ kubernetes = 'k3s' }: ClusterFlags): string[] {
-  if (kubernetes === 'k3s') return []
-  if (kubernetes === 'upstream') return [UPSTREAM_KUBERNETES]
-  throw new ClusterError('USAGE', `there is no distribution ${JSON.stringify(kubernetes)}`, {
-    hint: '--kubernetes takes k3s or upstream',
+function distributionOf(flags: ClusterFlags): string[] {
+  const { flag, marker } = RELEASED.distribution
+  const name = flags[flag] ?? 'k3s'
+  if (name === 'k3s') return []
+  if (name === 'upstream') return [marker]
+  throw new ClusterError('USAGE', `there is no distribution ${JSON.stringify(name)}`, {
+    hint: `--${flag} takes k3s or upstream`,
   })
 }
 

@@ -17,7 +17,7 @@ export interface Subject {
   readonly context: CommandContext
 }
 
-export interface Verdict {
+export interface Outcome {
   readonly result: 'ok' | 'failed' | 'skipped'
   readonly saw: string
 }
@@ -25,15 +25,12 @@ export interface Verdict {
 export interface Check {
   readonly name: string
   /** An error that it throws is its failure. */
-  readonly run: (subject: Subject) => Promise<Verdict>
+  readonly run: (subject: Subject) => Promise<Outcome>
 }
 
-export const ok = (saw: string): Verdict => ({ result: 'ok', saw })
-export const failed = (saw: string): Verdict => ({ result: 'failed', saw })
-export const skipped = (saw: string): Verdict => ({ result: 'skipped', saw })
-
-export const isOn = ({ status }: Subject, name: string): boolean =>
-  status.services?.some(({ role, isOff }) => role === name && isOff !== true) === true
+export const ok = (saw: string): Outcome => ({ result: 'ok', saw })
+export const failed = (saw: string): Outcome => ({ result: 'failed', saw })
+export const skipped = (saw: string): Outcome => ({ result: 'skipped', saw })
 
 export const counted = (count: number, what: string): string =>
   `${count} ${what}${count === 1 ? '' : 's'}`

@@ -5,7 +5,7 @@ import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { runProgram } from '../../shared/sys/process.ts'
 import { withEach } from '../../shared/sys/semaphore.ts'
 import { reasonLines } from '../node/services.ts'
-import { type Check, counted, failed, ok, type Subject, skipped, type Verdict } from './check.ts'
+import { type Check, counted, failed, type Outcome, ok, type Subject, skipped } from './check.ts'
 
 const ANSWER_MS = 30_000
 const ASKED_AT_ONCE = 10
@@ -13,7 +13,7 @@ const ASKED_AT_ONCE = 10
 const nameOf = ({ name, hostname }: MemberView): string => name ?? hostname
 
 /** A node that is down is listed and fails nothing: the cluster is meant to work without it. */
-async function membership({ members, status }: Subject): Promise<Verdict> {
+async function membership({ members, status }: Subject): Promise<Outcome> {
   const up = members.filter(isPresent)
   const others = members
     .filter((member) => !isPresent(member))
@@ -27,7 +27,7 @@ async function membership({ members, status }: Subject): Promise<Verdict> {
 }
 
 /** Each member answers at its mesh address, and WireGuard has a session with its key. */
-async function links({ members, flags, context }: Subject): Promise<Verdict> {
+async function links({ members, flags, context }: Subject): Promise<Outcome> {
   const others = members.filter((member) => isPresent(member) && !member.isSelf)
   if (others.length === 0) return skipped('this is the only node')
   const { peers } = await peersHere(flags, context)
@@ -60,7 +60,7 @@ async function links({ members, flags, context }: Subject): Promise<Verdict> {
   return ok(`${counted(others.length, 'peer')} answered through WireGuard`)
 }
 
-async function leaders({ status }: Subject): Promise<Verdict> {
+async function leaders({ status }: Subject): Promise<Outcome> {
   const vacant = status.roles.filter(
     ({ coordinator, isGone }) => coordinator === undefined || isGone,
   )
@@ -70,7 +70,7 @@ async function leaders({ status }: Subject): Promise<Verdict> {
   return ok('every role has a coordinator')
 }
 
-async function services({ status: { services: all = [] } }: Subject): Promise<Verdict> {
+async function services({ status: { services: all = [] } }: Subject): Promise<Outcome> {
   const problems = all
     .filter(({ health }) => health === 'failed' || health === 'converging')
     .flatMap(({ role, failed: bad, pending }) =>

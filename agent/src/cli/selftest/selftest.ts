@@ -7,25 +7,9 @@ import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { askMembers } from '../node/members.ts'
 import { awaitConverged, waitLimitMs } from '../node/services.ts'
-import { ACCOUNTING_CHECK } from './accounting-check.ts'
-import type { Check, SelftestFlags, Verdict } from './check.ts'
+import type { Outcome, SelftestFlags } from './check.ts'
 import { CLUSTER_CHECKS } from './cluster-checks.ts'
-import { COMPILE_CHECK } from './compile-check.ts'
-import { ENVIRONMENT_CHECK } from './environment-check.ts'
-import { JOB_CHECKS } from './job-checks.ts'
-import { KUBERNETES_CHECKS } from './kubernetes-checks.ts'
-import { SHARED_CHECK } from './shared-check.ts'
-
-const CHECKS: readonly Check[] = [
-  ...CLUSTER_CHECKS,
-  ...JOB_CHECKS,
-  ACCOUNTING_CHECK,
-  COMPILE_CHECK,
-  SHARED_CHECK,
-  ENVIRONMENT_CHECK,
-  ...KUBERNETES_CHECKS,
-]
-const NAME_WIDTH = Math.max(...CHECKS.map(({ name }) => name.length))
+import { roleChecks } from './role-checks.ts'
 
 /** Exit code 0: no check has failed; 1: one has. */
 export async function selftestCommand(
@@ -36,12 +20,14 @@ export async function selftestCommand(
   if (flags.wait === true) await awaitConverged(flags, context)
   const status = await askOnce<Status>({ ask: 'status' }, flags, context)
   const subject = { status, members: await askMembers(flags, context), flags, context }
+  const all = [...CLUSTER_CHECKS, ...(await roleChecks(subject))]
+  const width = Math.max(...all.map(({ name }) => name.length))
   const checks = []
-  for (const { name, run } of CHECKS) {
+  for (const { name, run } of all) {
     if (context.signal.aborted) return 130
     const startMs = systemClock.now()
     const { result, saw } = await run(subject).catch(
-      (error: unknown): Verdict => ({
+      (error: unknown): Outcome => ({
         result: 'failed',
         saw: error instanceof Error ? error.message : String(error),
       }),
@@ -53,8 +39,7 @@ export async function selftestCommand(
       seconds: Math.round((systemClock.now() - startMs) / 100) / 10,
     })
     const word = (result === 'failed' ? 'FAILED' : result).padEnd('skipped'.length)
-    if (flags.json !== true)
-      context.write(`${word}  ${name.padEnd(NAME_WIDTH)}  ${escapeLine(saw)}\n`)
+    if (flags.json !== true) context.write(`${word}  ${name.padEnd(width)}  ${escapeLine(saw)}\n`)
   }
   const failed = checks.filter(({ result }) => result === 'failed').length
   if (flags.json === true)

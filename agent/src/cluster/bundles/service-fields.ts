@@ -15,6 +15,7 @@ import {
   type LeaderSpec,
   SECRET_NAME,
   type SecretSpec,
+  type SelftestSpec,
   type ServersSpec,
   type ServiceSpec,
 } from '../services/service-keys.ts'
@@ -37,6 +38,7 @@ export const SERVICE_KEYS = [
   'controller',
   'controller_unit',
   'servers',
+  'selftest',
   'secrets',
   'ready',
   'publish',
@@ -50,7 +52,7 @@ export const SERVICE_KEYS = [
   'users',
 ]
 
-const ITEMS_MOST = 16
+const MAX_ITEMS = 16
 
 export const path: FieldReader<string> = (node, fail) => {
   const text = plainText(node, fail)
@@ -94,7 +96,7 @@ function some<K extends string, T>(key: K, value: T | undefined): { [P in K]?: T
 /** Undefined where the file has none of SERVICE_KEYS. */
 export function readService(fields: Fields, kind: FileKind, name: string): ServiceSpec | undefined {
   if (!SERVICE_KEYS.some((key) => fields.maybe(key, () => true))) return undefined
-  const after = fields.maybe('after', listOf(ITEMS_MOST, role)) ?? []
+  const after = fields.maybe('after', listOf(MAX_ITEMS, role)) ?? []
   if (after.includes(name)) throw fields.fail('after', `${name} cannot come after itself`)
   return {
     after,
@@ -102,6 +104,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     hasUsers: fields.maybe('users', yesOrNo) ?? false,
     ...some('leader', readLeader(fields)),
     ...readController(fields, kind),
+    ...some('selftest', fields.maybe('selftest', selftestOf(kind))),
     ...some('ready', fields.maybe('ready', path)),
     ...some('publish', fields.maybe('publish', path)),
     ...some('isRerunOnRoles', fields.maybe('rerun_on_roles', yesOrNo)),
@@ -109,7 +112,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     ...some('drain', fields.maybe('drain', path)),
     ...some('remove', fields.maybe('remove', path)),
     ...some('nodeRole', fields.maybe('node_role', role)),
-    ...some('publishedRoles', fields.maybe('published_roles', listOf(ITEMS_MOST, role))),
+    ...some('publishedRoles', fields.maybe('published_roles', listOf(MAX_ITEMS, role))),
     ...some('isSerialStrict', fields.maybe('strict_serial', yesOrNo)),
   }
 }
@@ -139,7 +142,7 @@ function readController(fields: Fields, kind: FileKind): Partial<ServiceSpec> {
 
 const count = matching(/^[1-9]\d?$/, 'numbers from 1 to 99')
 const ascending: FieldReader<number[]> = (node, fail) => {
-  const counts = listOf(ITEMS_MOST, count)(node, fail).map(Number)
+  const counts = listOf(MAX_ITEMS, count)(node, fail).map(Number)
   if (counts.length > 0 && counts.every((each, at) => each > (counts[at - 1] ?? 0))) return counts
   throw fail('must be ascending numbers, such as [1, 3, 5]')
 }
@@ -166,8 +169,21 @@ function serversOf(kind: FileKind): FieldReader<ServersSpec> {
   }
 }
 
+function selftestOf(kind: FileKind): FieldReader<SelftestSpec> {
+  const own = { ...kind, what: 'self-test', names: ['program', 'rows', 'timeout'] }
+  const row = matching(/^\P{C}{1,40}$/u, 'names of at most 40 characters')
+  return (node) => {
+    const fields = new Fields(node, own)
+    return {
+      program: fields.maybe('program', path) ?? 'selftest',
+      rows: fields.get('rows', listOf(MAX_ITEMS, row)),
+      timeoutMs: fields.maybe('timeout', failover) ?? 20 * 60_000,
+    }
+  }
+}
+
 function readLeader(fields: Fields): LeaderSpec | undefined {
-  const units = fields.maybe('leader_units', listOf(ITEMS_MOST, unit)) ?? []
+  const units = fields.maybe('leader_units', listOf(MAX_ITEMS, unit)) ?? []
   if (units.length === 0) {
     const stray = LEADER_KEYS.find((key) => fields.maybe(key, () => true))
     if (stray === undefined) return undefined
@@ -179,7 +195,7 @@ function readLeader(fields: Fields): LeaderSpec | undefined {
     units,
     failoverAfterMs: fields.maybe('failover_after', failover) ?? DEFAULT_FAILOVER_MS,
     hasAddress: fields.maybe('address', yesOrNo) ?? false,
-    state: fields.maybe('state', listOf(ITEMS_MOST, folder)) ?? [],
+    state: fields.maybe('state', listOf(MAX_ITEMS, folder)) ?? [],
     ...some('startTimeoutMs', fields.maybe('start_timeout', failover)),
     ...some('group', fields.maybe('leader_group', group)),
     ...some('ready', fields.maybe('leader_ready', path)),
@@ -192,8 +208,8 @@ function secretsOf(kind: FileKind): FieldReader<Record<string, SecretSpec>> {
   const kinds = matching<SecretSpec['kind']>(/^(?:hex|base64)$/, 'hex or base64')
   const rotations = matching<SecretSpec['rotate']>(/^(?:on-revoke|never)$/, 'on-revoke or never')
   return (node, fail) => {
-    if (node.kind !== 'mapping' || node.entries.length > ITEMS_MOST) {
-      throw fail(`must be a mapping of at most ${ITEMS_MOST} names`, 'write secrets: {key: {}}')
+    if (node.kind !== 'mapping' || node.entries.length > MAX_ITEMS) {
+      throw fail(`must be a mapping of at most ${MAX_ITEMS} names`, 'write secrets: {key: {}}')
     }
     const entries = node.entries.map(({ key, value }): [string, SecretSpec] => {
       if (!SECRET_NAME.test(key.text)) {

@@ -7,7 +7,8 @@ import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { DOCUMENT_MOST_BYTES } from '../protocol/config.ts'
 import { LEADER_LEASES_MOST } from '../protocol/election.ts'
-import { BUILT_IN, SERVICES, UPSTREAM_KUBERNETES } from '../services/builtin-roles.ts'
+import { BUILT_IN, SERVICES } from '../services/builtin-roles.ts'
+import { RELEASED } from '../services/released.ts'
 import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
 import { type Groups, groupReference, readGroups } from './groups.ts'
 import { bad, entriesOf, matching, namesOf, readKeys } from './readers.ts'
@@ -84,8 +85,8 @@ export function parseDesired(text: string, file: string): Desired {
  * as far as its own roles leave room.
  */
 export function withServices(written: Desired, services: readonly string[]): Desired {
-  const desired = services.includes(UPSTREAM_KUBERNETES)
-    ? { ...written, vars: { kubernetes_distribution: 'upstream', ...written.vars } }
+  const desired = services.includes(RELEASED.distribution.marker)
+    ? { ...written, vars: { ...RELEASED.distribution.vars, ...written.vars } }
     : written
   const room = ROLES_MOST - [...desired.roles.values()].filter(({ isOff }) => !isOff).length
   const added = services.filter((name) => SERVICES.includes(name) && !desired.roles.has(name))

@@ -133,7 +133,10 @@ function serviceOf(spec: ServiceSpec, folder: string, entry: DesiredRole): Servi
     const paths = keys.filter((key) => key in of).map((key) => [key, join(folder, String(of[key]))])
     return { ...of, ...Object.fromEntries(paths) }
   }
-  const service = resolved(spec, 'controller', 'ready', 'publish', 'drain', 'remove')
+  const service = {
+    ...resolved(spec, 'controller', 'ready', 'publish', 'drain', 'remove'),
+    ...(spec.selftest && { selftest: resolved(spec.selftest, 'program') }),
+  }
   if (spec.leader === undefined) return service
   const { leaderGroup: group, failoverAfterMs = spec.leader.failoverAfterMs } = entry
   const own = { failoverAfterMs, ...(group === undefined ? {} : { group }) }

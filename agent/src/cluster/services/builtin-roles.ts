@@ -1,6 +1,7 @@
-// The roles that every cluster has, a row each: what is run for them, and where a coordinator may
-// act. Roles of a site's own come as bundles. Not here: which of them are switched on
-// (cluster/config/document.ts), and who coordinates them (election/).
+// The built-in roles: the mesh, which every cluster has, and the services in tasks/.
+import { join } from 'node:path'
+import { listFolder, readTextIfThere } from '../../shared/sys/files.ts'
+import { inOrder, RELEASED } from './released.ts'
 
 /** Machines also make it by themselves: without tunnels nobody could come to do it. */
 export const MESH = 'mesh'
@@ -30,26 +31,23 @@ export const BUILT_IN: readonly RoleRow[] = [
 /** Where the package has its playbooks, and their tasks beside them. */
 export const SHARED_FOLDER = '/usr/share/cluster-os'
 
-/**
- * Built-in roles that a cluster may switch on. Each is described by tasks/NAME/role.yml, as a
- * site's own role is. A site role with a bundle may have one of these names, and then replaces it.
- */
-export const SERVICES: readonly string[] = [
-  'users',
-  'shared',
-  'slurm',
-  'accounting',
-  'environments',
-  'tools',
-  'kubernetes',
-  'jupyterhub',
-]
+/** The build lists tasks/ and defines this, so that the bundle works without that folder. */
+declare const CLUSTER_OS_ROLE_FILES: Readonly<Record<string, string>> | undefined
 
-/** Services that earlier releases lacked, each with the role that it adds to. */
-export const LATER_SERVICES: Readonly<Record<string, string>> = {
-  accounting: 'slurm',
-  tools: 'slurm',
+/** The text of each NAME/role.yml in the folder, by name. */
+export function listRoleFiles(tasks: string): Record<string, string> {
+  const names = listFolder(tasks).filter((name) => !name.includes('.'))
+  const files = inOrder(names, RELEASED.order).flatMap((name) => {
+    const text = readTextIfThere(join(tasks, name, 'role.yml'))
+    return text === undefined ? [] : [[name, text] as const]
+  })
+  return Object.fromEntries(files)
 }
 
-/** Among the services that a cluster was created with: its Kubernetes is upstream, not k3s. */
-export const UPSTREAM_KUBERNETES = 'kubernetes-upstream'
+export const ROLE_FILES =
+  typeof CLUSTER_OS_ROLE_FILES === 'undefined'
+    ? listRoleFiles(join(import.meta.dirname, '../../../../tasks'))
+    : CLUSTER_OS_ROLE_FILES
+
+/** Built-in roles that a cluster may switch on. A site's bundle of the same name replaces one. */
+export const SERVICES: readonly string[] = Object.keys(ROLE_FILES)

@@ -33,6 +33,13 @@ export interface ServersSpec {
   readonly replaceAfterMs: number
 }
 
+export interface SelftestSpec {
+  /** It runs once for each row. */
+  readonly program: string
+  readonly rows: readonly string[]
+  readonly timeoutMs: number
+}
+
 /** Paths of programs are relative in role.yml, and absolute once the agent has resolved them. */
 export interface ServiceSpec {
   /** Roles that a node applies first. */
@@ -43,6 +50,7 @@ export interface ServiceSpec {
   readonly controller?: string
   readonly controllerUnit?: string
   readonly servers?: ServersSpec
+  readonly selftest?: SelftestSpec
   /** A program that succeeds when this node's part works. */
   readonly ready?: string
   /** A program that prints this node's published values. */
@@ -90,6 +98,7 @@ export function filesOfService(spec: ServiceSpec): { path: string; isProgram: bo
     spec.ready,
     spec.publish,
     spec.drain,
+    spec.selftest?.program,
     spec.leader?.ready,
   ].filter((path) => path !== undefined)
   const playbooks = spec.remove === undefined ? [] : [{ path: spec.remove, isProgram: false }]

@@ -10,6 +10,8 @@ export interface ProgramOptions {
   input?: string
   /** The program's whole group is killed after this. */
   timeoutMs: number
+  /** The same when it has printed more than this. */
+  maxBytes?: number
   /** Added to the environment that this process has. */
   env?: Record<string, string>
   folder?: string
@@ -47,8 +49,16 @@ export function runProgram(
   })
   const stdout: Buffer[] = []
   const stderr: Buffer[] = []
-  child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk))
-  child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk))
+  let bytes = 0
+  const collect = (chunks: Buffer[], chunk: Buffer): void => {
+    bytes += chunk.length
+    if (bytes <= (options.maxBytes ?? Infinity)) return void chunks.push(chunk)
+    if (child.pid !== undefined) endGroup(child.pid)
+    const message = `${program} printed over ${options.maxBytes} bytes`
+    reject(new ClusterError('FILE_UNREADABLE', message, { hint: 'run it by hand' }))
+  }
+  child.stdout.on('data', (chunk: Buffer) => collect(stdout, chunk))
+  child.stderr.on('data', (chunk: Buffer) => collect(stderr, chunk))
   // A program that does not read its input closes the pipe; that is no failure.
   child.stdin.on('error', () => {})
   child.stdin.end(options.input ?? '')

@@ -1,0 +1,24 @@
+// The only names of built-in services in the program: those that releases have put into flags,
+// output and stored data. A new service needs no entry.
+export const RELEASED = {
+  /** As `cluster init` stores them. */
+  order: 'users shared slurm accounting environments tools kubernetes jupyterhub'.split(' '),
+  selftestOrder: 'slurm accounting tools shared environments kubernetes jupyterhub'.split(' '),
+  /** Their skipped rows say "the built-in role". */
+  skippedAsBuiltIn: 'slurm tools shared'.split(' '),
+  /** Services that earlier releases lacked, each with the role that it adds to. */
+  addedLater: { accounting: 'slurm', tools: 'slurm' },
+  /** The role that creates the accounts of `cluster-os user`. */
+  accountsRole: 'users',
+  /** `cluster init --kubernetes upstream` stores the marker among the cluster's services. */
+  distribution: {
+    flag: 'kubernetes',
+    marker: 'kubernetes-upstream',
+    vars: { kubernetes_distribution: 'upstream' },
+  },
+} as const
+
+/** The names that `order` has, in its order, and then the others alphabetically. */
+export const inOrder = (names: readonly string[], order: readonly string[]): string[] => [
+  ...new Set([...order.filter((name) => names.includes(name)), ...names.toSorted()]),
+]
