@@ -69,6 +69,18 @@ test('a plain Ansible role is deployed in one command', async () => {
   await assertGreetings((name) => `hello from ${name}`)
 })
 
+test('a configuration is previewed on every node, and nothing changes', async () => {
+  const before = await desk.read('cluster-os config show')
+  await desk.read(
+    `cluster-os config show | sed '/^  motd:/a\\    vars: {greeting: bye}' > next.yml`,
+  )
+  const shown = await desk.read(`cluster-os config apply next.yml --check --diff ${SIGNED}`)
+  for (const { name } of up)
+    assert.match(shown, new RegExp(`-hello from ${name}\\n +\\+bye from ${name}`))
+  assert.equal(await desk.read('cluster-os config show'), before)
+  await assertGreetings((name) => `hello from ${name}`)
+})
+
 test.campaign('a check predicts a changed role on the nodes, and changes nothing', async () => {
   await desk.read("cp -r motd other && echo 'moved' > other/templates/motd.j2")
   const said = await desk.read(`cluster-os deploy other --name motd --check ${SIGNED}`)

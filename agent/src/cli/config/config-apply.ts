@@ -44,7 +44,9 @@ export async function applyConfig(
   const { signed, document } = readSigned(readText(file), file)
   parseDesired(document, file)
   waitLimitMs(flags)
-  const view = await askIfThere<ConfigView>({ ask: 'config' }, flags, context)
+  // Without an agent the document is signed into a file, which a check must not do.
+  const ask = flags.check === true ? askOnce : askIfThere
+  const view = await ask<ConfigView>({ ask: 'config' }, flags, context)
   if (view === undefined) {
     if (flags.wait === true) {
       throw new ClusterError('USAGE', '--wait needs an agent on this machine', {
@@ -61,7 +63,21 @@ export async function applyConfig(
     )
   }
   await refuseLosses(document, view, flags, context)
-  return applyDocument({ signed, document, name: file }, view, flags, context)
+  const act = flags.check === true ? checkDocument : applyDocument
+  return act({ signed, document, name: file }, view, flags, context)
+}
+
+/** `--check`: shows how the document differs, and with `--diff` how the nodes would. */
+export async function checkDocument(
+  { document, name }: NewDocument,
+  view: ConfigView,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
+  const difference = differenceTo(view.documents.at(-1), document, name, context)
+  context.write(difference || 'nothing would change\n')
+  if (flags.diff !== true || difference === '') return 0
+  return (await import('./config-preview.ts')).previewNodes(document, flags, context)
 }
 
 /**

@@ -20,7 +20,7 @@ import {
   activeConfig,
   applyDocument,
   type ConfigFlags,
-  differenceTo,
+  checkDocument,
   type NewDocument,
 } from './config-apply.ts'
 import { refuseLosses } from './config-check.ts'
@@ -103,7 +103,7 @@ export async function changeConfig(
   flags: ConfigFlags,
   context: CommandContext,
 ): Promise<number> {
-  const { document, name, role } = change
+  const { document, role } = change
   const now = await activeConfig(flags, context)
   if (now.version !== view.version) {
     throw new ClusterError('DESIRED', `version ${now.version} has become active meanwhile`, {
@@ -112,10 +112,7 @@ export async function changeConfig(
   }
   await refuseLosses(document, now, flags, context)
   const inForce = now.documents.at(-1)
-  if (flags.check === true) {
-    context.write(differenceTo(inForce, document, name, context) || 'nothing would change\n')
-    return 0
-  }
+  if (flags.check === true) return checkDocument(change, now, flags, context)
   const { timeout: _, ...rest } = flags
   await applyDocument(change, now, { ...rest, wait: false }, context)
   if (flags.wait === false) return 0

@@ -27,7 +27,8 @@ const EDITING = [...Object.keys(FORMS), 'enable']
 
 /** Flags that mean something to some actions only. */
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
-  check: EDITING,
+  check: ['apply', ...EDITING],
+  diff: ['apply', ...EDITING],
   wait: ['apply', ...EDITING],
   timeout: ['apply', ...EDITING],
   passwordFile: ['apply', ...EDITING],
@@ -45,6 +46,11 @@ export async function configCommand(
 ): Promise<number> {
   const act = actionOf('config', action, CONFIG_ACTIONS)
   refuseStray(`config ${act}`, OWN_FLAGS, flags)
+  if (flags.diff === true && flags.check !== true) {
+    throw new ClusterError('USAGE', '--diff needs --check', {
+      hint: 'to see what a change has done: cluster-os logs ROLE --diff',
+    })
+  }
   // After `--`, a value may begin with a dash.
   const words = given.filter((_, at) => at !== given.indexOf('--'))
   if (act === 'enable') return enableRoles(words, flags, context)

@@ -13,7 +13,7 @@ import { askMembers, memberNamed } from '../node/members.ts'
 import { awaitConverged } from '../node/services.ts'
 import { DIGITS_LEAST, revokeNode } from '../operator/revoke.ts'
 import { explainRevocation } from '../operator/revoke-explain.ts'
-import { withMemberShell } from './member-shell.ts'
+import { withMemberShell } from '../remote/member-shell.ts'
 
 export interface RemoveFlags extends OperatingFlags {
   /** False with --no-drain. */

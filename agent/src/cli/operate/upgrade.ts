@@ -14,8 +14,8 @@ import { type OperatingFlags, operatorFolder, operatorHand } from '../common/ope
 import { memberName } from '../node/health.ts'
 import { askMembers } from '../node/members.ts'
 import { awaitConverged, waitLimitMs } from '../node/services.ts'
+import { withMemberShell } from '../remote/member-shell.ts'
 import type { RootShell } from '../remote/root-shell.ts'
-import { withMemberShell } from './member-shell.ts'
 import { NodePackages } from './node-package.ts'
 
 const DEB = '/var/cache/cluster-os-upgrade.deb'

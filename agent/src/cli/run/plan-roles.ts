@@ -8,7 +8,7 @@ import type { Peers } from '../../cluster/gate/client.ts'
 import { GateRefusal } from '../../cluster/gate/stream.ts'
 import type { RoleView } from '../../cluster/node/role-view.ts'
 import { LINE_MOST } from '../../cluster/reconciler/coordinator/request-apply.ts'
-import { type ReportLine, readLine } from '../../cluster/reconciler/reports/parse.ts'
+import { readLine } from '../../cluster/reconciler/reports/parse.ts'
 import type { ReportEvent } from '../../cluster/reconciler/reports/round-report.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { CHANGES_EXIT_CODE } from '../../engine/api/run.ts'
@@ -25,7 +25,7 @@ export interface PlanRolesFlags extends AskFlags {
   readonly detailedExitcode?: boolean
 }
 
-interface HostPlan {
+export interface HostPlan {
   /** Tasks that would change something, and those of which it cannot be known. */
   changed: number
   unknown: number
@@ -37,7 +37,7 @@ interface HostPlan {
 
 interface RolePlan {
   readonly role: string
-  readonly coordinator: string
+  readonly coordinator?: string
   /** Why its coordinator told nothing, or not all. */
   readonly failure?: string
   readonly hosts: ReadonlyMap<string, HostPlan>
@@ -76,7 +76,10 @@ async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promis
       let isWhole = false
       for await (const text of linesOf(lane, LINE_MOST)) {
         const line = readLine(text)
-        if (line?.kind === 'event') note(hosts, line)
+        if (line?.kind === 'event') {
+          const { atMs: _, kind: __, host, ...event } = line
+          note(hosts, host, event)
+        }
         isWhole ||= line?.kind === 'end'
       }
       return isWhole ? plan : { ...plan, failure: 'the dry run ended early' }
@@ -92,8 +95,7 @@ async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promis
   }
 }
 
-function note(hosts: Map<string, HostPlan>, line: ReportLine & { kind: 'event' }): void {
-  const { atMs: _, kind: __, host, ...event } = line
+export function note(hosts: Map<string, HostPlan>, host: string, event: ReportEvent): void {
   const own = hosts.get(host) ?? { changed: 0, unknown: 0, events: [] }
   hosts.set(host, own)
   if (event.event === 'lost') own.lost = event.message
@@ -110,12 +112,12 @@ function jsonOf(plans: readonly RolePlan[]): string {
   return `${escapeJson(JSON.stringify(told, null, 2))}\n`
 }
 
-function textOf({ role, coordinator, failure, hosts }: RolePlan): string {
+export function textOf({ role, coordinator, failure, hosts }: RolePlan): string {
   const all = [...hosts]
   const quiet = all.filter(
     ([, { events, failure }]) => events.length === 0 && failure === undefined,
   )
-  const lines = [`${role}, planned by ${coordinator}:`]
+  const lines = [coordinator === undefined ? `${role}:` : `${role}, planned by ${coordinator}:`]
   if (failure !== undefined) lines.push(`  incomplete: ${failure}`)
   if (quiet.length > 0) lines.push(`  up to date: ${quiet.map(([host]) => host).join(' ')}`)
   for (const [host, own] of all.filter((each) => !quiet.includes(each))) {
@@ -129,7 +131,7 @@ function textOf({ role, coordinator, failure, hosts }: RolePlan): string {
   return `${lines.join('\n')}\n`
 }
 
-function exitCodeOf(plans: readonly RolePlan[], isDetailed: boolean): number {
+export function exitCodeOf(plans: readonly RolePlan[], isDetailed: boolean): number {
   const hosts = plans.flatMap((plan) => [...plan.hosts.values()])
   const isFailing = hosts.some(({ failure }) => failure !== undefined)
   const isLost = [...hosts.map(({ lost }) => lost), ...plans.map(({ failure }) => failure)].some(

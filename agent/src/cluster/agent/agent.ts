@@ -251,6 +251,8 @@ class Agent implements ControlPort {
     return this.#elections && this.services.move(role, to, this.#elections)
   }
 
+  readonly preview: ControlPort['preview'] = (document) => this.#reconciling.preview(document)
+
   get services(): Services {
     return this.#reconciling.services
   }

@@ -7,7 +7,13 @@ import type { Clock } from '../../shared/sys/clock.ts'
 import { type InstalledRole, readBuiltIn } from '../bundles/builtin.ts'
 import type { RoleBundles } from '../bundles/installed.ts'
 import type { DesiredState } from '../config/active-config.ts'
-import { type Desired, type DesiredRole, makeRole } from '../config/document.ts'
+import {
+  type Desired,
+  type DesiredRole,
+  makeRole,
+  parseDesired,
+  withServices,
+} from '../config/document.ts'
 import type { ElectionEvent } from '../election/types.ts'
 import { ipv4Owners } from '../gate/members.ts'
 import type { TrustStore } from '../identity/trust/trust-store.ts'
@@ -29,6 +35,7 @@ import { Watches } from '../reconciler/scheduler/drift-watches.ts'
 import { InSyncPlays } from '../reconciler/scheduler/in-sync.ts'
 import { RoundScheduler, type RoundSchedulerPort } from '../reconciler/scheduler/rounds.ts'
 import { SystemdRoles } from '../reconciler/scheduler/units.ts'
+import type { Preview } from '../rollout/preview.ts'
 import { MESH } from '../services/builtin-roles.ts'
 import { CutOff, cutByUnit } from '../services/mesh/drop-revoked.ts'
 import { HEARD_MS, makeMesh, meshUnit, writeTunnelKey } from '../services/mesh/mesh.ts'
@@ -65,6 +72,7 @@ export class Reconciler {
   readonly services: Services
   readonly #desired: DesiredState
   readonly #works: () => readonly RoleWork[]
+  readonly #able: () => Able
   readonly #mesh: RetryLoop
   readonly #cutOff: CutOff
   readonly #watches: Watches
@@ -109,6 +117,7 @@ export class Reconciler {
     const ready = (role: DesiredRole): InstalledRole | undefined =>
       role.bundle === undefined ? builtIn?.get(role.name) : this.bundles.ready(role)
     const able = (): Able => ({ ready, isMeshed: run !== undefined, nowMs: clock.wall() })
+    this.#able = able
     this.#works = () => roleWorks(desired.effective, able())
     const secrets = new RoleSecrets(join(settings.state, 'secrets'), () => revokedIn(book))
     this.services = this.#makeServices(port, secrets, able)
@@ -164,6 +173,13 @@ export class Reconciler {
       units: new SystemdRoles(),
       looks: SYSTEMD_UNITS,
     })
+  }
+
+  preview(document: string): Preview {
+    const { services = [] } = this.#desired.view()
+    const desired = withServices(parseDesired(document, 'the document'), services)
+    const able = this.#able()
+    return this.services.preview(desired, roleWorks({ desired, version: 0 }, able), able)
   }
 
   event(event: ElectionEvent): void {

@@ -78,8 +78,8 @@ export class RoleInputs {
     })
   }
 
-  #pinned(role: string): [name: string, sha256: string][] {
-    return Object.entries(this.#port.desired().roles.get(role)?.artifacts ?? {})
+  #pinned(role: string, desired = this.#port.desired()): [name: string, sha256: string][] {
+    return Object.entries(desired.roles.get(role)?.artifacts ?? {})
   }
 
   look(works: readonly RoleSpec[]): void {
@@ -109,9 +109,9 @@ export class RoleInputs {
     }
   }
 
-  variables({ role, service }: RoleSpec): Record<string, unknown> {
+  variables({ role, service }: RoleSpec, desired?: Desired): Record<string, unknown> {
     const { store } = this.artifacts
-    const paths = this.#pinned(role).map(([name, sha256]) => [name, store.path(sha256)])
+    const paths = this.#pinned(role, desired).map(([name, sha256]) => [name, store.path(sha256)])
     const pinned = paths.length === 0 ? {} : { cluster_os_artifacts: Object.fromEntries(paths) }
     if ((service?.publish ?? service?.controller) === undefined) return pinned
     return {

@@ -19,11 +19,18 @@ import type { AgentSettings } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
 import { type PlacedMember, type Placement, place, reportOf } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { PlaybookView, RoleStatus, RoleWork, TokenView } from '../reconciler/assignment.ts'
+import type {
+  Able,
+  PlaybookView,
+  RoleStatus,
+  RoleWork,
+  TokenView,
+} from '../reconciler/assignment.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
 import type { RoleSecrets } from '../reconciler/role-secrets.ts'
 import * as inputs from '../rollout/inputs.ts'
 import { type Obstacle, obstacleOf } from '../rollout/obstacle.ts'
+import { type Preview, previewOf } from '../rollout/preview.ts'
 import { NodeProgress } from '../rollout/progress.ts'
 import { probeByUnit } from '../rollout/readiness.ts'
 import { Removals, removeByUnit } from '../rollout/removal.ts'
@@ -164,19 +171,15 @@ export class Services {
     return [...this.placement.members]
   }
 
-  #place(): Placement {
-    const {
-      network: { gossip, book, network },
-      desired,
-      elections,
-    } = this.#port
+  #place({ desired, works, choices } = this.#active()): Placement {
+    const { gossip, book, network } = this.#port.network
     return place({
       members: memberViews(gossip, book, network),
-      works: this.#port.works(),
-      groups: desired().groups ?? {},
-      choices: this.#directory.choices,
+      works,
+      groups: desired.groups ?? {},
+      choices,
       acceptedAt: (id) => acceptedAt(id, book),
-      mandateOf: (role) => elections()?.core.mandates.of(role)?.body,
+      mandateOf: (role) => this.#port.elections()?.core.mandates.of(role)?.body,
     })
   }
 
@@ -206,6 +209,13 @@ export class Services {
       isHere: this.progress.of(work.role)?.hasSucceeded === true,
       ...(waiting === undefined ? {} : { waiting }),
     }
+  }
+
+  preview(desired: Desired, works: readonly RoleWork[], able: Able): Preview {
+    const choices = this.#directory.predictChoices(this.placement.members, desired.groups)
+    const next = { desired, works, choices }
+    const port = { able, applied: this.progress.roles(), inputs: this.#inputs }
+    return previewOf(this.#view(), this.#view(next, this.#place(next)), port)
   }
 
   roundInputs(work: RoleWork): unknown {
@@ -308,10 +318,16 @@ export class Services {
     return this.#port.desired().roles.get(role)?.isOff === false
   }
 
-  #view(): inputs.LocalView {
-    const { placement } = this
+  #active() {
+    const { desired, works } = this.#port
+    return { desired: desired(), works: works(), choices: this.#directory.choices }
+  }
+
+  #view(
+    { desired, works, choices } = this.#active(),
+    placement = this.placement,
+  ): inputs.LocalView {
     const { members } = placement
-    const desired = this.#port.desired()
     const self = members.find(({ isSelf }) => isSelf)
     if (self === undefined) throw new Error('a node is among its own members')
     return {
@@ -319,8 +335,8 @@ export class Services {
       placement,
       desired,
       nodes: this.#directory.nodes(members),
-      groups: this.#directory.groups(members, desired.groups ?? {}),
-      hasServices: this.#port.works().some(({ service }) => service !== undefined),
+      groups: this.#directory.groups(members, desired.groups ?? {}, choices),
+      hasServices: works.some(({ service }) => service !== undefined),
       secrets: this.#port.secrets,
       open: (sealed) => openValue(sealed, this.#port.network.network.discoverySecret),
     }

@@ -25,4 +25,5 @@ export type Request =
     }
   | { readonly ask: RoleQuestion; readonly role: string }
   | { readonly ask: 'move'; readonly role: string; readonly to: string }
+  | { readonly ask: 'preview'; readonly document: string }
   | { readonly ask: 'add'; readonly statements: readonly string[] }

@@ -67,6 +67,15 @@ export async function readLive(
   const at: Position = { file: socket, line: 1, column: 1 }
   const members = await askAgent<LiveMember>(socket, 'members', askContact)
   const [view] = await askAgent<LiveRoles>(socket, 'roles', askContact)
+  addMembers(draft, members, view, at)
+}
+
+export function addMembers(
+  draft: Draft,
+  members: readonly LiveMember[],
+  view: LiveRoles | undefined,
+  at: Position,
+): void {
   for (const name of [...CAPABILITIES, ...(view?.groups ?? [])]) draft.addGroup(name)
   for (const { role } of view?.roles ?? []) if (role !== VOTERS) draft.addGroup(groupName(role))
   for (const { roles } of members) for (const role of roles) draft.addGroup(groupName(role))

@@ -37,6 +37,9 @@ const GONE_MOST = 1000
 
 const choicesOf = ({ details }: PlacedMember): Choices | undefined => details?.cluster?.choices
 
+const inOrder = (members: readonly PlacedMember[]): Selectable[] =>
+  members.map(selectable).toSorted((a, b) => (a.name < b.name ? -1 : 1))
+
 export class Directory {
   readonly #port: DirectoryPort
   readonly #name: Stored<{ readonly hostname: string; readonly name: string } | undefined>
@@ -76,14 +79,24 @@ export class Directory {
   }
 
   /** For `all` and each group of the configuration: its members that are up or down. */
-  groups(members: readonly PlacedMember[], groups: Groups): Record<string, KnownNode[]> {
+  groups(
+    members: readonly PlacedMember[],
+    groups: Groups,
+    choices = this.choices,
+  ): Record<string, KnownNode[]> {
     const nodes = this.nodes(members).filter(({ state }) => state === 'up' || state === 'down')
     const inside = (name: string): KnownNode[] =>
-      nodes.filter((node) => groupsOf(node, groups, this.choices).includes(name))
+      nodes.filter((node) => groupsOf(node, groups, choices).includes(name))
     return {
       all: nodes,
       ...Object.fromEntries(Object.keys(groups).map((name) => [name, inside(name)])),
     }
+  }
+
+  /** The choice that these groups would lead to, if no node is replaced. It is not recorded. */
+  predictChoices(members: readonly PlacedMember[], groups: Groups = {}): Choices {
+    const candidates = { present: inOrder(members.filter(isPresent)), downMs: () => 0 }
+    return { term: 0, sequence: 0, groups: choose(groups, this.choices?.groups ?? {}, candidates) }
   }
 
   remember(members: readonly PlacedMember[]): void {
@@ -122,7 +135,7 @@ export class Directory {
       .filter((each): each is Choices => each !== undefined && each.term <= chooser.term)
       .toSorted((a, b) => b.term - a.term || b.sequence - a.sequence)
     const next = choose(groups, newest?.groups ?? {}, {
-      present: present.map(selectable).toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+      present: inOrder(present),
       downMs: (brief) => this.#downMs(brief, members),
     })
     const isSame = JSON.stringify(next) === JSON.stringify(newest?.groups ?? {})

@@ -19,8 +19,8 @@ export interface UnixServer {
   close(): Promise<void>
 }
 
-/** A request has no reason to be longer. */
-const REQUEST_BYTES = 64 * 1024
+/** The longest request holds a configuration of 256 KiB, escaped as JSON. */
+const REQUEST_BYTES = 1024 * 1024
 /** Whoever reads more slowly than this behind is let go. */
 const BEHIND_BYTES = 4 * 1024 * 1024
 
@@ -101,8 +101,8 @@ function cannotListen(path: string, cause: unknown): ClusterError {
 function readLine(socket: Socket, onLine: (line: string) => void): void {
   socket.on('end', () => socket.end())
   let text = ''
-  const take = (chunk: Buffer): void => {
-    text += chunk.toString('utf8')
+  const take = (chunk: string): void => {
+    text += chunk
     const end = text.indexOf('\n')
     if (end < 0) {
       if (text.length > REQUEST_BYTES) socket.destroy()
@@ -112,7 +112,7 @@ function readLine(socket: Socket, onLine: (line: string) => void): void {
     socket.resume()
     onLine(text.slice(0, end))
   }
-  socket.on('data', take)
+  socket.setEncoding('utf8').on('data', take)
 }
 
 function answerOn(socket: Socket): Answer {

@@ -25,7 +25,7 @@ export class Slots {
 }
 
 /** Does it with each, so many at the same time, until it `isOver`: then no other is begun. */
-export async function withEach<T extends string>(
+export async function withEach<T>(
   items: readonly T[],
   atOnce: number,
   act: (item: T) => Promise<void>,

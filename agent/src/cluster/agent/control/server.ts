@@ -10,6 +10,7 @@ import type { MemberView } from '../../node/member-view.ts'
 import type { RolesView, RoleView } from '../../node/role-view.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { Work } from '../../reconciler/assignment.ts'
+import type { Preview } from '../../rollout/preview.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
 import type { Diagnosis } from './doctor.ts'
 
@@ -71,6 +72,8 @@ export interface ControlPort {
    * them, and keeps the old ones then.
    */
   reload(): readonly string[]
+  /** What this node would run under an unsigned configuration. Renders and runs nothing. */
+  preview(document: string): Preview
   leave(): Promise<void>
   /** Statements in base64; says of each what became of it. */
   add(statements: readonly string[]): readonly string[]
@@ -143,6 +146,9 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
       break
     case 'config':
       answer.write(port.overview.config())
+      break
+    case 'preview':
+      answer.write(port.preview(request.document))
       break
     case 'metrics':
       answer.write({ text: port.overview.metrics() })
@@ -222,17 +228,19 @@ const WORDS = [
   'progress',
   'targets',
   'add',
+  'preview',
 ]
 
 function parse(line: string): Request | undefined {
   try {
     const value = JSON.parse(line) as Readonly<Record<string, unknown>>
-    const { ask, role, to, statements } = value
+    const { ask, role, to, statements, document } = value
     if (typeof ask !== 'string' || !WORDS.includes(ask)) return undefined
     const question = ROLE_QUESTIONS.find((each) => each === ask)
     if (question !== undefined) {
       return typeof role === 'string' ? { ask: question, role } : undefined
     }
+    if (ask === 'preview') return typeof document === 'string' ? { ask, document } : undefined
     if (ask === 'move') {
       return typeof role === 'string' && typeof to === 'string' ? { ask, role, to } : undefined
     }

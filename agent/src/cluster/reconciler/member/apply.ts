@@ -6,11 +6,8 @@
 
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
-import { sourceOptionsOf } from '../../../engine/api/run-flags.ts'
 import { type Inventory, LIVE, loadInventory } from '../../../engine/inventory/inventory.ts'
 import { escapeLine } from '../../../engine/output/escape.ts'
-import { loadPlaybook } from '../../../engine/playbook/load.ts'
-import { Keyring } from '../../../engine/vault/keyring.ts'
 import { ClusterError } from '../../../shared/errors.ts'
 import { systemClock } from '../../../shared/sys/clock.ts'
 import { removeFolder } from '../../../shared/sys/files.ts'
@@ -25,7 +22,8 @@ import type { ApplyEvent } from '../reports/member-report.ts'
 import { openReport } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
 import { convergeUntilReady } from './await-ready.ts'
-import { Convergence, extraVarsOfWork } from './converge.ts'
+import { Convergence, extraVarsOfWork, playsOf } from './converge.ts'
+import { previewCommand } from './preview.ts'
 import { publishProgress } from './progress.ts'
 
 export interface ActFlags {
@@ -41,6 +39,8 @@ export interface ActFlags {
   readonly more?: boolean
   /** With `here`: the removal playbook of a role that is switched off. */
   readonly remove?: boolean
+  /** Checks the configuration on standard input instead: preview.ts. */
+  readonly preview?: boolean
   readonly socket?: string
 }
 
@@ -50,6 +50,7 @@ export async function actCommand(
   context: CommandContext,
 ): Promise<number> {
   const say = (event: ApplyEvent): void => context.write(`${JSON.stringify(event)}\n`)
+  if (flags.preview === true) return previewCommand(flags, context)
   if (flags.here === true && role !== undefined) return actHere(role, flags, context)
   if (role === undefined || !/^\d+$/.test(flags.play ?? '') || context.stateFolder === undefined) {
     throw new ClusterError('USAGE', 'act is started by the agent, for a coordinator', {
@@ -92,9 +93,6 @@ export async function actCommand(
   await (isCheck ? settle(say) : withProgress(view, flags, context, say, gated))
   return 0
 }
-
-const playsOf = ({ playbook }: RoleSpec) =>
-  loadPlaybook(playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring())).plays
 
 /** The program that must succeed after a play of a role with `strict_serial`. */
 function gateOf(work: RoleSpec, play: number): string | undefined {

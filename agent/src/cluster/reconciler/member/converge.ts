@@ -3,13 +3,16 @@
 
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
-import { runLocalPlay } from '../../../engine/api/local-play.ts'
+import { type LocalPlay, runLocalPlay } from '../../../engine/api/local-play.ts'
+import { sourceOptionsOf } from '../../../engine/api/run-flags.ts'
 import type { Draft } from '../../../engine/inventory/builder.ts'
 import { LIVE } from '../../../engine/inventory/inventory.ts'
 import { digestOf, type Journal } from '../../../engine/journal/journal.ts'
 import { Owed } from '../../../engine/journal/pending-handlers.ts'
 import { Runs } from '../../../engine/journal/store.ts'
+import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import type { RunEvent } from '../../../engine/run/events/events.ts'
+import { Keyring } from '../../../engine/vault/keyring.ts'
 import { ClusterError } from '../../../shared/errors.ts'
 import { systemClock } from '../../../shared/sys/clock.ts'
 import {
@@ -49,6 +52,9 @@ const MESH_LOCK_FOLDER = '/run/cluster-os-mesh'
 const WATCH = '/usr/lib/cluster-os/watch'
 const WATCH_LIMIT_MS = 30_000
 
+export const playsOf = ({ playbook }: RoleSpec) =>
+  loadPlaybook(playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring())).plays
+
 /** The variables of the desired state stand above those of playbooks, as those of -e. */
 export function extraVarsOfWork({ vars, secrecy }: RoleSpec & PlaybookView): string[] {
   // A word of its own, as journals leave out words with names of secrets.
@@ -65,9 +71,9 @@ const runWords = (work: RoleSpec & PlaybookView): string[] => [
 ]
 
 /** The members, with the role's data as variables of all. */
-function readerOf({ data, localData }: PlaybookView, context: CommandContext) {
+function readerOf({ data, localData }: PlaybookView, readMembers: LocalPlay['readInventory']) {
   return async (draft: Draft): Promise<void> => {
-    await membersReader({}, context)(draft)
+    await readMembers(draft)
     for (const [name, value] of Object.entries({ ...data, ...localData })) {
       draft.setGroupVar('all', name, fromPlain(value), { file: LIVE, line: 1, column: 1 })
     }
@@ -83,6 +89,8 @@ export interface ConvergenceOptions extends Pick<View, 'work' | 'host' | 'basis'
   readonly say: (event: ApplyEvent) => void
   /** Sees each event of the engine before the report does. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined
+  /** Replaces the live inventory. */
+  readonly readMembers?: LocalPlay['readInventory']
   readonly context: CommandContext
 }
 
@@ -242,7 +250,7 @@ export class Convergence {
       playbook: work.playbook,
       play,
       host,
-      readInventory: readerOf(work, context),
+      readInventory: readerOf(work, this.#options.readMembers ?? membersReader({}, context)),
       extraVars: runWords(work),
       isCheck,
       stateFolder: folder,

@@ -139,13 +139,15 @@ export class ApplyReport {
       this.#failure ??= `${task}: ${message ?? status}`
     }
     if (!TOLD.includes(status)) return
+    const ofItems = this.#isCheck ? result.results?.flatMap((item) => item.diff ?? []) : undefined
+    const diff = ofItems?.length ? ofItems : result.diff
     this.#say({
       event: 'task',
       task,
       id: event.task.id,
       status: this.#isCheck && status === 'changed' ? WOULD_CHANGE : status,
       ...(event.isRestored ? { restored: true } : {}),
-      ...(isShort(result.diff) ? { diff: withoutSecrets(result.diff) } : {}),
+      ...(isShort(diff) ? { diff: withoutSecrets(diff) } : {}),
       ...(message === undefined ? {} : { message }),
     })
   }

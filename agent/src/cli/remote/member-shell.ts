@@ -8,7 +8,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { optionsBy } from '../../engine/connection/ssh-options.ts'
 import { gateWays } from '../common/operator-login.ts'
 import { memberName } from '../node/health.ts'
-import { RootShell } from '../remote/root-shell.ts'
+import { RootShell } from './root-shell.ts'
 
 const CONNECT_MS = 30_000
 
