@@ -77,12 +77,8 @@ export class RootShell {
       })
       void ended.then(resolve)
     })
-    const codeOf = ({ reason }: { readonly reason: string }): number | undefined => {
-      input.end()
-      const code = /ended with (\d+)$/.exec(reason)?.[1]
-      return code === undefined ? undefined : Number(code)
-    }
-    return { input, output: stdin, errors: stderr, ended: ended.then(codeOf) }
+    const exitCode = ended.then(({ code }) => code).finally(() => input.end())
+    return { input, output: stdin, errors: stderr, ended: exitCode }
   }
 
   /** Runs a program with its output shown; its exit code, undefined where it was not seen. */

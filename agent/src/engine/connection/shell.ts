@@ -14,7 +14,7 @@ export interface ShellStreams {
   readonly stdout: Readable
   readonly stderr: Readable
   /** Resolves when the process or its connection has gone. */
-  readonly ended: Promise<{ reason: string }>
+  readonly ended: Promise<{ reason: string; code?: number | undefined }>
   close(): void
 }
 

@@ -103,11 +103,12 @@ function openChannel(
 }
 
 function channelStreams(connection: Connection, channel: ClientChannel): ShellStreams {
-  const closed = new Promise<{ reason: string }>((resolve) => {
+  const closed: ShellStreams['ended'] = new Promise((resolve) => {
     channel.once('close', (code: number | null | undefined) =>
       resolve({
         reason:
           typeof code === 'number' ? `the remote shell ended with ${code}` : 'the channel closed',
+        code: code ?? undefined,
       }),
     )
   })
