@@ -154,6 +154,8 @@ function put(from: string, to: string, mode: number): void {
 function putTree(from: string, to: string): void {
   for (const entry of readdirSync(join(ROOT, from), { withFileTypes: true })) {
     if (entry.name === 'tests' || entry.name === '__pycache__') continue
+    // The services' TypeScript is in the bundle.
+    if (entry.name.endsWith('.ts')) continue
     const [source, place] = [join(from, entry.name), join(to, entry.name)]
     if (entry.isDirectory()) putTree(source, place)
     else put(join(ROOT, source), place, modeOf(source))

@@ -13,7 +13,7 @@ import {
   lockFile,
   modulePages,
 } from './tidy/docs.ts'
-import { cycles, folderCycles, layers, packages, specifiers } from './tidy/imports.ts'
+import { cycles, folderCycles, layers, packages, serviceNames, specifiers } from './tidy/imports.ts'
 import { purity, sleeps } from './tidy/purity.ts'
 import {
   defaultExports,
@@ -41,6 +41,21 @@ const attacks = (count: number) =>
 
 /** Each rule, in words, with files that break it; every one of the first files must be found. */
 const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
+  [
+    'only its folder and the table of released names know a service',
+    serviceNames,
+    [
+      [
+        ['tasks/slurm/role.yml', ''],
+        ['agent/src/cli/a.ts', '// For SLURM.'],
+      ],
+      [
+        ['tasks/users/role.yml', ''],
+        ['agent/src/cli/a.ts', "// Two users.\nroles.get('users')"],
+      ],
+      [['tasks/a/commands/a.ts', "import { b } from '../../b/commands/b.ts'"]],
+    ],
+  ],
   [
     'imports go one way: bin > cli > cluster > engine > shared',
     layers,

@@ -5,3 +5,25 @@ remove: remove.yml
 controller: cluster-os-env
 controller_unit: cluster-os-environments.service
 rerun_on_roles: false
+
+commands:
+  env:
+    about: "Conda environments on every node: add, list, show, remove, rollback, build"
+    bundled: operator
+    usage: "[action] [name] [file]"
+    actions:
+      add NAME FILE: add a version from an environment.yml, a lock or a packed file
+      list: list the environments and their versions
+      show NAME: its state on each node
+      rollback NAME: return to the previous version
+      remove NAME: remove it from the nodes; the operator names a user's as USER/NAME
+      build NAME FILE: build a packed file on this machine
+    options:
+      --channel <old=new>: "add, build: replace a channel; may be repeated"
+      --cuda <version>: "add, build: the CUDA version of the nodes' drivers"
+      --rebuild: "add: solve again even if the file is unchanged"
+      --lock: "show: print the lock of the version in use"
+      --out <file>: "build: the file to write (NAME-VERSION.env)"
+      --id <version>: "build: the version, to match the build for another architecture"
+      --json: "list, show: print JSON"
+    examples: [add science environment.yml --wait, show science]

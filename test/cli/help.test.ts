@@ -1,6 +1,6 @@
 // Goal: help lists each command once, hides the internal ones, and its examples are valid.
 import assert from 'node:assert/strict'
-import { ACTIONS, EXAMPLES, INTERNAL } from '../../agent/src/cli/tools/help-topics.ts'
+import { ACTIONS, INTERNAL } from '../../agent/src/cli/tools/help-topics.ts'
 import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
@@ -40,7 +40,9 @@ test('the help of a command has each flag once, and examples with its own flags'
       row.trim().split(', '),
     )
     assert.deepEqual(flags, [...new Set(flags)], name)
-    const used = (EXAMPLES[name] ?? []).flatMap((words) => words.match(/(?<=^| )-[\w-]+/g) ?? [])
+    const used = (help.match(/^ {2}cluster-os .*/gm) ?? []).flatMap(
+      (words) => words.match(/(?<=^| )-[\w-]+/g) ?? [],
+    )
     assert.deepEqual(
       used.filter((flag) => !flags.includes(flag)),
       [],

@@ -1,6 +1,6 @@
 // What a site's role adds to the command line, with real programs and a stand-in for the agent.
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseRoleFile } from '../../agent/src/cluster/bundles/manifest.ts'
@@ -18,6 +18,15 @@ const CONFIG = `roles: {web: {bundle: ${'a'.repeat(64)}, vars: {port: 80}}}`
 const ROLE = `name: web
 version: 1.0.0
 selftest: {rows: [fails, skips, crashes, hangs, babbles, floods, works], timeout: 5s}
+commands:
+  pages:
+    about: Manage the pages
+    program: pages
+    actions: {add NAME: add one, list: list them}
+    options: {--max-age <time>: "add: how long it is cached"}
+  status: {about: Taken by the program}
+  env: {about: Taken by a built-in role}
+  copied: {about: Copied from a built-in role, bundled: node}
 `
 const SELFTEST = `#!/usr/bin/python3 -IB
 import os, sys, time
@@ -78,6 +87,39 @@ test("its rows follow the built-in ones, and a program's fault fails only that r
     'ok       works                80 as ada',
   ])
   assert.equal(exitCode, 1)
+})
+
+test('its command gets the typed words, and gives the exit code', async () => {
+  const program = '#!/bin/sh\nprintf "%s|" "$CLUSTER_OS_ROLE" "$@" > "$0.out"; exit 7'
+  writeFileSync(join(folder, 'pages'), program, { mode: 0o755 })
+  assert.equal((await call('pages', 'add', 'a b', '--max-age', '010')).exitCode, 7)
+  assert.equal(readFileSync(join(folder, 'pages.out'), 'utf8'), 'web|add|a b|--max-age|010|')
+})
+
+test('wrong words do not reach its command', async () => {
+  assert.match(String((await call('pages', 'ad')).error), /pages has no action ad/)
+  assert.match(String((await call('pages', 'add', '--age')).error), /no flag --age/)
+  assert.match(String((await call('pages', 'list', '--max-age=1')).error), /list has no --max-age/)
+})
+
+test('its command has help and completion, and replaces no other', async () => {
+  const { stdout } = await call('help')
+  assert.match(stdout, /^Other:\n {2}pages +Manage the pages\n\n/m)
+  assert.doesNotMatch(stdout, /Taken|Copied/)
+  assert.match((await call('pages', '--help')).stdout, /add NAME +add one.*--max-age.*--via/s)
+  assert.equal((await call('complete', '--', 'pages', '')).stdout, 'add\nlist\n')
+})
+
+test('mistakes in the two keys are refused', () => {
+  for (const [text, message] of [
+    ['selftest: {}', /rows/],
+    ['selftest: {rows: [a], program: ../a}', /not the path/],
+    ['commands: [a]', /mapping/],
+    ['commands: {A: {about: b}}', /lowercase/],
+    ['commands: {a: {about: b, options: {--via <host>: c}}}', /other than --via/],
+  ] as const) {
+    assert.throws(() => parseRoleFile(`name: a\nversion: 1.0.0\n${text}`, 'role.yml'), message)
+  }
 })
 
 test.run()

@@ -76,6 +76,8 @@ test('config apply --wait returns once the service answers on every node by its 
 test("the role's own programs extend the command line", async () => {
   const { stdout } = await cluster.first.sh('cluster-os selftest')
   assert.match(stdout, /^ok +counter +the count is 3$/m)
+  assert.equal(await cluster.first.read('cluster-os count'), '3')
+  assert.match(await cluster.first.read('cluster-os help'), /count +Print the count/)
 })
 
 test('role move takes the service, its address and its last state to another node', async () => {

@@ -28,6 +28,7 @@ const TEST_PACKAGE_PLACES: Record<string, RegExp> = {
 }
 
 function layerOf(path: string): number {
+  if (path.startsWith('tasks/')) return LAYERS.indexOf('cli')
   return path.startsWith('agent/src/') ? LAYERS.indexOf(path.split('/')[2] ?? '') : LAYERS.length
 }
 
@@ -40,6 +41,25 @@ export function layers(files: readonly SourceFile[]): Finding[] {
       const target = resolveImport(path, specifier)
       if (target === undefined || layerOf(target) <= layerOf(path)) return []
       return [{ path, line, message: `imports ${target}, which is in a higher layer` }]
+    })
+  })
+}
+
+/** These are also a layer, a key of the configuration and a folder: only use as a role counts. */
+const ORDINARY_WORDS = ['shared', 'users', 'tools']
+
+/** agent/src names no built-in service outside released.ts, and no service imports another. */
+export function serviceNames(files: readonly SourceFile[]): Finding[] {
+  const names = files.flatMap(({ path }) => /^tasks\/([^/]+)\/role\.yml$/.exec(path)?.[1] ?? [])
+  const asRole = String.raw`(?:tasks/|role === '|roles\.\w+\('|'roles', ')`
+  const patterns = names.map((name) => (ORDINARY_WORDS.includes(name) ? asRole + name : name))
+  const named = new RegExp(patterns.join('|'), 'i')
+  return files.filter(inAgent).flatMap(({ path, text }) => {
+    if (path === 'agent/src/cluster/services/released.ts') return []
+    const pattern = path.startsWith('tasks/') ? /'\.\.\/\.\.\/\w.*\.ts'/ : named
+    return text.split('\n').flatMap((line, at) => {
+      const [found] = pattern.exec(line) ?? []
+      return found ? [{ path, line: at + 1, message: `names a service: ${found}` }] : []
     })
   })
 }

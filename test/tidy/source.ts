@@ -128,5 +128,5 @@ export function isTypeScript(file: SourceFile): boolean {
 }
 
 export function inAgent(file: SourceFile): boolean {
-  return file.path.startsWith('agent/src/') && isTypeScript(file)
+  return /^(?:agent\/src|tasks\/[^/]+\/commands)\//.test(file.path) && isTypeScript(file)
 }

@@ -11,14 +11,11 @@ import type { BundleFlags } from './config/bundle.ts'
 import type { ConfigFlags } from './config/config-apply.ts'
 import type { PauseFlags } from './config/pause.ts'
 import type { UserFlags } from './config/user.ts'
-import type { EnvFlags } from './environments/env.ts'
 import type { RunsFlags } from './history/runs.ts'
 import type { FirstBootFlags } from './image/first-boot.ts'
 import type { UsbFlags } from './image/usb.ts'
-import type { KubeconfigFlags, KubernetesFlags } from './kubernetes/kubernetes.ts'
 import type { AgentFlags } from './node/agent.ts'
 import type { DoctorFlags } from './node/doctor.ts'
-import type { DuFlags } from './node/du.ts'
 import type { IdentityFlags } from './node/id.ts'
 import type { MembersFlags } from './node/members.ts'
 import type { RolesFlags } from './node/roles.ts'
@@ -42,7 +39,6 @@ const load = {
   members: () => import('./node/members.ts'),
   statement: () => import('./node/statement.ts'),
   doctor: () => import('./node/doctor.ts'),
-  du: () => import('./node/du.ts'),
   cluster: () => import('./operator/cluster.ts'),
   operator: () => import('./operator/operator.ts'),
   seed: () => import('./operator/seed.ts'),
@@ -51,8 +47,6 @@ const load = {
   pause: () => import('./config/pause.ts'),
   user: () => import('./config/user.ts'),
   artifact: () => import('./config/artifact.ts'),
-  env: () => import('./environments/env.ts'),
-  kubernetes: () => import('./kubernetes/kubernetes.ts'),
   selftest: () => import('./selftest/selftest.ts'),
   revoke: () => import('./operator/revoke.ts'),
   roles: () => import('./node/roles.ts'),
@@ -114,9 +108,6 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
   add('doctor', 'Diagnose this node and its roles', OPTIONS.doctor, async (_words, values) =>
     (await load.doctor()).doctorCommand(flagsOf<DoctorFlags & Flags>(values), context),
   )
-  add('du [user]', 'Show the size of a home, or of all', OPTIONS.du, async ([user], values) =>
-    (await load.du()).duCommand(user, flagsOf<DuFlags & Flags>(values), context),
-  )
   add('leave', 'Leave the cluster and stop the agent', OPTIONS.leave, ask('leaveCommand'))
   add(
     'selftest',
@@ -158,30 +149,6 @@ function addImageRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void
 
 /** What the cluster spreads to its nodes. */
 function addSoftwareRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
-  add(
-    'env [action] [name] [file]',
-    'Conda environments on every node: add, list, show, remove, rollback, build',
-    OPTIONS.env,
-    async (words, values) =>
-      (await load.env()).envCommand(words, flagsOf<EnvFlags & Flags>(values), context),
-  )
-  add('kubeconfig', "Print this node's kubeconfig", OPTIONS.kubeconfig, async (_words, values) =>
-    (await load.kubernetes()).kubeconfigCommand(flagsOf<KubeconfigFlags & Flags>(values), context),
-  )
-  add(
-    'kubernetes [action]',
-    "This node's Kubernetes data: snapshot, recover, purge",
-    OPTIONS.kubernetes,
-    async ([action], values) =>
-      (await load.kubernetes()).kubernetesCommand(action, flagsOf<KubernetesFlags & Flags>(values)),
-  )
-  add(
-    'image [action] [file]',
-    'Container images for Kubernetes: import',
-    OPTIONS.image,
-    async (words, values) =>
-      (await load.kubernetes()).imageCommand(words, flagsOf<ConfigFlags & Flags>(values), context),
-  )
   add(
     'artifact [action] [file]',
     'Large files for roles: add, list',

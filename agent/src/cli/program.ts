@@ -1,8 +1,6 @@
-// The command line: which commands there are, and how their words are read. cac parses; values are
-// kept from it as texts, because it makes numbers of what looks like one. Not here: the flags
-// (cli/common/options.ts) and what commands do (commands/).
-
+// The command line: its commands, and how one is chosen and run.
 import { type CAC, cac } from 'cac'
+import type { CommandSpec } from '../cluster/services/service-keys.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { RunFlags } from '../engine/api/run.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
@@ -12,13 +10,13 @@ import { fileKind } from '../shared/sys/files.ts'
 import { nearest } from '../shared/value/did-you-mean.ts'
 import { withWarnings } from '../shared/warnings.ts'
 import { addAgentRows, addOperatorRows } from './cluster-commands.ts'
-import { respelt } from './common/ansible-flags.ts'
+import { GUARD, normalise, unguarded } from './common/arguments.ts'
 import { withClusterAccess } from './common/cluster-access.ts'
 import { OPTIONS, type Option } from './common/options.ts'
 import { withSettings } from './common/settings.ts'
 import type { CommandRow } from './completion/completion.ts'
 import { addOperateRows } from './operate-commands.ts'
-import { runVia, withViaOptions } from './remote/via.ts'
+import { type Invocation, runVia, viaFlagsIn, withViaOptions } from './remote/via.ts'
 import type { ApplyFlags } from './run/apply.ts'
 import type { ExecFlags } from './run/exec.ts'
 import type { PlanFlags } from './run/plan.ts'
@@ -29,19 +27,20 @@ import type { LintFlags } from './tools/lint.ts'
 import type { VaultFlags } from './tools/vault.ts'
 import { versionCommand, versionText } from './tools/version.ts'
 
-/** Kept before a value so that cac takes it neither for a number nor for a flag. */
-const GUARD = '\u0000'
-
 type Values = Record<string, unknown>
-type Action = (words: readonly string[], flags: Values) => number | Promise<number>
+type Action = (
+  words: readonly string[],
+  flags: Values,
+  call: Invocation,
+) => number | Promise<number>
 
 /** Reads the words of a command line and answers the exit code. */
 export async function runCli(argv: readonly string[], base: CommandContext): Promise<number> {
   const context = withClusterAccess(base)
   const cli = cac('cluster-os')
   let chosen: (() => number | Promise<number>) | undefined
-  const add: Add = (usage, about, options, action) => {
-    const command = cli.command(usage, about)
+  const add: Add = (usage, about, options, action, spec) => {
+    const command = Object.assign(cli.command(usage, about), { spec })
     for (const [flags, description] of withViaOptions(command.name, options)) {
       command.option(flags, description)
     }
@@ -53,8 +52,8 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
       const words = typed
         .filter((word) => word !== undefined)
         .map((word) => String(unguarded(word)))
-      const call = { command: command.name, words, flags: flagsOf<Flags>(flags), argv }
-      chosen = () => runVia(call, context, () => action(words, flags))
+      const call = { command: command.name, words, flags: flagsOf<Flags>(flags), argv, spec }
+      chosen = () => runVia(call, context, () => action(words, flags, call))
     })
   }
   addCommands(add, context)
@@ -65,6 +64,14 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
   add('help [command]', 'List the commands, or explain one', [], ([name]) =>
     help(name, cli, context),
   )
+  const isKnown = (name = ''): boolean => cli.commands.some((each) => each.name === name)
+  await addRoleCommands(add, argv, isKnown, context)
+  const [command = ''] = argv
+  const flags = viaFlagsIn(argv)
+  if (flags.via !== undefined && /^[a-z][a-z0-9-]*$/.test(command) && !isKnown(command)) {
+    // It may be the command of a site's role, which only members know.
+    return runVia({ command, words: [], flags, argv, spec: {} }, context, () => 1)
+  }
   cli.version(versionText())
   const words = normalise(argv, cli)
   if (words.includes('--help') || words.includes('-h')) {
@@ -80,6 +87,28 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
   if (words[0] !== undefined) throw unknownCommand(words[0], cli)
   await help(undefined, cli, context)
   return 1
+}
+
+/** Reads the roles' commands only if the words need them. A name that is taken is left out. */
+async function addRoleCommands(
+  add: Add,
+  argv: readonly string[],
+  isKnown: (name?: string) => boolean,
+  context: CommandContext,
+): Promise<void> {
+  // Completion gets bash's line, or the words after `--`. The last word is unfinished.
+  const line = context.environment('COMP_LINE')?.split(/ +/) ?? argv.slice(1)
+  const wanted = argv[0] === 'complete' ? line.slice(1, -1)[0] : argv[argv[0] === 'help' ? 1 : 0]
+  const isFound = (): boolean => wanted !== 'help' && isKnown(wanted)
+  if (isFound() || wanted === '--version') return
+  const { builtInCommands, siteCommands, runRoleCommand } = await import('./role-commands.ts')
+  for (const find of [builtInCommands, siteCommands]) {
+    for (const spec of isFound() ? [] : await find(context)) {
+      const run: Action = (_words, _values, call) => runRoleCommand(spec, call, context)
+      const usage = `${spec.name} ${spec.usage}`.trim()
+      if (!isKnown(spec.name)) add(usage, spec.about, spec.options, run, spec)
+    }
+  }
 }
 
 async function help(name: string | undefined, cli: CAC, context: CommandContext): Promise<number> {
@@ -109,7 +138,13 @@ const load = {
   vault: () => import('./tools/vault.ts'),
 }
 
-type Add = (usage: string, about: string, options: readonly Option[], action: Action) => void
+type Add = (
+  usage: string,
+  about: string,
+  options: readonly Option[],
+  action: Action,
+  spec?: CommandSpec,
+) => void
 
 /** What is done with whole playbooks. */
 function addRuns(add: Add, context: CommandContext): void {
@@ -240,7 +275,6 @@ function addAuthoring(
   )
 }
 
-/** What was typed, and where nothing was, what the settings say. */
 /** Runs a command with its warnings on standard error. */
 async function runChosen(
   command: () => number | Promise<number>,
@@ -287,84 +321,6 @@ function flagsOf<T extends { verbosity: number }>(values: Values): T {
   const verbose = values['verbose']
   flags['verbosity'] = Array.isArray(verbose) ? verbose.length : verbose === true ? 1 : 0
   return flags as T
-}
-
-/** `-f5` becomes `-f 5`, `-vvv` three flags, and values are guarded from becoming numbers. */
-function normalise(argv: readonly string[], cli: CAC): string[] {
-  const valued = new Set<string>()
-  for (const { options } of commandsMeant(argv[0], cli)) {
-    for (const { rawName } of options) {
-      if (!rawName.includes('<')) continue
-      for (const name of rawName.replace(/<.*/, '').split(',')) valued.add(name.trim())
-    }
-  }
-  const known = flagsKnown(argv[0], cli)
-  const words: string[] = []
-  for (let index = 0; index < argv.length; index += 1) {
-    const word = respelt(argv[index] as string, known)
-    if (word === undefined) continue
-    if (word === '--') return [...words, ...argv.slice(index).map(guard)]
-    const long = /^(--[^=]+)=([\s\S]*)$/.exec(word)
-    const short = /^(-[A-Za-z])([\s\S]+)$/.exec(word)
-    if (long !== null && valued.has(long[1] as string)) {
-      words.push(long[1] as string, guard(long[2] as string))
-    } else if (valued.has(word)) {
-      const value = argv[(index += 1)]
-      if (value === undefined) {
-        throw new ClusterError('USAGE', `${word} needs a value`, { hint: 'see: cluster-os --help' })
-      }
-      words.push(word, guard(value))
-    } else if (short !== null && valued.has(short[1] as string)) {
-      words.push(short[1] as string, guard(short[2] as string))
-    } else if (short !== null && !word.startsWith('--')) {
-      for (const letter of word.slice(1)) words.push(`-${letter}`)
-    } else if (word.startsWith('--') && !known.has(word)) {
-      throw unknownFlag(word, known)
-    } else if (/^--(?!no-)/.test(word)) {
-      // cac knows a switch by its camel-case name only; `--syntax-check site.yml` would lose the file.
-      words.push(word.replaceAll(/(?<=\w)-(\w)/g, (_, letter: string) => letter.toUpperCase()))
-    } else {
-      words.push(/^-(?!\d)/.test(word) || words.length === 0 ? word : guard(word))
-    }
-  }
-  return words
-}
-
-/** The command of this name, or all when there is none. */
-function commandsMeant(command: string | undefined, cli: CAC): CAC['commands'] {
-  const named = cli.commands.filter(({ name }) => name === command)
-  return named.length > 0 ? named : cli.commands
-}
-
-/** Flags of the command, or of all when it is not known. */
-function flagsKnown(command: string | undefined, cli: CAC): ReadonlySet<string> {
-  const names = new Set(['--help', '--version'])
-  for (const { options } of commandsMeant(command, cli)) {
-    for (const { rawName } of options) {
-      for (const [flag] of rawName.matchAll(/(?<![\w-])-[A-Za-z]\b|--[a-z][a-z0-9-]*/g))
-        names.add(flag)
-    }
-  }
-  return names
-}
-
-function unknownFlag(word: string, known: ReadonlySet<string>): ClusterError {
-  const bare = word.replace(/=.*/s, '')
-  const close = nearest(bare, known)
-  return new ClusterError('USAGE', `there is no flag ${bare}`, {
-    hint: close === undefined ? 'see: cluster-os COMMAND --help' : `did you mean ${close}?`,
-  })
-}
-
-function guard(value: string): string {
-  return `${GUARD}${value}`
-}
-
-function unguarded(value: unknown): unknown {
-  if (typeof value === 'string') return value.replace(GUARD, '')
-  if (Array.isArray(value)) return value.map(unguarded)
-  if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, unguarded(item)]))
 }
 
 function usageError(error: unknown): unknown {

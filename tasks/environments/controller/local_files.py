@@ -24,7 +24,7 @@ class InCheckout(TypedDict, total=False):
 
 
 class Local(InCheckout):
-    """LocalRequirement in agent/src/cli/environments/pip-lines.ts."""
+    """LocalRequirement in tasks/environments/commands/pip-lines.ts."""
 
     kind: str
     path: str

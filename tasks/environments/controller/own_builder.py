@@ -30,7 +30,7 @@ USERS = CACHE / "users"
 MAX_BUILD_S = 4 * 3600
 CACHE_DAYS = 7
 MAX_MESSAGE = 16384
-# OWN_VARIABLES in agent/src/cli/environments/own-env.ts.
+# OWN_VARIABLES in tasks/environments/commands/own-env.ts.
 VARIABLE = re.compile(r"(?i:(?:https?|no|all)_proxy)|(?:PIP|CONDA)_[A-Z_]+|SSL_CERT_(?:FILE|DIR)")
 # Of the operator's variables, users get only those that are addresses or paths.
 OF_OPERATOR = re.compile(r"(?i:.*_proxy)|.*_(?:URL|ALIAS|CERT|FILE|DIR|HOST|LINKS)")

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { readPacked } from '../../../agent/src/cli/environments/packed.ts'
-import { hasCredentials, readRecipe } from '../../../agent/src/cli/environments/recipe.ts'
 import type { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { readPacked } from '../../../tasks/environments/commands/packed.ts'
+import { hasCredentials, readRecipe } from '../../../tasks/environments/commands/recipe.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('cli/environments/recipe')

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { formatSize, measure } from '../../../agent/src/cli/node/du.ts'
+import { formatSize, measure } from '../../../tasks/shared/commands/du.ts'
 import { suite } from '../../harness.ts'
 import { callCli } from '../call.ts'
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
-import { type Fields, versionStates } from '../../../agent/src/cli/environments/state.ts'
 import { VALUES_MOST_BYTES } from '../../../agent/src/cluster/node/parse-details.ts'
+import { type Fields, versionStates } from '../../../tasks/environments/commands/state.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('cluster/services/environments')

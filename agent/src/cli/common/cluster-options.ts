@@ -1,4 +1,5 @@
 // The flags of the commands that ask or change a cluster.
+import { RELEASED } from '../../cluster/services/released.ts'
 import { type Option, saying } from './option.ts'
 
 /** Whose key it is that signs. */
@@ -30,7 +31,7 @@ const OPERATING = {
     ['--name <name>', 'init: the name of the cluster (cluster)'],
     ['--here', 'init: make this machine the first member; needs --root-key'],
     ['--ipv4 <network>', 'init: the mesh network, 10.A.0.0/16'],
-    ['--kubernetes <distribution>', 'init: k3s (the default) or upstream'],
+    [`--${RELEASED.distribution.flag} <distribution>`, 'init: k3s (the default) or upstream'],
     ['--services <names>', 'init: the built-in services that are on: all, none or a list (all)'],
     ...saying([EXPIRES], { '--expires': 'init: validity of the operator key (365d)' }),
     ...saying(ROOT_KEY, {
@@ -86,7 +87,7 @@ const JSON_FLAG: Option = ['--json', 'print JSON']
 const PRESSING: Option = ['--pressing', 'ignore the backoff after failures']
 const FOLLOWING = [['-f, --follow', 'follow this run and later ones'], JSON_FLAG, SOCKET] as const
 
-const WAITING: readonly Option[] = [
+export const WAITING: readonly Option[] = [
   ['--wait', 'wait until every role is ready on every node that is up, with progress'],
   ['--timeout <time>', 'with --wait: give up after this: 90s, 15m, 2h (no limit)'],
 ]
@@ -120,23 +121,7 @@ export const CLUSTER_OPTIONS = {
     ...WHOSE,
     SOCKET,
   ],
-  du: [JSON_FLAG],
   artifact: [JSON_FLAG, SOCKET],
-  kubeconfig: [['--server <url>', "the API's address in it (https://127.0.0.1:6445)"]],
-  kubernetes: [['--snapshot <file>', 'recover: go back to this snapshot of etcd']],
-  image: [...WAITING, ...WHOSE, SOCKET],
-  env: [
-    ['--channel <old=new>', 'add, build: replace a channel; may be repeated'],
-    ['--cuda <version>', "add, build: the CUDA version of the nodes' drivers"],
-    ['--rebuild', 'add: solve again even if the file is unchanged'],
-    ['--lock', 'show: print the lock of the version in use'],
-    ['--out <file>', 'build: the file to write (NAME-VERSION.env)'],
-    ['--id <version>', 'build: the version, to match the build for another architecture'],
-    ['--json', 'list, show: print JSON'],
-    ...WAITING,
-    ...WHOSE,
-    SOCKET,
-  ],
   members: [JSON_FLAG, ['--watch', 'print again on every change'], SOCKET],
   revoke: [
     ...SIGNING,

@@ -4,6 +4,7 @@
 
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { RolesView } from '../../cluster/node/role-view.ts'
+import type { CommandSpec } from '../../cluster/services/service-keys.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { type Flags, OUTPUTS } from '../../engine/api/run-flags.ts'
 import { runsOf } from '../../engine/api/run-journal.ts'
@@ -23,9 +24,6 @@ import {
   BUNDLE_ACTIONS,
   CLUSTER_ACTIONS,
   CONFIG_ACTIONS,
-  ENV_ACTIONS,
-  IMAGE_ACTIONS,
-  KUBERNETES_ACTIONS,
   OPERATOR_ACTIONS,
   SCHEMAS,
   SEED_ACTIONS,
@@ -39,6 +37,7 @@ import { type Typed, typedWords } from './tokenize.ts'
 
 /** A command as the command line has it; flags as cac writes them: `-f, --forks <count>`. */
 export interface CommandRow {
+  readonly spec?: CommandSpec
   readonly name: string
   readonly description: string
   readonly options: readonly { readonly rawName: string; readonly description: string }[]
@@ -207,10 +206,7 @@ const ACTIONS: Readonly<Record<string, readonly string[]>> = {
   bundle: BUNDLE_ACTIONS,
   config: CONFIG_ACTIONS,
   user: USER_ACTIONS,
-  env: ENV_ACTIONS,
   artifact: ARTIFACT_ACTIONS,
-  image: IMAGE_ACTIONS,
-  kubernetes: KUBERNETES_ACTIONS,
 }
 
 const OF_ROLES = ['pause', 'unpause', 'logs', 'role']
@@ -231,7 +227,7 @@ async function positional(
   if (words.length > 1) return []
   if (command === 'resume') return [...runNames(context), ...(await roleNames(context))]
   if (OF_ROLES.includes(command)) return roleNames(context)
-  const actions = Object.hasOwn(ACTIONS, command) ? ACTIONS[command] : undefined
+  const actions = Object.hasOwn(ACTIONS, command) ? ACTIONS[command] : row.spec?.verbs
   if (actions !== undefined) return actions
   if (command === 'completion') return Object.keys(SHELLS)
   if (command === 'schema') return SCHEMAS

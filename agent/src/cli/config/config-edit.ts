@@ -6,6 +6,7 @@ import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
 import { withoutKey, withValue } from '../../cluster/config/edit.ts'
 import { putPrivate } from '../../cluster/identity/files/operator-store.ts'
+import { RELEASED } from '../../cluster/services/released.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -50,7 +51,7 @@ export async function enableRoles(
 ): Promise<number> {
   if (roles.length === 0) {
     throw new ClusterError('USAGE', 'config enable needs the name of a role', {
-      hint: 'for example: cluster-os config enable accounting tools',
+      hint: `for example: cluster-os config enable ${Object.keys(RELEASED.addedLater).join(' ')}`,
     })
   }
   waitLimitMs({ ...flags, wait: flags.wait !== false })

@@ -4,6 +4,7 @@ import { type Desired, parseDesired, withServices } from '../../cluster/config/d
 import { withoutKey, withValue } from '../../cluster/config/edit.ts'
 import { sealValue } from '../../cluster/config/sealed.ts'
 import { type User, uidFor } from '../../cluster/config/users.ts'
+import { RELEASED } from '../../cluster/services/released.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { hashPassword } from '../../engine/template/filters/password.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -156,8 +157,8 @@ export function keysIn(file: string): string[] {
 
 /** Switches the role `users` on in a cluster that has never had it. */
 function withRole(text: string, { services = [] }: ConfigView): string {
-  const role = withServices(parseDesired(text, SOURCE), services).roles.get('users')
-  if (role === undefined) return withValue(text, ['roles', 'users'], '{}')
+  const role = withServices(parseDesired(text, SOURCE), services).roles.get(RELEASED.accountsRole)
+  if (role === undefined) return withValue(text, ['roles', RELEASED.accountsRole], '{}')
   if (!role.isOff && role.bundle === undefined) return text
   const what = role.isOff ? 'is switched off' : 'is a role of your own'
   throw new ClusterError('DESIRED', `no account would be created: the role users ${what}`, {

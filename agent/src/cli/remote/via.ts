@@ -1,6 +1,7 @@
 // `--via`: runs a command with a member as its contact. Most commands run here and ask through it;
 // those that inspect the member's own machine run there.
 import { withContact } from '../../cluster/client/contact.ts'
+import type { CommandSpec } from '../../cluster/services/service-keys.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeText } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -16,11 +17,11 @@ const VIA: readonly Option[] = [
 
 /** Commands that never involve a cluster, or only the machine that they run on. */
 const LOCAL =
-  /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complet.*|usb|first-boot|banner)$/
+  /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complete|completion|usb|first-boot|banner)$/
 /** Commands that run on the member. */
-const THERE = /^(?:selftest|doctor|du|id|leave|reload|bundle list|kubeconfig|kubernetes)(?: |$)/
+const THERE = /^(?:selftest|doctor|id|leave|reload|bundle list)(?: |$)/
 /** Commands about one machine: a remembered contact could be any. */
-const NAMED_ONLY = ['id', 'leave', 'reload', 'kubernetes']
+const NAMED_ONLY = ['id', 'leave', 'reload']
 
 /** The options of a command, with those of remote operation. */
 export function withViaOptions(command: string, options: readonly Option[]): readonly Option[] {
@@ -35,23 +36,27 @@ export interface Invocation {
   readonly flags: ViaFlags
   /** All that was typed. */
   readonly argv: readonly string[]
+  /** Of a role's command. A program is about one machine, and runs there. */
+  readonly spec?: Pick<CommandSpec, 'bundled'> | undefined
 }
 
 /** Returns the exit code. */
 export async function runVia(
-  { command, words, flags, argv }: Invocation,
+  { command, words, flags, argv, spec }: Invocation,
   context: CommandContext,
   run: () => number | Promise<number>,
 ): Promise<number> {
   if (flags.viaOptions !== undefined && flags.via === undefined) {
     throw new ClusterError('USAGE', '--via-options needs --via', { hint: 'add --via HOST' })
   }
-  if (LOCAL.test(command) || (NAMED_ONLY.includes(command) && flags.via === undefined)) return run()
+  const isNamedOnly = spec ? spec.bundled === undefined : NAMED_ONLY.includes(command)
+  const isThere = spec ? spec.bundled !== 'operator' : THERE.test([command, ...words].join(' '))
+  if (LOCAL.test(command) || (isNamedOnly && flags.via === undefined)) return run()
   let finding: Promise<SshContact | undefined> | undefined
   const find = (): Promise<SshContact | undefined> =>
     (finding ??= import('./find-contact.ts').then((each) => each.findContact(flags, context)))
   try {
-    const contact = THERE.test([command, ...words].join(' ')) ? await find() : undefined
+    const contact = isThere ? await find() : undefined
     if (contact !== undefined) return await runThere(argv, contact, context)
     return await withContact(find, run)
   } finally {
@@ -59,17 +64,30 @@ export async function runVia(
   }
 }
 
+export function withoutVia(argv: readonly string[]): string[] {
+  const own = /^--(?:via|via-options|cluster)$/
+  return argv.filter(
+    (word, at) => !own.test(word.replace(/=.*/s, '')) && !own.test(argv[at - 1] ?? ''),
+  )
+}
+
+/** The flags of remote operation, for a command whose other flags only the member knows. */
+export function viaFlagsIn(argv: readonly string[]): ViaFlags {
+  const entries = argv.flatMap((word, at) => {
+    const [, name, value = argv[at + 1]] =
+      /^--(via|via-options|cluster)(?:=(.*))?$/s.exec(word) ?? []
+    return name === undefined ? [] : [[name.replace('-o', 'O'), value] as const]
+  })
+  return Object.fromEntries(entries)
+}
+
 async function runThere(
   argv: readonly string[],
   contact: SshContact,
   { write, writeError, signal }: CommandContext,
 ): Promise<number> {
-  const own = /^--(?:via|via-options|cluster)$/
-  const words = argv.filter(
-    (word, at) => !own.test(word.replace(/=.*/s, '')) && !own.test(argv[at - 1] ?? ''),
-  )
   const shell = await contact.shell()
-  const code = await shell.show(['cluster-os', ...words], {
+  const code = await shell.show(['cluster-os', ...withoutVia(argv)], {
     write: (text) => write(escapeText(text)),
     writeError: (text) => writeError(escapeText(text)),
     signal,

@@ -1,4 +1,5 @@
 // What `cluster-os help` says beyond the table of commands: groups, actions and examples.
+import { RELEASED } from '../../cluster/services/released.ts'
 
 /** By job. A command that is in none of them is listed under "Other". */
 export const GROUPS: Readonly<Record<string, readonly string[]>> = {
@@ -26,7 +27,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'unpause',
   ],
   'Maintain nodes': ['upgrade', 'remove', 'revoke', 'leave', 'reload', 'id'],
-  Kubernetes: ['kubeconfig', 'kubernetes'],
+  ...RELEASED.helpGroups,
   'Keys and elections': ['operator', 'statement', 'roles', 'role', 'voters'],
   'Run playbooks': ['run', 'plan', 'apply', 'resume', 'exec', 'facts', 'inventory'],
   'Write playbooks': ['lint', 'doc', 'explain', 'vault', 'schema'],
@@ -90,21 +91,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'NAME move NODE': 'make that node the coordinator of the role',
     'NAME refresh': "run the role's ready and publish programs on this node now",
   },
-  env: {
-    'add NAME FILE': 'add a version from an environment.yml, a lock or a packed file',
-    list: 'list the environments and their versions',
-    'show NAME': 'its state on each node',
-    'rollback NAME': 'return to the previous version',
-    'remove NAME': "remove it from the nodes; the operator names a user's as USER/NAME",
-    'build NAME FILE': 'build a packed file on this machine',
-  },
   artifact: { 'add FILE': 'store a file, and print its SHA-256', list: 'list those of a node' },
-  image: { 'import FILE': 'give an OCI or Docker archive to every node of Kubernetes' },
-  kubernetes: {
-    snapshot: "save this server's etcd now",
-    recover: 'make this server the only one, when the majority is permanently lost',
-    purge: "delete this node's data, once the role is off",
-  },
   voters: { reset: 'replace the voters by those of --to, when too many are gone' },
   vault: {
     'create FILE': 'write a new encrypted file in $EDITOR',
@@ -124,16 +111,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   seed: ['create -o seed.yml --expires 2d'],
   usb: ['cluster-os.img.zst --seed seed.yml -o /dev/sdX'],
   selftest: ['--wait'],
-  du: ['alice'],
-  env: ['add science environment.yml --wait', 'show science'],
   artifact: ['add corpus.tar'],
-  image: ['import app.tar --wait'],
-  kubeconfig: ['--via root@10.0.0.11 > ~/.kube/config'],
-  kubernetes: ['snapshot', 'recover'],
   status: ['--via root@10.0.0.11', '--watch', '--wait --timeout 10m'],
   members: ['--watch'],
   member: ['node2'],
-  logs: ['slurm', 'motd --diff', '-f'],
+  logs: [RELEASED.exampleRole, 'motd --diff', '-f'],
   runs: ['--json'],
   events: ['--json'],
   doctor: ['--via root@10.0.0.12'],
@@ -153,7 +135,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   operator: ['add admin'],
   statement: ['add lab-admin/operator.statement'],
   roles: ['--json'],
-  role: ['slurm move node2'],
+  role: [`${RELEASED.exampleRole} move node2`],
   voters: ['reset --to node1'],
   run: ['site.yml -i hosts.ini --check --diff', 'site.yml -i cluster --operator'],
   plan: ['site.yml -i hosts.ini -o site.plan', '--role motd'],

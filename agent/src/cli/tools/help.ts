@@ -1,9 +1,12 @@
 // cluster-os help: the commands by job, or one command with its actions, flags and examples.
 import { join } from 'node:path'
+import type { CommandSpec } from '../../cluster/services/service-keys.ts'
 import { installationFolder } from '../common/installed-program.ts'
 import { ACTIONS, ALIASES, EXAMPLES, GROUPS, INTERNAL } from './help-topics.ts'
 
 export interface HelpRow {
+  /** Of a role's command. */
+  readonly spec?: CommandSpec
   readonly name: string
   /** `config [action] [...words]`. */
   readonly rawName: string
@@ -55,12 +58,12 @@ function describe({ name, description }: HelpRow): string {
 export function commandHelp(command: HelpRow): string {
   const topic = ALIASES[command.name] ?? command.name
   const flags = command.options.map(({ rawName, description }) => [rawName, description] as const)
-  const examples = (EXAMPLES[topic] ?? []).map(
+  const examples = (command.spec?.examples ?? EXAMPLES[topic] ?? []).map(
     (words) => [`cluster-os ${command.name} ${words}`, ''] as const,
   )
   return [
     `${command.description}\n\nUsage: cluster-os ${command.rawName} [FLAGS]\n`,
-    section('Actions', Object.entries(ACTIONS[topic] ?? {})),
+    section('Actions', command.spec?.actions ?? Object.entries(ACTIONS[topic] ?? {})),
     section('Examples', examples),
     section('Options', [...flags, ['-h, --help', 'show this help']]),
   ].join('')

@@ -7,6 +7,7 @@ import {
   plainText,
 } from '../identity/strict-yaml.ts'
 import {
+  type CommandSpec,
   DEFAULT_FAILOVER_MS,
   durationMs,
   FAILOVER_AFTER,
@@ -39,6 +40,7 @@ export const SERVICE_KEYS = [
   'controller_unit',
   'servers',
   'selftest',
+  'commands',
   'secrets',
   'ready',
   'publish',
@@ -104,6 +106,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     hasUsers: fields.maybe('users', yesOrNo) ?? false,
     ...some('leader', readLeader(fields)),
     ...readController(fields, kind),
+    ...some('commands', fields.maybe('commands', commandsOf(kind))),
     ...some('selftest', fields.maybe('selftest', selftestOf(kind))),
     ...some('ready', fields.maybe('ready', path)),
     ...some('publish', fields.maybe('publish', path)),
@@ -171,7 +174,7 @@ function serversOf(kind: FileKind): FieldReader<ServersSpec> {
 
 function selftestOf(kind: FileKind): FieldReader<SelftestSpec> {
   const own = { ...kind, what: 'self-test', names: ['program', 'rows', 'timeout'] }
-  const row = matching(/^\P{C}{1,40}$/u, 'names of at most 40 characters')
+  const row = matching(/^\P{Cc}{1,40}$/u, 'names of at most 40 characters')
   return (node) => {
     const fields = new Fields(node, own)
     return {
@@ -180,6 +183,43 @@ function selftestOf(kind: FileKind): FieldReader<SelftestSpec> {
       timeoutMs: fields.maybe('timeout', failover) ?? 20 * 60_000,
     }
   }
+}
+
+function pairsOf<T>(keys: FieldReader<string>, values: FieldReader<T>): FieldReader<[string, T][]> {
+  return (node, fail) => {
+    if (node.kind !== 'mapping') throw fail('must be a mapping')
+    return node.entries.map(({ key, value }) => [keys(key, fail), values(value, fail)])
+  }
+}
+
+function commandsOf(kind: FileKind): FieldReader<CommandSpec[]> {
+  const names = ['about', 'program', 'bundled', 'usage', 'actions', 'options', 'examples']
+  const verb = matching(/^[a-z][a-z0-9-]{0,31}$/, 'names of lowercase letters, digits and dashes')
+  const line = matching(/^\P{Cc}+$/u, 'one line of text')
+  const usage = matching(/^(?:\[\w+\] )*\[(?:\.{3})?\w+\]$/, 'words such as "[name] [...files]"')
+  const flag = matching(
+    /^--(?!(?:via|via-options|cluster|help|version)(?: |$))[a-z][a-z0-9-]+(?: <[\w=-]+>)?$/,
+    '--NAME or --NAME <value>, other than --via, --via-options, --cluster, --help and --version',
+  )
+  const place = matching<'node' | 'operator'>(/^(?:node|operator)$/, 'node or operator')
+  const entries = pairsOf(verb, (node) => new Fields(node, { ...kind, what: 'command', names }))
+  return (node, fail) =>
+    entries(node, fail).map(([name, fields]) => {
+      const bundled = fields.maybe('bundled', place)
+      const actions = fields.maybe('actions', pairsOf(line, line)) ?? []
+      return {
+        name,
+        about: fields.get('about', line),
+        ...(bundled
+          ? { bundled }
+          : { program: fields.maybe('program', path) ?? `commands/${name}` }),
+        usage: fields.maybe('usage', usage) ?? (actions.length > 0 ? '[action] [...words]' : ''),
+        actions,
+        verbs: actions.map(([form]) => form.replace(/ .*/, '')),
+        options: fields.maybe('options', pairsOf(flag, line)) ?? [],
+        examples: fields.maybe('examples', listOf(MAX_ITEMS, line)) ?? [],
+      }
+    })
 }
 
 function readLeader(fields: Fields): LeaderSpec | undefined {

@@ -16,7 +16,7 @@ const NOT_OURS = new RegExp(
     'mpqemubr|wg[\\d_-]|wt\\d|tailscale|zt|tun|tap|l4tbr|idrac)',
 )
 
-/** Kubernetes' networks. As endpoints they would put the mesh inside itself. */
+/** The networks of pods. As endpoints they would put the mesh inside itself. */
 const PODS_AND_SERVICES = /^10\.4[23]\./
 
 /** An interface of a network of machines, as far as its name tells. */

@@ -249,7 +249,7 @@ function labelsOf(labels: unknown): [string, string][] {
   )
 }
 
-/** Names of groups are words: `slurm-worker` is the group `slurm_worker`. */
+/** Names of groups are words: `web-worker` is the group `web_worker`. */
 export function groupName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9_]/g, '_')
 }

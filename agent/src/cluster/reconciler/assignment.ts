@@ -135,6 +135,7 @@ function serviceOf(spec: ServiceSpec, folder: string, entry: DesiredRole): Servi
   }
   const service = {
     ...resolved(spec, 'controller', 'ready', 'publish', 'drain', 'remove'),
+    ...(spec.commands && { commands: spec.commands.map((each) => resolved(each, 'program')) }),
     ...(spec.selftest && { selftest: resolved(spec.selftest, 'program') }),
   }
   if (spec.leader === undefined) return service

@@ -16,6 +16,8 @@ export const RELEASED = {
     marker: 'kubernetes-upstream',
     vars: { kubernetes_distribution: 'upstream' },
   },
+  helpGroups: { Kubernetes: ['kubeconfig', 'kubernetes'] },
+  exampleRole: 'slurm',
 } as const
 
 /** The names that `order` has, in its order, and then the others alphabetically. */

@@ -40,6 +40,20 @@ export interface SelftestSpec {
   readonly timeoutMs: number
 }
 
+export interface CommandSpec {
+  readonly name: string
+  readonly about: string
+  readonly program?: string
+  /** In place of a program: commands/NAME.ts is part of cluster-os, and this is where it runs. */
+  readonly bundled?: 'node' | 'operator'
+  readonly usage: string
+  readonly actions: readonly (readonly [usage: string, about: string])[]
+  /** The first word of each action. */
+  readonly verbs: readonly string[]
+  readonly options: readonly (readonly [flag: string, about: string])[]
+  readonly examples: readonly string[]
+}
+
 /** Paths of programs are relative in role.yml, and absolute once the agent has resolved them. */
 export interface ServiceSpec {
   /** Roles that a node applies first. */
@@ -51,6 +65,7 @@ export interface ServiceSpec {
   readonly controllerUnit?: string
   readonly servers?: ServersSpec
   readonly selftest?: SelftestSpec
+  readonly commands?: readonly CommandSpec[]
   /** A program that succeeds when this node's part works. */
   readonly ready?: string
   /** A program that prints this node's published values. */
@@ -98,6 +113,7 @@ export function filesOfService(spec: ServiceSpec): { path: string; isProgram: bo
     spec.ready,
     spec.publish,
     spec.drain,
+    ...(spec.commands ?? []).map(({ program }) => program),
     spec.selftest?.program,
     spec.leader?.ready,
   ].filter((path) => path !== undefined)

@@ -26,7 +26,7 @@ export const group = defineModule({
   effect: 'changes',
   returns: { name: 'the group', gid: 'its number', state: 'present or absent', system: 'as given' },
   examples: `- group:
-    name: slurm
+    name: builders
     system: true`,
   probe: async (params, { host }) => {
     const { name, gid } = params

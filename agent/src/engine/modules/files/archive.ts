@@ -65,8 +65,8 @@ export const archive = defineModule({
     arcroot: 'the folder that the names of members start from',
   },
   examples: `- archive:
-    path: /etc/slurm
-    dest: /var/backups/slurm.tar.gz`,
+    path: /etc/nginx
+    dest: /var/backups/nginx.tar.gz`,
   notes: ['The host needs GNU tar and the compressor, or python3 for zip.'],
   probe: async (params, { host }): Promise<Outcome> => {
     if (host.isPlanned(params.path)) {

@@ -14,7 +14,7 @@ export const dpkgSelections = defineModule({
   effect: 'changes',
   returns: { before: 'the selection as it was', after: 'the selection as it is now' },
   examples: `- dpkg_selections:
-    name: slurm-wlm
+    name: nginx
     selection: hold`,
   probe: async ({ name, selection }, { host }) => {
     if (!/^[a-z0-9][\w+.:-]*$/i.test(name)) return { failure: `${name} is not a package name` }

@@ -1,13 +1,13 @@
 // Reads the files of a local pip requirement. They travel in the recipe, because the builder is
-// another machine: tasks/environments/cluster_env/local_files.py writes them there.
+// another machine: tasks/environments/controller/local_files.py writes them there.
 import { createHash } from 'node:crypto'
 import { basename, dirname, join, relative } from 'node:path'
-import { sizeText } from '../../cluster/artifacts/store.ts'
-import { ClusterError, type Position } from '../../shared/errors.ts'
-import { entriesBelow, type TreeEntry } from '../../shared/sys/directory-tree.ts'
-import { fileKind, listFolder, readFile, realPath } from '../../shared/sys/files.ts'
-import { fileBytes } from '../../shared/sys/large-files.ts'
-import { runNow } from '../../shared/sys/process.ts'
+import { sizeText } from '../../../agent/src/cluster/artifacts/store.ts'
+import { ClusterError, type Position } from '../../../agent/src/shared/errors.ts'
+import { entriesBelow, type TreeEntry } from '../../../agent/src/shared/sys/directory-tree.ts'
+import { fileKind, listFolder, readFile, realPath } from '../../../agent/src/shared/sys/files.ts'
+import { fileBytes } from '../../../agent/src/shared/sys/large-files.ts'
+import { runNow } from '../../../agent/src/shared/sys/process.ts'
 import { bad } from './reading.ts'
 
 export type LocalFile =
@@ -32,8 +32,8 @@ export interface Used {
 }
 
 /** Every member stores the recipe, and the builder holds it in memory. */
-const BYTES_MOST = 64 * 2 ** 20
-const FILES_MOST = 20_000
+const MAX_BYTES = 64 * 2 ** 20
+const MAX_FILES = 20_000
 export const ARCHIVE = /\.(?:whl|zip|tgz|tar(?:\.(?:gz|bz2|xz))?)$/i
 /** `.env` holds secrets, and `NAME.env` is what `env build` writes. */
 const NEVER_SENT =
@@ -94,12 +94,12 @@ function withinLimits(entries: Iterable<TreeEntry>, used: Used, at: Position): T
     taken.push(entry)
     files += 1
     bytes += entry.bytes
-    if (files <= FILES_MOST && bytes <= BYTES_MOST) continue
+    if (files <= MAX_FILES && bytes <= MAX_BYTES) continue
     const largest = taken.reduce((a, b) => (b.bytes > a.bytes ? b : a))
     const cause =
-      files > FILES_MOST
-        ? `${FILES_MOST} files (reached in ${dirname(entry.path)})`
-        : `${BYTES_MOST / 2 ** 20} MiB (${largest.path} has ${sizeText(largest.bytes)})`
+      files > MAX_FILES
+        ? `${MAX_FILES} files (reached in ${dirname(entry.path)})`
+        : `${MAX_BYTES / 2 ** 20} MiB (${largest.path} has ${sizeText(largest.bytes)})`
     throw bad(
       at,
       `pip's local files exceed the limit of ${cause}`,

@@ -1,14 +1,14 @@
 // The cluster's environments as a command sees them, and how the operator's command gets that view
-// from the agent. Reports are written by tasks/environments/cluster_env/report.py.
+// from the agent. Reports are written by tasks/environments/controller/report.py.
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
-import { SHA256 } from '../../cluster/artifacts/store.ts'
-import type { AskFlags } from '../../cluster/client/control-client.ts'
-import { peersHere } from '../../cluster/client/gate-client.ts'
-import { parseDesired } from '../../cluster/config/document.ts'
-import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
-import { parseValues } from '../../cluster/rollout/values.ts'
-import type { CommandContext } from '../../engine/api/context.ts'
+import { SHA256 } from '../../../agent/src/cluster/artifacts/store.ts'
+import type { AskFlags } from '../../../agent/src/cluster/client/control-client.ts'
+import { peersHere } from '../../../agent/src/cluster/client/gate-client.ts'
+import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
+import { isPresent, type MemberView } from '../../../agent/src/cluster/node/member-view.ts'
+import { parseValues } from '../../../agent/src/cluster/rollout/values.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import {
   type Entry,
   environmentsOf,
@@ -21,7 +21,7 @@ import {
 
 /** A user's own environment. */
 export interface Own {
-  /** It tells this one from an earlier or later one of the same name. */
+  /** Distinguishes this one from an earlier or later one of the same name. */
   readonly created: number
   readonly versions: readonly Entry[]
 }
@@ -33,7 +33,7 @@ export interface View {
   readonly nodes: readonly NodeValues[]
 }
 
-const REPORT_MOST_BYTES = 32 * 2 ** 20
+const MAX_REPORT_BYTES = 32 * 2 ** 20
 
 export const ownerOf = (name: string): string | undefined =>
   name.includes('/') ? name.split('/')[0] : undefined
@@ -76,7 +76,7 @@ export async function readNodes(
     const read = async (holder: typeof self, sha256: string): Promise<Fields> => {
       // A report is smaller than one chunk.
       const { lane } = await peers.ask(holder, { kind: 'artifact-chunk', sha256, index: 0 })
-      const bytes = gunzipSync(await buffer(lane.end()), { maxOutputLength: REPORT_MOST_BYTES })
+      const bytes = gunzipSync(await buffer(lane.end()), { maxOutputLength: MAX_REPORT_BYTES })
       return parseValues(bytes.toString()) ?? {}
     }
     const reading = [...Map.groupBy(named, ({ sha256 }) => sha256)].map(

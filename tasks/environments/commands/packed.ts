@@ -1,11 +1,11 @@
 // Packed environments: `env build` makes one on this machine, and `env add` reads what it is.
 import { join, resolve } from 'node:path'
-import { ClusterError } from '../../shared/errors.ts'
-import { environment, homeFolder } from '../../shared/sys/env.ts'
-import { fileKind, withPrivateFolder, writeAtomic } from '../../shared/sys/files.ts'
-import { fileBytes, openToRead } from '../../shared/sys/large-files.ts'
-import { runOnTerminal } from '../../shared/sys/process.ts'
-import { installationFolder } from '../common/installed-program.ts'
+import { installationFolder } from '../../../agent/src/cli/common/installed-program.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { environment, homeFolder } from '../../../agent/src/shared/sys/env.ts'
+import { fileKind, withPrivateFolder, writeAtomic } from '../../../agent/src/shared/sys/files.ts'
+import { fileBytes, openToRead } from '../../../agent/src/shared/sys/large-files.ts'
+import { runOnTerminal } from '../../../agent/src/shared/sys/process.ts'
 import type { Recipe } from './recipe.ts'
 
 export interface Packed {
@@ -14,7 +14,7 @@ export interface Packed {
   readonly platform: string
 }
 
-/** As tasks/environments/cluster_env/packed.py writes it. */
+/** As tasks/environments/controller/packed.py writes it. */
 const TRAILER_BYTES = 4096
 const MAGIC = 'cluster-os environment 1\n'
 const SQUASHFS = 'hsqs'

@@ -1,8 +1,8 @@
 // Reads the lines of a pip list or a requirements file. The builder is another machine, so the
 // files and folders that they name are read here.
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
-import { homeFolder } from '../../shared/sys/env.ts'
-import { fileKind, readText } from '../../shared/sys/files.ts'
+import { homeFolder } from '../../../agent/src/shared/sys/env.ts'
+import { fileKind, readText } from '../../../agent/src/shared/sys/files.ts'
 import {
   ARCHIVE,
   type LocalFiles,

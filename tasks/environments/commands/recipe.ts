@@ -2,7 +2,7 @@
 // builder takes (tasks/environments/cluster_env). Mistakes are found here, before anything reaches
 // the cluster.
 import { dirname, resolve } from 'node:path'
-import { readText } from '../../shared/sys/files.ts'
+import { readText } from '../../../agent/src/shared/sys/files.ts'
 import { readChannels, readSpec } from './conda-specs.ts'
 import { type EnvironmentYml, readEnvironmentYml } from './environment-yml.ts'
 import { readPip } from './pip-lines.ts'

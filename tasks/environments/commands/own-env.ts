@@ -1,13 +1,14 @@
 // cluster-os env for an ordinary user on a node. The agent's socket is root's, so the command asks
-// tasks/environments/cluster_env/handler.py, which knows the caller by the socket's credentials.
-import { currentContact } from '../../cluster/client/contact.ts'
-import type { CommandContext } from '../../engine/api/context.ts'
-import { escapeLine, escapeText } from '../../engine/output/escape.ts'
-import { ClusterError } from '../../shared/errors.ts'
-import { askUnix } from '../../shared/net/unix.ts'
-import { ownUid } from '../../shared/sys/durable-write.ts'
-import { fileKind } from '../../shared/sys/files.ts'
-import { waitLimitMs } from '../node/services.ts'
+// tasks/environments/controller/handler.py, which knows the caller by the socket's credentials.
+
+import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
+import { currentContact } from '../../../agent/src/cluster/client/contact.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine, escapeText } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { askUnix } from '../../../agent/src/shared/net/unix.ts'
+import { ownUid } from '../../../agent/src/shared/sys/durable-write.ts'
+import { fileKind } from '../../../agent/src/shared/sys/files.ts'
 import type { EnvFlags } from './env.ts'
 import { readPacked } from './packed.ts'
 import type { Recipe } from './recipe.ts'
@@ -120,24 +121,24 @@ async function look(
   flags: EnvFlags,
   context: CommandContext,
 ): Promise<number> {
-  const { view: said } = await ask({ ask: 'view' }, context)
-  if (said === undefined) return 1
+  const { view: answer } = await ask({ ask: 'view' }, context)
+  if (answer === undefined) return 1
   const view: View = {
-    configured: entriesByName(said.environments),
-    own: ownIn(said.own),
-    nodes: said.nodes.map((node) => ({
+    configured: entriesByName(answer.environments),
+    own: ownIn(answer.own),
+    nodes: answer.nodes.map((node) => ({
       ...node,
-      report: fieldsOf(said.reports[textOf(node.values['report']) ?? '']),
+      report: fieldsOf(answer.reports[textOf(node.values['report']) ?? '']),
     })),
   }
   if (act === 'show') {
-    const own = `${said.user}/${name}`
+    const own = `${answer.user}/${name}`
     showEnvironment(view, entriesOf(view, own) === undefined ? name : own, flags, context)
     return 0
   }
-  const own = new Map([...view.own].filter(([each]) => ownerOf(each) === said.user))
+  const own = new Map([...view.own].filter(([each]) => ownerOf(each) === answer.user))
   const configured = new Map([...view.configured].filter(([each]) => !each.startsWith('role.')))
   listEnvironments({ ...view, configured, own }, flags.json === true, context)
-  if (flags.json !== true && said.user !== '') context.write(`${usageLine(own, said.limit)}\n`)
+  if (flags.json !== true && answer.user !== '') context.write(`${usageLine(own, answer.limit)}\n`)
   return 0
 }

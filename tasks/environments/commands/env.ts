@@ -2,20 +2,23 @@
 // configuration; the role `environments` does the rest. An ordinary user's command is own-env.ts.
 import { createHash } from 'node:crypto'
 import { dirname, resolve } from 'node:path'
-import type { ConfigView } from '../../cluster/config/active-config.ts'
-import { parseDesired, withServices } from '../../cluster/config/document.ts'
-import { withoutKey, withValue } from '../../cluster/config/edit.ts'
-import type { CommandContext } from '../../engine/api/context.ts'
-import { escapeLine } from '../../engine/output/escape.ts'
-import { ClusterError } from '../../shared/errors.ts'
-import { fileKind } from '../../shared/sys/files.ts'
-import { randomToken } from '../../shared/sys/random.ts'
-import { ENV_ACTIONS } from '../common/options.ts'
-import { actionOf, refuseStray } from '../common/subcommands.ts'
-import { addArtifact, addFile } from '../config/artifact.ts'
-import { activeConfig, applyDocument, type ConfigFlags } from '../config/config-apply.ts'
-import { askMembers } from '../node/members.ts'
-import { waitLimitMs } from '../node/services.ts'
+import { refuseStray } from '../../../agent/src/cli/common/subcommands.ts'
+import { addArtifact, addFile } from '../../../agent/src/cli/config/artifact.ts'
+import {
+  activeConfig,
+  applyDocument,
+  type ConfigFlags,
+} from '../../../agent/src/cli/config/config-apply.ts'
+import { askMembers } from '../../../agent/src/cli/node/members.ts'
+import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
+import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
+import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
+import { withoutKey, withValue } from '../../../agent/src/cluster/config/edit.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { fileKind } from '../../../agent/src/shared/sys/files.ts'
+import { randomToken } from '../../../agent/src/shared/sys/random.ts'
 import { isOrdinaryUser, ownEnvCommand } from './own-env.ts'
 import { buildPacked, readPacked } from './packed.ts'
 import { hasCredentials, type Recipe, readRecipe } from './recipe.ts'
@@ -33,36 +36,24 @@ export interface EnvFlags extends ConfigFlags {
 }
 
 const CHANGES = ['add', 'remove', 'rollback']
-const OWN_FLAGS = {
-  channel: ['add', 'build'],
-  cuda: ['add', 'build'],
-  rebuild: ['add'],
-  lock: ['show'],
-  out: ['build'],
-  id: ['build'],
-  json: ['list', 'show'],
-  wait: CHANGES,
-  timeout: CHANGES,
-}
 /** `role.NAME` replaces the environment that a role would have the nodes build. */
 const NAME = /^(?:role\.)?[a-z][a-z0-9_-]{0,31}$/
 const OWN_NAME = /^[a-z_][a-z0-9_.-]{0,63}\/[a-z][a-z0-9_-]{0,31}$/
 /** Each version is a mount on every node, and about 150 bytes of the configuration. */
-const ENVIRONMENTS_MOST = 256
+const MAX_ENVIRONMENTS = 256
 /** Nodes that write no reports can publish the state of so many. */
-const WITHOUT_REPORTS_MOST = 12
+const MAX_WITHOUT_REPORTS = 12
 const REMOVED = 'environments_removed'
 
 const usage = (message: string, hint: string): ClusterError =>
   new ClusterError('USAGE', message, { hint })
 
-export async function envCommand(
-  [action, name, file]: readonly string[],
+export async function command(
+  [act = '', name, file]: readonly string[],
   flags: EnvFlags,
   context: CommandContext,
 ): Promise<number> {
-  const act = actionOf('env', action, ENV_ACTIONS)
-  refuseStray(`env ${act}`, OWN_FLAGS, flags)
+  refuseStray(`env ${act}`, { wait: CHANGES, timeout: CHANGES }, flags)
   waitLimitMs(flags)
   const takesFile = act === 'add' || act === 'build'
   const example = `cluster-os env ${act} science${takesFile ? ' environment.yml' : ''}`
@@ -130,12 +121,12 @@ async function operate(
 }
 
 function refuseTooMany({ configured, nodes }: View): void {
-  if (configured.size >= ENVIRONMENTS_MOST) {
-    throw usage(`a cluster has at most ${ENVIRONMENTS_MOST} environments`, 'remove one first')
+  if (configured.size >= MAX_ENVIRONMENTS) {
+    throw usage(`a cluster has at most ${MAX_ENVIRONMENTS} environments`, 'remove one first')
   }
   const old = nodes.find(({ values }) => 'versions' in values && !('format' in values))
-  if (old !== undefined && configured.size >= WITHOUT_REPORTS_MOST) {
-    const message = `${old.name} runs a release that takes at most ${WITHOUT_REPORTS_MOST} environments`
+  if (old !== undefined && configured.size >= MAX_WITHOUT_REPORTS) {
+    const message = `${old.name} runs a release that takes at most ${MAX_WITHOUT_REPORTS} environments`
     throw usage(message, 'upgrade it first: cluster-os upgrade')
   }
 }

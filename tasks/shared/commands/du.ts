@@ -1,14 +1,14 @@
 // cluster-os du: the size of a home and of its largest entries; for root, the size of every home.
 // It needs no agent, so an ordinary user can run it.
 import { basename } from 'node:path'
-import type { CommandContext } from '../../engine/api/context.ts'
-import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
-import { ClusterError } from '../../shared/errors.ts'
-import { accountHome, homeFolder, userName } from '../../shared/sys/env.ts'
-import { listFolder } from '../../shared/sys/files.ts'
-import { diskSpace } from '../../shared/sys/machine.ts'
-import { runProgram } from '../../shared/sys/process.ts'
-import { table } from '../common/table.ts'
+import { table } from '../../../agent/src/cli/common/table.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { accountHome, homeFolder, userName } from '../../../agent/src/shared/sys/env.ts'
+import { listFolder } from '../../../agent/src/shared/sys/files.ts'
+import { diskSpace } from '../../../agent/src/shared/sys/machine.ts'
+import { runProgram } from '../../../agent/src/shared/sys/process.ts'
 
 export interface DuFlags {
   readonly json?: boolean
@@ -73,8 +73,8 @@ function homeOf(user: string): string {
 }
 
 /** Exit code 1: something could not be read, so the sizes are too small. */
-export async function duCommand(
-  user: string | undefined,
+export async function command(
+  [user]: readonly string[],
   flags: DuFlags,
   context: CommandContext,
 ): Promise<number> {

@@ -1,5 +1,5 @@
 // The environments of the configuration, and what the nodes publish about them.
-import { type Desired, parseDesired } from '../../cluster/config/document.ts'
+import { type Desired, parseDesired } from '../../../agent/src/cluster/config/document.ts'
 
 export const ROLE = 'environments'
 export const ENVS_FOLDER = '/opt/cluster-os/envs'

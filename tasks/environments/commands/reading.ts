@@ -1,6 +1,6 @@
 // What the readers of an environment's files share: their options, and the mistakes found so far.
 // Mistakes are collected, so that one message lists everything that the user has to change.
-import { ClusterError, formatWhere, type Position } from '../../shared/errors.ts'
+import { ClusterError, formatWhere, type Position } from '../../../agent/src/shared/errors.ts'
 
 export interface RecipeOptions {
   /** Channels that begin with the first text are replaced by the second. */
@@ -21,7 +21,7 @@ export interface Line {
   readonly at: Position
 }
 
-const LISTED_MOST = 50
+const MAX_LISTED = 50
 
 export const bad = (where: Position, message: string, hint: string): ClusterError =>
   new ClusterError('ENVIRONMENT', message, { where, hint })
@@ -47,10 +47,10 @@ export function throwMistakes({ mistakes }: Reading): void {
   const [first, second] = mistakes
   if (first === undefined) return
   if (second === undefined) throw first
-  const lines = mistakes.slice(0, LISTED_MOST).map(({ where, message, hint = '' }) => {
+  const lines = mistakes.slice(0, MAX_LISTED).map(({ where, message, hint = '' }) => {
     return `  ${where === undefined ? '' : formatWhere(where)}: ${message}\n    ${hint}`
   })
-  if (mistakes.length > LISTED_MOST) lines.push(`  and ${mistakes.length - LISTED_MOST} more`)
+  if (mistakes.length > MAX_LISTED) lines.push(`  and ${mistakes.length - MAX_LISTED} more`)
   const message = [`${mistakes.length} entries cannot be used:`, ...lines].join('\n')
   throw new ClusterError('ENVIRONMENT', message, { hint: 'change them, and run the command again' })
 }

@@ -1,0 +1,65 @@
+// The commands that roles add with `commands` in role.yml: docs/cluster/selftests-and-commands.md.
+import { resolve } from 'node:path'
+import { parseRoleFile } from '../cluster/bundles/manifest.ts'
+import { ROLE_FILES, SHARED_FOLDER } from '../cluster/services/builtin-roles.ts'
+import type { CommandSpec } from '../cluster/services/service-keys.ts'
+import type { CommandContext } from '../engine/api/context.ts'
+import { ClusterError } from '../shared/errors.ts'
+import { fileKind } from '../shared/sys/files.ts'
+import { runOnTerminal } from '../shared/sys/process.ts'
+import { SOCKET, WAITING, WHOSE } from './common/cluster-options.ts'
+import { actionOf, refuseStray } from './common/subcommands.ts'
+import { type Invocation, withoutVia } from './remote/via.ts'
+
+export type RoleCommand = CommandSpec & { readonly role: string }
+
+interface Bundled {
+  command(words: readonly string[], flags: object, context: CommandContext): Promise<number>
+}
+
+/** Help and completion must not hang with the agent. */
+const LOOKUP_MS = 3000
+
+export function builtInCommands(): RoleCommand[] {
+  const files = Object.entries(ROLE_FILES).filter(([, text]) => /^commands:/m.test(text))
+  return files.flatMap(([role, text]) =>
+    (parseRoleFile(text, `tasks/${role}/role.yml`).service?.commands ?? []).map((spec) => {
+      const signing = spec.bundled === 'operator' ? [...WAITING, ...WHOSE, SOCKET] : []
+      return { ...spec, role, options: [...spec.options, ...signing] }
+    }),
+  )
+}
+
+/** Only this machine's agent is asked: another machine must not name a program to run here. */
+export async function siteCommands(context: CommandContext): Promise<RoleCommand[]> {
+  const { askSiteServices } = await import('./common/site-services.ts')
+  const signal = AbortSignal.timeout(LOOKUP_MS)
+  const found = await askSiteServices({}, { ...context, signal }).catch(() => undefined)
+  return [...(found?.site ?? [])].flatMap(([role, { commands = [] }]) =>
+    commands.filter(({ bundled }) => bundled === undefined).map((spec) => ({ ...spec, role })),
+  )
+}
+
+export async function runRoleCommand(
+  { role, name, program, verbs, options }: RoleCommand,
+  { words, flags, argv }: Invocation,
+  context: CommandContext,
+): Promise<number> {
+  const title = verbs.length === 0 ? name : `${name} ${actionOf(name, words[0], verbs)}`
+  for (const [flag, about] of options) {
+    const only = about.split(': ')[0]?.split(', ') ?? []
+    const key = flag.replace(/^--| .*/g, '').replace(/-./g, (dash) => dash.slice(1).toUpperCase())
+    if (only.every((verb) => verbs.includes(verb))) refuseStray(title, { [key]: only }, flags)
+  }
+  if (program === undefined) {
+    // The build bundles every file that this pattern matches.
+    const bundled = (await import(`../../../tasks/${role}/commands/${name}.ts`)) as Bundled
+    return bundled.command(words, flags, context)
+  }
+  const path = resolve(SHARED_FOLDER, 'tasks', role, program)
+  if (fileKind(path) !== 'file') {
+    throw new ClusterError('USAGE', `${title} works on a node`, { hint: 'run it there as root' })
+  }
+  const typed = withoutVia(argv).slice(1)
+  return (await runOnTerminal(['env', `CLUSTER_OS_ROLE=${role}`, path, ...typed])) ?? 1
+}
