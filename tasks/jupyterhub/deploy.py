@@ -21,6 +21,7 @@ from cluster_os.view import Values, View
 
 HERE = Path(__file__).resolve().parent
 SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
+PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, sorted(HERE.glob("hub/*.py"))))).hexdigest()
 DAY_S = 86400
 RENEW_S = 180 * DAY_S
 # A first start waits for Kubernetes, and may be slow.
@@ -74,8 +75,7 @@ def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
         }
         # Either fails if another server has been faster, and the controller tries again.
         kubectl("replace" if found else "create", "-f", "-", stdin=json.dumps(secret))
-    program = [path.read_text() for path in sorted((HERE / "hub").glob("*.py"))]
-    digest = hashlib.sha256(json.dumps([data, program], sort_keys=True).encode()).hexdigest()[:16]
+    digest = hashlib.sha256(json.dumps([data, PROGRAM], sort_keys=True).encode()).hexdigest()[:16]
     values = {"PREFIX": prefix, "HERE": HERE, "PORT": settings["port"], "DIGEST": digest}
     apply(
         re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml.in").read_text())
@@ -105,11 +105,19 @@ def is_answering(settings: dict[str, Any]) -> bool:
     return True
 
 
+def is_upgrading(view: View) -> bool:
+    """The pod reads its program from whichever node it lands on."""
+    reported = view.published["jupyterhub"]
+    others = [n for n in view.nodes.values() if n.is_up and n.id in reported and n != view.me]
+    return any(node.values.get("program") != PROGRAM for node in others)
+
+
 class Hub(Controller):
     max_retry_s = 5
     inputs: object = None
     changed_at = 0.0
     deploy_at = 0.0
+    is_rolling = False
 
     def reconcile(self, view: View) -> None:
         settings, kubernetes = read_json(SETTINGS), view.local.get("kubernetes", {})
@@ -124,11 +132,15 @@ class Hub(Controller):
         now, inputs = time.monotonic(), (settings, about["prefix"], kubernetes)
         if inputs != self.inputs:
             self.inputs, self.changed_at, self.deploy_at = inputs, now, now
-        if kubernetes.get("acts_for") and now >= self.deploy_at:
+        if kubernetes.get("acts_for") and now >= self.deploy_at and not is_upgrading(view):
             deploy(settings, about["prefix"], kubernetes["issue"])
             # Daily, to renew the certificate in time.
-            self.deploy_at = now + DAY_S
-        if is_answering(settings):
+            self.changed_at, self.deploy_at, self.is_rolling = now, now + DAY_S, True
+        # The old pod still answers for a moment.
+        if self.is_rolling:
+            rollout = kubectl("rollout", "status", "deployment/hub", "--watch=false")
+            self.is_rolling = "successfully rolled out" not in rollout
+        if not self.is_rolling and is_answering(settings):
             return
         if now - self.changed_at < STARTUP_S:
             raise Waiting("the hub is starting")
@@ -136,7 +148,7 @@ class Hub(Controller):
 
     def values(self, view: View) -> Values:
         url = (read_json(SETTINGS) or {}).get("url")
-        return {"status": f"{url}, or the same port of any node"} if url else {}
+        return {"program": PROGRAM, "status": url and f"{url}, or the same port of any node"}
 
 
 if __name__ == "__main__":
