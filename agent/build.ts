@@ -5,7 +5,8 @@ import { build, type Plugin } from 'esbuild'
 import { componentsOf, THIRD_PARTY } from './licences.ts'
 import { DIGEST } from './src/cli/common/installed-program.ts'
 import { type PROGRAMS, programDigest } from './src/cli/common/program-digest.ts'
-import { ROLE_FILES } from './src/cluster/services/builtin-roles.ts'
+import { builtInCommands } from './src/cli/role-commands.ts'
+import { SERVICES } from './src/cluster/services/builtin-roles.ts'
 import { writeAtomic } from './src/shared/sys/files.ts'
 
 const root = resolve(import.meta.dirname, '..')
@@ -61,7 +62,8 @@ async function bundle(entry: string, target: string): Promise<void> {
     target: 'node24',
     define: {
       CLUSTER_OS_VERSION: JSON.stringify(version),
-      CLUSTER_OS_ROLE_FILES: JSON.stringify(ROLE_FILES),
+      CLUSTER_OS_SERVICES: JSON.stringify(SERVICES),
+      CLUSTER_OS_COMMANDS: JSON.stringify(await builtInCommands()),
     },
     // ssh2 tries both natively and does without when they are missing.
     external: ['cpu-features', '*.node'],

@@ -1,13 +1,13 @@
 // The commands that roles add with `commands` in role.yml: docs/cluster/selftests-and-commands.md.
 import { resolve } from 'node:path'
-import { parseRoleFile } from '../cluster/bundles/manifest.ts'
-import { ROLE_FILES, SHARED_FOLDER } from '../cluster/services/builtin-roles.ts'
+import { SHARED_FOLDER } from '../cluster/services/builtin-roles.ts'
 import type { CommandSpec } from '../cluster/services/service-keys.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import { ClusterError } from '../shared/errors.ts'
 import { fileKind } from '../shared/sys/files.ts'
 import { runOnTerminal } from '../shared/sys/process.ts'
 import { SOCKET, WAITING, WHOSE } from './common/cluster-options.ts'
+import { installationFolder } from './common/installed-program.ts'
 import { actionOf, refuseStray } from './common/subcommands.ts'
 import { type Invocation, withoutVia } from './remote/via.ts'
 
@@ -20,10 +20,14 @@ interface Bundled {
 /** Help and completion must not hang with the agent. */
 const LOOKUP_MS = 3000
 
-export function builtInCommands(): RoleCommand[] {
-  const files = Object.entries(ROLE_FILES).filter(([, text]) => /^commands:/m.test(text))
-  return files.flatMap(([role, text]) =>
-    (parseRoleFile(text, `tasks/${role}/role.yml`).service?.commands ?? []).map((spec) => {
+/** Defined by the build, so that the bundle parses no role.yml when it starts. */
+declare const CLUSTER_OS_COMMANDS: RoleCommand[] | undefined
+
+export async function builtInCommands(): Promise<RoleCommand[]> {
+  if (typeof CLUSTER_OS_COMMANDS !== 'undefined') return CLUSTER_OS_COMMANDS
+  const { readBuiltIn } = await import('../cluster/bundles/builtin.ts')
+  return [...readBuiltIn(installationFolder())].flatMap(([role, installed]) =>
+    (installed.role.service?.commands ?? []).map((spec) => {
       const signing = spec.bundled === 'operator' ? [...WAITING, ...WHOSE, SOCKET] : []
       return { ...spec, role, options: [...spec.options, ...signing] }
     }),
@@ -32,6 +36,7 @@ export function builtInCommands(): RoleCommand[] {
 
 /** Only this machine's agent is asked: another machine must not name a program to run here. */
 export async function siteCommands(context: CommandContext): Promise<RoleCommand[]> {
+  if (!context.environment('CLUSTER_OS_SOCKET') && !fileKind(SHARED_FOLDER)) return []
   const { askSiteServices } = await import('./common/site-services.ts')
   const signal = AbortSignal.timeout(LOOKUP_MS)
   const found = await askSiteServices({}, { ...context, signal }).catch(() => undefined)

@@ -1,6 +1,6 @@
 // The built-in roles: the mesh, which every cluster has, and the services in tasks/.
 import { join } from 'node:path'
-import { listFolder, readTextIfThere } from '../../shared/sys/files.ts'
+import { fileKind, listFolder } from '../../shared/sys/files.ts'
 import { inOrder, RELEASED } from './released.ts'
 
 /** Machines also make it by themselves: without tunnels nobody could come to do it. */
@@ -32,22 +32,15 @@ export const BUILT_IN: readonly RoleRow[] = [
 export const SHARED_FOLDER = '/usr/share/cluster-os'
 
 /** The build lists tasks/ and defines this, so that the bundle works without that folder. */
-declare const CLUSTER_OS_ROLE_FILES: Readonly<Record<string, string>> | undefined
+declare const CLUSTER_OS_SERVICES: readonly string[] | undefined
 
-/** The text of each NAME/role.yml in the folder, by name. */
-export function listRoleFiles(tasks: string): Record<string, string> {
-  const names = listFolder(tasks).filter((name) => !name.includes('.'))
-  const files = inOrder(names, RELEASED.order).flatMap((name) => {
-    const text = readTextIfThere(join(tasks, name, 'role.yml'))
-    return text === undefined ? [] : [[name, text] as const]
-  })
-  return Object.fromEntries(files)
+function listServices(tasks: string): string[] {
+  const names = listFolder(tasks).filter((name) => fileKind(join(tasks, name, 'role.yml')))
+  return inOrder(names, RELEASED.order)
 }
 
-export const ROLE_FILES =
-  typeof CLUSTER_OS_ROLE_FILES === 'undefined'
-    ? listRoleFiles(join(import.meta.dirname, '../../../../tasks'))
-    : CLUSTER_OS_ROLE_FILES
-
 /** Built-in roles that a cluster may switch on. A site's bundle of the same name replaces one. */
-export const SERVICES: readonly string[] = Object.keys(ROLE_FILES)
+export const SERVICES: readonly string[] =
+  typeof CLUSTER_OS_SERVICES === 'undefined'
+    ? listServices(join(import.meta.dirname, '../../../../tasks'))
+    : CLUSTER_OS_SERVICES
