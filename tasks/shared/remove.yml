@@ -4,8 +4,34 @@
   hosts: all
   become: true
   gather_facts: false
+  vars_files:
+    - vars.yml
   tasks:
-    - name: Unmount, stop the server and restore the homes
+    - name: Unmount, and stop the server
       command:
-        argv: ["{{ playbook_dir }}/run", remove]
-        removes: /var/lib/cluster-os-shared/view.json
+        argv: ["{{ shared_run }}", stop]
+        removes: "{{ shared_state }}/view.json"
+
+    # glusterd's drop-in may belong to a copy of the role.
+    - name: Find the files that this role has written
+      command:
+        argv: "{{ ['grep', '-lsF', shared_header] + (shared_mount_files | combine(shared_gluster_files)).values() | list }}"
+      register: shared_written
+      check_mode: false
+      changed_when: false
+      failed_when: false
+
+    - name: Remove them
+      file: {path: "{{ item }}", state: absent}
+      loop: "{{ shared_written.stdout_lines + [shared_state ~ '/set-up'] }}"
+
+    - name: Reload systemd
+      systemd: {daemon_reload: true}
+
+    - name: Restore the local homes
+      command:
+        argv: ["{{ shared_run }}", restore]
+        removes: "{{ shared_state }}/view.json"
+
+    - name: Remove the settings
+      file: {path: "{{ shared_state }}/view.json", state: absent}

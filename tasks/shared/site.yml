@@ -8,3 +8,10 @@
     - vars.yml
   tasks:
     - import_tasks: main.yml
+  handlers:
+    - name: Reload systemd
+      systemd: {daemon_reload: true}
+
+    - name: Load the firewall table
+      systemd: {name: "{{ shared_unit }}-guard.service", enabled: true, state: restarted}
+      when: not shared_is_nfs and not ansible_check_mode

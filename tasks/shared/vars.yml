@@ -8,19 +8,37 @@
 #   shared_nfs_options    its mount options (default: hard,nosuid,nodev)
 #
 # The group shared_servers, if the configuration has it, limits which nodes keep copies.
+
+# The mount point, the units and the state are named after the role, so that a copy has its own.
+shared_name: "{{ (lookup('file', 'role.yml') | from_yaml).name }}"
+shared_unit: cluster-os-{{ shared_name }}
+shared_table: cluster_os_{{ shared_name }}
+shared_state: /var/lib/{{ shared_unit }}
+shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
 shared_is_nfs: "{{ shared_nfs | default('') != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
+shared_machine: "{{ shared_inspected.stdout | from_json }}"
 
-# The program checks all of it: program/view.py.
-shared_view:
+# By template.
+shared_mount_files:
+  mount.service: /etc/systemd/system/{{ shared_unit }}.service
+  homes.service: /etc/systemd/system/{{ shared_unit }}-homes.service
+  slurmd.conf: /etc/systemd/system/slurmd.service.d/{{ shared_unit }}.conf
+shared_gluster_files:
+  guard.service: /etc/systemd/system/{{ shared_unit }}-guard.service
+  guard.nft: "{{ shared_state }}/guard.nft"
+  glusterd.vol: "{{ shared_state }}/glusterd.vol"
+  glusterd.nsswitch: "{{ shared_state }}/glusterd.nsswitch"
+  glusterd.conf: /etc/systemd/system/glusterd.service.d/cluster-os.conf
+shared_files: "{{ {} if shared_machine.obstacle else shared_mount_files | combine({} if shared_is_nfs else shared_gluster_files) }}"
+
+# controller/view.py checks them.
+shared_settings:
   address: "{{ cluster_os_ipv4 }}"
-  nodes: "{{ cluster_os_groups.all + cluster_os_departed }}"
-  servers: "{{ cluster_os_groups.shared_servers | default(cluster_os_groups.all) | map(attribute='name') | list }}"
-  published: "{{ cluster_os_published | default({}) }}"
   users: "{{ dict(cluster_os_users | map(attribute='name') | zip(cluster_os_users | map(attribute='uid'))) }}"
-  homes: "{{ shared_homes | default(true) | bool }}"
-  brick_folder: "{{ shared_brick_folder | default('/srv/cluster-os-shared') }}"
+  homes: "{{ shared_name == 'shared' and shared_homes | default(true) | bool }}"
+  brick_folder: "{{ shared_brick_folder | default('/srv/' ~ shared_unit) }}"
   replace_after: "{{ shared_replace_after | default('30m') }}"
   abandon: "{{ shared_abandon | default([]) }}"
   nfs: "{{ shared_nfs | default('') }}"

@@ -5,7 +5,7 @@ import { labSuite } from '../harness.ts'
 import { split, untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
-import { untilSaid, volumeIdOn } from './shared.ts'
+import { untilStatus, volumeIdOn } from './shared.ts'
 
 const test = labSuite('lab/shared-meeting', {
   costSeconds: 150,
@@ -29,11 +29,11 @@ test('two volumes with files are both kept, until one is abandoned', async () =>
     await untilThere(node, CONVERGED_MS, `touch /shared/public/${node.name}`)
   }
   for (const node of [one, two]) await node.read('nft delete table inet cut')
-  await untilSaid(cluster, /^several volumes have files/)
+  await untilStatus(cluster, /^several volumes have files/)
   for (const node of [one, two]) assert.equal(await node.read('ls /shared/public'), node.name)
   const abandon = `roles: {shared: {vars: {shared_abandon: [${await volumeIdOn(one)}]}}}\n`
   await cluster.desired.apply(abandon, one)
-  await untilSaid(cluster, /^2 copies on node2, node1: the files survive/)
+  await untilStatus(cluster, /^2 copies on node2, node1: the files survive/)
   assert.equal(await one.read('ls /shared/public'), 'node2')
   assert.equal(await one.read('ls /srv/cluster-os-shared/brick-1/public'), 'node1')
 })

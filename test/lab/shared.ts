@@ -11,7 +11,7 @@ export const asUser = (user: string, script: string): string =>
   `cd / && runuser -u ${user} -- sh -c ${quoteWord(script)}`
 
 /** Waits until `status` has such a line under the role. */
-export async function untilSaid(cluster: Cluster, line: RegExp): Promise<void> {
+export async function untilStatus(cluster: Cluster, line: RegExp): Promise<void> {
   await cluster.untilService('shared', ({ notes = [] }) =>
     notes.some(({ reason }) => line.test(reason)),
   )

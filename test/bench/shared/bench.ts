@@ -16,7 +16,7 @@ const FILES = Number(process.env['FILES'] || 2000)
 const FOLDER = '/shared/home/demo/bench'
 const ARCHIVE = '/tmp/small-files.tar'
 const VOLUME_INFO = '/var/lib/glusterd/vols/shared/info'
-/** GlusterFS' defaults of the options that tasks/shared/program/gluster.py sets for the cache. */
+/** GlusterFS' defaults of the options that tasks/shared/controller/gluster.py sets for the cache. */
 const WITHOUT_CACHE = {
   'features.cache-invalidation': 'off',
   'features.cache-invalidation-timeout': '60',

@@ -11,14 +11,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from cluster_os.system import Failure, read_text, run, write_file
 from home_files import is_skeleton
-from system import STATE, Problem, read_text, run, succeeds, wait_until, write_text
+from system import NAME, STATE, succeeds, wait_until
 from view import ADDRESS, View, Volume, matches
 
-NAME = "shared"
 UNIT = "glusterd.service"
 PORT = 24007
 GLUSTERD = Path("/var/lib/glusterd")
+DROP_IN = Path("/etc/systemd/system/glusterd.service.d/cluster-os.conf")
 # glusterd starts only while this exists.
 SERVING = STATE / "serving"
 OPTIONS = {
@@ -75,13 +76,13 @@ def command(*words: str) -> str:
     """Retries while another server holds the cluster lock, or glusterd is starting."""
     for _ in range(10):
         try:
-            return run("gluster", "--mode=script", *words, limit_s=150)
-        except Problem as problem:
-            failure = problem
-            if not re.search("Another transaction|Locking failed|Connection failed", str(problem)):
+            return run("gluster", "--mode=script", *words, timeout=150)
+        except Failure as error:
+            failure = error
+            if not re.search("Another transaction|Locking failed|Connection failed", str(error)):
                 break
             time.sleep(1)
-    raise Problem(f"GlusterFS: {failure}")
+    raise failure
 
 
 def pairs(path: Path) -> dict[str, str]:
@@ -160,9 +161,9 @@ def health() -> Health | None:
     """Of a volume with several copies; None if that takes too long to find out."""
     try:
         text = run(
-            "gluster", "--mode=script", "volume", "heal", NAME, "info", "summary", limit_s=15
+            "gluster", "--mode=script", "volume", "heal", NAME, "info", "summary", timeout=15
         )
-    except Problem:
+    except Failure:
         return None
     pending, split = (
         sum(map(int, re.findall(rf"entries in {kind}: (\d+)", text)))
@@ -173,15 +174,23 @@ def health() -> Health | None:
     return Health(tuple(connected), pending + healing, split)
 
 
+def is_healed(volume: Volume) -> bool:
+    return health() == Health(volume.servers, 0, 0)
+
+
 def start_server(view: View) -> None:
     Path(view.brick_folder).mkdir(mode=0o700, parents=True, exist_ok=True)
-    write_text(SERVING, "")
-    run("systemctl", "enable", "--now", UNIT, limit_s=150)
+    write_file(SERVING, "")
+    run("systemctl", "enable", "--now", UNIT, timeout=150)
+
+
+def stop_server() -> None:
+    run("systemctl", "disable", "--now", UNIT, timeout=330)
 
 
 def retire() -> None:
     """Stops serving. The brick stays where it is, and glusterd's records are set aside."""
-    run("systemctl", "disable", "--now", UNIT, limit_s=330)
+    stop_server()
     aside = GLUSTERD / "cluster-os-retired" / str(time.time_ns())
     for name in ("vols", "peers", "glustershd", "glusterd.info"):
         if (GLUSTERD / name).exists():
@@ -203,21 +212,25 @@ def listens(address: str) -> bool | None:
     return None
 
 
+def check_no_other_server(view: View) -> None:
+    others = [each for each in view.nodes if each != view.address and view.is_up(each)]
+    with ThreadPoolExecutor(32) as pool:
+        answers = dict(zip(others, pool.map(listens, others), strict=True))
+    if serving := [each for each in others if answers[each]]:
+        raise Failure(f"GlusterFS already runs on {view.names(serving)}")
+    if silent := [each for each in others if answers[each] is None]:
+        raise Failure(f"port {PORT} of {view.names(silent)} does not answer")
+
+
 def create(view: View) -> None:
     """Listens first, and creates the volume only if no other member listens. Of two nodes that try at
     once, at least one therefore sees the other, however late gossip is."""
     start_server(view)
-    others = [each for each in view.nodes if each != view.address and view.is_up(each)]
-    with ThreadPoolExecutor(32) as pool:
-        answers = dict(zip(others, pool.map(listens, others), strict=True))
-    silent = [each for each in others if answers[each] is None]
-    serving = [each for each in others if answers[each]]
-    if silent or serving:
+    try:
+        check_no_other_server(view)
+    except Failure:
         retire()
-        if serving:
-            print(f"no volume was created: {view.names(serving)} already runs GlusterFS")
-            return
-        raise Problem(f"no volume was created: port {PORT} of {view.names(silent)} does not answer")
+        raise
     # `force`: the brick may be on the root file system.
     command("volume", "create", NAME, f"{view.address}:{new_brick(view)}", "force")
 
@@ -244,17 +257,18 @@ def add(local: Local, address: str, brick: str) -> None:
     command("peer", "probe", address)
     if not wait_until(lambda: peers().get(address), 60):
         detach(address)
-        raise Problem(f"GlusterFS: {address} did not join the pool")
+        raise Failure(f"GlusterFS: {address} did not join the pool")
     copies, new = len(local.bricks), f"{address}:{brick}"
     try:
         command("volume", "add-brick", NAME, "replica", str(copies + 1), new, "force")
-    except Problem:
+    except Failure:
         # GlusterFS does not undo it, and would take the empty brick for a whole copy.
-        with suppress(Problem):
+        with suppress(Failure):
             command("volume", "remove-brick", NAME, "replica", str(copies), new, "force")
-        with suppress(Problem):
+        with suppress(Failure):
             detach(address)
         raise
+    wait_until(heal, 5)
 
 
 def heal() -> bool:

@@ -1,17 +1,19 @@
-"""The cluster as the playbook describes it. Settings are checked, and what other nodes have
-published is dropped unless it has the expected shape."""
+"""The playbook's settings and the agent's view, by mesh address. Settings are checked, and what other
+nodes have published is dropped unless it has the expected shape."""
 
 import re
 from dataclasses import dataclass
 from typing import Any
 
-from system import Problem
+from cluster_os.system import Failure
+from cluster_os.view import View as AgentView
+from system import MOUNT, NAME
 
 COPIES = 3
 UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 ADDRESS = r"10(\.[0-9]{1,3}){3}"
 FOLDER = r"(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}){1,8}"
-NAME = r"[a-z0-9_][a-z0-9_.-]{0,62}"
+PLAIN_NAME = r"[a-z0-9_][a-z0-9_.-]{0,62}"
 
 
 @dataclass(frozen=True)
@@ -117,38 +119,44 @@ def report_of(value: object, own: str) -> Report | None:
 
 def setting(name: str, value: Any, pattern: str, shape: str) -> str:
     if not matches(pattern, value):
-        raise Problem(f"shared_{name} must be {shape}, not {ascii(value)[:80]}")
+        raise Failure(f"shared_{name} must be {shape}, not {ascii(value)[:80]}")
     return str(value)
 
 
-def view_of(given: dict[str, Any]) -> View:
+def nodes_of(cluster: AgentView, own: str) -> dict[str, Node]:
+    group = cluster.groups.get(f"{NAME.replace('-', '_')}_servers", cluster.groups["all"])
+    nodes: dict[str, Node] = {}
+    for each in sorted([*cluster.nodes.values(), *cluster.departed], key=lambda node: node.name):
+        is_member = each.id in cluster.nodes
+        is_valid = matches(PLAIN_NAME, each.name) and addresses_of([each.ipv4], own)
+        if is_valid and (is_member or each.ipv4 not in nodes):
+            report = report_of(each.values, own) if is_member else None
+            nodes[each.ipv4] = Node(each.name, each.ipv4, each.state, each.id in group, report)
+    return nodes
+
+
+def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
+    """Without `cluster`, it has the settings and no nodes."""
+    if not given:
+        raise Failure("the playbook has not written the settings on this node")
     own = given["address"]
     if not matches(ADDRESS, own):
-        raise Problem("this node has no mesh address")
-    nodes: dict[str, Node] = {}
-    for each in sorted(given["nodes"], key=lambda node: node["name"]):
-        name, address, state = each["name"], each["ipv4"], each["state"]
-        is_member = state in ("up", "down")
-        if not matches(NAME, name) or not addresses_of([address], own):
-            continue
-        if is_member or address not in nodes:
-            report = report_of(given["published"].get(name), own) if is_member else None
-            nodes[address] = Node(name, address, state, name in given["servers"], report)
+        raise Failure("this node has no mesh address")
     after = setting(
         "replace_after", given["replace_after"], "[0-9]{1,6}[smh]", "a time such as 30m"
     )
     folder = setting(
         "brick_folder",
         given["brick_folder"],
-        f"(?!/shared(/|$)){FOLDER}",
-        "an absolute path outside /shared, without spaces or a last slash",
+        f"(?!{MOUNT}(/|$)){FOLDER}",
+        f"an absolute path outside {MOUNT}, without spaces or a last slash",
     )
     abandon = given["abandon"] if isinstance(given["abandon"], list) else [given["abandon"]]
     users = given["users"] if given["homes"] else {}
     return View(
         address=own,
-        nodes=nodes,
-        users={name: uid for name, uid in users.items() if matches(NAME, name)},
+        nodes=nodes_of(cluster, own) if cluster else {},
+        users={name: uid for name, uid in users.items() if matches(PLAIN_NAME, name)},
         brick_folder=folder,
         replace_after_s=int(after[:-1]) * 60 ** "smh".index(after[-1]),
         abandon=tuple(setting("abandon", each, UUID, "a list of volume ids") for each in abandon),

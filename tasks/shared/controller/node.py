@@ -1,5 +1,6 @@
 """What this node is to the cluster's volume, read without changing anything."""
 
+import re
 import time
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -7,10 +8,10 @@ from pathlib import Path
 import decide
 import gluster
 import units
-from system import MOUNT, RUN, STATE, read_json, write_json
+from cluster_os.system import read_text
+from system import MOUNT, NAME, RUN, STATE, read_object, write_json
 from view import View, Volume, volume_of
 
-VIEW = STATE / "view.json"
 # The last record of the volume. Every node keeps one, so that the cluster never forgets that it has a
 # volume, even with all servers gone.
 REMEMBERED = STATE / "volume.json"
@@ -19,7 +20,7 @@ DOWN_SINCE = RUN / "down.json"
 
 
 @dataclass(frozen=True)
-class Standing:
+class NodeState:
     local: gluster.Local | None
     remembered: Volume | None
     volumes: list[Volume]
@@ -27,13 +28,16 @@ class Standing:
     # Its own GlusterFS lists it as a server of that volume, and it has its brick.
     is_server: bool
     is_spare: bool
-    is_steward: bool
+    is_actor: bool
 
 
 def obstacle(view: View) -> str:
     """Why this node cannot take part. That fails no round, so its other roles go on."""
     if not view.nfs and not Path("/dev/fuse").exists():
         return "this machine has no /dev/fuse"
+    owner = re.search(r"by the role (\S+)", read_text(gluster.DROP_IN))
+    if not view.nfs and owner and owner[1] != NAME:
+        return f"the role {owner[1]} already uses this machine's GlusterFS"
     if not view.nfs and gluster.has_foreign_state():
         return f"this machine has a GlusterFS server of its own in {gluster.GLUSTERD}"
     if not units.MOUNT_SETTINGS.exists() and (units.is_mounted() or any(MOUNT.glob("*"))):
@@ -41,9 +45,9 @@ def obstacle(view: View) -> str:
     return ""
 
 
-def standing(view: View) -> Standing:
+def read_state(view: View) -> NodeState:
     local = gluster.read_local() if gluster.SERVING.exists() else None
-    remembered = volume_of(read_json(REMEMBERED), view.address)
+    remembered = volume_of(read_object(REMEMBERED), view.address)
     own = [remembered] if remembered else []
     has_brick = local is not None and local.has_brick(view.address)
     if local:
@@ -53,18 +57,18 @@ def standing(view: View) -> Standing:
     volumes = decide.known_volumes(view, own)
     volume = decide.choose(volumes, own[0].id if own else "")
     if volume is None:
-        return Standing(local, remembered, volumes, None, False, False, False)
+        return NodeState(local, remembered, volumes, None, False, False, False)
     is_server = bool(
         local and local.volume.id == volume.id and has_brick and view.address in volume.servers
     )
     is_spare = view.address in decide.wanted_spares(view, volume) and not decide.rivals(volumes)
-    is_steward = is_server and decide.steward(view, volume, True) == view.address
-    return Standing(local, remembered, volumes, volume, is_server, is_spare, is_steward)
+    is_actor = is_server and decide.actor(view, volume, True) == view.address
+    return NodeState(local, remembered, volumes, volume, is_server, is_spare, is_actor)
 
 
 def overdue_servers(view: View, volume: Volume) -> list[str]:
     """Also notes since when each has been down."""
-    before, now = read_json(DOWN_SINCE), time.monotonic()
+    before, now = read_object(DOWN_SINCE), time.monotonic()
     since = {each: before.get(each, now) for each in volume.servers if not view.is_up(each)}
     if since != before:
         write_json(DOWN_SINCE, since)

@@ -66,7 +66,7 @@ def wanted_spares(view: View, volume: Volume) -> list[str]:
     return free[: max(0, COPIES - staying)]
 
 
-def steward(view: View, volume: Volume, is_server: bool) -> str | None:
+def actor(view: View, volume: Volume, is_server: bool) -> str | None:
     """The one server that changes the volume and reports on it. `is_server`: this node is one."""
     return next(
         (
@@ -79,6 +79,19 @@ def steward(view: View, volume: Volume, is_server: bool) -> str | None:
     )
 
 
+def is_usable(volume: Volume, up: list[str]) -> bool:
+    return 2 * len(up) > len(volume.servers) or (
+        len(volume.servers) == 2 and volume.servers[0] in up
+    )
+
+
+def has_quorum(view: View, volume: Volume) -> bool:
+    """Each command raises the volume's version. A server that is cut off must run none, or its
+    outdated list of bricks could become the newest. Revoked servers cannot form another side."""
+    ours = [each for each in volume.servers if view.node(each).state in ("up", "revoked")]
+    return is_usable(volume, ours)
+
+
 def may_lose(volume: Volume, server: str) -> bool:
     """Whether the other servers hold every acknowledged write. A write needs two of three bricks,
     or the first of two."""
@@ -87,8 +100,8 @@ def may_lose(volume: Volume, server: str) -> bool:
     return not volume.filling and (len(volume.servers) >= COPIES or server != volume.servers[0])
 
 
-def all_would_hear(view: View, servers: tuple[str, ...]) -> bool:
-    """A mount that still follows a former server would not hear of a new brick. Its writes would
+def all_mounts_follow(view: View, servers: tuple[str, ...]) -> bool:
+    """A mount that still follows a former server would not learn of a new brick. Its writes would
     miss that brick, and GlusterFS would never notice."""
     up = [each for each in view.nodes if view.is_up(each)]
     return all(followed in servers for each in up for followed in view.report(each).follows)
@@ -97,7 +110,7 @@ def all_would_hear(view: View, servers: tuple[str, ...]) -> bool:
 def next_change(
     view: View, volume: Volume, is_healed: Callable[[], bool]
 ) -> tuple[str, tuple[str, ...]] | None:
-    """For the steward: `unfence`, `remove`, `add` or `filled`, with the servers that it is about."""
+    """For the actor: `unfence`, `remove`, `add` or `filled`, with the servers that it is about."""
     noticed = tuple(
         each
         for each in volume.fenced
@@ -125,7 +138,7 @@ def next_change(
     if empty:
         return ("remove", empty) if len(empty) == 1 and may_lose(volume, empty[0]) else None
     if spares and len(volume.servers) < COPIES:
-        informed = [each for each in spares if all_would_hear(view, (*volume.servers, each))]
+        informed = [each for each in spares if all_mounts_follow(view, (*volume.servers, each))]
         return ("add", (informed[0],)) if informed else None
     if volume.filling:
         return ("filled", volume.filling) if is_healed() else None

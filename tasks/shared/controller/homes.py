@@ -9,10 +9,11 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from cluster_os.system import Failure, run
 from home_files import SKELETON, entries
-from system import MOUNT, PROGRAM, RUN, STATE, Problem, read_json, run, succeeds, write_json
+from system import MOUNT, PROGRAM, RUN, SETTINGS, STATE, read_object, succeeds, write_json
 from units import answers, mounted_source
-from view import View
+from view import View, view_of
 
 HOMES = MOUNT / "home"
 PUBLIC = MOUNT / "public"
@@ -39,7 +40,7 @@ def account_of(name: str) -> pwd.struct_passwd | None:
 
 def due(users: dict[str, int], source: str) -> list[str]:
     """The users whose home is not where it belongs."""
-    records = read_json(RECORDS)
+    records = read_object(RECORDS)
     found = []
     for name in sorted({*users, *records}):
         account = account_of(name)
@@ -53,23 +54,23 @@ def due(users: dict[str, int], source: str) -> list[str]:
 
 
 def is_prepared(source: str) -> bool:
-    return read_json(PREPARED).get("source") == source
+    return read_object(PREPARED).get("source") == source
 
 
-def unexplained(view: View, source: str) -> list[str]:
-    delays = read_json(DELAYS)
-    return [name for name in due(view.users, source) if name not in delays]
+def are_set_up(view: View, source: str) -> bool:
+    """Every home has moved, or has a recorded reason to wait."""
+    return is_prepared(source) and set(due(view.users, source)) <= set(read_object(DELAYS))
 
 
 def remember(name: str, **values: Any) -> None:
-    records = read_json(RECORDS)
+    records = read_object(RECORDS)
     write_json(RECORDS, records | {name: records.get(name, {}) | values})
 
 
 def as_user(account: pwd.struct_passwd, *argv: str) -> None:
     run(
         *argv,
-        limit_s=None,
+        timeout=None,
         user=account.pw_uid,
         group=account.pw_gid,
         cwd="/",
@@ -86,18 +87,18 @@ def make_home(account: pwd.struct_passwd, home: Path) -> None:
         os.chown(home, account.pw_uid, account.pw_gid)
         try:
             as_user(account, "cp", "-R", "--no-clobber", f"{SKELETON}/.", str(home))
-        except Problem:
+        except Failure:
             pass  # Another node has copied a file first.
     # For a second, the kernel may still show the owner from before another node's chown.
     if home.stat().st_uid != account.pw_uid:
         time.sleep(2)
     if home.stat().st_uid != account.pw_uid:
-        raise Problem(f"{home} belongs to uid {home.stat().st_uid}")
+        raise Failure(f"{home} belongs to uid {home.stat().st_uid}")
 
 
 def set_home(account: pwd.struct_passwd, home: Path) -> None:
     if is_busy(account):
-        raise Problem(BUSY)
+        raise Failure(BUSY)
     run("usermod", "--home", str(home), account.pw_name)
 
 
@@ -105,23 +106,28 @@ def is_busy(account: pwd.struct_passwd) -> bool:
     return succeeds("pgrep", "--uid", str(account.pw_uid))
 
 
-def move_in(account: pwd.struct_passwd, node: str, source: str, say: Callable[[str], None]) -> None:
+def move_in(
+    account: pwd.struct_passwd, node: str, source: str, notify: Callable[[str], None]
+) -> None:
     name, home = account.pw_name, HOMES / account.pw_name
     make_home(account, home)
     if account.pw_dir != str(home):
         if is_busy(account):
-            raise Problem(BUSY)
-        local, since_ns = Path(account.pw_dir), read_json(RECORDS).get(name, {}).get("copied_ns", 0)
+            raise Failure(BUSY)
+        local, since_ns = (
+            Path(account.pw_dir),
+            read_object(RECORDS).get(name, {}).get("copied_ns", 0),
+        )
         began_ns = time.time_ns()
         has_files = bool(entries(local, since_ns))
         if has_files:
-            say(COPYING)
+            notify(COPYING)
             as_user(account, str(PROGRAM), "stage", str(local), str(home), node, str(since_ns))
             if entries(local, began_ns):
-                raise Problem(BUSY)
+                raise Failure(BUSY)
         remember(name, local=str(local), source="", staged_ns=began_ns if has_files else 0)
         set_home(account, home)
-    staged_ns = read_json(RECORDS).get(name, {}).get("staged_ns")
+    staged_ns = read_object(RECORDS).get(name, {}).get("staged_ns")
     if staged_ns:
         as_user(account, str(PROGRAM), "place", str(home), node)
         remember(name, copied_ns=staged_ns, staged_ns=0)
@@ -129,7 +135,7 @@ def move_in(account: pwd.struct_passwd, node: str, source: str, say: Callable[[s
 
 
 def move_out(account: pwd.struct_passwd) -> None:
-    local = Path(read_json(RECORDS)[account.pw_name].get("local", f"/home/{account.pw_name}"))
+    local = Path(read_object(RECORDS)[account.pw_name].get("local", f"/home/{account.pw_name}"))
     if not local.exists():
         make_home(account, local)
     set_home(account, local)
@@ -148,7 +154,7 @@ def prepare(view: View, source: str) -> None:
     write_json(PREPARED, {"source": source})
 
 
-def work(load_view: Callable[[], View]) -> None:
+def work(node: str) -> None:
     """Returns when every home is where it belongs."""
     delays: dict[str, str] = {}
     retry_at: dict[str, float] = {}
@@ -161,7 +167,7 @@ def work(load_view: Callable[[], View]) -> None:
 
     write_json(DELAYS, delays)
     while True:
-        view, source = load_view(), mounted_source()
+        view, source = view_of(read_object(SETTINGS)), mounted_source()
         names = due(view.users, source)
         if source and is_prepared(source) and not names:
             return
@@ -174,19 +180,19 @@ def work(load_view: Callable[[], View]) -> None:
             account = account_of(name)
             try:
                 if account and name in view.users:
-                    move_in(account, view.node(view.address).name, source, partial(note, name))
+                    move_in(account, node, source, partial(note, name))
                 elif account:
                     move_out(account)
                 delays.pop(name, None)
                 write_json(DELAYS, delays)
-            except (Problem, OSError) as problem:
+            except (Failure, OSError) as error:
                 # A first failure is often another node that makes the same home.
-                is_first = name not in retry_at and str(problem) != BUSY
+                is_first = name not in retry_at and str(error) != BUSY
                 retry_at[name] = time.monotonic() + (
-                    2 if is_first or str(problem) == BUSY else RETRY_S
+                    2 if is_first or str(error) == BUSY else RETRY_S
                 )
                 if not is_first:
-                    note(name, str(problem))
+                    note(name, str(error).removeprefix(f"{PROGRAM.name}: "))
         if due(view.users, source):
             time.sleep(2)
 
@@ -196,7 +202,7 @@ def restore_all() -> None:
     for name in due({}, ""):
         try:
             move_out(pwd.getpwnam(name))
-        except Problem as problem:
-            failures.append(f"home of {name}: {problem}")
+        except Failure as error:
+            failures.append(f"home of {name}: {error}")
     if failures:
-        raise Problem("; ".join(failures))
+        raise Failure("; ".join(failures))

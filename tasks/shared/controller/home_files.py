@@ -7,7 +7,8 @@ import os
 import shutil
 from pathlib import Path
 
-from system import Problem, read_text, run
+from cluster_os.system import Failure, read_text, run
+from system import MOUNT
 
 SKELETON = Path("/etc/skel")
 STAGING = ".cluster-os-move"
@@ -49,7 +50,7 @@ def entries(local: Path, since_ns: int) -> list[Path]:
 
 def discard(path: Path) -> None:
     if path.is_dir() and not path.is_symlink():
-        run("chmod", "-R", "u+rwX", str(path), limit_s=None)
+        run("chmod", "-R", "u+rwX", str(path), timeout=None)
         shutil.rmtree(path)
     else:
         path.unlink(missing_ok=True)
@@ -61,14 +62,14 @@ def stage(local: Path, home: Path, node: str, since_ns: int) -> None:
     paths = [str(each) for each in entries(local, since_ns)]
     if not paths:
         return
-    size = int(run("du", "-sc", "-B1", *paths, limit_s=None).splitlines()[-1].split()[0])
+    size = int(run("du", "-sc", "-B1", *paths, timeout=None).splitlines()[-1].split()[0])
     free = shutil.disk_usage(home).free
     if size > free * 0.9:
-        raise Problem(f"it needs {size >> 20} MiB, and /shared has too little space")
+        raise Failure(f"it needs {size >> 20} MiB, and {MOUNT} has too little space")
     staging.mkdir(parents=True)
     try:
-        run("cp", "-a", "-t", str(staging), *paths, limit_s=None)
-    except Problem:
+        run("cp", "-a", "-t", str(staging), *paths, timeout=None)
+    except Failure:
         discard(staging)
         raise
 

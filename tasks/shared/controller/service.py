@@ -1,0 +1,85 @@
+"""The controller: takes the steps that are due, and reports."""
+
+import time
+
+import gluster
+import report
+import units
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, log
+from cluster_os.view import Values
+from cluster_os.view import View as AgentView
+from node import obstacle
+from steps import START_BRICK, due_steps
+from system import SETTINGS, read_object
+from view import View, Volume, view_of
+
+# glusterd starts its brick by itself once it has reached its peers.
+BRICK_DELAY_S = 15
+MAX_BACKOFF_S = 300
+# Later steps go on when one of these fails. Nothing is served without the firewall or the options.
+INDEPENDENT_STEPS = ("add ", "give up ", "detach ", START_BRICK)
+
+
+class Shared(Controller):
+    def __init__(self) -> None:
+        self.cluster: AgentView | None = None
+        self.changed_at = self.healed_until = 0.0
+        # By step: when it may run, the last delay, and why it waits. The loop's own backoff is not
+        # enough: a failed change can raise the volume's version, which starts the next pass at once.
+        self.delayed: dict[str, tuple[float, float, str]] = {}
+
+    def reconcile(self, cluster: AgentView) -> None:
+        if cluster != self.cluster:
+            self.cluster, self.changed_at, self.healed_until = cluster, time.monotonic(), 0
+        # Copies and mounts follow a change without any event.
+        self.interval_s = 5 if time.monotonic() - self.changed_at < 30 else 30
+        view, reason = load(cluster)
+        # A new group of servers arrives before the playbook has written their new folder.
+        folder = str(cluster.vars.get("shared_brick_folder", view.brick_folder))
+        if not reason and not cluster.paused and (folder == view.brick_folder or "{" in folder):
+            reason = self.take_steps(view)
+        if reason := reason or report.why_not_ready(view):
+            raise Failure(reason)
+
+    def take_steps(self, view: View) -> str:
+        """Takes each step at most once, and returns the failures."""
+        before, self.delayed, taken = self.delayed, {}, set()
+        while step := next((each for each in due_steps(view) if each[0] not in taken), None):
+            name, act = step
+            taken.add(name)
+            first_at = time.monotonic() + BRICK_DELAY_S if name == START_BRICK else 0
+            due_at, delay_s, reason = before.get(name, (first_at, 1, "the brick is not running"))
+            if time.monotonic() >= due_at:
+                log(name)
+                try:
+                    act()
+                    continue
+                except (Failure, OSError) as error:
+                    delay_s = min(2 * delay_s, MAX_BACKOFF_S)
+                    due_at, reason = time.monotonic() + delay_s, f"cannot {name}: {error}"
+            self.delayed[name] = due_at, delay_s, reason
+            if not name.startswith(INDEPENDENT_STEPS):
+                break
+        return "; ".join(reason for _, _, reason in self.delayed.values())
+
+    def values(self, cluster: AgentView) -> Values:
+        view, reason = load(cluster)
+        return {} if reason else report.published(view, self.health)
+
+    def health(self, volume: Volume) -> gluster.Health | None:
+        """For the status only. Asking is costly, so a good answer lasts a minute or until a change."""
+        healed = gluster.Health(volume.servers, 0, 0)
+        if volume.filling or time.monotonic() >= self.healed_until:
+            if (found := gluster.health()) != healed:
+                return found
+            self.healed_until = time.monotonic() + 55
+        return healed
+
+
+def load(cluster: AgentView) -> tuple[View, str]:
+    """With the reason why this node cannot take part, if there is one."""
+    settings = read_object(SETTINGS)
+    view = view_of(settings, cluster)
+    has_units = settings.get("has_units", True) and units.are_installed()
+    return view, obstacle(view) or ("" if has_units else "the playbook has not written the units")

@@ -1,0 +1,49 @@
+"""The role's name and paths, and shorthands for the library's functions."""
+
+import json
+import re
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from cluster_os.system import Failure, read_json, read_text, run, write_file
+
+PROGRAM = Path(__file__).resolve().parent.parent / "run"
+# A copy of the role differs only in this name.
+NAME: str = re.findall(r"(?m)^name:\W+([a-z0-9-]+)", read_text(PROGRAM.with_name("role.yml")))[0]
+MOUNT = Path("/", NAME)
+STATE = Path(f"/var/lib/cluster-os-{NAME}")
+RUN = Path(f"/run/cluster-os-{NAME}")
+# Written by the playbook, after the units.
+SETTINGS = STATE / "view.json"
+
+
+def succeeds(*argv: str, timeout: float = 60) -> bool:
+    try:
+        run(*argv, timeout=timeout)
+    except Failure:
+        return False
+    return True
+
+
+def is_active(unit: str) -> bool:
+    """True also while systemd starts or restarts it."""
+    return run("systemctl", "show", "-P", "ActiveState", unit).strip() in ("active", "activating")
+
+
+def wait_until(condition: Callable[[], object], timeout: float) -> bool:
+    end = time.monotonic() + timeout
+    while not condition():
+        if time.monotonic() > end:
+            return False
+        time.sleep(0.3)
+    return True
+
+
+def read_object(path: Path) -> dict[str, Any]:
+    return read_json(path) or {}
+
+
+def write_json(path: Path, value: object) -> None:
+    write_file(path, json.dumps(value, sort_keys=True))

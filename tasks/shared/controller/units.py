@@ -1,0 +1,89 @@
+"""Starts and stops the mount and the firewall table. The playbook writes their units."""
+
+import re
+from pathlib import Path
+
+import gluster
+from cluster_os.system import Failure, read_text, run
+from system import MOUNT, NAME, RUN, STATE, succeeds
+from view import View, Volume
+
+MOUNT_UNIT = f"cluster-os-{NAME}.service"
+GUARD_UNIT = f"cluster-os-{NAME}-guard.service"
+HOMES_UNIT = f"cluster-os-{NAME}-homes.service"
+MOUNT_SETTINGS = STATE / "mount.env"
+# The volume id or the export that the running mount has.
+MOUNTED = RUN / "mounted"
+# slurmd waits for this file: the folder has been mounted, and the homes that can move have moved.
+SET_UP = STATE / "set-up"
+
+
+def are_installed() -> bool:
+    return Path("/etc/systemd/system", MOUNT_UNIT).exists()
+
+
+def is_guarded() -> bool:
+    try:
+        return "skuid" in run("nft", "list", "table", "inet", f"cluster_os_{NAME}")
+    except Failure:
+        return False
+
+
+def guard() -> None:
+    run("systemctl", "enable", GUARD_UNIT)
+    run("systemctl", "restart", GUARD_UNIT)
+
+
+def mount_settings(view: View, volume: Volume | None) -> str:
+    """Empty while there is nothing to mount."""
+    if view.nfs:
+        return f"SOURCE={view.nfs}\nOPTIONS={view.nfs_options}\n"
+    if volume is None:
+        return ""
+    # Itself last: after a long absence its own server may know an old list of bricks.
+    servers = sorted(volume.servers, key=lambda each: each == view.address)
+    return (
+        f"SOURCE={volume.id}\nSERVERS={' '.join(f'--volfile-server={each}' for each in servers)}\n"
+    )
+
+
+def is_mounted() -> bool:
+    return f" {MOUNT} " in read_text(Path("/proc/mounts"))
+
+
+def mounted_source() -> str:
+    return read_text(MOUNTED).strip() if is_mounted() else ""
+
+
+def followed_servers() -> list[str]:
+    """The addresses of the glusterd that the mount is connected to."""
+    pid = run("systemctl", "show", "--value", "--property=MainPID", MOUNT_UNIT).strip()
+    sockets = run("ss", "-Htnp", "state", "established", "dport", str(gluster.PORT))
+    return sorted(set(re.findall(rf"([0-9.]+):{gluster.PORT} .*pid={pid},", sockets)))
+
+
+def answers() -> bool:
+    return is_mounted() and succeeds("ls", str(MOUNT), timeout=15)
+
+
+def mount() -> None:
+    """The unit keeps trying, so a server that is away is no failure."""
+    if not is_mounted():
+        MOUNT.mkdir(mode=0o755, exist_ok=True)
+    run("systemctl", "enable", MOUNT_UNIT)
+    run("systemctl", "restart", MOUNT_UNIT)
+
+
+def unmount() -> None:
+    if are_installed():
+        run("systemctl", "stop", HOMES_UNIT)
+        run("systemctl", "disable", "--now", MOUNT_UNIT)
+    MOUNT_SETTINGS.unlink(missing_ok=True)
+
+
+def stop_all() -> None:
+    """The firewall table stays until the next boot: other servers may still be running."""
+    unmount()
+    if gluster.SERVING.exists():
+        gluster.stop_server()
+    succeeds("systemctl", "disable", "--now", GUARD_UNIT)

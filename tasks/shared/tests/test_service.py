@@ -1,0 +1,73 @@
+"""When the controller takes a step. The lab tests cover what the steps do."""
+
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any
+
+import pytest
+import service
+from cluster_os.system import Failure
+from views import agent_view, make_view
+
+
+@dataclass
+class Machine:
+    controller: service.Shared = field(default_factory=service.Shared)
+    now: float = 1
+    due: tuple[str, ...] = ("mount",)
+    failing: str = ""
+    taken: list[str] = field(default_factory=list)
+
+    def take(self, name: str) -> None:
+        self.taken.append(name)
+        if name == self.failing:
+            raise Failure("refused")
+
+    def run(self, **view: Any) -> list[str]:
+        self.taken = []
+        self.status = self.controller.status(replace(agent_view("up", {}), **view))
+        return self.taken
+
+
+@pytest.fixture
+def machine(monkeypatch: pytest.MonkeyPatch) -> Machine:
+    own = Machine()
+    monkeypatch.setattr("time.monotonic", lambda: own.now)
+    monkeypatch.setattr("service.load", lambda _: (make_view("up", {}), ""))
+    monkeypatch.setattr("service.due_steps", lambda _: [(s, partial(own.take, s)) for s in own.due])
+    monkeypatch.setattr("report.why_not_ready", lambda _: "")
+    monkeypatch.setattr("report.published", lambda *_: {})
+    return own
+
+
+def test_a_paused_role_only_reports(machine: Machine) -> None:
+    assert machine.run(paused=True) == []
+    assert machine.status["state"] == "ready"
+
+
+def test_steps_wait_for_the_playbook_to_write_a_new_brick_folder(machine: Machine) -> None:
+    assert machine.run(vars={"shared_brick_folder": "/srv/new"}) == []
+    assert machine.run(vars={"shared_brick_folder": "/srv/x"}) == ["mount"]
+
+
+def test_a_failed_change_backs_off_and_does_not_delay_the_mount(machine: Machine) -> None:
+    machine.due, machine.failing = ("add a copy", "mount"), "add a copy"
+    assert machine.run() == ["add a copy", "mount"]
+    assert machine.run(revision=1) == ["mount"]
+    assert machine.status["message"] == "cannot add a copy: refused"
+    machine.now += 2
+    assert machine.run() == ["add a copy", "mount"]
+
+
+def test_nothing_is_served_without_the_firewall_table(machine: Machine) -> None:
+    machine.failing = "load the firewall table"
+    machine.due = (machine.failing, "start the server")
+    assert machine.run() == [machine.failing]
+    assert machine.run() == []
+
+
+def test_glusterd_gets_time_to_start_its_brick(machine: Machine) -> None:
+    machine.due = (service.START_BRICK,)
+    assert machine.run() == []
+    machine.now += service.BRICK_DELAY_S
+    assert machine.run() == [service.START_BRICK]
