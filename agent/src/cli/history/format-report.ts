@@ -138,7 +138,8 @@ function settledText(event: Extract<ReportEvent, { event: 'settled' }>): string 
 
 function diffsText(diffs: unknown): string {
   if (!Array.isArray(diffs)) return ''
-  return diffs.map((diff) => `\n${diffText(readDiff(diff)) ?? ''}`).join('')
+  const texts = diffs.flatMap((diff) => diffText(readDiff(diff)) || [])
+  return texts.map((text) => `\n${text}`).join('')
 }
 
 /** As engine/output/json.ts tells it; what is unknown has its reason. */
