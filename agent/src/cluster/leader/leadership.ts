@@ -198,7 +198,7 @@ export class Leadership {
 
   /** The role's own limit, while its units are starting. One that has failed is not starting. */
   #startMs({ guard, startTimeoutMs }: Running): number | undefined {
-    return guard.isStarting() ? startTimeoutMs : undefined
+    return guard.isStarting() ? (startTimeoutMs ?? UNHEALTHY_MS) : undefined
   }
 
   #reasonToStop(stage: Running, nowMs: number, view?: LeaderView) {
