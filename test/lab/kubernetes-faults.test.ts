@@ -43,7 +43,8 @@ test("the hub's node is killed: the hub returns, and a kernel elsewhere has its 
   assert.equal(await kubernetes.runCell(server, 'kubernetes', 'kept = 42; print(kept)'), '42')
   await server.read(`kubectl uncordon ${hub.name}; sleep 5`)
   await cluster.kill(hub)
-  await untilThere(cluster.first, CONVERGED_MS, '/usr/share/cluster-os/tasks/jupyterhub/ready')
+  const health = `curl -fskm 10 https://${cluster.first.ipv4}:30443/hub/health`
+  await untilThere(cluster.first, CONVERGED_MS, health)
   assert.equal(await kubernetes.runCell(cluster.first, 'kubernetes', 'print(kept)'), '42')
   await cluster.restart(hub)
   await operator.operated('config set roles.jupyterhub.state off')
