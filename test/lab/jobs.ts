@@ -21,9 +21,14 @@ export async function release(nodes: readonly TestNode[], name: string): Promise
   for (const node of nodes) await node.read(`touch /tmp/${name}`)
 }
 
-export function untilState(node: TestNode, id: string, state: string): Promise<void> {
+export async function untilState(node: TestNode, id: string, state: string): Promise<void> {
   const shown = `squeue --noheader --states all --jobs ${id} --format %T 2>&1`
-  return untilThere(node, CONVERGED_MS, `test "$(${shown})" = ${state}`)
+  try {
+    await untilThere(node, CONVERGED_MS, `test "$(${shown})" = ${state}`)
+  } catch (cause) {
+    const { stdout } = await node.sh(`squeue -h -t all -j ${id} -o '%T (%r)' 2>&1`)
+    throw new Error(`job ${id} is not ${state}, but ${stdout}`, { cause })
+  }
 }
 
 /**

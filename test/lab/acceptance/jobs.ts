@@ -41,7 +41,8 @@ export function jobTests(test: Suite, lab: ServicesLab): void {
     await untilThere(lab.node, CONVERGED_MS, "grep -q 'start 0' ~demo/job.out")
     await lab.as('demo', `scontrol requeue ${id}`)
     await untilState(lab.node, id, 'PENDING')
-    await lab.node.read(`scontrol update JobId=${id} StartTime=now`)
+    // slurmd refuses a launch in the second of the requeue, and SLURM then holds the job.
+    await lab.node.read(`sleep 2; scontrol update JobId=${id} StartTime=now`)
     await untilState(lab.node, id, 'COMPLETED')
     assert.match(await lab.as('demo', 'cat job.out'), /^start 0\n.*REQUEUE.*\nstart 1$/)
     assert.match(await outputOf('echo more', '--open-mode append'), /start 1\nmore$/)
