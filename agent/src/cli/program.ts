@@ -97,7 +97,8 @@ async function addRoleCommands(
   context: CommandContext,
 ): Promise<void> {
   // Completion gets bash's line, or the words after `--`. The last word is unfinished.
-  const line = context.environment('COMP_LINE')?.split(/ +/) ?? argv.slice(1)
+  const typed = argv[0] === 'complete' ? context.environment('COMP_LINE') : undefined
+  const line = typed?.split(/ +/) ?? argv.slice(1)
   const wanted = argv[0] === 'complete' ? line.slice(1, -1)[0] : argv[argv[0] === 'help' ? 1 : 0]
   const isFound = (): boolean => wanted !== 'help' && isKnown(wanted)
   if (isFound() || wanted === '--version') return
