@@ -60,6 +60,8 @@ export async function screenshot(page: Page, name: string): Promise<void> {
 
 export async function stopNotebook(page: Page): Promise<void> {
   await page.goto('/hub/home')
+  // The button's handler is loaded after the page.
+  await page.waitForFunction('window._jupyterhub_page_loaded')
   await page.click('#stop')
   await page.locator('#stop').waitFor({ state: 'hidden' })
   await page.goto('/hub/spawn')
