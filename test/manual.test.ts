@@ -31,6 +31,8 @@ async function readCommands(): Promise<Map<string, Command>> {
 }
 
 const commands = await readCommands()
+// The manual's example of a site's own command.
+commands.set('count', { flags: new Set(['--via', '--help']) })
 
 /** Links may lead to them; the repository's listing leaves binary files out. */
 const pictures = globSync('docs/**/*.png', { cwd: ROOT }).map((path) => ({ path, text: '' }))

@@ -143,7 +143,7 @@ test("a project that fails to build is named, with its program's error", () => {
   folderWith(files, join(folder, 'tool'))
   assert.throws(
     () => installPip(join(folder, 'requirements.txt')),
-    /BuildError: pip: \S+tool: OSError: no CUDA_HOME/,
+    /Failure: pip: \S+tool: OSError: no CUDA_HOME/,
   )
 })
 

@@ -26,7 +26,7 @@ const CHECK = /^- name: Check the values[^]*?\n\n/m.exec(read('install.yml'))?.[
 async function render(version: string, host: object = {}, vars: object = {}) {
   const files = {
     'vars.yml': read('vars.yml'),
-    'share.yml': read('../kubernetes/share.yml'),
+    'share.yml': read('../lib/node-share.yml'),
     'check.yml': CHECK,
     ...Object.fromEntries(TEMPLATES.map((name) => [name, read(name)])),
   }

@@ -72,7 +72,7 @@ export function dumpTests(test: Suite, lab: ServicesLab): void {
     const dump = `runuser -u slurm -- ${role}/cluster-os-accounting dump`
     const { stdout } = await leader.sh(`${dump}; mv ${run}/db.sock ${run}/away; ${dump}
       ${role}/ready; mv ${run}/away ${run}/db.sock`)
-    assert.match(stdout, /^the job history is not being copied: mariadb failed/)
+    assert.match(stdout, /^the job history is not being copied: mariadb: ERROR 2002/)
     await untilThere(leader, CONVERGED_MS, `sleep 1; ${role}/ready`)
   })
 }
