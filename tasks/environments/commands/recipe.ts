@@ -1,5 +1,5 @@
 // Reads the user's environment.yml, requirements.txt or explicit lock into a recipe, which the
-// builder takes (tasks/environments/cluster_env). Mistakes are found here, before anything reaches
+// builder takes (tasks/environments/controller). Mistakes are found here, before anything reaches
 // the cluster.
 import { dirname, resolve } from 'node:path'
 import { readText } from '../../../agent/src/shared/sys/files.ts'
