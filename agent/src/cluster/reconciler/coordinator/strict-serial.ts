@@ -37,8 +37,8 @@ export function addDownNodes(
 
 /**
  * Marks the plays that have `serial`. `withDown`: the same plays with the nodes that are down.
- * Batches with a host that has failed or is not ready go first: they get the fix, and no working
- * host is touched until they work again.
+ * Batches with a host that has failed, is not ready or is still applying go first: they get the
+ * fix, and no working host is touched until they work again.
  */
 export function strictStages(
   stages: readonly Stage[],
@@ -48,7 +48,7 @@ export function strictStages(
 ): RoundStage[] {
   const broken = members.filter(isPresent).filter((member) => {
     const { state, isReady } = reportOf(member, role) ?? {}
-    return state === 'failed' || isReady === false
+    return state === 'failed' || state === 'applying' || isReady === false
   })
   const isBroken = (batch: readonly string[]): boolean =>
     broken.some(({ name, hostname }) => batch.includes(name ?? hostname))

@@ -3,10 +3,9 @@
 import { type Clock, pause } from '../../../shared/sys/clock.ts'
 import { runProgram } from '../../../shared/sys/process.ts'
 import { brief } from '../../node/published.ts'
+import { OVERDUE_MS } from '../../rollout/readiness.ts'
 import type { ApplyEvent } from '../reports/member-report.ts'
 
-/** As for the agent's own probes: cluster/rollout/readiness.ts. */
-const OVERDUE_MS = 90_000
 const PROBE_LIMIT_MS = 20_000
 const AGAIN_MS = 1000
 
