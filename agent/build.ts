@@ -6,6 +6,7 @@ import { componentsOf, THIRD_PARTY } from './licences.ts'
 import { DIGEST } from './src/cli/common/installed-program.ts'
 import { type PROGRAMS, programDigest } from './src/cli/common/program-digest.ts'
 import { builtInCommands } from './src/cli/role-commands.ts'
+import { defaultServices } from './src/cluster/bundles/builtin.ts'
 import { SERVICES } from './src/cluster/services/builtin-roles.ts'
 import { writeAtomic } from './src/shared/sys/files.ts'
 
@@ -63,6 +64,7 @@ async function bundle(entry: string, target: string): Promise<void> {
     define: {
       CLUSTER_OS_VERSION: JSON.stringify(version),
       CLUSTER_OS_SERVICES: JSON.stringify(SERVICES),
+      CLUSTER_OS_DEFAULT_SERVICES: JSON.stringify(defaultServices()),
       CLUSTER_OS_COMMANDS: JSON.stringify(await builtInCommands()),
     },
     // ssh2 tries both natively and does without when they are missing.

@@ -5,9 +5,9 @@ export const BASES = ['ubuntu2404', 'debian13'] as const
 export type Base = (typeof BASES)[number]
 
 const NETWORK = ['nftables', 'wireguard-tools', 'wpasupplicant', 'wireless-regdb', 'iw', 'iproute2']
-const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus']
+const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus', 'smartmontools']
 /** For settings that are off by default. */
-const OPTIONAL = ['libpam-slurm-adopt']
+const OPTIONAL = ['libpam-slurm-adopt', 'restic']
 const MICROCODE = ['intel-microcode', 'amd64-microcode']
 /** The installer is assembled from the image's own kernel, loaders and programs. */
 const INSTALLER = [

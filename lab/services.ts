@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import type { Status } from '../agent/src/cluster/agent/control/server.ts'
+import { defaultServices } from '../agent/src/cluster/bundles/builtin.ts'
 import { parseDesired } from '../agent/src/cluster/config/document.ts'
 import { withValue } from '../agent/src/cluster/config/edit.ts'
 import { SERVICES } from '../agent/src/cluster/services/builtin-roles.ts'
@@ -21,7 +22,7 @@ const CONVERGED_WITHIN = '30m'
 
 /** The value of SERVICES. */
 export function servicesOf(text: string): readonly string[] {
-  if (text === 'all' || text === 'none') return text === 'all' ? SERVICES : []
+  if (text === 'all' || text === 'none') return text === 'all' ? defaultServices() : []
   const names = text.split(',')
   if (names.every((name) => SERVICES.includes(name))) return names
   throw new ClusterError('USAGE', `SERVICES=${text} is not known`, {
@@ -42,7 +43,7 @@ export async function configureServices(
   const { services: running = [] } = JSON.parse(await call(['status', '--json'])) as Status
   const before = await call(['config', 'show'])
   let text = before
-  for (const name of SERVICES) {
+  for (const name of new Set([...defaultServices(), ...services])) {
     const isOn = running.some(({ role, isOff }) => role === name && isOff !== true)
     if (isOn === services.includes(name)) continue
     say(`switching ${name} ${isOn ? 'off' : 'on'}`)

@@ -188,4 +188,19 @@ test('desired state of an operator who was revoked stays in force, and status sa
   assert.equal((await untilInForce(2)).warning, undefined)
 })
 
+test('status warns of an operator key that expires soon, until it is renewed', async () => {
+  await agent.stop()
+  await done(`cluster init --name lab --force --expires 20d ${WITH}`)
+  await done(`seed create -o HOME/short.yml ${WITH}`)
+  agent = await startAgent({ seed: readSeed(at('short.yml')) })
+  const status = () => done(`status --socket ${agent.socket}`)
+  assert.match(await status(), /^next +the key of the operator .* expires on .* operator renew$/m)
+  assert.match(await done(`operator renew ${WITH} --socket ${agent.socket}`), /^accepted/m)
+  assert.doesNotMatch(await status(), /operator renew/)
+  await done(`seed create -o HOME/long.yml --expires 100d ${WITH}`)
+  write('one.yml', 'vars: {zone: north}\n')
+  await config(`apply HOME/one.yml ${WITH}`)
+  await untilInForce(1)
+})
+
 test.run()

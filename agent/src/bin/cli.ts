@@ -90,7 +90,8 @@ try {
   exitCode = await runCli(process.argv.slice(2), context)
 } catch (error) {
   const shown = formatError(error, paintFor(process.stderr.isTTY, environment))
-  process.stderr.write(secrets.hide(shown))
+  // throwIfAborted throws the signal's code.
+  if (!abort.signal.aborted || error !== signalCode) process.stderr.write(secrets.hide(shown))
   exitCode = error instanceof ClusterError ? error.exitCode : 70
 }
 await new Promise<void>((resolve) => {

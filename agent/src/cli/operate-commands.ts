@@ -50,6 +50,27 @@ const UPGRADE: readonly Option[] = [
   ...SIGNING,
 ]
 
+const REQUEUE: Option = [
+  '--requeue',
+  'requeue running jobs instead of waiting; end those that cannot be',
+]
+
+const SHUTDOWN: readonly Option[] = [
+  CHECK,
+  REQUEUE,
+  ['--force', 'switch off although a step has failed'],
+  ['--cancel', 'let jobs start again, after a shutdown that was cut off'],
+  ...SIGNING,
+]
+
+const MAINTENANCE: readonly Option[] = [
+  CHECK,
+  REQUEUE,
+  ['--force', 'go on although a service needs this node, or a step has failed'],
+  ['--end', 'put the node back into service'],
+  ...SIGNING,
+]
+
 export function addOperateRows(
   add: Add,
   flagsOf: (values: Values) => Flags,
@@ -63,6 +84,27 @@ export function addOperateRows(
   )
   add('remove [node]', 'Drain a node and remove it permanently', REMOVE, async (words, values) =>
     (await import('./operate/remove.ts')).removeCommand(words[0], flagsOf(values), context),
+  )
+  add('shutdown', 'Switch all nodes off safely', SHUTDOWN, async (_words, values) =>
+    (await import('./operate/maintenance.ts')).shutdownCommand(flagsOf(values), context),
+  )
+  add(
+    'maintenance [node]',
+    'Take a node out of service, or back',
+    MAINTENANCE,
+    async (words, values) =>
+      (await import('./operate/maintenance.ts')).maintenanceCommand(
+        words[0],
+        flagsOf(values),
+        context,
+      ),
+  )
+  add(
+    'hook [...words]',
+    "Run a hook of this node's roles (internal)",
+    [SOCKET],
+    async (words, values) =>
+      (await import('./node/role-programs.ts')).hookCommand(words, flagsOf(values), context),
   )
   add('upgrade [...packages]', 'Upgrade Cluster-OS node by node', UPGRADE, async (words, values) =>
     (await import('./operate/upgrade.ts')).upgradeCommand(words, flagsOf(values), context),

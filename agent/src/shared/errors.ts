@@ -62,6 +62,7 @@ export const ERROR_CODES = {
   ADMISSION: 65,
   BUNDLE: 65,
   ENVIRONMENT: 65,
+  BACKUP: 2,
   LAB: 1,
 } as const satisfies Record<string, number>
 

@@ -7,6 +7,9 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+# The exit code of a `backup` hook on a node that does not have the role's data.
+NOT_HERE = 69
+
 
 class Failure(Exception):
     """Its message is for the operator. `is_final`: retrying the same thing will not help."""

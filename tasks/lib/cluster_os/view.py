@@ -65,6 +65,10 @@ class View:
     local: dict[str, Values] = field(default_factory=dict)
     servers: Servers | None = None
     paused: bool = False
+    # The ids of the nodes that are in maintenance.
+    maintenance: list[str] = field(default_factory=list)
+    # For every role that is on: the path of each of its hooks.
+    hooks: dict[str, dict[str, str]] = field(default_factory=dict)
     # Changes after each run of the role's playbook on this node.
     revision: int = 0
 

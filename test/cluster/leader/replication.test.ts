@@ -27,6 +27,7 @@ let nodes: [Node, Node, Node, Node, Node]
 let down: Node[]
 let revoked: Node[]
 let term: number
+let wallMs = 1_000_000
 
 const present = (): NodeId[] => nodes.filter((node) => !down.includes(node)).map(({ id }) => id)
 
@@ -41,11 +42,13 @@ async function makeNode(place: number): Promise<Node> {
   )
   const replication = new Replication({
     // No answer is ever too late, however busy the machine is.
-    clock: { ...systemClock, after: () => () => undefined },
+    clock: { ...systemClock, after: () => () => undefined, wall: () => wallMs },
     self: member.id,
     peers: gate.peers,
     standby,
     log: () => undefined,
+    onChange: () => undefined,
+    guardFailure: () => undefined,
     token: () => ({ role: 'web', term, coordinator: member.id, certificate: '' }),
     present,
     candidates: present,
@@ -92,9 +95,21 @@ test('a node without a copy fetches the newest, also one of several windows', as
     [2, 2, 2, undefined, undefined],
   )
   assert.equal(nodes[0].replication.copies, 3)
-  assert.equal(await takeOver(nodes[0]), undefined)
+  assert.equal(await takeOver(nodes[0]), large)
   down = [nodes[0]]
   assert.equal(await takeOver(nodes[4]), large)
+})
+
+test('a standby that cannot store is reported, with the time of the last good snapshot', async () => {
+  const [{ replication }, { folder }] = nodes
+  down = nodes.slice(3)
+  assert.deepEqual(replication.protection, { warnings: [], lastGood: { snapshot: 0 } })
+  rmSync(folder, { recursive: true })
+  writeFileSync(folder, '')
+  wallMs += 30_000
+  await save(nodes[0], 'two')
+  assert.match(JSON.stringify(replication.protection), /node1 does not store/)
+  assert.deepEqual(replication.protection.lastGood, { snapshot: 1000 })
 })
 
 test('a damaged copy is passed over', async () => {

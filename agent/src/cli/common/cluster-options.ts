@@ -16,6 +16,8 @@ const ROOT_KEY: readonly Option[] = [
   ['--new-password-file <file>', 'read the password of the new key from this file'],
 ]
 
+export const SOCKET: Option = ['--socket <file>', "the agent's control socket"]
+
 const EXPIRES: Option = ['--expires <time>', 'validity: 90s, 15m, 12h, 7d, 52w']
 
 const IDENTITY: readonly Option[] = [
@@ -44,8 +46,9 @@ const OPERATING = {
   operator: [
     ...SIGNING,
     ...ROOT_KEY,
-    ...saying([EXPIRES], { '--expires': 'add: validity of the key (365d)' }),
+    ...saying([EXPIRES], { '--expires': 'add, renew: validity of the key (365d)' }),
     ['-o, --out <folder>', 'add: write the folder of the new operator there'],
+    SOCKET,
     TAKING,
   ],
   seed: [
@@ -82,7 +85,6 @@ const OPERATING = {
   id: [...IDENTITY, ['--settings <file>', 'settings file (/etc/cluster-os/agent.yml)']],
 } as const satisfies Record<string, readonly Option[]>
 
-export const SOCKET: Option = ['--socket <file>', "the agent's control socket"]
 const JSON_FLAG: Option = ['--json', 'print JSON']
 const PRESSING: Option = ['--pressing', 'ignore the backoff after failures']
 const FOLLOWING = [['-f, --follow', 'follow this run and later ones'], JSON_FLAG, SOCKET] as const

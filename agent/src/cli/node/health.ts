@@ -2,7 +2,7 @@
 // problem.
 
 import type { Status } from '../../cluster/agent/control/server.ts'
-import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
+import { isPresent, isUpgrading, type MemberView } from '../../cluster/node/member-view.ts'
 import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
 import { firstNames } from '../common/format.ts'
 
@@ -22,12 +22,15 @@ export const memberName = ({ name, hostname, id }: MemberView): string =>
   name ?? (hostname || id.slice(0, 20))
 
 export function healthOf(status: Status, members: readonly MemberView[]): Health {
-  const { services = [], warnings } = status
-  const problems = [...nodeProblems(members, services), ...services.flatMap(roleProblems)]
-  const isMixed = new Set(members.filter(isPresent).map((each) => each.agentDigest)).size > 1
+  const { services = [], warnings, risks = [] } = status
+  const problems = [
+    ...nodeProblems(members, services),
+    ...services.flatMap(roleProblems),
+    ...risks.map(({ what, fix }) => ({ what, fix })),
+  ]
   // During an upgrade, the agent that answers may be too old to send codes.
   const isOtherPackage = ({ code }: NodeReason): boolean =>
-    code === undefined ? isMixed : code === 'other-package'
+    code === undefined ? isUpgrading(members) : code === 'other-package'
   if (services.some(({ pending }) => pending.some(isOtherPackage))) {
     problems.push({
       what: 'the nodes have different packages, so no role is applied',
@@ -59,6 +62,7 @@ function nodeProblems(
       'shut out',
       'cluster-os member NODE, and cluster-os doctor on that node',
     ],
+    [has('in maintenance'), 'in maintenance', 'when it is done: cluster-os maintenance NODE --end'],
     [isFull, 'the disk is full', 'free space there; its roles are then retried'],
     [
       (member) => has('short of disk')(member) && !isFull(member),

@@ -10,7 +10,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { gibibytes } from '../common/format.ts'
 import { table } from '../common/table.ts'
-import { drainHere } from './drain.ts'
+import { drainHere } from './role-programs.ts'
 
 export interface MembersFlags extends AskFlags {
   readonly drain?: boolean

@@ -116,11 +116,23 @@ function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContex
   const sections = [
     `${paint(COLOURS[health], health)}: ${headline(screen)}`,
     nodesText(nodes, isVerbose),
-    table(services.flatMap(serviceRows)),
+    table([...services.flatMap(serviceRows), ...copyRows(screen)]),
     table(isVerbose ? detailRows(screen) : []),
     table([...warnings.map((text) => ['warning', text]), ...next.map((text) => ['next', text])]),
   ]
   return `${sections.filter((text) => text !== '').join('\n\n')}\n`
+}
+
+function copyRows({ lastGood = [] }: Screen): string[][] {
+  const texts = lastGood.map(({ role, kind, atS }) => {
+    const minutes = Math.max(Math.floor((systemClock.wall() / 1000 - atS) / 60), 0)
+    const age = minutes < 120 ? `${minutes} min old` : `${Math.floor(minutes / 60)} h old`
+    return { name: role === kind ? kind : `${role} ${kind}`, age: atS === 0 ? 'up to date' : age }
+  })
+  return [...Map.groupBy(texts, ({ age }) => age)].map(([age, own]) => [
+    'copies',
+    `${age}: ${own.map(({ name }) => name).join(', ')}`,
+  ])
 }
 
 function headline({ nodes, services }: Screen): string {

@@ -5,7 +5,7 @@ import { withContact } from '../../cluster/client/contact.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { OperatorFolder } from '../../cluster/identity/files/operator-store.ts'
 import { HINTS_MOST } from '../../cluster/identity/files/seed-file.ts'
-import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
+import { isPresent, isUpgrading, type MemberView } from '../../cluster/node/member-view.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine, escapeText } from '../../engine/output/escape.ts'
@@ -196,7 +196,7 @@ async function awaitMembers(
     const advice = `is the cluster's UDP port open? See: cluster-os doctor --via ${login.host}`
     context.writeError(`${escapeLine(`${name} is not seen by the cluster; ${advice}`)}\n`)
   }
-  if (new Set(members.filter(isPresent).map(({ agentDigest }) => agentDigest)).size > 1) {
+  if (isUpgrading(members)) {
     context.writeError(
       'the nodes have different packages, and apply no role until they match: cluster-os upgrade\n',
     )

@@ -2,6 +2,7 @@
 // another root key. Not here: bringing machines into it (seed.ts).
 
 import { join } from 'node:path'
+import { defaultServices } from '../../cluster/bundles/builtin.ts'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { sealKey } from '../../cluster/identity/encrypted-key.ts'
 import { type Cluster, isName } from '../../cluster/identity/files/cluster-file.ts'
@@ -131,7 +132,7 @@ function distributionOf(flags: ClusterFlags): string[] {
 
 /** `all`, `none`, or names with commas. */
 function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
-  if (text === 'all' || text === 'none') return text === 'all' ? SERVICES : []
+  if (text === 'all' || text === 'none') return text === 'all' ? defaultServices() : []
   const names = text.split(',')
   const unknown = names.find((name) => !SERVICES.includes(name))
   if (unknown === undefined) return SERVICES.filter((name) => names.includes(name))

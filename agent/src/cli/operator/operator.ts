@@ -41,10 +41,10 @@ export interface OperatorFlags extends OperatingFlags {
 
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   out: ['add'],
-  expires: ['add'],
+  expires: ['add', 'renew'],
   newPasswordFile: ['add'],
   takeAdmitted: ['revoke'],
-  rootKey: ['add', 'revoke'],
+  rootKey: ['add', 'renew', 'revoke'],
   force: ['add', 'revoke'],
 }
 
@@ -60,6 +60,7 @@ export async function operatorCommand(
   const folder = operatorFolder(flags, context)
   if (act === 'add') await add(name, folder, flags, context)
   else if (act === 'revoke') await revoke(name, folder, flags, context)
+  else if (act === 'renew') await renew(name, folder, flags, context)
   else list(folder, context)
   return 0
 }
@@ -109,6 +110,28 @@ async function add(
       `Members refuse what ${name} signs until operator.statement from that folder is added.\n`,
   )
   await tellHandOut(folder.operatorFile(name), operator, flags, context)
+}
+
+/** Certifies this folder's key again, so everything that it has signed stays valid. */
+async function renew(
+  given: string | undefined,
+  folder: OperatorFolder,
+  flags: OperatorFlags,
+  context: CommandContext,
+): Promise<void> {
+  const cluster = folder.cluster()
+  const { name, operatorKey, notBefore } = cluster.operator.body
+  if ((given ?? name) !== name) {
+    throw new ClusterError('USAGE', `this folder has the key of ${name}, not of ${given}`, {
+      hint: 'run it where that key is, with --root-key FILE; or make a new key: cluster-os operator add',
+    })
+  }
+  const notAfter = nowS() + expiryOf(flags, '365d')
+  const root = await rootHand(folder, cluster, flags, context)
+  const operator = makeOperator(root, { name, operatorKey, notBefore, notAfter })
+  folder.keepCluster({ ...cluster, operator })
+  context.write(`operator ${name}: valid until ${utcText(notAfter)}\n`)
+  await handOut(folder.operatorStatementFile, operator, flags, context)
 }
 
 function operatorsOf(folder: OperatorFolder): OperatorStatement[] {

@@ -17,7 +17,7 @@ const VIA: readonly Option[] = [
 
 /** Commands that never involve a cluster, or only the machine that they run on. */
 const LOCAL =
-  /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complete|completion|usb|first-boot|banner)$/
+  /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complete|completion|usb|first-boot|banner|hook)$/
 /** Commands that run on the member. */
 const THERE = /^(?:selftest|doctor|id|leave|reload|bundle list)(?: |$)/
 /** Commands about one machine: a remembered contact could be any. */

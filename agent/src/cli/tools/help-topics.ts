@@ -26,7 +26,16 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'pause',
     'unpause',
   ],
-  'Maintain nodes': ['upgrade', 'remove', 'revoke', 'leave', 'reload', 'id'],
+  'Maintain nodes': [
+    'upgrade',
+    'maintenance',
+    'shutdown',
+    'remove',
+    'revoke',
+    'leave',
+    'reload',
+    'id',
+  ],
   ...RELEASED.helpGroups,
   'Keys and elections': ['operator', 'statement', 'roles', 'role', 'voters'],
   'Run playbooks': ['run', 'plan', 'apply', 'resume', 'exec', 'facts', 'inventory'],
@@ -44,6 +53,7 @@ export const INTERNAL = [
   'complete',
   'first-boot',
   'banner',
+  'hook',
 ]
 
 /** Second names, with the commands that they stand for. */
@@ -84,6 +94,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
   operator: {
     'add NAME': 'create another operator key, with the root key',
     list: 'list the operators',
+    renew: 'extend the validity of this operator key, with the root key',
     'revoke NAME': 'revoke an operator key',
   },
   statement: { 'add FILE...': 'submit statements that were signed without a contact' },
@@ -127,6 +138,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   pause: ['motd --for 2h'],
   unpause: ['motd'],
   upgrade: ['--check', 'cluster-os_0.2.0_amd64.deb'],
+  maintenance: ['node3', 'node3 --end'],
+  shutdown: ['--requeue'],
   remove: ['node3'],
   revoke: ['node3', 'node3 --explain'],
   leave: ['--drain'],

@@ -13,7 +13,7 @@ import type { ElectionEvent, Role } from '../election/types.ts'
 import type { Gate } from '../gate/gate.ts'
 import { acceptedAt } from '../gate/members.ts'
 import { Leaders } from '../leader/leaders.ts'
-import { isPresent, type MemberView, memberViews } from '../node/member-view.ts'
+import { isPresent, isUpgrading, type MemberView, memberViews } from '../node/member-view.ts'
 import { briefOf, type Published, type RoleReport, type Targets } from '../node/published.ts'
 import type { AgentSettings } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
@@ -118,7 +118,8 @@ export class Services {
         const entry = this.progress.of(role)
         // While a role has no rounds, it fails over with what the node has.
         const isFrozen =
-          pausedUntilMs !== undefined || (bundle === undefined && this.#isUpgrading())
+          pausedUntilMs !== undefined ||
+          (bundle === undefined && isUpgrading(this.placement.members))
         if (isFrozen) return entry?.hasSucceeded === true
         return entry?.state === 'ok' && entry.version === version && entry.isLeader === true
       },
@@ -285,7 +286,8 @@ export class Services {
     const reported = members.flatMap(({ details }) => Object.keys(details?.cluster?.roles ?? {}))
     return [...new Set([...this.#port.desired().roles.keys(), ...reported])].flatMap((role) => {
       const work = works.find((each) => each.role === role)
-      if (work !== undefined) return summary.summarize(work, this.placement)
+      const coordinator = this.#port.elections()?.core.mandates.of(role)?.body.coordinator
+      if (work !== undefined) return summary.summarize(work, this.placement, coordinator)
       if (!this.#isOn(role)) return summary.summarizeRemoval(role, members) ?? []
       const isBundled = this.#port.desired().roles.get(role)?.bundle !== undefined
       const { name = '' } = members.find(({ isSelf }) => isSelf) ?? {}
@@ -307,11 +309,6 @@ export class Services {
     this.progress.close()
     this.#inputs.close()
     return isLeading ? stopped : undefined
-  }
-
-  #isUpgrading(): boolean {
-    const present = this.placement.members.filter(isPresent)
-    return new Set(present.map(({ agentDigest }) => agentDigest)).size > 1
   }
 
   #isOn(role: string): boolean {

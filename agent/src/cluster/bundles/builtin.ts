@@ -21,3 +21,13 @@ export function readBuiltIn(root = SHARED_FOLDER): ReadonlyMap<string, Installed
   })
   return new Map(found)
 }
+
+/** Defined by the build, so that the bundle works without tasks/. */
+declare const CLUSTER_OS_DEFAULT_SERVICES: readonly string[] | undefined
+
+/** What `--services all` means: those that work without a decision by the operator. */
+export function defaultServices(): readonly string[] {
+  if (typeof CLUSTER_OS_DEFAULT_SERVICES !== 'undefined') return CLUSTER_OS_DEFAULT_SERVICES
+  const roles = readBuiltIn(join(import.meta.dirname, '../../../..'))
+  return SERVICES.filter((name) => roles.get(name)?.role.service?.isOptIn !== true)
+}

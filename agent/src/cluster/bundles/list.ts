@@ -13,6 +13,7 @@ export interface HeldBundle {
   readonly version: string
   readonly sha256: string
   readonly bytes: number
+  readonly path: string
   /** The operator's name; undefined where it is signed by none of this cluster. */
   readonly signer: string | undefined
 }
@@ -30,7 +31,7 @@ export async function heldBundles(
     if (header === undefined) continue
     const { name, version } = header
     const signer = isHeaderSigned(header, clusterId) ? signerOf(header, store) : undefined
-    held.push({ name, version, sha256, bytes, signer })
+    held.push({ name, version, sha256, bytes, signer, path })
   }
   return held.toSorted(
     (a, b) => a.name.localeCompare(b.name) || compareVersions(b.version, a.version),

@@ -47,6 +47,8 @@ export const SERVICE_KEYS = [
   'rerun_on_publish',
   'rerun_on_roles',
   'drain',
+  'hooks',
+  'opt_in',
   'remove',
   'node_role',
   'published_roles',
@@ -113,6 +115,8 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     ...some('isRerunOnRoles', fields.maybe('rerun_on_roles', yesOrNo)),
     ...some('isRerunOnPublish', fields.maybe('rerun_on_publish', yesOrNo)),
     ...some('drain', fields.maybe('drain', path)),
+    ...some('hooks', fields.maybe('hooks', hooks)),
+    ...some('isOptIn', fields.maybe('opt_in', yesOrNo)),
     ...some('remove', fields.maybe('remove', path)),
     ...some('nodeRole', fields.maybe('node_role', role)),
     ...some('publishedRoles', fields.maybe('published_roles', listOf(MAX_ITEMS, role))),
@@ -192,9 +196,13 @@ function pairsOf<T>(keys: FieldReader<string>, values: FieldReader<T>): FieldRea
   }
 }
 
+const verb = matching(/^[a-z][a-z0-9-]{0,31}$/, 'names of lowercase letters, digits and dashes')
+
+const hooks: FieldReader<Record<string, string>> = (node, fail) =>
+  Object.fromEntries(pairsOf(verb, path)(node, fail))
+
 function commandsOf(kind: FileKind): FieldReader<CommandSpec[]> {
   const names = ['about', 'program', 'bundled', 'usage', 'actions', 'options', 'examples']
-  const verb = matching(/^[a-z][a-z0-9-]{0,31}$/, 'names of lowercase letters, digits and dashes')
   const line = matching(/^\P{Cc}+$/u, 'one line of text')
   const usage = matching(/^(?:\[\w+\] )*\[(?:\.{3})?\w+\]$/, 'words such as "[name] [...files]"')
   const flag = matching(

@@ -35,12 +35,15 @@ export class Controllers {
       // It keeps running while the role's next bundle is on the way.
       if (!(work ? work.service?.controller : this.#port.isOn(role))) this.#stop(role, controller)
     }
+    const hooks = Object.fromEntries(
+      works.flatMap(({ role, service }) => (service?.hooks ? [[role, service.hooks]] : [])),
+    )
     let cluster: LocalView | undefined
     for (const work of works) {
       const { role, bundle, service: { controller: program, controllerUnit } = {} } = work
       if (program === undefined || this.#stopping.has(role)) continue
       cluster ??= this.#port.view()
-      const view = this.#viewOf(work, cluster)
+      const view = { ...this.#viewOf(work, cluster), hooks }
       const { hasSucceeded, state, version } = this.#port.progress.of(role) ?? {}
       if (hasSucceeded !== true) continue
       const applied = state === 'ok' ? version : undefined
@@ -78,6 +81,7 @@ export class Controllers {
     const nodes = cluster.nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1))
     const roles = [role, ...(service?.after ?? []).filter(isOn)]
     const groups = Object.entries(cluster.groups)
+    const inMaintenance = cluster.placement.members.filter(({ details }) => details?.maintenance)
     return {
       role,
       node: cluster.self.id,
@@ -85,6 +89,7 @@ export class Controllers {
       vars,
       secrets: secretsOf(work, cluster).values,
       nodes: nodes.map(({ id, name, ipv4 = '', state }) => ({ id, name, ipv4, state })),
+      maintenance: inMaintenance.map(({ id }) => id),
       groups: Object.fromEntries(
         groups.map(([name, members]) => [name, members.map(({ id }) => id).toSorted()]),
       ),

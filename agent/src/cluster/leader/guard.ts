@@ -27,7 +27,7 @@ export interface RunningGuard {
   kill(): void
 }
 
-/** `restore`: a snapshot that replaces the state before the units start. */
+/** `restore`: the newest snapshot. It replaces the state, unless that is known to be as new. */
 export type Guard = (
   spec: GuardSpec,
   restore: string | undefined,
@@ -39,6 +39,8 @@ export interface GuardFolders {
   readonly run: string
   /** Where snapshots are written. */
   readonly spool: string
+  /** This node's id, as the names of its own snapshots have it. */
+  readonly maker: string
 }
 
 const PROGRAM = '/usr/lib/cluster-os/leader'
@@ -73,10 +75,14 @@ function commandOf(
   ]
 }
 
+/** Why the guard's last snapshot has failed, if it has. */
+export const snapshotFailure = (run: string): string | undefined =>
+  readTextIfThere(join(run, 'unsaved'))
+
 /** `readyOf`: the `leader_ready` program; its path changes with each bundle. */
 export function systemdGuard(
   role: string,
-  { run, spool }: GuardFolders,
+  { run, spool, maker }: GuardFolders,
   readyOf: () => string | undefined,
 ): Guard {
   const unit = `cluster-os-leader-${role}.service`
@@ -99,9 +105,10 @@ export function systemdGuard(
       RESTORE: restore,
       RUN: run,
       SPOOL: spool,
+      MAKER: maker,
     }
     let isWanted = true
-    for (const name of ['health', 'stop']) removeFile(join(run, name))
+    for (const name of ['health', 'stop', 'unsaved']) removeFile(join(run, name))
     const start = async (): Promise<string> => {
       // One that an earlier agent has left.
       await stopUnit()

@@ -5,13 +5,13 @@ import { type Clock, sinceBoot } from '../../shared/sys/clock.ts'
 import type { Elections } from '../election/driver/driver.ts'
 import type { Gate } from '../gate/gate.ts'
 import { isPresent } from '../node/member-view.ts'
-import type { RoleReport } from '../node/published.ts'
+import { briefOf, type RoleReport } from '../node/published.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleSpec, TokenView } from '../reconciler/assignment.ts'
 import { isTarget } from '../rollout/summary.ts'
-import { systemdGuard } from './guard.ts'
+import { snapshotFailure, systemdGuard } from './guard.ts'
 import { Leadership, type LeaderView, type Lease } from './leadership.ts'
 import { Replication } from './replication.ts'
 import { answerState, Standby } from './standby.ts'
@@ -35,6 +35,7 @@ export interface LeadersPort {
 interface Entry {
   readonly leadership: Leadership
   readonly standby: Standby
+  readonly replication: Replication
   /** The last that was known: a service keeps running while its next bundle is on the way. */
   work: RoleSpec | undefined
 }
@@ -80,12 +81,16 @@ export class Leaders {
       : entry?.leadership
   }
 
-  report(role: string): Pick<RoleReport, 'lead' | 'hasState'> {
+  report(role: string): Pick<RoleReport, 'lead' | 'hasState' | 'snapshots'> {
     const entry = this.#entries.get(role)
     if (entry?.work === undefined) return {}
     const lead = entry.leadership.claim
     const hasState = entry.standby.snapshots.newest !== undefined
-    return { ...(lead === undefined ? {} : { lead }), ...(hasState ? { hasState } : {}) }
+    return {
+      ...(lead === undefined ? {} : { lead }),
+      ...(hasState ? { hasState } : {}),
+      ...(entry.leadership.isRunning ? { snapshots: entry.replication.protection } : {}),
+    }
   }
 
   /** The members that may lead: the one that does, then those with the state, then the others. */
@@ -104,7 +109,8 @@ export class Leaders {
     const rank = (member: PlacedMember): number =>
       isRunning(member) ? 0 : reportOf(member, role)?.hasState === true ? 1 : 2
     const working = eligible.filter((each) => !hasFailed(each))
-    return (working.length > 0 ? working : eligible)
+    const inService = working.filter(({ details }) => details?.maintenance !== true)
+    return ([inService, working].find((each) => each.length > 0) ?? eligible)
       .toSorted((a, b) => rank(a) - rank(b) || (a.id < b.id ? -1 : 1))
       .map(({ id }) => id)
   }
@@ -128,6 +134,8 @@ export class Leaders {
       standby,
       log,
       isRevoked,
+      onChange,
+      guardFailure: () => snapshotFailure(join(folders.run, role)),
       peers: gate.peers,
       token: () => this.#port.token(role),
       present: () =>
@@ -154,7 +162,7 @@ export class Leaders {
       },
       guard: systemdGuard(
         role,
-        { run: join(folders.run, role), spool: standby.snapshots.folder },
+        { run: join(folders.run, role), spool: standby.snapshots.folder, maker: briefOf(self) },
         () => workOf()?.service?.leader?.ready,
       ),
       state: {
@@ -165,7 +173,7 @@ export class Leaders {
         },
       },
     })
-    return { leadership, standby, work: undefined }
+    return { leadership, standby, replication, work: undefined }
   }
 
   #leaseOf(role: string): Lease | undefined {

@@ -286,7 +286,7 @@ export class Leadership {
     const own = { spec: JSON.stringify(spec), guard, deadlineMs, unhealthySinceMs: now() }
     const stage: Running = { phase: 'running', startTimeoutMs, ...own }
     this.#stage = stage
-    log(`this node is the leader term=${lease.term} restored=${restore !== undefined}`)
+    log(`this node is the leader term=${lease.term} snapshot=${restore !== undefined}`)
     void guard.ended.then((how) => {
       if (stage.phase === 'stopping') return
       log(`the service has stopped here: ${how}`)

@@ -3,14 +3,14 @@
 import { join } from 'node:path'
 import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import { makePrivateFolder } from '../../shared/sys/durable-write.ts'
-import { removeFile } from '../../shared/sys/files.ts'
+import { fileKind, removeFile } from '../../shared/sys/files.ts'
 import { hasMajority } from '../election/quorum.ts'
 import type { Peers } from '../gate/client.ts'
 import type { Head } from '../gate/stream.ts'
-import { briefOf } from '../node/published.ts'
+import { brief, briefOf, type Protection, type Warning } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ServiceState } from './leadership.ts'
-import { compare, nameOf, type Snapshot, snapshotNamed } from './snapshots.ts'
+import { compare, nameOf, SNAPSHOT_MOST_BYTES, type Snapshot, snapshotNamed } from './snapshots.ts'
 import { type Holders, readHolders, type Standby, send } from './standby.ts'
 
 export interface ReplicationPort {
@@ -28,6 +28,10 @@ export interface ReplicationPort {
   readonly voters: () => readonly NodeId[]
   readonly isRevoked: (id: NodeId) => boolean
   readonly nameOf: (id: NodeId) => string
+  /** Why the guard takes no snapshots. */
+  readonly guardFailure: () => string | undefined
+  /** `protection` has changed. */
+  readonly onChange: () => void
 }
 
 interface Answer {
@@ -41,6 +45,8 @@ const ANSWER_MS = 5000
 const TRANSFER_MS = 120_000
 /** A standby that has failed is not tried again for this long. */
 const REST_MS = 5000
+/** Longer than it takes to notice that a standby has died. */
+const WARN_AFTER_MS = 20_000
 const isSlow = (): Error => new Error('no answer')
 
 export class Replication implements ServiceState {
@@ -55,6 +61,10 @@ export class Replication implements ServiceState {
   #next: Promise<void> | undefined
   #failure = ''
   #awaitedSinceMs: number | undefined
+  #pushFailure = ''
+  /** By the wall clock: when everything was last saved and copied. */
+  #goodMs: number | undefined
+  #protection: Protection = {}
 
   constructor(port: ReplicationPort) {
     this.#port = port
@@ -62,6 +72,10 @@ export class Replication implements ServiceState {
 
   get copies(): number | undefined {
     return this.#holders?.nodes.length
+  }
+
+  get protection(): Protection {
+    return this.#protection
   }
 
   async prepare(): Promise<string | undefined> {
@@ -73,22 +87,25 @@ export class Replication implements ServiceState {
     removeFile(join(snapshots.folder, 'taken'))
     this.#stored.clear()
     this.#holders = undefined
+    this.#goodMs = undefined
     const answers = await this.#askAround()
     const [newest] = answers
       .flatMap(({ snapshot }) => snapshot ?? [])
       .toSorted((a, b) => compare(b, a))
     if (newest === undefined) return undefined
-    // This node was the last leader, so its folders are newer than any snapshot.
-    if (newest.maker === briefOf(self)) return undefined
     const sources = answers.filter(
       ({ snapshot }) => snapshot && nameOf(snapshot) === nameOf(newest),
     )
     const isHere = sources.some(({ id }) => id === self) && (await snapshots.isIntact(newest))
-    if (!isHere)
-      await this.#fetch(
-        newest,
-        sources.map(({ id }) => id).filter((id) => id !== self),
-      )
+    const others = sources.map(({ id }) => id).filter((id) => id !== self)
+    try {
+      if (!isHere) await this.#fetch(newest, others)
+    } catch (error) {
+      // The guard's marker says that this node's own folders are as new as that snapshot.
+      const isWhole = fileKind(join(snapshots.folder, 'whole-v1')) !== undefined
+      if (isWhole && newest.maker === briefOf(self)) return undefined
+      throw error
+    }
     return snapshots.pathOf(newest)
   }
 
@@ -179,6 +196,7 @@ export class Replication implements ServiceState {
           if (failure !== '' && failure !== this.#failure)
             this.#port.log(`cannot save the state error=${failure}`)
           this.#failure = failure
+          this.#assess()
         })
       return this.#running
     }
@@ -187,6 +205,31 @@ export class Replication implements ServiceState {
       return this.replicate()
     })
     return this.#next
+  }
+
+  #assess(): void {
+    const { self, clock, standby, candidates, guardFailure, nameOf: named, onChange } = this.#port
+    const { newest, newestBytes } = standby.snapshots
+    const wanted = Math.min(STANDBYS, candidates().filter((id) => id !== self).length)
+    const isShort = newest !== undefined && this.#stored.size < wanted
+    const problem = guardFailure() || this.#failure || (isShort ? this.#pushFailure : '')
+    if (problem === '' || this.#goodMs === undefined) this.#goodMs = clock.wall()
+    const isLate = clock.wall() - this.#goodMs >= WARN_AFTER_MS
+    const warnings: Warning[] = []
+    if (isLate) {
+      const what = `a failover from ${named(self)} may lose recent changes: ${problem}`
+      // A temporary name would be news at each try.
+      const steady = brief(what.replace(/\w+\.part/, ''))
+      warnings.push({ what: steady, fix: 'check the free space in /var on the nodes' })
+    }
+    if (2 * newestBytes > SNAPSHOT_MOST_BYTES) {
+      const what = 'its state has over 128 MiB, and above 256 MiB it is not copied'
+      warnings.push({ what, fix: 'delete what the service no longer needs' })
+    }
+    const lastGood = { snapshot: isLate ? Math.floor(this.#goodMs / 1000) : 0 }
+    const before = JSON.stringify(this.#protection)
+    this.#protection = { warnings, ...(newest === undefined ? {} : { lastGood }) }
+    if (JSON.stringify(this.#protection) !== before) onChange()
   }
 
   async #pass(): Promise<void> {
@@ -226,6 +269,7 @@ export class Replication implements ServiceState {
       await withLimit(clock, transfer(), TRANSFER_MS, isSlow)
       this.#stored.set(id, nameOf(snapshot))
     } catch (error) {
+      this.#pushFailure = `${named(id)} does not store the snapshots`
       if (this.#stored.delete(id))
         log(`cannot copy the state to ${named(id)} error=${String(error)}`)
       this.#restUntilMs.set(id, clock.now() + REST_MS)

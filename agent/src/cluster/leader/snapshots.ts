@@ -4,7 +4,13 @@ import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { makePrivateFolder } from '../../shared/sys/durable-write.ts'
 import { fileKind, listFolder, removeFile } from '../../shared/sys/files.ts'
-import { openToAppend, openToRead, renameFile, settle } from '../../shared/sys/large-files.ts'
+import {
+  fileBytes,
+  openToAppend,
+  openToRead,
+  renameFile,
+  settle,
+} from '../../shared/sys/large-files.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 
 export interface Position {
@@ -52,6 +58,10 @@ export class Snapshots {
     return this.#newest
   }
 
+  get newestBytes(): number {
+    return this.#newest === undefined ? 0 : fileBytes(this.pathOf(this.#newest))
+  }
+
   pathOf(snapshot: Snapshot): string {
     return join(this.folder, nameOf(snapshot))
   }
@@ -85,6 +95,10 @@ export class Snapshots {
       }
       await settle(file, part, this.pathOf({ ...position, maker, sha256 }))
       this.#prune()
+    } catch (error) {
+      // The guard takes no other until the state changes.
+      if (fileKind(taken) === undefined && fileKind(part) !== undefined) renameFile(part, taken)
+      throw error
     } finally {
       await file.close()
       removeFile(part)

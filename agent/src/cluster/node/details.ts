@@ -52,6 +52,8 @@ export interface Machine {
   readonly speeds: Readonly<Record<string, number>>
   readonly labels: Readonly<Record<string, string>>
   readonly cluster?: Published | undefined
+  readonly failingDisks?: readonly string[]
+  readonly maintenance?: boolean
 }
 
 /**
@@ -75,7 +77,7 @@ export function detailsOf(machine: Machine): Buffer {
   const terse = without('message', 'status', 'targets')
   return terse.length <= DETAILS_MOST_BYTES
     ? terse
-    : without('message', 'status', 'targets', 'values', 'artifacts')
+    : without('message', 'status', 'targets', 'values', 'artifacts', 'warnings')
 }
 
 function spelled(machine: Machine, most: number): Buffer {
@@ -89,6 +91,8 @@ function spelled(machine: Machine, most: number): Buffer {
       network: sorted(Object.fromEntries(Object.entries(speeds).slice(0, most))),
       labels: sorted(labels),
       cluster: machine.cluster,
+      failingDisks: machine.failingDisks?.length ? machine.failingDisks : undefined,
+      maintenance: machine.maintenance || undefined,
     }),
   )
 }

@@ -24,6 +24,8 @@ import { Debounced } from './debounce.ts'
 import { detailsOf, healthOf, type Machine } from './details.ts'
 import { isOurs } from './interfaces.ts'
 import type { Published } from './published.ts'
+import { MAINTENANCE_FILE } from './settings.ts'
+import { failingDisks } from './smart.ts'
 
 /** The first time too: a machine that has just been switched on is to find its peace. */
 const LOOK_EVERY_MS = 60_000
@@ -48,6 +50,8 @@ export class HealthMonitor {
   /** Once it was told: the answer takes a second and does not change. */
   #gpuMemory: ReadonlyMap<string, number> | undefined
   #failedUnits = 0
+  #failingDisks: readonly string[] = []
+  #maintenance = isInMaintenance()
   /** The time of UNITS when systemd has last said that none has failed. */
   #wellMs: number | undefined
   #isClockOff = false
@@ -79,7 +83,13 @@ export class HealthMonitor {
   #look(hardware = this.#hardware(this.#gpuMemory ?? new Map())): Uint8Array {
     this.#found = hardware
     this.#cores = Math.max(hardware.processor.cores, 1)
-    return detailsOf({ ...hardware, labels: this.#labels, cluster: this.#published })
+    return detailsOf({
+      ...hardware,
+      labels: this.#labels,
+      cluster: this.#published,
+      failingDisks: this.#failingDisks,
+      maintenance: this.#maintenance,
+    })
   }
 
   /** `isTilted`: this process stood still a moment ago. */
@@ -88,7 +98,12 @@ export class HealthMonitor {
       this.#lookMs = this.#clock.now() + LOOK_EVERY_MS
       this.#details = this.#look()
       void this.#askSystemd()
+      void this.#askSmart()
       if (this.#gpuMemory === undefined && hasNvidia()) void this.#askNvidia()
+    }
+    if (this.#maintenance !== isInMaintenance()) {
+      this.#maintenance = !this.#maintenance
+      this.#details = this.#look(this.#found)
     }
     const health = healthOf(
       {
@@ -102,6 +117,12 @@ export class HealthMonitor {
       this.#health.measured,
     )
     return { health: this.#health.take(health), details: this.#details }
+  }
+
+  async #askSmart(): Promise<void> {
+    const names = this.#found?.disks.map(({ name }) => name) ?? []
+    this.#failingDisks = await failingDisks(names, this.#failingDisks)
+    this.#details = this.#look(this.#found)
   }
 
   async #askNvidia(): Promise<void> {
@@ -126,6 +147,8 @@ export class HealthMonitor {
     this.#isClockOff = synchronised?.trim() === 'no'
   }
 }
+
+const isInMaintenance = (): boolean => fileStamp(MAINTENANCE_FILE) !== undefined
 
 type Hardware = Omit<Machine, 'labels'>
 

@@ -83,6 +83,7 @@ function memberView(
     ...(twins.length === 0 ? {} : { twinAddresses: twins.map(addressKey) }),
     health: [
       ...words.map(([, word]) => word),
+      ...(details?.maintenance === true ? ['in maintenance'] : []),
       ...(isUnderstood(body) ? [] : ['other protocol version']),
     ],
     ...(owners.get(overlayIpv4) === member.id ? { overlayIpv4 } : {}),
@@ -141,3 +142,7 @@ function compare(a: string, b: string): number {
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64')
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
+
+/** The members that are up do not all have the same package. */
+export const isUpgrading = (members: readonly MemberView[]): boolean =>
+  new Set(members.filter(isPresent).map(({ agentDigest }) => agentDigest)).size > 1

@@ -4,10 +4,12 @@
 import type {
   Choices,
   LeaderClaim,
+  Protection,
   Published,
   RoleReport,
   ServerSet,
   Targets,
+  Warning,
 } from './published.ts'
 
 export interface Details {
@@ -18,6 +20,9 @@ export interface Details {
   readonly network?: Readonly<Record<string, number>>
   readonly labels?: Readonly<Record<string, string>>
   readonly cluster?: Published
+  /** The disks that SMART calls failing. */
+  readonly failingDisks?: readonly string[]
+  readonly maintenance?: boolean
 }
 
 /** Characters of a name or a text, and entries of a list: more than any machine has. */
@@ -107,7 +112,15 @@ export const readServerSet = having(
   }),
 )
 
+const PROTECTION = {
+  warnings: listOf(having(['what', 'fix'], fields<Warning>({ what: text, fix: text }))),
+  lastGood: namesOf(count),
+}
+export const readProtection = fields<Protection>(PROTECTION)
+
 const ROLE_REPORT = fields<RoleReport>({
+  ...PROTECTION,
+  snapshots: readProtection,
   version: text,
   state: oneOf('waiting', 'applying', 'ok', 'failed', 'removing'),
   isReady: flag,
@@ -161,6 +174,8 @@ const DETAILS = fields<Details>({
   network: namesOf(number),
   labels: namesOf(text),
   cluster: PUBLISHED,
+  failingDisks: listOf(text),
+  maintenance: flag,
 })
 
 function isObject(value: unknown): value is Raw {

@@ -38,7 +38,19 @@ export interface ServerSet {
   readonly term?: number
 }
 
-export interface RoleReport {
+export interface Warning {
+  readonly what: string
+  readonly fix: string
+}
+
+/** How well a role's data is protected. */
+export interface Protection {
+  readonly warnings?: readonly Warning[]
+  /** By kind of copy, when it was last good, in seconds since 1970; 0 while it is up to date. */
+  readonly lastGood?: Readonly<Record<string, number>>
+}
+
+export interface RoleReport extends Protection {
   /** Digest of the role's files and configuration that `state` is about. */
   readonly version?: string
   readonly state?: 'waiting' | 'applying' | 'ok' | 'failed' | 'removing'
@@ -58,6 +70,8 @@ export interface RoleReport {
   /** Digest of what this node would give the playbook now; a change of it starts a round. */
   readonly inputs?: string
   readonly lead?: LeaderClaim
+  /** From the leader, about the snapshots of the role's state. */
+  readonly snapshots?: Protection
   /** The newest that this node has seen. */
   readonly servers?: ServerSet
   /** From the role's coordinator. */

@@ -14,6 +14,8 @@ import { ROLES_MOST } from '../protocol/encoding/codec.ts'
 import { isRole, ROLE_MOST_BYTES } from '../protocol/encoding/text.ts'
 import { AGENT_SOCKET } from './live-inventory.ts'
 
+/** It exists from `cluster-os maintenance NODE` until `--end`. */
+export const MAINTENANCE_FILE = '/var/lib/cluster-os/maintenance'
 export const SETTINGS_FILE = '/etc/cluster-os/agent.yml'
 export const PORT = 4665
 

@@ -136,6 +136,7 @@ function serviceOf(spec: ServiceSpec, folder: string, entry: DesiredRole): Servi
   const service = {
     ...resolved(spec, 'controller', 'ready', 'publish', 'drain', 'remove'),
     ...(spec.commands && { commands: spec.commands.map((each) => resolved(each, 'program')) }),
+    ...(spec.hooks && { hooks: resolved(spec.hooks, ...Object.keys(spec.hooks)) }),
     ...(spec.selftest && { selftest: resolved(spec.selftest, 'program') }),
   }
   if (spec.leader === undefined) return service

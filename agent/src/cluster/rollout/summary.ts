@@ -33,7 +33,7 @@ export interface ServiceStatus {
   readonly ready: number
   readonly pending: readonly NodeReason[]
   readonly failed: readonly NodeReason[]
-  /** Of a role with leader units; null while it has no leader. */
+  /** Of a role with leader units, or the node that chooses its `servers`; null while there is none. */
   readonly leader?: string | null
   readonly address?: string
   /** Nodes that hold the service's state. */
@@ -115,7 +115,11 @@ function leaderOutcome(role: string, placement: Placement, isStarting: boolean):
   return [name, ['pending', `leader-${doing}`, `leader is ${doing}`]]
 }
 
-export function summarize(work: RoleSpec, placement: Placement): ServiceStatus {
+export function summarize(
+  work: RoleSpec,
+  placement: Placement,
+  coordinator?: string,
+): ServiceStatus {
   const { role, version, service } = work
   const { members } = placement
   const isLed = service?.leader !== undefined
@@ -136,6 +140,7 @@ export function summarize(work: RoleSpec, placement: Placement): ServiceStatus {
   const outcomes = isLed ? [...own, leaderOutcome(role, placement, isStarting)] : own
   const [pending, failed] = [reasonsOf(outcomes, 'pending'), reasonsOf(outcomes, 'failed')]
   const [address, copies] = [placement.addresses.get(role), leader?.claim.copies]
+  const chooser = members.find((each) => each.id === coordinator && isPresent(each))
   const notes = targets.flatMap((each) => {
     const reason = reportOf(each, role)?.status
     return reason === undefined ? [] : [{ node: each.name, reason }]
@@ -148,6 +153,7 @@ export function summarize(work: RoleSpec, placement: Placement): ServiceStatus {
     ready: own.filter(([, [kind]]) => kind === 'ready').length,
     pending,
     failed,
+    ...(service?.servers && { leader: chooser?.name ?? null }),
     ...(isLed ? { leader: leader?.member.name ?? null } : {}),
     ...(address === undefined ? {} : { address }),
     ...(copies === undefined ? {} : { copies }),

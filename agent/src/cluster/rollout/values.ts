@@ -2,8 +2,8 @@
 // the program, keeps the last good answer, and remembers the answers of nodes that are down.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { SHA256 } from '../artifacts/store.ts'
-import { VALUES_MOST_BYTES } from '../node/parse-details.ts'
-import { brief, type RoleReport } from '../node/published.ts'
+import { readProtection, VALUES_MOST_BYTES } from '../node/parse-details.ts'
+import { brief, type Protection, type RoleReport } from '../node/published.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { type PlacedMember, reportOf } from '../placement/placement.ts'
 import { Stored } from '../placement/stored.ts'
@@ -39,8 +39,10 @@ interface Extras {
   readonly background?: readonly string[]
   readonly local?: Values
   readonly names?: Values
+  readonly protection?: Protection
 }
 
+const MAX_WARNINGS = 4
 const CONVERGING_MS = 2000
 const CONVERGING_MOST_MS = 15_000
 const SETTLED_MS = 60_000
@@ -140,12 +142,13 @@ export class PublishedValues {
   }
 
   /** This node's part of the role's report. A program that fails leaves the last values. */
-  report(role: string): Pick<RoleReport, 'values' | 'status' | 'nodeRoles'> {
+  report(role: string): Pick<RoleReport, 'values' | 'status' | 'nodeRoles'> & Protection {
     const values = this.#of(role)[this.#port.self]
     const shown = this.#extras.get(role)?.status
     const listed = parseValues(values)?.['node_roles']
     return {
       ...(values === undefined ? {} : { values }),
+      ...this.#extras.get(role)?.protection,
       ...(shown ? { status: shown } : {}),
       ...(Array.isArray(listed) ? { nodeRoles: listed.map(String) } : {}),
     }
@@ -217,7 +220,8 @@ const isSha256 = (value: unknown): value is string =>
 function checked(printed: string): Extras & { text: string } {
   const all = parseValues(printed)
   if (all === undefined) throw new Error('the program did not print one JSON object')
-  const { status, background_artifacts: listed, local_values, artifact_names, ...values } = all
+  const { status, background_artifacts: listed, local_values, artifact_names, ...rest } = all
+  const { protection, ...values } = rest
   const text = JSON.stringify(values)
   if (Buffer.byteLength(text) > VALUES_MOST_BYTES) {
     throw new Error(`the program printed more than ${VALUES_MOST_BYTES} bytes`)
@@ -231,6 +235,16 @@ function checked(printed: string): Extras & { text: string } {
     background,
     local,
     names,
+    protection: protectionOf(protection),
     text,
   }
+}
+
+function protectionOf(given: unknown): Protection {
+  const short = JSON.stringify(given, (_, each: unknown) =>
+    typeof each === 'string' ? brief(each) : each,
+  )
+  const { last_good: lastGood, warnings } = parseValues(short) ?? {}
+  const first = Array.isArray(warnings) && warnings.slice(0, MAX_WARNINGS)
+  return readProtection({ lastGood, warnings: first }) ?? {}
 }

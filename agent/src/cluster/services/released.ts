@@ -16,7 +16,7 @@ export const RELEASED = {
     marker: 'kubernetes-upstream',
     vars: { kubernetes_distribution: 'upstream' },
   },
-  helpGroups: { Kubernetes: ['kubeconfig', 'kubernetes'] },
+  helpGroups: { Backups: ['backup'], Kubernetes: ['kubeconfig', 'kubernetes'] },
   exampleRole: 'slurm',
 } as const
 

@@ -76,6 +76,10 @@ export interface ServiceSpec {
   readonly isRerunOnRoles?: boolean
   /** A program that returns when this node has no more work. */
   readonly drain?: string
+  /** Programs by name, which commands and other roles call: docs/cluster/hooks.md. */
+  readonly hooks?: Readonly<Record<string, string>>
+  /** A built-in role that a new cluster has only if it asks for it. */
+  readonly isOptIn?: boolean
   /** A playbook that runs when the role is switched off. */
   readonly remove?: string
   /** Listed among the node roles of each member that runs the role. */
@@ -113,6 +117,7 @@ export function filesOfService(spec: ServiceSpec): { path: string; isProgram: bo
     spec.ready,
     spec.publish,
     spec.drain,
+    ...Object.values(spec.hooks ?? {}),
     ...(spec.commands ?? []).map(({ program }) => program),
     spec.selftest?.program,
     spec.leader?.ready,

@@ -16,6 +16,9 @@ const text = metricsText({
   sentBytes: 1000,
   sentDatagrams: 10,
   rumours: 0,
+  risks: [{ source: 'web', what: 'full', fix: 'delete' }],
+  lastGood: [{ role: 'web', kind: 'dump', atS: 900 }],
+  nowS: 1000,
   uptimeMs: 61_999,
 })
 
@@ -27,6 +30,8 @@ test('each figure has its help, its type and its values', () => {
   assert.ok(lines.includes('cluster_os_sent_messages_total{type="ping"} 7'))
   assert.ok(lines.includes('cluster_os_sent_statements_total{kind="record"} 4'))
   assert.ok(lines.includes('cluster_os_uptime_seconds 61'))
+  assert.ok(lines.includes('cluster_os_risks{source="web"} 1'))
+  assert.ok(lines.includes('cluster_os_last_good_age_seconds{copy="web/dump"} 100'))
 })
 
 test('every line is one that Prometheus reads', () => {

@@ -13,7 +13,13 @@ test('a date that is set after the start makes no agent older', () => {
   const { gossip } = new Stage(1).node(0)
   let [nowMs, wallMs] = [1000, 0]
   const clock = { now: () => nowMs, wall: () => wallMs, after: () => () => undefined }
-  const overview = new Overview({ clock, gossip, sent } as unknown as StatusSources)
+  const overview = new Overview({
+    clock,
+    gossip,
+    sent,
+    services: { members: () => [] },
+    book: { statements: () => [] },
+  } as unknown as StatusSources)
   nowMs += 20_000
   wallMs = Date.UTC(2026, 0, 1)
   assert.match(overview.metrics(), /^cluster_os_uptime_seconds 20$/m)

@@ -1,7 +1,11 @@
 // The agent's figures as Prometheus reads them. Names follow its rules: a prefix, the unit last,
 // `_total` for what only rises. Not here: who may read them.
+import type { LastGood, Risk } from './protection.ts'
 
 export interface Metrics {
+  readonly risks: readonly Risk[]
+  readonly lastGood: readonly LastGood[]
+  readonly nowS: number
   readonly members: Readonly<Record<string, number>>
   readonly ignored: ReadonlyMap<string, number>
   readonly failures: ReadonlyMap<string, number>
@@ -15,6 +19,14 @@ export interface Metrics {
 }
 
 export function metricsText(figures: Metrics): string {
+  const { risks, lastGood, nowS } = figures
+  const sources = new Set(['disk', 'keys', ...risks.map(({ source }) => source)])
+  const counts = [...sources].map(
+    (name) => [name, risks.filter(({ source }) => source === name).length] as const,
+  )
+  const ages = lastGood.map(
+    ({ role, kind, atS }) => [`${role}/${kind}`, atS && Math.max(nowS - atS, 0)] as const,
+  )
   return [
     ...metric('members', 'gauge', 'Members by state', 'state', Object.entries(figures.members)),
     ...metric('ignored_total', 'counter', 'Rejected input, by reason', 'reason', figures.ignored),
@@ -33,6 +45,8 @@ export function metricsText(figures: Metrics): string {
     ...metric('uptime_seconds', 'gauge', 'Since the agent started', '', [
       ['', Math.floor(figures.uptimeMs / 1000)],
     ]),
+    ...metric('risks', 'gauge', 'Warnings about data and keys', 'source', counts),
+    ...metric('last_good_age_seconds', 'gauge', 'Age of the last good copy', 'copy', ages),
     '',
   ].join('\n')
 }

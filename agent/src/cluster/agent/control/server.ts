@@ -13,6 +13,7 @@ import type { Work } from '../../reconciler/assignment.ts'
 import type { Preview } from '../../rollout/preview.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
 import type { Diagnosis } from './doctor.ts'
+import type { LastGood, Risk } from './protection.ts'
 
 export interface Status {
   readonly id: string
@@ -31,6 +32,9 @@ export interface Status {
   /** Where root keys of the cluster were written here; none must stay on a member. */
   readonly rootKeyPlaces: readonly string[]
   readonly warnings: readonly string[]
+  /** Of the whole cluster. Agents of earlier releases have neither. */
+  readonly risks?: readonly Risk[]
+  readonly lastGood?: readonly LastGood[]
 }
 
 export interface ControlPort {

@@ -22,6 +22,7 @@ import type { ServiceStatus } from '../../rollout/summary.ts'
 import { certificateSymptoms, type Diagnosis, diagnose } from './doctor.ts'
 import { metricsText } from './metrics.ts'
 import { peerClockTimes } from './peer-clocks.ts'
+import { keyRisks, lastGoodOf, lowSpace, memberRisks, type Risk } from './protection.ts'
 import { RecentCounts } from './recent-counts.ts'
 import type { Status } from './server.ts'
 import { serviceDiagnoses } from './service-diagnoses.ts'
@@ -79,6 +80,7 @@ export class Overview {
   status(): Status {
     const { clock, gossip, membership, settings, stage, store } = this.#parts
     const { nodeId, addresses } = gossip.record.body
+    const members = this.members()
     return {
       id: nodeId,
       cluster: nodeIdOf(membership.clusterId),
@@ -93,6 +95,8 @@ export class Overview {
       config: this.#parts.desired.current?.version ?? 0,
       rootKeyPlaces: store.rootKeyPlaces(),
       warnings: this.#warnings(),
+      risks: this.#risks(members),
+      lastGood: lastGoodOf(members),
     }
   }
 
@@ -120,7 +124,11 @@ export class Overview {
   metrics(): string {
     const { gossip, sent } = this.#parts
     const { bytes, datagrams, failures } = sent()
+    const members = this.members()
     return metricsText({
+      risks: [...this.#risks(members), ...lowSpace(members)],
+      lastGood: lastGoodOf(members),
+      nowS: Math.floor(this.#parts.clock.wall() / 1000),
       members: memberCounts(this.#parts.gossip),
       ignored: gossip.traffic.ignored,
       failures,
@@ -159,7 +167,22 @@ export class Overview {
       seedFailure: seedFailure(store, settings().seed),
       uptimeMs: this.#uptimeMs(),
     })
-    return [...found, ...serviceDiagnoses(this.#parts.services.summaries())]
+    return [
+      ...found,
+      ...serviceDiagnoses(this.#parts.services.summaries()),
+      ...[...this.#risks(members), ...lowSpace(members)].map(({ what, fix }) => ({
+        what,
+        mend: fix,
+      })),
+    ]
+  }
+
+  #risks(members: readonly MemberView[]): Risk[] {
+    const { book, clock } = this.#parts
+    const operators = [...book.statements()]
+      .flatMap((each) => (each.kind === 'operator' ? [each.body] : []))
+      .filter(({ operatorKey }) => !book.orders.isRevoked(operatorKey))
+    return [...memberRisks(members), ...keyRisks(operators, clock.wall() / 1000)]
   }
 
   /** Not by the date, which a machine without a clock of its own sets after its start. */

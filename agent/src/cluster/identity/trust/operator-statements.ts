@@ -40,6 +40,10 @@ export class OperatorStatements {
     return date < until && this.#chains.isOperator(signer) && this.#chains.isBy(reset, signer)
   }
 
+  isRevoked(operatorKey: Uint8Array): boolean {
+    return this.#revocations.has('operator', operatorKey)
+  }
+
   add(config: ConfigStatement): Ordered {
     const before = this.#config
     const refusal = this.#refusalOf(config)

@@ -1,0 +1,44 @@
+// Runs programs of this node's roles: `drain` for `leave --drain`, and their hooks.
+import type { Status } from '../../cluster/agent/control/server.ts'
+import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
+import type { Work } from '../../cluster/reconciler/assignment.ts'
+import type { ServiceSpec } from '../../cluster/services/service-keys.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { runOnTerminal } from '../../shared/sys/process.ts'
+
+async function servicesHere(flags: AskFlags, context: CommandContext) {
+  const { services = [] } = await askOnce<Status>({ ask: 'status' }, flags, context)
+  const found = new Map<string, ServiceSpec>()
+  for (const { role } of services.filter(({ isOff, nodes }) => isOff !== true && nodes > 0)) {
+    const { service, isHere } = await askOnce<Work>({ ask: 'work', role }, flags, context)
+    if (service !== undefined && isHere === true) found.set(role, service)
+  }
+  return found
+}
+
+/** Runs the hook of each role, also after one has failed. Returns the exit code. */
+export async function hookCommand(
+  [name = '', ...words]: readonly string[],
+  flags: AskFlags & { readonly verbosity: number },
+  context: CommandContext,
+): Promise<number> {
+  let code = 0
+  for (const [role, { hooks = {} }] of await servicesHere(flags, context)) {
+    const program = Object.hasOwn(hooks, name) ? hooks[name] : undefined
+    if (program === undefined) continue
+    if ((await runOnTerminal(['env', `CLUSTER_OS_ROLE=${role}`, program, ...words])) !== 0) code = 2
+  }
+  return code
+}
+
+export async function drainHere(flags: AskFlags, context: CommandContext): Promise<void> {
+  for (const [role, service] of await servicesHere(flags, context)) {
+    if (service.drain === undefined) continue
+    context.write(`draining ${role}\n`)
+    if ((await runOnTerminal([service.drain])) === 0 && !context.signal.aborted) continue
+    throw new ClusterError('AGENT', `${role} was not drained, so this node has not left`, {
+      hint: 'try again, or leave at once without --drain',
+    })
+  }
+}
