@@ -3,6 +3,9 @@
 #   shared_homes          false keeps the users' homes on each node (default: true)
 #   shared_brick_folder   where a server keeps its copy (default: /srv/cluster-os-shared)
 #   shared_replace_after  a server that is down for this long is replaced (default: 30m)
+#   shared_reserve        what each server's disk keeps free for the system (default: 12%)
+#   shared_home_limit     a larger home is reported, to its user too (default: 50GB)
+#   shared_accept_loss    the word from `status` that gives up a revoked server's only copy
 #   shared_abandon        ids of volumes that the cluster is to give up
 #   shared_nfs            HOST:/PATH of an NFS export to mount instead of GlusterFS
 #   shared_nfs_options    its mount options (default: hard,nosuid,nodev)
@@ -25,6 +28,8 @@ shared_mount_files:
   mount.service: /etc/systemd/system/{{ shared_unit }}.service
   homes.service: /etc/systemd/system/{{ shared_unit }}-homes.service
   slurmd.conf: /etc/systemd/system/slurmd.service.d/{{ shared_unit }}.conf
+  slurm-mount: /etc/slurm/mounts.d/{{ shared_name }}
+  profile.sh: /etc/profile.d/{{ shared_unit }}.sh
 shared_gluster_files:
   guard.service: /etc/systemd/system/{{ shared_unit }}-guard.service
   guard.nft: "{{ shared_state }}/guard.nft"
@@ -40,6 +45,9 @@ shared_settings:
   homes: "{{ shared_name == 'shared' and shared_homes | default(true) | bool }}"
   brick_folder: "{{ shared_brick_folder | default('/srv/' ~ shared_unit) }}"
   replace_after: "{{ shared_replace_after | default('30m') }}"
+  reserve: "{{ shared_reserve | default('12%') }}"
+  home_limit: "{{ shared_home_limit | default('50GB') }}"
+  accept_loss: "{{ shared_accept_loss | default('') }}"
   abandon: "{{ shared_abandon | default([]) }}"
   nfs: "{{ shared_nfs | default('') }}"
   nfs_options: "{{ shared_nfs_options | default('hard,nosuid,nodev') }}"

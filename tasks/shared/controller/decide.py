@@ -1,6 +1,7 @@
 """Which volume is the cluster's, who creates it, and which server comes or goes next. Pure functions
 of the view, so all nodes agree. The volume's own list of bricks is the record of who serves."""
 
+import hashlib
 from collections.abc import Callable
 from dataclasses import replace
 
@@ -100,6 +101,24 @@ def may_lose(volume: Volume, server: str) -> bool:
     return not volume.filling and (len(volume.servers) >= COPIES or server != volume.servers[0])
 
 
+def needs_consent(view: View, volume: Volume) -> str:
+    """If revoked servers may hold the only copy of a file: the word for shared_accept_loss. It is
+    for these servers alone, so it does no harm in the configuration later."""
+    away = [each for each in volume.servers if not view.is_up(each)]
+    if any(view.node(each).state != "revoked" for each in away):
+        return ""
+    is_safe = set(away) <= set(volume.filling) or (len(away) == 1 and may_lose(volume, away[0]))
+    word = "loss-" + hashlib.sha256(" ".join([volume.id, *away]).encode()).hexdigest()[:8]
+    return "" if is_safe or view.accept_loss == word else word
+
+
+def reserve(view: View, volume: Volume) -> str:
+    """While one brick is full, all refuse writes. Else the other two would accept them, and the
+    healer, which ignores the reserve, would fill that server's disk."""
+    is_full = any(view.is_up(each) and view.report(each).full for each in volume.servers)
+    return "1PB" if is_full else view.reserve.removesuffix("%")
+
+
 def all_mounts_follow(view: View, servers: tuple[str, ...]) -> bool:
     """A mount that still follows a former server would not learn of a new brick. Its writes would
     miss that brick, and GlusterFS would never notice."""
@@ -121,7 +140,7 @@ def next_change(
         return "unfence", noticed
     away = tuple(each for each in volume.servers if not view.is_up(each))
     if away and all(view.node(each).state == "revoked" for each in away):
-        return "remove", away
+        return None if needs_consent(view, volume) else ("remove", away)
     spares = [
         each
         for each in wanted_spares(view, volume)

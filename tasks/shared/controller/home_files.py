@@ -69,6 +69,8 @@ def stage(local: Path, home: Path, node: str, since_ns: int) -> None:
     staging.mkdir(parents=True)
     try:
         run("cp", "-a", "-t", str(staging), *paths, timeout=None)
+        # Before the record calls it copied. FUSE has no syncfs.
+        run("find", staging, "-type", "f", "-readable", "-exec", "sync", "{}", "+", timeout=None)
     except Failure:
         discard(staging)
         raise

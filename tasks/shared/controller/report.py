@@ -10,6 +10,8 @@ import homes
 import units
 from cluster_os.system import Waiting
 from node import NodeState, overdue_servers, read_state
+from protection import Protection
+from space import listed
 from system import MOUNT, NAME, is_active, read_object, wait_until
 from view import COPIES, View, Volume
 
@@ -31,6 +33,8 @@ def safety(view: View, volume: Volume, health: gluster.Health | None) -> str:
         head = f"{len(up)} of {len(servers)} copies up ({view.names(away)} down)"
         if decide.is_usable(volume, up):
             return f"{head}: the files do not survive another death"
+        if decide.needs_consent(view, volume):
+            return f"{head}: {MOUNT} is stopped until the operator accepts a possible loss"
         return f"{head}: {MOUNT} is stopped until a server returns" + (
             " or is revoked" if up else ""
         )
@@ -81,7 +85,9 @@ def has_lost_copy(view: View, state: NodeState) -> bool:
     return state.volume is not None and view.address in state.volume.servers and not state.is_server
 
 
-def published(view: View, health_of: Callable[[Volume], gluster.Health | None]) -> dict[str, Any]:
+def published(
+    view: View, health_of: Callable[[Volume], gluster.Health | None], protection: Protection
+) -> dict[str, Any]:
     if view.nfs:
         export = f"NFS export {view.nfs}: its server decides whether the files survive"
         return {"status": "; ".join([export, *home_notes(view)])}
@@ -115,7 +121,11 @@ def published(view: View, health_of: Callable[[Volume], gluster.Health | None]) 
         # Nobody reads it: its change starts the pass that is due at the end of a copy.
         if volume.filling or decide.leaving(view, volume):
             values["healed"] = health == gluster.Health(volume.servers, 0, 0)
-    status = "; ".join(filter(None, [volume_status(view, state, health), *home_notes(view)]))
+    values |= protection.values(view, state, health)
+    notes = [volume_status(view, state, health), *home_notes(view)]
+    if large := values.get("large_homes"):
+        notes.append(f"homes above {view.home_limit} ({len(large)}): {listed(large)}")
+    status = "; ".join(filter(None, notes))
     return values | ({"status": status} if status else {})
 
 

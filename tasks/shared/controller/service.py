@@ -10,6 +10,8 @@ from cluster_os.system import Failure, log
 from cluster_os.view import Values
 from cluster_os.view import View as AgentView
 from node import obstacle
+from protection import Protection
+from space import write_notices
 from steps import START_BRICK, due_steps
 from system import SETTINGS, read_object
 from view import View, Volume, view_of
@@ -24,6 +26,7 @@ INDEPENDENT_STEPS = ("add ", "give up ", "detach ", START_BRICK)
 class Shared(Controller):
     def __init__(self) -> None:
         self.cluster: AgentView | None = None
+        self.protection = Protection()
         self.changed_at = self.healed_until = 0.0
         # By step: when it may run, the last delay, and why it waits. The loop's own backoff is not
         # enough: a failed change can raise the volume's version, which starts the next pass at once.
@@ -33,8 +36,10 @@ class Shared(Controller):
         if cluster != self.cluster:
             self.cluster, self.changed_at, self.healed_until = cluster, time.monotonic(), 0
         # Copies and mounts follow a change without any event.
-        self.interval_s = 5 if time.monotonic() - self.changed_at < 30 else 30
+        is_eventful = time.monotonic() - self.changed_at < 30 or self.protection.space.is_low
+        self.interval_s = 5 if is_eventful else 30
         view, reason = load(cluster)
+        write_notices(view)
         # A new group of servers arrives before the playbook has written their new folder.
         folder = str(cluster.vars.get("shared_brick_folder", view.brick_folder))
         if not reason and not cluster.paused and (folder == view.brick_folder or "{" in folder):
@@ -65,7 +70,7 @@ class Shared(Controller):
 
     def values(self, cluster: AgentView) -> Values:
         view, reason = load(cluster)
-        return {} if reason else report.published(view, self.health)
+        return {} if reason else report.published(view, self.health, self.protection)
 
     def health(self, volume: Volume) -> gluster.Health | None:
         """For the status only. Asking is costly, so a good answer lasts a minute or until a change."""

@@ -74,7 +74,7 @@ def actor_steps(view: View, local: gluster.Local) -> Iterator[Step]:
     volume = local.volume
     if not decide.has_quorum(view, volume):
         return
-    options = local.missing_options()
+    options = local.missing_options(decide.reserve(view, volume))
     if options:
         yield f"set {', '.join(options)}", lambda: gluster.set_options(options)
     if local.info["status"] != "1":

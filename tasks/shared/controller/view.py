@@ -13,6 +13,7 @@ COPIES = 3
 UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 ADDRESS = r"10(\.[0-9]{1,3}){3}"
 FOLDER = r"(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}){1,8}"
+SIZE = r"[1-9][0-9]{0,5}[MGT]B"
 PLAIN_NAME = r"[a-z0-9_][a-z0-9_.-]{0,62}"
 
 
@@ -44,6 +45,10 @@ class Report:
     overdue: tuple[str, ...] = ()
     # The servers that its mount is connected to for changes of the list of bricks.
     follows: tuple[str, ...] = ()
+    # Its brick's disk has only the reserve left.
+    full: bool = False
+    # From the actor: the homes above the soft limit, with their MiB.
+    large_homes: tuple[tuple[str, int], ...] = ()
 
 
 @dataclass(frozen=True)
@@ -66,6 +71,9 @@ class View:
     abandon: tuple[str, ...]
     nfs: str
     nfs_options: str
+    reserve: str
+    home_limit: str
+    accept_loss: str
 
     def node(self, address: str) -> Node:
         return self.nodes.get(address) or Node(address, address, "down", True, None)
@@ -108,12 +116,19 @@ def report_of(value: object, own: str) -> Report | None:
     if not isinstance(value, dict) or "volume" not in value:
         return None
     spare = value["spare"] if matches(FOLDER + "/brick-[0-9]{1,6}", value.get("spare")) else ""
+    homes = value["large_homes"] if isinstance(value.get("large_homes"), dict) else {}
     return Report(
         volume_of(value["volume"], own),
         value.get("server") is True,
         spare,
         addresses_of(value.get("overdue"), own),
         addresses_of(value.get("follows"), own),
+        value.get("full") is True,
+        tuple(
+            (name, mib)
+            for name, mib in homes.items()
+            if matches(PLAIN_NAME, name) and type(mib) is int
+        ),
     )
 
 
@@ -160,6 +175,14 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         brick_folder=folder,
         replace_after_s=int(after[:-1]) * 60 ** "smh".index(after[-1]),
         abandon=tuple(setting("abandon", each, UUID, "a list of volume ids") for each in abandon),
+        # The settings of an earlier release lack these three until the playbook has run.
+        reserve=setting(
+            "reserve", given.get("reserve", "1%"), f"[1-9][0-9]?%|{SIZE}", "such as 12% or 20GB"
+        ),
+        home_limit=setting(
+            "home_limit", given.get("home_limit", "none"), f"none|{SIZE}", "none, or such as 50GB"
+        ),
+        accept_loss=str(given.get("accept_loss", "")),
         nfs=setting(
             "nfs",
             given["nfs"],

@@ -1,7 +1,7 @@
 from typing import Any
 
 import pytest
-from decide import choose, has_quorum, known_volumes, next_change, rivals
+from decide import choose, has_quorum, known_volumes, needs_consent, next_change, reserve, rivals
 from gluster import Health
 from report import safety
 from views import SPARE, A, B, at, make_view, server
@@ -42,9 +42,32 @@ def test_an_overdue_server_stays_while_another_has_no_whole_copy() -> None:
     assert not change("up up down up", {1: server(1, 2, 3, filling=at(2)) | OVERDUE, 4: SPARE})
 
 
-def test_the_first_of_two_stays_until_it_is_revoked() -> None:
+def test_of_two_servers_only_the_second_is_given_up() -> None:
     assert not change("up down up", {1: server(2, 1) | {"overdue": at(2)}, 3: SPARE})
-    assert change("up revoked", {1: server(2, 1)}) == "remove n2"
+    assert change("up revoked", {1: server(1, 2)}) == "remove n2"
+
+
+@pytest.mark.parametrize(
+    ("states", "values"),
+    [
+        ("up revoked", server(2, 1)),
+        ("up revoked up", server(2, 1, 3, filling=at(1))),
+        ("up revoked revoked", THREE),
+    ],
+)
+def test_what_may_be_the_only_whole_copy_is_given_up_only_with_consent(states, values):
+    view = make_view(states, {1: values}, accept_loss="loss-00000000")
+    [volume] = known_volumes(view, [])
+    assert next_change(view, volume, lambda: True) is None
+    view = make_view(states, {1: values}, accept_loss=needs_consent(view, volume))
+    assert next_change(view, volume, lambda: True)[0] == "remove"
+
+
+def test_all_bricks_refuse_writes_while_one_that_is_up_is_full():
+    published = {1: THREE, 3: THREE | {"full": True}}
+    for states, expected in [("up up up", "1PB"), ("up up down", "12")]:
+        view = make_view(states, published, reserve="12%")
+        assert reserve(view, known_volumes(view, [])[0]) == expected
 
 
 def test_no_server_is_removed_while_another_is_down() -> None:

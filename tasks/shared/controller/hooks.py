@@ -1,0 +1,77 @@
+"""`drain`, and the hooks `backup` and `maintenance`: docs/cluster/hooks.md."""
+
+import json
+import time
+
+import decide
+import gluster
+import units
+from cluster_os.system import Failure, log
+from cluster_os.view import read_view
+from node import read_state
+from system import MOUNT, NAME, SETTINGS, read_object
+from view import View, view_of
+
+
+def current_view() -> View:
+    return view_of(read_object(SETTINGS), read_view(NAME))
+
+
+def await_healed() -> None:
+    """A server stays until the others have what it has. One that is down is not waited for."""
+    last = ""
+    while SETTINGS.exists() and gluster.SERVING.exists():
+        state = read_state(view := current_view())
+        servers = state.volume.servers if state.volume and state.is_server and not view.nfs else ()
+        if len(servers) < 2 or not all(map(view.is_up, servers)):
+            return
+        if (health := gluster.health()) == gluster.Health(servers, 0, 0):
+            return
+        if health and health.split:
+            raise Failure(f"some files differ; see: gluster volume heal {NAME} info split-brain")
+        left = f"; {health.pending} are left" if health else ""
+        if (line := f"waiting until the other servers of {MOUNT} have all files{left}") != last:
+            log(last := line)
+        gluster.heal()
+        time.sleep(5)
+
+
+def is_needed() -> bool:
+    """Whether the folder stops without this node, and without those in maintenance."""
+    if not SETTINGS.exists():
+        return False
+    cluster = read_view(NAME)
+    state = read_state(view := view_of(read_object(SETTINGS), cluster))
+    if view.nfs or not state.is_server or state.volume is None:
+        return False
+    out = (cluster.me.id, *cluster.maintenance)
+    staying = [node.ipv4 for node in cluster.nodes.values() if node.is_up and node.id not in out]
+    return not decide.is_usable(state.volume, [e for e in state.volume.servers if e in staying])
+
+
+def drain() -> None:
+    await_healed()
+    if is_needed():
+        log(f"{MOUNT} stops without this node; see docs/cluster/shared.md")
+
+
+def maintenance(step: str, scope: str) -> None:
+    if (step, scope) == ("check", "node") and is_needed():
+        raise Failure(f"{MOUNT} would stop without this node")
+    if step == "flush":
+        await_healed()
+
+
+def backup(verb: str) -> None:
+    """A brick that has all files is read directly, which is many times faster than the mount."""
+    if verb not in ("folder", "source"):
+        return
+    if not units.answers():
+        raise Failure(f"{MOUNT} does not answer on this node")
+    found = {"path": str(MOUNT), "exclude": [".glusterfs", ".glusterfs-anonymous-inode-*"]}
+    state = read_state(view := current_view())
+    if verb == "source" and state.is_server and state.volume and state.local and not view.nfs:
+        volume = state.volume
+        if len(volume.servers) == 1 or (not volume.filling and gluster.is_healed(volume)):
+            found["source"] = state.local.bricks[view.address]
+    print(json.dumps(found))

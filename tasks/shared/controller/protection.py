@@ -1,0 +1,70 @@
+"""What the role reports about space and about the age of its copies."""
+
+import os
+import time
+
+import decide
+import gluster
+from cluster_os.view import Values
+from node import NodeState
+from space import HomeSizes, Space, listed, space_of
+from system import MOUNT, NAME
+from view import View
+
+# Files that are being written are always a moment behind, and a returning server takes a while.
+BEHIND_S = 600
+
+
+class Protection:
+    def __init__(self) -> None:
+        self.space = Space()
+        self._homes = HomeSizes()
+        self._whole_at = time.time()
+
+    def values(self, view: View, state: NodeState, health: gluster.Health | None) -> Values:
+        volume, self.space = state.volume, Space()
+        if not (volume and state.local and state.is_server):
+            return {}
+        brick = state.local.bricks[view.address]
+        self.space = space_of(os.statvfs(brick), view.reserve)
+        warnings, last_good = [], {}
+        if state.is_actor or self.space.is_low:
+            is_any_full = any(view.report(each).full for each in volume.servers)
+            space = Space(True, True) if is_any_full else self.space
+            self._homes.update(brick, view.home_limit, space)
+        if self.space.is_low:
+            full = "full, and refuses writes" if self.space.is_full else "over 90 % full"
+            largest = listed(self._homes.sizes) or "see cluster-os du"
+            what = f"{MOUNT} is {full} (the disk of {view.names([view.address])})"
+            warnings.append({"what": what, "fix": f"delete files; the largest homes: {largest}"})
+        is_whole = len(volume.servers) == 1 or health == gluster.Health(volume.servers, 0, 0)
+        if is_whole or not state.is_actor:
+            self._whole_at = time.time()
+        if state.is_actor and len(volume.servers) > 1:
+            last_good["copy"] = 0 if is_whole else int(self._whole_at)
+            warnings += self._copy_warnings(view, state, health)
+        return {
+            "full": self.space.is_full,
+            "large_homes": self._homes.above(view.home_limit) if state.is_actor else {},
+            "protection": {"warnings": warnings, "last_good": last_good},
+        }
+
+    def _copy_warnings(
+        self, view: View, state: NodeState, health: gluster.Health | None
+    ) -> list[Values]:
+        assert state.volume
+        servers = state.volume.servers
+        away = [e for e in servers if not view.is_up(e) or (health and e not in health.connected)]
+        heal = f"on a server, see: gluster volume heal {NAME} info"
+        if word := decide.needs_consent(view, state.volume):
+            what = f"files may be missing without the revoked {view.names(away)}"
+            fix = f"keep its disk; to go on: cluster-os config set roles.{NAME}.vars.shared_accept_loss {word}"
+        elif away:
+            what, fix = f"the copy on {view.names(away)} is not in use", "bring that server back"
+        elif health and health.split:
+            what, fix = "the copies of some files differ", f"{heal} split-brain"
+        elif time.time() - self._whole_at > BEHIND_S:
+            what, fix = "a copy has been behind for over 10 minutes", heal
+        else:
+            return []
+        return [{"what": what, "fix": fix}]

@@ -1,0 +1,95 @@
+"""The free space of this server's brick, and the homes that are above their soft limit."""
+
+import os
+import subprocess
+import threading
+import time
+from dataclasses import dataclass
+from pathlib import Path
+
+from cluster_os.system import write_file
+from system import RUN
+from view import PLAIN_NAME, View, matches
+
+# One file for each home above the limit, which login shells print.
+NOTICES = RUN / "notices"
+MAX_HOMES = 100
+COUNT_EVERY_S = 3600
+# While a home is above the limit or space is low, so that tidying up shows soon.
+RECOUNT_S = 60
+# Counting takes at most a twentieth of the time.
+PAUSE_FACTOR = 20
+
+
+def bytes_of(size: str) -> int:
+    """As GlusterFS reads it: 1GB is 1024MB."""
+    return int(size[:-2]) << {"M": 20, "G": 30, "T": 40}[size[-2]]
+
+
+def size_text(mib: int) -> str:
+    return f"{mib} MiB" if mib < 1024 else f"{mib / 1024:.1f} GiB"
+
+
+@dataclass(frozen=True)
+class Space:
+    is_full: bool = False
+    is_low: bool = False
+
+
+def space_of(disk: os.statvfs_result, reserve: str) -> Space:
+    """Counts blocks as the brick does. GlusterFS reserves no inodes, so this keeps 5 % of them."""
+    total, free = disk.f_blocks * disk.f_frsize, disk.f_bfree * disk.f_frsize
+    kept = total * int(reserve[:-1]) // 100 if reserve.endswith("%") else bytes_of(reserve)
+    inodes = disk.f_ffree / disk.f_files if disk.f_files else 1
+    is_full = free <= kept or inodes < 0.05
+    return Space(is_full, is_full or free - kept < (total - kept) / 10 or inodes < 0.1)
+
+
+class HomeSizes:
+    """Counted on the brick, in the background."""
+
+    def __init__(self) -> None:
+        # MiB by user, the largest first.
+        self.sizes: dict[str, int] = {}
+        self._thread: threading.Thread | None = None
+        self._ended = self._took = 0.0
+        self._inputs: object = None
+
+    def update(self, brick: str, limit: str, space: Space) -> None:
+        if self._thread and self._thread.is_alive():
+            return
+        every_s = RECOUNT_S if space.is_low or self.above(limit) else COUNT_EVERY_S
+        is_due = time.monotonic() - self._ended > max(every_s, PAUSE_FACTOR * self._took)
+        if is_due or self._inputs != (limit, space):
+            self._inputs = (limit, space)
+            self._thread = threading.Thread(target=self._count, args=(brick,), daemon=True)
+            self._thread.start()
+            self._thread.join(1)
+
+    def _count(self, brick: str) -> None:
+        began = time.monotonic()
+        du = ["ionice", "-c3", "nice", "du", "-0", "-m", "--max-depth=1", f"{brick}/home"]
+        # It fails for each file that vanishes meanwhile. Its last row is the sum.
+        rows = subprocess.run(du, capture_output=True, errors="replace").stdout.split("\0")[:-2]
+        sizes = sorted((-int(row.split()[0]), Path(row).name) for row in rows)
+        self.sizes = {name: -mib for mib, name in sizes if matches(PLAIN_NAME, name)}
+        self._ended, self._took = time.monotonic(), time.monotonic() - began
+
+    def above(self, limit: str) -> dict[str, int]:
+        homes = [] if limit == "none" else list(self.sizes.items())[:MAX_HOMES]
+        return {name: mib for name, mib in homes if mib << 20 > bytes_of(limit)}
+
+
+def listed(sizes: dict[str, int]) -> str:
+    return ", ".join(f"{name} {size_text(mib)}" for name, mib in list(sizes.items())[:3])
+
+
+def write_notices(view: View) -> None:
+    up = filter(view.is_up, view.nodes)
+    homes = dict(home for each in up for home in view.report(each).large_homes)
+    for name, mib in homes.items():
+        text = f"Your home holds {size_text(mib)}, above its limit of {view.home_limit}."
+        write_file(NOTICES / name, f"{text} See what is large: cluster-os du\n", 0o644)
+    for path in NOTICES.glob("*"):
+        if path.name not in homes:
+            path.unlink()
