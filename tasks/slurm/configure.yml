@@ -55,6 +55,10 @@
   template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0755'}
   loop: [task-prolog, remove-job-tmp]
 
+- name: Install the check that runs before a job
+  copy: {src: prolog, dest: /etc/slurm/check-mounts, mode: '0755'}
+  notify: Resume a node that lacked its prolog
+
 # A site that names its own plugins may have its own script.
 - name: Write the script that sees each new job
   template: {src: job_submit.lua.j2, dest: /etc/slurm/job_submit.lua, mode: '0644'}

@@ -93,6 +93,7 @@ slurm_defaults:
   GresTypes: gpu
   MpiDefault: pmix
   TaskProlog: /etc/slurm/task-prolog
+  Prolog: /etc/slurm/check-mounts
   Epilog: /etc/slurm/remove-job-tmp
   PrologFlags: "{{ 'Contain' if slurm_compute_group is defined else none }}"
   JobSubmitPlugins: lua
@@ -104,6 +105,6 @@ slurm_defaults:
   SlurmdTimeout: 60
   # Commands wait this long for a controller, which covers a failover.
   MessageTimeout: 30
-  SchedulerParameters: batch_sched_delay=0,sched_min_interval=20000,bf_interval=5
+  SchedulerParameters: batch_sched_delay=0,sched_min_interval=20000,bf_interval=5,nohold_on_prolog_fail
   JobCompType: jobcomp/filetxt
   JobCompLoc: /var/lib/slurm/slurmctld/history
