@@ -2,6 +2,7 @@
 """The controller: deploys the hub from Kubernetes' acting server. `deploy.py remove` deletes it."""
 
 import base64
+import functools
 import hashlib
 import http.client
 import json
@@ -21,6 +22,7 @@ from cluster_os.view import Values, View
 
 HERE = Path(__file__).resolve().parent
 SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
+UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, sorted(HERE.glob("hub/*.py"))))).hexdigest()
 DAY_S = 86400
 RENEW_S = 180 * DAY_S
@@ -112,7 +114,31 @@ def is_upgrading(view: View) -> bool:
     return any(node.values.get("program") != PROGRAM for node in others)
 
 
+@functools.cache
+def expires_soon(certificate: str, day: int) -> bool:
+    """`day` ends the cached answer."""
+    try:
+        run("openssl", "x509", "-noout", "-checkend", str(30 * DAY_S), stdin=certificate)
+    except Failure:
+        return True
+    return False
+
+
+def protection(settings: dict[str, Any]) -> Values:
+    warnings, last_good = [], {}
+    # The hub repeats it while it lasts.
+    if (unsaved := read_json(UNSAVED)) and time.time() - unsaved["at"] < 90:
+        what = f"its database is not being saved: {unsaved['reason']}"
+        warnings.append({"what": what, "fix": "see: kubectl -n jupyter logs deployment/hub"})
+        last_good["database"] = unsaved["since"]
+    if (own := settings.get("certificate")) and expires_soon(own, int(time.time() / DAY_S)):
+        fix = "get a new one, seal it with cluster-os config seal, and set it with cluster-os config edit"
+        warnings.append({"what": "its certificate has under 30 days left", "fix": fix})
+    return {"warnings": warnings, "last_good": last_good}
+
+
 class Hub(Controller):
+    interval_s = 30
     max_retry_s = 5
     inputs: object = None
     changed_at = 0.0
@@ -147,8 +173,9 @@ class Hub(Controller):
         raise Failure("the hub does not answer; see: kubectl -n jupyter describe pods")
 
     def values(self, view: View) -> Values:
-        url = (read_json(SETTINGS) or {}).get("url")
-        return {"program": PROGRAM, "status": url and f"{url}, or the same port of any node"}
+        settings = read_json(SETTINGS) or {}
+        status = (url := settings.get("url")) and f"{url}, or the same port of any node"
+        return {"program": PROGRAM, "status": status, "protection": protection(settings)}
 
 
 if __name__ == "__main__":

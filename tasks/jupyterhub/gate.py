@@ -10,10 +10,15 @@ import socket
 import struct
 import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import Any
 
+from cluster_os.system import write_file
+
 SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
+# For the controller: why the hub's database is not being saved.
+UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 HUB_UID = 60900
 REQUEST_MOST = 2**18
 
@@ -45,11 +50,24 @@ def as_user(account: pwd.struct_passwd, *argv: str, stdin: str = "") -> str:
         check=False,
     )
     if ended.returncode != 0:
-        raise Refusal(ended.stderr.strip())
+        raise Refusal(ended.stderr.strip() or f"{argv[0]} has failed")
     return ended.stdout.strip()
 
 
+def job_state(account: pwd.struct_passwd, job: int) -> str:
+    """By the list of the user's jobs, which has no error for one that has ended."""
+    listed = as_user(account, "squeue", "--noheader", "--me", "--all", "--format=%i %T %B")
+    for number, state, node in (line.split(" ", 2) for line in listed.splitlines()):
+        if number == str(job) and state != "COMPLETING":
+            # No pod can resolve a node's name.
+            return f"{state} {socket.gethostbyname(node)}" if state == "RUNNING" else state
+    return "GONE"
+
+
 def answer(request: dict[str, Any]) -> object:
+    if request["ask"] == "unsaved":
+        report = {"since": int(request["since"]), "reason": str(request["reason"])[:160]}
+        return write_file(UNSAVED, json.dumps(report | {"at": time.time()}))
     account = account_of(request["user"])
     match request["ask"]:
         case "login":
@@ -69,10 +87,7 @@ def answer(request: dict[str, Any]) -> object:
         case "cancel":
             return as_user(account, "scancel", str(int(request["job"])))
         case "query":
-            query = ["squeue", "--noheader", f"--jobs={int(request['job'])}", "--format=%T %B"]
-            state, _, node = as_user(account, *query).partition(" ")
-            # No pod can resolve a node's name.
-            return f"{state} {socket.gethostbyname(node)}" if state == "RUNNING" else state
+            return job_state(account, int(request["job"]))
     raise Refusal("no such request")
 
 

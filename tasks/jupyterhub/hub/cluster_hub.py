@@ -71,8 +71,8 @@ class JobSpawner(SlurmSpawner):
         "query {job_id}",
         "cancel {job_id}",
     )
-    # Any other failure of the query means that the job is gone.
-    state_unknown_re = "does not answer|Unable to contact slurm|timed out|Zero Bytes|configuration"
+    # The gate answers GONE for a job that has ended. No error means that.
+    state_unknown_re = "^(?!GONE$)"
     options: dict[str, Any]
 
     async def run_command(self, cmd: str, input: str | None = None, env: object = None) -> str:

@@ -8,6 +8,7 @@ import gzip
 import json
 import os
 import signal
+import socket
 import sqlite3
 import ssl
 import subprocess
@@ -15,7 +16,7 @@ import sys
 import time
 import urllib.error
 import urllib.request
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +24,16 @@ ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 URL = f"https://{os.environ['KUBERNETES_SERVICE_HOST']}/api/v1/namespaces/jupyter/secrets/hub-state"
 TLS = ssl.create_default_context(cafile=ACCOUNT / "ca.crt")
 DATABASE, ME = Path("/state/jupyterhub.sqlite"), os.environ["HOSTNAME"]
-SAVE_S, ATTEMPTS = 2, 15
+SAVE_S, REPORT_S, ATTEMPTS = 2, 20, 15
+MAX_BYTES = 2**20
+TRIM_TOKENS = """
+delete from api_tokens where id in (select id from (
+    select id, row_number() over (
+        partition by user_id, service_id order by last_activity desc, id desc) as place
+    from api_tokens) where place > 50);
+update api_tokens set note = substr(note, 1, 200);
+vacuum;
+"""
 
 
 def ask(secret: dict[str, Any] | None = None) -> dict[str, Any]:
@@ -55,9 +65,31 @@ def save(saved: bytes) -> bytes:
     with closing(sqlite3.connect(DATABASE)) as live, closing(sqlite3.connect(":memory:")) as copy:
         live.backup(copy)
         now = copy.serialize()
-    if now != saved:
-        ask(own() | {"data": {"db": base64.b64encode(gzip.compress(now)).decode()}})
+        if now != saved:
+            ask(own() | {"data": {"db": base64.b64encode(packed(copy)).decode()}})
     return now
+
+
+def packed(copy: sqlite3.Connection) -> bytes:
+    """Users can make any number of tokens, so a copy that is too large keeps the newest of each."""
+    if len(data := gzip.compress(copy.serialize())) > MAX_BYTES:
+        copy.executescript(TRIM_TOKENS)
+        data = gzip.compress(copy.serialize())
+    if len(data) > MAX_BYTES:
+        raise OSError("it is larger than the 1 MiB that a Secret holds")
+    return data
+
+
+def report(reason: str, since: float) -> None:
+    """To `cluster-os status`, through the node's gate."""
+    print("keeper: the database is not saved:", reason, flush=True)
+    with suppress(OSError), socket.socket(socket.AF_UNIX) as gate:
+        gate.settimeout(10)
+        gate.connect("/gate/socket")
+        gate.sendall(
+            json.dumps({"ask": "unsaved", "reason": reason, "since": since}).encode() + b"\n"
+        )
+        gate.recv(4096)
 
 
 def restore() -> None:
@@ -77,6 +109,7 @@ def main() -> int:
     hub = subprocess.Popen(["jupyterhub", "-f", "/config/jupyterhub_config.py"], cwd="/state")
     signal.signal(signal.SIGTERM, lambda *_: hub.terminate())
     saved, is_running = b"", True
+    saved_at = reported_at = time.time()
     try:
         while is_running:
             time.sleep(SAVE_S)
@@ -84,8 +117,11 @@ def main() -> int:
             try:
                 if DATABASE.stat().st_size > 0:
                     saved = save(saved)
+                saved_at = reported_at = time.time()
             except (OSError, sqlite3.Error) as error:
-                print("keeper: the database is not saved:", error, flush=True)
+                if time.time() - reported_at > REPORT_S:
+                    report(str(error), saved_at)
+                    reported_at = time.time()
     finally:
         hub.terminate()
     return hub.returncode
