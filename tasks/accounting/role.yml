@@ -8,6 +8,7 @@ rerun_on_publish: false
 users: true
 ready: ready
 publish: publish
+hooks: {backup: hooks/backup, maintenance: hooks/maintenance}
 
 leader_units: [cluster-os-accounting-db.service, slurmdbd.service, cluster-os-accounting-dump.timer]
 leader_ready: leader-ready

@@ -4,6 +4,7 @@ selftest: {rows: [environments], timeout: 60m}
 remove: remove.yml
 controller: cluster-os-env
 controller_unit: cluster-os-environments.service
+hooks: {backup: hooks/backup}
 rerun_on_roles: false
 
 commands:

@@ -54,8 +54,10 @@ def maintain() -> None:
         if database.LOADED.exists():
             catch_up()
     finally:
-        database.dump(is_urgent=False)
-        report()
+        try:
+            database.dump(is_urgent=False)
+        finally:
+            report()
 
 
 def catch_up() -> None:
@@ -69,14 +71,20 @@ def catch_up() -> None:
 
 
 def report() -> None:
-    """The line for `cluster-os status`."""
+    """The published values."""
     notes = []
     if database.DUMP.exists() and database.DUMP.stat().st_size > WARN_BYTES:
         size = database.DUMP.stat().st_size // 2**20
         notes.append(f"the dump has {size} of at most 256 MiB: lower accounting_keep_months")
     if unknown := read_plan()["unknown"]:
         notes.append(f"limits are set for unknown users or groups: {', '.join(unknown)}")
-    write(RUN / "status.json", json.dumps({"status": "; ".join(notes)}))
+    protection: dict[str, object] = {"last_good": {"dump": 0}}
+    if failure := read_text(RUN / "dump-failure").strip():
+        what = f"the job history is not being copied: {failure}"
+        dumped = {"dump": int(database.DUMP.stat().st_mtime)} if database.DUMP.exists() else {}
+        fix = "check the free space in /var on its leader"
+        protection = {"last_good": dumped, "warnings": [{"what": what, "fix": fix}]}
+    write(RUN / "status.json", json.dumps({"status": "; ".join(notes), "protection": protection}))
 
 
 VERBS: dict[str, Callable[[], None]] = {

@@ -17,6 +17,10 @@ def main(words: list[str]) -> int:
             from .handler import answer
 
             answer()
+        case ["backup", verb, folder]:
+            from .backup import hook
+
+            return hook(verb, Path(folder))
         case ["remove"]:
             from .service import remove_all
 

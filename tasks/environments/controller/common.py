@@ -10,6 +10,8 @@ ROOT = Path("/opt/cluster-os")
 ENVS = ROOT / "envs"
 STATE = Path("/var/lib/cluster-os-environments")
 RUN = Path("/run/cluster-os-environments")
+# The images of a backup, by NAME/VERSION. They are used in place of a new build.
+RESTORED = STATE / "restored-v1.json"
 # Inside an image.
 INFO = ".cluster-os"
 TOOL = Path(__file__).resolve().parent.parent

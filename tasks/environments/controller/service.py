@@ -16,7 +16,7 @@ from cluster_os.view import Values, View
 from . import agent, install, own, report
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
-from .common import ENVS, PLATFORM, RUN, STATE
+from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
 from .image import OF_USER
 from .own_builder import USERS, remove_tree
 
@@ -160,6 +160,7 @@ class Service(Controller):
         version = newest.get(builder.key)
         is_needed = (
             version is not None
+            and not install.method_of(builder.key)
             and cluster.image_of(version, None) is None
             and cluster.builder_of(version, True, False) == cluster.node
         )
@@ -188,7 +189,7 @@ class Service(Controller):
         if version.name.startswith(OF_USER) and version.image is None:
             return VersionStatus("absent")
         method = install.method_of(key)
-        held = self.images.get(key)
+        held = self.images.get(key) or (read_json(RESTORED) or {}).get(key)
         if held and not method and not (cluster.artifacts / held).exists():
             held = None
         image = cluster.image_of(version, held)
@@ -202,7 +203,7 @@ class Service(Controller):
         if not is_here:
             return VersionStatus("fetching", image=image)
         # A failed build is no reason against an image that another node has made.
-        error = self.failure(key) if held == image else None
+        error = self.failure(key) if self.images.get(key) == held == image else None
         if error is None:
             self.images[key] = image
             try:
@@ -312,7 +313,7 @@ class Service(Controller):
 
 def local_changes() -> list[int]:
     """Changes when a user or a role's recipe comes or goes, or a user changes an environment."""
-    paths = [own.ACCOUNTS, RECIPES, STATE / "own.json"]
+    paths = [own.ACCOUNTS, RECIPES, RESTORED, STATE / "own.json"]
     return [path.stat().st_mtime_ns if path.exists() else 0 for path in paths]
 
 

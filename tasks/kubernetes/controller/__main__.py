@@ -6,7 +6,7 @@ from pathlib import Path
 
 from cluster_os.system import Failure
 
-from . import operations
+from . import hooks, operations
 from .common import ROLE
 from .service import Service
 
@@ -18,6 +18,10 @@ def main(words: list[str]) -> int:
             Service().run(ROLE)
         case ["issue", subject, *names]:
             print(operations.issue(subject, names), end="")
+        case ["backup", verb, folder]:
+            return hooks.backup(verb, Path(folder))
+        case ["maintenance", step, scope]:
+            hooks.maintenance(step, scope)
         case ["stop"]:
             operations.stop()
         case ["leave"]:

@@ -11,6 +11,7 @@ from .distribution import Distribution
 from .plan import Plan
 
 DOWN = {"key": "cluster-os/down", "effect": "NoExecute"}
+MAINTENANCE = {"key": "cluster-os/maintenance", "effect": "NoExecute"}
 SERVER_LABEL = "node-role.kubernetes.io/control-plane"
 RELEASE = "cluster-os/delete-when-down"
 RBAC = "rbac.authorization.k8s.io"
@@ -64,9 +65,13 @@ class Chores:
         # An agent that restarts is no reason to evict pods.
         is_down = not node.is_up and not answers(node.ipv4, KUBELET_PORT)
         taints = item["spec"].get("taints", [])
-        others = [taint for taint in taints if taint["key"] != DOWN["key"]]
+        others = [
+            taint for taint in taints if taint["key"] not in (DOWN["key"], MAINTENANCE["key"])
+        ]
+        wanted = others + [DOWN] * is_down + [MAINTENANCE] * (node.id in view.maintenance)
+        is_changed = {each["key"] for each in wanted} != {each["key"] for each in taints}
         is_unlabelled = node in plan.serving(view) and SERVER_LABEL not in labels
-        if is_down != (len(others) < len(taints)) or known_as is None or is_unlabelled:
+        if is_changed or known_as is None or is_unlabelled:
             if is_down:
                 log(f"tainting {name}, which is down")
             metadata = {
@@ -74,7 +79,7 @@ class Chores:
                 "annotations": {MEMBER: node.id},
                 "labels": {SERVER_LABEL: "true"} if is_unlabelled else {},
             }
-            patch = {"metadata": metadata, "spec": {"taints": others + [DOWN] * is_down}}
+            patch = {"metadata": metadata, "spec": {"taints": wanted}}
             api.call("PATCH", path, patch, "merge-patch+json")
         if is_down:
             release_pods(api, name)

@@ -22,6 +22,9 @@ class Distribution(ABC):
     ctr: tuple[str, ...]
     # Folders that `purge` deletes, besides the role's own.
     data: tuple[Path, ...]
+    # The files of the role's state that belong with a snapshot.
+    keys: tuple[str, ...]
+    snapshots: Path
 
     @abstractmethod
     def install(self, view: View, settings: Settings) -> str:
@@ -55,6 +58,10 @@ class Distribution(ABC):
     def install_addons(self, settings: Settings) -> None:  # noqa: B027
         """What the distribution does not bring by itself."""
 
+    def last_snapshot(self) -> float:
+        whole = [each for each in self.snapshots.glob("*") if each.suffix != ".part"]
+        return max((each.stat().st_mtime for each in whole), default=0)
+
     def is_snapshot_due(self) -> bool:
         return False
 
@@ -65,12 +72,16 @@ class Distribution(ABC):
     def reset(self, me: Node, snapshot: Path | None) -> None:
         """Makes this stopped server etcd's only member."""
 
+    @abstractmethod
+    def restore(self, me: Node, snapshot: Path) -> None:
+        """As `reset`, with a snapshot of other machines. Its `keys` are in place."""
+
 
 def put_aside(folder: Path) -> None:
-    """The last copy is kept, in case it held the only data."""
+    """The last three copies are kept, in case one held the only data."""
     if not folder.exists():
         return
-    for old in folder.parent.glob(f"{folder.name}.former-*"):
+    for old in sorted(folder.parent.glob(f"{folder.name}.former-*"))[:-2]:
         shutil.rmtree(old)
     kept = folder.rename(folder.with_name(f"{folder.name}.former-{int(time.time())}"))
     log(f"the former database is kept as {kept}")

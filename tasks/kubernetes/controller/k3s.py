@@ -49,6 +49,8 @@ class K3s(Distribution):
     units = ("k3s",)
     ctr = (str(PROGRAM), "ctr")
     data = (DATA, CONFIG.parent, Path("/etc/rancher/node"))
+    snapshots = DATA / "server/db/snapshots"
+    keys = ("server/token", "agent-token")
 
     def __init__(self) -> None:
         # The version and the architecture, then the artifacts of the program and of its images.
@@ -142,13 +144,18 @@ class K3s(Distribution):
 
     def snapshot(self) -> Path:
         run(PROGRAM, "etcd-snapshot", "save", timeout=600)
-        return max((DATA / "server/db/snapshots").iterdir(), key=lambda each: each.stat().st_mtime)
+        return max(self.snapshots.iterdir(), key=lambda each: each.stat().st_mtime)
 
     def reset(self, me: Node, snapshot: Path | None) -> None:
         # It refuses while the configuration names a server.
         self.configure(me, True, me, read_settings())
         restore = [f"--cluster-reset-restore-path={snapshot}"] if snapshot else []
         run(PROGRAM, "server", "--cluster-reset", *restore, timeout=900)
+
+    def restore(self, me: Node, snapshot: Path) -> None:
+        """k3s takes its authorities from the snapshot, where the token encrypts them."""
+        put_aside(DATA / "server")
+        self.reset(me, snapshot)
 
 
 def is_release(files: object, key: list[str], pinned: list[str | None]) -> bool:

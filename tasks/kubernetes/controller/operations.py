@@ -6,6 +6,8 @@ import shutil
 import signal
 import subprocess
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
@@ -110,6 +112,17 @@ def issue(subject: str, names: list[str]) -> str:
     return pki.issue(distribution_of(server().distribution).server_authority, subject, names=names)
 
 
+@contextmanager
+def controller_stopped() -> Iterator[None]:
+    try:
+        with RECOVERY_LOCK.open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            systemctl("stop", SERVICE)
+            yield
+    finally:
+        systemctl("start", SERVICE)
+
+
 def recover(file: Path | None) -> None:
     """Makes this server the only one. Former servers that return start afresh."""
     member, plan, view = server(), stored_plan(), read_view(ROLE)
@@ -119,14 +132,10 @@ def recover(file: Path | None) -> None:
     if file is None and 2 * sum(node.is_up for node in plan.nodes(view)) > len(plan.servers):
         raise Failure("most servers are up, so a recovery needs --snapshot")
     distribution = distribution_of(member.distribution)
-    try:
-        with RECOVERY_LOCK.open("w") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
-            systemctl("stop", SERVICE, *distribution.units)
-            distribution.reset(view.me, file)
-            member.epoch, member.stamp = plan.epoch + 1, ""
-            replace(plan, epoch=member.epoch, serial=0, servers=(view.me.id,)).save()
-            member.save()
-    finally:
-        systemctl("start", SERVICE)
+    with controller_stopped():
+        systemctl("stop", *distribution.units)
+        distribution.reset(view.me, file)
+        member.epoch, member.stamp = plan.epoch + 1, ""
+        replace(plan, epoch=member.epoch, serial=0, servers=(view.me.id,)).save()
+        member.save()
     log(f"{view.me.name} is now the only server; others are added as nodes are available")

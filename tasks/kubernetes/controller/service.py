@@ -11,7 +11,7 @@ from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, log, write_file
 from cluster_os.view import Node, Values, View, read_view
 
-from . import join, operations
+from . import join, operations, pki
 from .api import Api, ApiFailure, is_ready
 from .chores import Chores
 from .common import (
@@ -59,6 +59,7 @@ class Service(Controller):
         self.stamp = ""
         # The id of the proposed change, once this node has accepted it.
         self.accepted = ""
+        self.snapshot_failure = ""
 
     def reconcile(self, view: View) -> None:
         self.grace_s = STARTUP_GRACE_S if self.member.cluster else 0
@@ -226,8 +227,7 @@ class Service(Controller):
                     is_busy = self.chores.run(api, view, plan, settings)
                 # etcd has now followed the last change.
                 self.accepted = servers.change.id if servers.change and is_safe(servers) else ""
-            if self.distribution.is_snapshot_due():
-                self.distribution.snapshot()
+            self.snapshot()
         self.images.ensure_own(settings)
         node = api.call("GET", f"/api/v1/nodes/{me.name}")
         if node is None and time.monotonic() > self.register_at:
@@ -238,6 +238,27 @@ class Service(Controller):
         self.register_at = 0
         self.images.ensure_imported(settings)
         self.check_converged(view, plan, settings, is_busy)
+
+    def snapshot(self) -> None:
+        try:
+            if self.distribution.is_snapshot_due():
+                self.distribution.snapshot()
+            self.snapshot_failure = ""
+        except (Failure, OSError) as error:
+            self.snapshot_failure = self.snapshot_failure or str(error)
+
+    def protection(self, name: str) -> Values:
+        problems = [f"etcd's snapshot has failed: {self.snapshot_failure}"] * bool(
+            self.snapshot_failure
+        )
+        if self.member.issued and time.time() - self.member.issued > (pki.DAYS - 30) * 86400:
+            problems.append("its certificates were not renewed, and have under 30 days left")
+        fix = "it is retried; for the cause, see there: journalctl -u cluster-os-kubernetes"
+        taken = int(self.distribution.last_snapshot()) if self.member.is_server else 0
+        return {
+            "warnings": [{"what": f"{name}: {each}", "fix": fix} for each in problems],
+            "last_good": {"snapshot": taken} if taken else {},
+        }
 
     def check_converged(self, view: View, plan: Plan, settings: Settings, is_busy: bool) -> None:
         if settings["distribution"] != self.name:
@@ -282,6 +303,7 @@ class Service(Controller):
             "plan": asdict(plan) if plan and member.is_server else None,
             "node_roles": [] if left_out else ["k8s-node", *["k8s-server"] * member.is_server],
             "status": status,
+            "protection": self.protection(view.me.name),
             **self.distribution.published(),
         }
 

@@ -44,6 +44,8 @@ class Upstream(Distribution):
     units = (*NODE, *CONTROL_PLANE, "kube-etcd", "kube-containerd")
     ctr = ("ctr", f"--address={CONTAINERD}")
     data = (Path("/var/lib/kube-containerd"),)
+    snapshots = SNAPSHOTS
+    keys = ("server/ca.crt", "server/ca.key", "server/accounts.key")
 
     def install(self, view: View, settings: Settings) -> str:
         about = view.local.get("environments", {}).get("kubernetes", {})
@@ -147,8 +149,7 @@ class Upstream(Distribution):
         run(*kubectl, "apply", "--server-side", "--force-conflicts", "-f", "-", stdin=manifest)
 
     def is_snapshot_due(self) -> bool:
-        times = [each.stat().st_mtime for each in SNAPSHOTS.glob("*.db")]
-        return time.time() - max(times, default=0) > SNAPSHOT_S
+        return time.time() - self.last_snapshot() > SNAPSHOT_S
 
     def snapshot(self) -> Path:
         SNAPSHOTS.mkdir(mode=0o700, exist_ok=True)
@@ -174,6 +175,13 @@ class Upstream(Distribution):
         (SERVER / "learner").unlink(missing_ok=True)
         self.found(me)
 
+    def restore(self, me: Node, snapshot: Path) -> None:
+        self.reset(me, snapshot)
+        systemctl("start", "kube-etcd")
+        # The records of the former machines, and of their API servers.
+        for kind in ("minions", "masterleases"):
+            etcdctl("del", "--prefix", f"/registry/{kind}/", "--dial-timeout=60s")
+
 
 def kubelet_config(me: Node, settings: Settings) -> dict[str, object]:
     config: dict[str, object] = {
@@ -188,6 +196,13 @@ def kubelet_config(me: Node, settings: Settings) -> dict[str, object]:
         "clusterDomain": "cluster.local",
         "failSwapOn": False,
         "cgroupDriver": "systemd",
+        # As k3s. By default, a full /shared on the system disk would evict all pods.
+        "evictionHard": {
+            "memory.available": "100Mi",
+            "nodefs.available": "5%",
+            "imagefs.available": "5%",
+        },
+        "imageGCHighThresholdPercent": 95,
         "systemReserved": {
             "cpu": str(settings["reserved_cpus"]),
             "memory": f"{settings['reserved_mb']}Mi",

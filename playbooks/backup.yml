@@ -1,0 +1,1 @@
+- import_playbook: ../tasks/backup/site.yml

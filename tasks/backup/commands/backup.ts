@@ -1,0 +1,88 @@
+// cluster-os backup: docs/cluster/backup.md. The role's controller does the work, and checks who asks.
+import { resolve } from 'node:path'
+import { table } from '../../../agent/src/cli/common/table.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { ask } from './client.ts'
+import { recover, type SetupFlags, setup } from './setup.ts'
+
+interface BackupFlags extends SetupFlags {
+  readonly to?: readonly string[]
+  readonly overwrite?: boolean
+}
+
+interface Backup {
+  readonly id: string
+  readonly time: string
+  readonly complete: boolean
+}
+
+interface Entry {
+  readonly name: string
+  readonly type: string
+  readonly bytes: number
+  readonly modified: string
+}
+
+const NEEDS: Readonly<Record<string, string>> = {
+  setup: 'a target',
+  restore: 'a path',
+  recover: 'the recovery file',
+}
+
+const minuteOf = (time: string): string => time.slice(0, 16).replace('T', ' ')
+const files = (count: number): string => `${count} ${count === 1 ? 'file' : 'files'}`
+
+export async function command(
+  [action = '', word = '']: readonly string[],
+  flags: BackupFlags,
+  context: CommandContext,
+): Promise<number> {
+  if (action !== 'list' && action in NEEDS !== (word !== '')) {
+    const message = `backup ${action} ${word ? 'takes no more words' : `needs ${NEEDS[action]}`}`
+    throw new ClusterError('USAGE', message, { hint: 'see: cluster-os backup --help' })
+  }
+  if (action === 'recover') return recover(word, flags, context)
+  if (action === 'setup') await setup(word, flags, context)
+  else if (action === 'list') await list(word || (flags.at ? '.' : ''), flags, context)
+  else if (action === 'restore') await restore(word, flags, context)
+  else {
+    const done = await ask<string>({ ask: action === 'now' ? 'backup' : action }, context)
+    context.write(`${escapeLine(done)}\n`)
+  }
+  return 0
+}
+
+async function list(
+  folder: string,
+  { at, json }: BackupFlags,
+  context: CommandContext,
+): Promise<void> {
+  const path = folder === '' ? undefined : resolve(folder)
+  const found = await ask<(Backup | Entry)[]>({ ask: 'list', path, at }, context)
+  if (json === true) return context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)
+  const rows = found.map((each) => {
+    if ('id' in each)
+      return [each.id, minuteOf(each.time), each.complete ? 'complete' : 'incomplete']
+    const isFolder = each.type === 'dir'
+    return [
+      minuteOf(each.modified),
+      isFolder ? '' : `${each.bytes}`,
+      `${each.name}${isFolder ? '/' : ''}`,
+    ]
+  })
+  const head = path === undefined ? ['ID', 'TIME', 'STATE'] : ['MODIFIED', 'BYTES', 'NAME']
+  context.write(`${table([head, ...rows])}\n`)
+}
+
+async function restore(path: string, flags: BackupFlags, context: CommandContext): Promise<void> {
+  const { at, overwrite } = flags
+  const paths = { path: resolve(path), to: resolve(flags.to?.at(-1) ?? path) }
+  const { to, restored, kept } = await ask<{ to: string; restored: number; kept: number }>(
+    { ask: 'restore', ...paths, at, overwrite },
+    context,
+  )
+  context.write(`restored ${files(restored)} to ${escapeLine(to)}\n`)
+  if (kept > 0) context.write(`left ${files(kept)} in place; see --to and --overwrite\n`)
+}

@@ -1,0 +1,155 @@
+// cluster-os backup setup and recover. Both try the target before the configuration names it, so a
+// mistake leaves the earlier one in use, and a half-restored cluster is never backed up.
+import { join } from 'node:path'
+import { operatorFolder, placeOf } from '../../../agent/src/cli/common/operator-keys.ts'
+import {
+  activeConfig,
+  applyDocument,
+  type ConfigFlags,
+} from '../../../agent/src/cli/config/config-apply.ts'
+import { refuseLosses } from '../../../agent/src/cli/config/config-check.ts'
+import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
+import { awaitConverged } from '../../../agent/src/cli/node/services.ts'
+import { statementCommand } from '../../../agent/src/cli/node/statement.ts'
+import type { Status } from '../../../agent/src/cluster/agent/control/server.ts'
+import { askOnce } from '../../../agent/src/cluster/client/control-client.ts'
+import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
+import { openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
+import { putPrivate } from '../../../agent/src/cluster/identity/files/operator-store.ts'
+import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { fileKind, listFolder } from '../../../agent/src/shared/sys/files.ts'
+import { randomToken } from '../../../agent/src/shared/sys/random.ts'
+import { ask } from './client.ts'
+import { readRecovery, readTarget, recoveryText, type Target, type TargetFlags } from './target.ts'
+
+export interface SetupFlags extends ConfigFlags, TargetFlags {
+  readonly out?: string
+  readonly target?: string
+  readonly at?: string
+}
+
+const ROLE = 'backup'
+const TARGET = ['roles', ROLE, 'vars', 'backup_target']
+const SERVICES_WITHIN = '30m'
+
+async function activeDocument(flags: SetupFlags, context: CommandContext) {
+  const text = (await activeConfig(flags, context)).documents.at(-1)?.text ?? ''
+  const desired = parseDesired(text, 'the configuration')
+  if (desired.roles.get(ROLE)?.bundle === undefined) return desired
+  throw new ClusterError('BACKUP', `a role of your own is named ${ROLE}`, {
+    hint: 'deploy it under another name, and remove this one from the configuration',
+  })
+}
+
+/** Signs a change, and waits until this role has it. */
+async function change(
+  edit: (text: string) => string,
+  flags: SetupFlags,
+  context: CommandContext,
+): Promise<void> {
+  const view = await activeConfig(flags, context)
+  const before = view.documents.at(-1)?.text ?? ''
+  const document = withSetting(edit(before), ['roles', ROLE, 'state'], 'on')
+  await refuseLosses(document, view, flags, context)
+  const quiet = { ...context, write: () => undefined }
+  await applyDocument({ document, name: ROLE }, view, { ...flags, wait: false }, quiet)
+  const version = (view.version ?? 0) + Number(document !== before)
+  const code = await awaitConverged({ ...flags, wait: true }, context, version, { role: ROLE })
+  context.signal.throwIfAborted()
+  if (code !== 0) throw new ClusterError('BACKUP', `the role ${ROLE} is not ready`)
+}
+
+function useTarget(target: Target, flags: SetupFlags, context: CommandContext): Promise<void> {
+  const { discoverySecret } = operatorFolder(flags, context).cluster()
+  const sealed = Object.entries(target.secrets).map(
+    ([name, value]) => `${name}: "${sealValue(value, discoverySecret)}"`,
+  )
+  const edit = (text: string): string =>
+    withSetting(
+      withSetting(text, TARGET, JSON.stringify(target.address)),
+      ['roles', ROLE, 'secrets'],
+      `{${sealed.join(', ')}}`,
+    )
+  return change(edit, flags, context)
+}
+
+export async function setup(
+  address: string,
+  flags: SetupFlags,
+  context: CommandContext,
+): Promise<void> {
+  const folder = operatorFolder(flags, context)
+  const { clusterId, discoverySecret } = folder.cluster()
+  const cluster = nodeIdOf(clusterId)
+  const file = placeOf(flags.out ?? join(folder.path, 'recovery.json'))
+  const before = fileKind(file) && readRecovery(file, cluster).target
+  const configured = (await activeDocument(flags, context)).roles.get(ROLE)
+  const sealed = configured?.secrets?.['password']
+  // The password stays, so that every copy of the recovery file opens every backup.
+  const password = before?.secrets['password'] ?? (sealed && openValue(sealed, discoverySecret))
+  const target = await readTarget(address, password ?? randomToken(32), flags)
+  const write = (): void => putPrivate(file, Buffer.from(recoveryText({ cluster, target })))
+  // Before there is a repository that only this password opens.
+  if (before === undefined) write()
+  await change((text) => text, flags, context)
+  const count = await ask<number>({ ask: 'setup', target }, context)
+  if (count > 0 && !configured?.vars['backup_target'] && flags.force !== true) {
+    throw new ClusterError('BACKUP', 'the target has backups from before this cluster was set up', {
+      hint: `to restore them: cluster-os backup recover ${file}; to add to them, use --force`,
+    })
+  }
+  write()
+  await useTarget(target, flags, context)
+  context.write(
+    `recovery file: ${escapeLine(file)}\n` +
+      `Keep a copy of it, and of ${escapeLine(folder.path)}, outside the cluster.\n` +
+      'Without it, the backups cannot be read once the cluster is lost.\n' +
+      'Making the first backup; it goes on after Ctrl-C.\n',
+  )
+  context.write(`${escapeLine(await ask({ ask: 'backup' }, context))}\n`)
+}
+
+export async function recover(
+  file: string,
+  flags: SetupFlags,
+  context: CommandContext,
+): Promise<number> {
+  const folder = operatorFolder(flags, context)
+  const saved = readRecovery(file, nodeIdOf(folder.cluster().clusterId)).target
+  const target =
+    (flags.target ?? flags.sshKey ?? flags.credentials)
+      ? await readTarget(flags.target ?? saved.address, saved.secrets['password'] ?? '', flags)
+      : saved
+  if ((await activeDocument(flags, context)).users?.length && flags.force !== true) {
+    throw new ClusterError(
+      'BACKUP',
+      'this cluster has users, whose work a recovery would replace',
+      {
+        hint: 'for files, use cluster-os backup restore; to repeat a recovery that was cut off, add --force',
+      },
+    )
+  }
+  // Other operators may have signed roles, and revoked machines must stay out.
+  const statements = ['operators', 'revocations'].flatMap((kind) =>
+    listFolder(join(folder.path, kind)).map((name) => join(folder.path, kind, name)),
+  )
+  if (statements.length > 0) await statementCommand('add', statements, flags, context)
+  await change((text) => text, flags, context)
+  const request = { ask: 'prepare', target, at: flags.at }
+  const { id, config } = await ask<{ id: string; config: string }>(request, context)
+  context.writeError('applying its configuration\n')
+  await change(() => withSetting(config, TARGET, 'null'), flags, context)
+  const waiting = { ...flags, wait: true, timeout: flags.timeout ?? SERVICES_WITHIN }
+  // One by one, as a failure ends a wait. A role that has failed may only lack its data.
+  const { services = [] } = await askOnce<Status>({ ask: 'status' }, flags, context)
+  for (const { role } of services) await awaitConverged(waiting, context, 0, { role })
+  context.signal.throwIfAborted()
+  await ask({ ask: 'load', target, at: id }, context)
+  await useTarget(target, flags, context)
+  const code = await awaitConverged(waiting, context)
+  context.write('the backup is restored; check the cluster with: cluster-os selftest --wait\n')
+  return code
+}

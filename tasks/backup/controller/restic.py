@@ -1,0 +1,256 @@
+"""Runs restic on a target, and turns its errors into their causes."""
+
+import json
+import os
+import re
+import socket
+import subprocess
+import tempfile
+import threading
+from collections import deque
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from pathlib import Path
+from typing import IO
+from urllib.parse import urlsplit
+
+from cluster_os.system import Failure, run, write_file
+from cluster_os.view import Values
+from settings import RUN, STATE, Target
+
+# Every backup has the first tag, and gets the second once it is known to lack nothing.
+TAG, COMPLETE = "cluster-os-v1", "complete"
+OPEN_S = 90
+UNREAD_FILES = 3
+
+
+class NoRepository(Failure):
+    pass
+
+
+class TargetFull(Failure):
+    pass
+
+
+# restic retries for 15 minutes, and before 0.17 it has one exit code for everything.
+RETRY = re.compile(r"\w+\(<.* returned error")
+FULL = r"(?i)Save\(<.*(no space left|quota|SSH_FX_FAILURE|minimum free|storage full)"
+CAUSES: list[tuple[str, type[Failure], str]] = [
+    (FULL, TargetFull, "the target is full"),
+    ("wrong password", Failure, "wrong password for the backups on the target"),
+    ("Host key verification failed", Failure, "the SFTP server's host key has changed"),
+    (r"Permission denied \(", Failure, "the SFTP server refuses the key"),
+    ("Access Denied|Access Key Id|request signature", Failure, "the S3 server refuses the key"),
+    (
+        "(repository|bucket) does not exist|config file: .*(no such file|does not exist)",
+        NoRepository,
+        "the target holds no backups; if it is a disk, check that the right one is mounted",
+    ),
+]
+
+
+@dataclass(frozen=True)
+class Backup:
+    id: str
+    time: datetime
+    complete: bool
+    paths: list[str]
+
+    def __str__(self) -> str:
+        return f"{self.id[:8]} of {self.time:%Y-%m-%d %H:%M}"
+
+
+def choose(backups: list[Backup], at: str) -> Backup:
+    """The newest, that with this id, or the last one up to the end of a day."""
+    days = {"today": date.today(), "yesterday": date.today() - timedelta(days=1)}
+    if re.fullmatch("|[0-9a-f]{8,64}", at):
+        found = [each for each in backups if each.id.startswith(at)]
+    else:
+        try:
+            day = days.get(at) or date.fromisoformat(at)
+        except ValueError:
+            raise Failure(
+                "--at takes a backup's id, a day such as 2026-12-24, or yesterday"
+            ) from None
+        found = [each for each in backups if each.time.date() <= day]
+    if not found:
+        raise Failure(
+            f"there is no backup {f'of {at}' if at else 'yet'}; see: cluster-os backup list"
+        )
+    return found[-1]
+
+
+def time_of(text: str) -> datetime:
+    return datetime.fromisoformat(re.sub(r"\.\d+", "", text).replace("Z", "+00:00")).astimezone()
+
+
+def confined(mounts: dict[str, str]) -> list[str]:
+    """The start of a command that sees each folder's source at its path, and follows no link there.
+    Else a user could swap a folder for a link, and have root read or write elsewhere."""
+    script = (
+        'while test "$1" != --; do mount --bind -o nosymfollow "$2" "$1" || exit; shift 2; done'
+    )
+    words = [word for pair in mounts.items() for word in pair]
+    # Without that capability it does not see GlusterFS' own attributes.
+    drop = ["setpriv", "--bounding-set=-sys_admin"]
+    return [
+        "unshare",
+        "--mount",
+        "sh",
+        "-c",
+        f'{script}; shift; exec "$@"',
+        "sh",
+        *words,
+        "--",
+        *drop,
+    ]
+
+
+class Repository:
+    def __init__(self, options: list[str], environment: dict[str, str]) -> None:
+        self._command = ["nice", "restic", *options]
+        self._environment = {
+            "PATH": os.environ["PATH"],
+            "RESTIC_PROGRESS_FPS": "0.2",
+            **environment,
+        }
+        # Why the last command could not read a file that still exists.
+        self.unread = ""
+
+    @contextmanager
+    def stream(self, *words: str, prefix: Sequence[str] = ()) -> Iterator[IO[bytes]]:
+        errors: deque[str] = deque(maxlen=200)
+        self.unread, pipe = "", subprocess.PIPE
+        with subprocess.Popen(
+            [*prefix, *self._command, *words],
+            env=self._environment,
+            stdin=subprocess.DEVNULL,
+            stdout=pipe,
+            stderr=pipe,
+        ) as child:
+            assert child.stdout
+            watcher = threading.Thread(target=self._watch, args=(child, errors))
+            watcher.start()
+            try:
+                yield child.stdout
+                child.stdout.read()
+            except BaseException:
+                child.kill()
+                raise
+            finally:
+                watcher.join()
+        if child.returncode != UNREAD_FILES or words[0] != "backup":
+            self.unread = ""
+            if child.returncode != 0:
+                raise cause_of(errors)
+
+    def _watch(self, child: "subprocess.Popen[bytes]", errors: deque[str]) -> None:
+        for raw in child.stderr or []:
+            line = raw.decode(errors="replace").replace("\x1b[2K", "").strip()
+            if line.startswith("{"):
+                message = json.loads(line)
+                line = message.get("message") or f"{message.get('item')}: {message.get('error')}"
+                if "item" in message and not re.search("(no such file.{13}|'Err': 2)'?}$", line):
+                    self.unread = line
+            elif RETRY.match(line) and any(re.search(cause[0], line) for cause in CAUSES):
+                child.terminate()
+            errors.append(line)
+
+    def read(self, *words: str, prefix: Sequence[str] = ()) -> str:
+        with self.stream(*words, prefix=prefix) as output:
+            return output.read().decode()
+
+    def open(self) -> None:
+        self.read("cat", "config", "--no-lock", prefix=["timeout", str(OPEN_S)])
+
+    def backups(self) -> list[Backup]:
+        """The oldest first. Readers take no lock, which a full target could not store."""
+        listed = json.loads(self.read("snapshots", "--no-lock", "--json", f"--tag={TAG}")) or []
+        found = [
+            Backup(e["id"], time_of(e["time"]), COMPLETE in e["tags"], e["paths"]) for e in listed
+        ]
+        return sorted(found, key=lambda each: each.time)
+
+    def entries(self, backup: Backup, *folders: str) -> dict[str, Values]:
+        """These, and what is directly in them, by path."""
+        with self.stream("ls", "--no-lock", "--json", backup.id, *folders) as output:
+            return {each["path"]: each for each in map(json.loads, output) if "path" in each}
+
+
+def cause_of(errors: Sequence[str]) -> Failure:
+    for pattern, kind, cause in CAUSES:
+        if any(re.search(pattern, line) for line in errors):
+            return kind(cause)
+    lines = [e for e in errors if e and not re.search("context canceled|signal .* received", e)]
+    fatal = [line for line in lines if line.startswith("Fatal")]
+    return Failure(f"restic: {(fatal or lines or ['the target did not answer in time'])[0][:300]}")
+
+
+def check_mounted(folder: Path) -> None:
+    def mount_of(path: Path) -> list[str]:
+        present = next(each for each in (path, *path.parents) if each.exists())
+        found = run("findmnt", "-nvro", "SOURCE,FSTYPE", "--target", f"{present}/.")
+        return found.splitlines()[-1].split()
+
+    own = mount_of(folder)
+    if own in (mount_of(Path("/")), mount_of(Path("/var"))):
+        raise Failure(f"the target is not mounted: {folder} is on the system disk")
+    if own[1] in ("tmpfs", "devtmpfs", "fuse.glusterfs"):
+        raise Failure(f"{folder} is on {own[1]}, which would be lost with the cluster")
+
+
+def check_reachable(host: str, port: int) -> None:
+    try:
+        socket.create_connection((host, port), 20).close()
+    except OSError as error:
+        reason = error.strerror or "no answer"
+        raise Failure(f"the target is unreachable: {host}, port {port}: {reason}") from error
+
+
+def sftp_command(target: Target, private: Path) -> str:
+    url = urlsplit(target.address)
+    if not re.fullmatch(r"\w[\w.-]*@\w[\w.-]*(:\d+)?", url.netloc):
+        raise Failure("an SFTP target is sftp://USER@HOST[:PORT]/FOLDER")
+    for name in ("ssh_key", "known_hosts"):
+        write_file(private / name, f"{target.secrets.get(name, '').strip()}\n")
+    return (
+        f"ssh -F /dev/null -i {private}/ssh_key -oUserKnownHostsFile={private}/known_hosts "
+        "-oBatchMode=yes -oStrictHostKeyChecking=yes -oServerAliveInterval=20 "
+        f"-p {url.port or 22} -l {url.username} -s {url.hostname} sftp"
+    )
+
+
+@contextmanager
+def opened(target: Target, may_create: bool = False) -> Iterator[Repository]:
+    """Only `setup` creates a repository, so an empty mount point never becomes one."""
+    with tempfile.TemporaryDirectory(dir=RUN) as private:
+        write_file(Path(private, "password"), target.secrets["password"])
+        options = [f"--password-file={private}/password", f"--cache-dir={STATE}/cache"]
+        environment, url = {}, urlsplit(target.address.removeprefix("s3:"))
+        if target.kind == "folder":
+            location = os.path.abspath(target.address.partition(":")[2])
+            check_mounted(Path(location))
+        else:
+            location = target.address
+            check_reachable(
+                url.hostname or "", url.port or {"http": 80, "https": 443}.get(url.scheme, 22)
+            )
+        if target.kind == "sftp":
+            location = f"sftp:{url.hostname}:{url.path}"
+            options += ["-o", f"sftp.command={sftp_command(target, Path(private))}"]
+        if target.kind == "s3":
+            keys = {"AWS_ACCESS_KEY_ID": "s3_key_id", "AWS_SECRET_ACCESS_KEY": "s3_secret"}
+            environment = {name: target.secrets.get(key, "") for name, key in keys.items()}
+            # Without them restic would ask a cloud's metadata service.
+            if not all(environment.values()):
+                raise Failure("the S3 target has no credentials")
+        repository = Repository([f"--repo={location}", *options], environment)
+        try:
+            repository.open()
+        except NoRepository:
+            if not may_create:
+                raise
+            repository.read("init")
+        yield repository

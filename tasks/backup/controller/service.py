@@ -1,0 +1,79 @@
+"""The controller: starts backups when they are due, and reports their age and their failures."""
+
+import os
+import signal
+import time
+from pathlib import Path
+
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, Waiting, run
+from cluster_os.view import Values, View
+from jobs import Jobs
+from restic import check_mounted
+from server import Server
+from settings import RUN, STATE, Target, hours_of, keep_of, target_of
+
+# The longest interval, and time to make the backup.
+OVERDUE_S = 36 * 3600
+RETRY = {"backup": "cluster-os backup now", "check": "cluster-os backup check"}
+
+
+class Backups(Controller):
+    interval_s = 45
+    view: View
+
+    def __init__(self) -> None:
+        # Left by a controller that was killed.
+        run("rm", "-rf", *STATE.glob("tmp*"), *RUN.glob("tmp*"))
+        self.jobs = Jobs(lambda: os.kill(os.getpid(), signal.SIGHUP))
+        self.server: Server | None = None
+        # Why no backup can be made now.
+        self.obstacle = ""
+
+    def reconcile(self, view: View) -> None:
+        self.view = view
+        if not view.me.ipv4 or "peers" not in view.secrets:
+            raise Waiting("waiting for the mesh address and the role's secret")
+        self.server = self.server or Server(lambda: self.view, self.jobs)
+        if self.server.address != view.me.ipv4:
+            raise SystemExit("restarting for the new mesh address")
+        hours_of(view.vars)
+        keep_of(view.vars)
+        try:
+            self.schedule(view, target_of(view))
+            self.obstacle = ""
+        except Failure as error:
+            self.obstacle = str(error)
+
+    def schedule(self, view: View, target: Target) -> None:
+        self.jobs.merge(view, target)
+        if target.node(view).id != view.me.id:
+            return
+        if target.kind == "folder":
+            check_mounted(Path(target.address.partition(":")[2]))
+        if not view.paused:
+            self.jobs.start_due(view, target)
+
+    def values(self, view: View) -> Values:
+        record, address = dict(self.jobs.record), view.vars.get("backup_target")
+        problems = {
+            kind: f"the last {kind} has failed: {why}"
+            for kind, why in dict(self.jobs.failures).items()
+        }
+        if self.obstacle:
+            problems["backup"] = self.obstacle
+        elif time.time() - record.get("backup", time.time()) > OVERDUE_S:
+            problems.setdefault("backup", "the last good backup is over 36 hours old")
+        warnings = [
+            {"what": what, "fix": f"after fixing the cause: {RETRY[kind]}"}
+            for kind, what in problems.items()
+        ]
+        doing = f"; a {self.jobs.running} is running" if self.jobs.running else ""
+        return record | {
+            "format": 1,
+            "status": address and f"to {address}{doing}",
+            "protection": {
+                "warnings": warnings,
+                "last_good": {kind: record[kind] for kind in RETRY if kind in record},
+            },
+        }

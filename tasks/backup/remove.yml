@@ -1,0 +1,9 @@
+# The backups on the target stay.
+- name: Stop making backups
+  hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Remove the cache, the socket and the record of the last backup
+      file: {path: "{{ item }}", state: absent}
+      loop: [/var/lib/cluster-os-backup, /run/cluster-os-backup]

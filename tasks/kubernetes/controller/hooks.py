@@ -1,0 +1,86 @@
+"""The hooks `backup` and `maintenance`: docs/cluster/hooks.md."""
+
+import json
+import secrets
+import shutil
+import time
+from dataclasses import replace
+from pathlib import Path
+
+from cluster_os.system import NOT_HERE, Failure, log, read_json, read_text, write_file
+from cluster_os.view import View, read_view
+
+from . import operations
+from .api import Api
+from .common import ROLE, STATE
+from .member import Member, distribution_of
+from .plan import Plan, stored_plan
+
+ABOUT, SNAPSHOT = "kubernetes-v1.json", "etcd.db"
+EVICTION_S = 300
+
+
+def backup(verb: str, folder: Path) -> int:
+    if verb not in ("save", "load"):
+        return 0
+    member, plan = Member.load(), stored_plan()
+    if plan is None or not member.is_server:
+        return NOT_HERE
+    view = read_view(ROLE)
+    # A server that is cut off has outdated objects.
+    if view.me not in plan.serving(view):
+        return NOT_HERE
+    if verb == "load":
+        load(folder, member, plan, view)
+        return 0
+    distribution = distribution_of(member.distribution)
+    shutil.copyfile(distribution.snapshot(), folder / SNAPSHOT)
+    keys = {name: read_text(STATE / name) for name in distribution.keys}
+    write_file(folder / ABOUT, json.dumps({"distribution": member.distribution, "keys": keys}))
+    return 0
+
+
+def load(folder: Path, member: Member, plan: Plan, view: View) -> None:
+    """Under a new cluster id, so that all nodes join again, with the backup's authority."""
+    saved, distribution = read_json(folder / ABOUT), distribution_of(member.distribution)
+    if saved["distribution"] != member.distribution:
+        raise Failure(f"the backup is of {saved['distribution']}, not of {member.distribution}")
+    with operations.controller_stopped():
+        operations.stop()
+        for name in distribution.keys:
+            write_file(STATE / name, saved["keys"][name])
+        distribution.restore(view.me, folder / SNAPSHOT)
+        cluster, epoch = secrets.token_hex(8), plan.epoch + 1
+        replace(plan, cluster=cluster, epoch=epoch, serial=0, servers=(view.me.id,)).save()
+        replace(member, cluster=cluster, epoch=epoch, identity="", stamp="").save()
+
+
+def maintenance(step: str, scope: str) -> None:
+    """The acting server taints a node in maintenance. In a shutdown, pods have nowhere to go."""
+    plan = stored_plan()
+    if scope != "node" or step not in ("check", "finish") or not plan or not Member.load().cluster:
+        return
+    view = read_view(ROLE)
+    serving = plan.serving(view)
+    staying = [n for n in serving if n.id not in (view.me.id, *view.maintenance)]
+    if step == "check" and view.me.id in plan.servers and 2 * len(staying) <= len(plan.servers):
+        raise Failure("Kubernetes would lose the majority of its servers")
+    if step == "finish" and serving:
+        await_eviction(Api(serving[0].ipv4), view.me.name)
+
+
+def await_eviction(api: Api, node: str) -> None:
+    deadline, last = time.monotonic() + EVICTION_S, ""
+    query = f"/api/v1/pods?fieldSelector=spec.nodeName={node},status.phase=Running"
+    while names := ", ".join(
+        pod["metadata"]["name"]
+        for pod in api.call("GET", query)["items"]
+        # A toleration without a key is for every taint.
+        if all(each.get("key") for each in pod["spec"].get("tolerations", []))
+    ):
+        if time.monotonic() > deadline:
+            raise Failure(f"these pods have not ended: {names}")
+        if names != last:
+            log(f"waiting for the pods {names}")
+        last = names
+        time.sleep(2)
