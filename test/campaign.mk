@@ -4,7 +4,7 @@ SEED ?= 7
 
 .PHONY: campaign sim elections
 
-# campaign: run the long tests; SUITE=faults, upgrade, engine, sim, members or fuzz, FILE=path, NAME='words of a title', SEED=7, COUNT=all, WRITE=1
+# campaign: run the long tests; SUITE=faults, upgrade, history, engine, sim, members or fuzz, FILE=path, NAME='words of a title', SEED=7, COUNT=all, WRITE=1
 campaign: setup
 	@SUITE=$(SUITE) FILE='$(FILE)' COUNT=$(or $(COUNT),all) SEED=$(SEED) $(RUNTIME) test/lab/campaign.ts $(if $(WRITE),--write)
 

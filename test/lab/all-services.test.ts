@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { dumpTests, historyTests, limitTests } from './acceptance/accounting.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
+import { backupTests } from './acceptance/backups.ts'
 import { dailyWorkTests } from './acceptance/daily-work.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
@@ -25,6 +26,7 @@ test('the whole selftest passes, and status names the hub', async () => {
   assert.equal(exitCode, 0, stdout)
   assert.doesNotMatch(stdout, /^skipped/m)
   assert.match(await lab.node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
+  assert.match((await lab.cluster.ready('kubernetes')).leader ?? '', /^node\d$/)
 })
 
 environmentTests(test, lab)
@@ -45,6 +47,8 @@ ownEnvironmentTests(test, lab)
 kubernetesTests(test, lab)
 
 notebookTests(test, lab)
+
+backupTests(test, lab)
 
 workflowTests(test, lab)
 

@@ -11,7 +11,7 @@ import { seed } from '../seed.ts'
 interface Campaign {
   readonly name: string
   /** What SUITE= chooses by. */
-  readonly suite: 'engine' | 'sim' | 'members' | 'fuzz'
+  readonly suite: 'engine' | 'sim' | 'members' | 'fuzz' | 'history'
   readonly file: string
   /** What the test is told besides; `count` is COUNT, or `all`. */
   readonly environment?: (count: string) => Readonly<Record<string, string>>
@@ -146,6 +146,16 @@ const CAMPAIGNS: readonly Campaign[] = [
     file: 'test/cluster/protocol/fuzz.test.ts',
     environment: (count) => ({ COUNT: count === 'all' ? '1000000' : count }),
     row: ({ spellings }) => `${spellings} changed datagrams, messages and statements`,
+  },
+  {
+    name: 'history checker',
+    suite: 'history',
+    file: 'test/lab/history.test.ts',
+    environment: (minutes) => ({ SECONDS: String(60 * (Number(minutes) || 30)) }),
+    row: ({ minutes, kill, freeze, cut, fill, blackout, file, job, object, inWindow }) =>
+      `${minutes} minutes on three nodes with ${kill} kills, ${freeze} freezes, ${cut} partitions, ` +
+      `${fill} full disks and ${blackout} stops of all nodes; acknowledged: ${file} files, ${job} jobs ` +
+      `and ${object} objects; ${inWindow} jobs were lost in the documented window`,
   },
   {
     name: 'fuzz of a member',

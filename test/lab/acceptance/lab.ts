@@ -6,7 +6,7 @@ import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { put } from '../agents.ts'
-import { Cluster } from '../cluster.ts'
+import { Cluster, statusOn, untilSlowly } from '../cluster.ts'
 import { Environments, KNOWN_ENVIRONMENTS, packedFile } from '../environments.ts'
 import { converge } from '../kubernetes.ts'
 import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
@@ -31,10 +31,11 @@ export class ServicesLab {
     return this.nodes[0]
   }
 
-  async start(): Promise<void> {
+  /** `prepare` runs on each new machine before it joins. */
+  async start(services = 'all', prepare?: (node: TestNode) => Promise<void>): Promise<void> {
     const checkout = process.env['LAB']
     if (checkout) await this.#attach(checkout === 'up' ? ROOT : resolve(checkout))
-    else await this.#create()
+    else await this.#create(services, prepare)
     this.password = await this.node.read(`cat ${PASSWORD_FILE}`)
   }
 
@@ -46,11 +47,14 @@ export class ServicesLab {
     }
   }
 
-  async #create(): Promise<void> {
+  async #create(services: string, prepare?: (node: TestNode) => Promise<void>): Promise<void> {
+    const environments = KNOWN_ENVIRONMENTS.filter(
+      (name) => services === 'all' || services.includes(name.replace('role.', '')),
+    )
     // Before the nodes start, as a build beside them would starve them.
-    for (const name of KNOWN_ENVIRONMENTS) await packedFile(name)
-    this.cluster = await Cluster.start(NODES, 'all')
-    await trustLikeThisMachine(this.nodes)
+    for (const name of environments) await packedFile(name)
+    this.cluster = await Cluster.start(NODES, services)
+    for (const node of this.nodes) await prepare?.(node)
     await this.cluster.join(...this.nodes)
     this.operator = await Environments.on(this.node, this.cluster)
     await this.cluster.ready('mesh')
@@ -59,8 +63,26 @@ export class ServicesLab {
       const { exitCode, stderr } = await this.operator.operate(`user add ${words}`)
       assert.equal(exitCode, 0, stderr)
     }
-    await this.operator.addPacked(...KNOWN_ENVIRONMENTS)
+    await this.operator.addPacked(...environments)
+    await trustLikeThisMachine(this.nodes)
     await converge(this.node)
+  }
+
+  /** An operator's command that has to succeed. Gives its output. */
+  async operate(words: string): Promise<string> {
+    const { exitCode, stdout, stderr } = await this.operator.operate(words)
+    assert.equal(exitCode, 0, `${words}\n${stdout}\n${stderr}`)
+    return stdout
+  }
+
+  /** Waits until the agent names such a risk, or without one until it names none. */
+  async untilRisk(pattern?: RegExp): Promise<void> {
+    const read = async () => JSON.stringify((await statusOn(this.cluster.first))?.risks)
+    await untilSlowly(
+      `${pattern ?? 'no risk'}`,
+      async () => (pattern ?? /^\[\]$/).test(await read()),
+      read,
+    )
   }
 
   /** Runs a bash script in the user's login shell, which starts in their home. */

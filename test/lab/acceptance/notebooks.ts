@@ -1,8 +1,10 @@
 // JupyterHub in a browser: notebooks in a pod and in a job have the same environment and home.
 import assert from 'node:assert/strict'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
-import { overlayOf } from '../agents.ts'
+import { overlayOf, untilThere } from '../agents.ts'
 import { logIn, openBrowser, runCell, screenshot, startNotebook, stopNotebook } from '../browser.ts'
+import { CONVERGED_MS } from '../cluster.ts'
 import type { ServicesLab } from './lab.ts'
 
 export function notebookTests(test: Suite, lab: ServicesLab): void {
@@ -56,6 +58,40 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       (await node.sh(`${asHub} run root --image localhost/base:1`)).stderr,
       /denied request/,
     )
+  })
+}
+
+export function hubFaultTests(test: Suite, lab: ServicesLab): void {
+  const inHub = (code: string) =>
+    lab.node.read(`kubectl -n jupyter exec deploy/hub -- python -Bc ${quoteWord(code)}`)
+  const chmod = (mode: string) =>
+    Promise.all(lab.nodes.map((node) => node.read(`chmod ${mode} /usr/bin/squeue`)))
+  const sql = (text: string) =>
+    inHub(
+      `import sqlite3; sqlite3.connect('/state/jupyterhub.sqlite', 60).executescript("""${text}""")`,
+    )
+
+  test('the hub takes a job for ended only when SLURM says so', async () => {
+    const query = `from cluster_hub import *; from types import SimpleNamespace
+spawner = JobSpawner(user=SimpleNamespace(name="demo"), job_id="59999999")
+spawner.get_req_subvars = dict
+print(asyncio.run(spawner.query_job_status()).name)`
+    await chmod('o-x')
+    const afterError = await inHub(query).catch(String)
+    await chmod('o+x')
+    assert.equal(afterError, 'UNKNOWN')
+    assert.equal(await inHub(query), 'NOTFOUND')
+  })
+
+  test("the hub's database: a failed save shows, and one user's tokens cause none", async () => {
+    await sql('create table ballast as select randomblob(1200000)')
+    await lab.untilRisk(/jupyterhub: its database is not being saved/)
+    await sql(`with recursive n(i) as (select 1 union select i + 1 from n where i < 3000)
+      insert into api_tokens (user_id, prefix, note) select id, 'many', hex(randomblob(500))
+      from n, users where name = 'demo'; drop table ballast; create table saved_again (x)`)
+    const saved = 'kubectl -n jupyter get secret hub-state -o jsonpath={.data.db} | base64 -d'
+    await untilThere(lab.node, CONVERGED_MS, `${saved} | zgrep -q saved_again`)
+    await sql("delete from api_tokens where prefix = 'many'; drop table saved_again; vacuum")
   })
 }
 

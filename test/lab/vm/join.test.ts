@@ -6,7 +6,8 @@ import { readFileSync } from 'node:fs'
 import { fileMark } from '../../../agent/src/shared/sys/files.ts'
 import { $ } from '../../../lab/command.ts'
 import { labSuite } from '../../harness.ts'
-import { membersOn, overlayOf, untilThere } from '../agents.ts'
+import { overlayOf, untilThere } from '../agents.ts'
+import { type Guest, joinedGuest, NO_TIME_POOL } from './guest.ts'
 import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
 import { accessPoint, START_ACCESS_POINT } from './wifi.ts'
@@ -17,8 +18,7 @@ const test = labSuite('lab/vm/join', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
 
 const QUESTION = /type reboot, to restart\./
 const ARTIFACT = randomBytes(2 ** 20)
-/** Without a route the guests could not reach chrony's pool, and they do not try either. */
-const BOOT_COMMANDS = ['sed -i /^pool/d /etc/chrony/chrony.conf', START_ACCESS_POINT]
+const BOOT_COMMANDS = [NO_TIME_POOL, START_ACCESS_POINT]
 /** As Ubuntu's since 25.04, it lets wg open keys in /etc/wireguard only. */
 const WG_PROFILE = `include <tunables/global>
 profile wg /usr/bin/wg {
@@ -28,14 +28,6 @@ profile wg /usr/bin/wg {
   /usr/bin/wg mr,
   /etc/wireguard/** rw,
 }`
-
-interface Guest {
-  readonly name: string
-  readonly id: string
-  readonly banner: string
-  readonly read: (script: string) => Promise<string>
-  readonly until: (command: string) => Promise<string>
-}
 
 let shop: Workshop
 let stick: string
@@ -71,33 +63,8 @@ async function theRoom(): Promise<Room> {
   return room
 }
 
-/** Waits until the console says that the machine has joined, and its tunnel carries a ping. */
-async function joined(machine: Machine): Promise<Guest> {
-  const { member } = await theRoom()
-  const shown = await machine.expect(/name +\S+\s+addresses +\d.*\s+cluster +joined/)
-  const banner = shown.slice(shown.lastIndexOf('name  '))
-  const [, name = '', address = ''] = /name +(\S+)\s+addresses +(\S+)/.exec(banner) ?? []
-  const options = [
-    '-F',
-    '/dev/null',
-    '-i',
-    shop.at('key'),
-    '-o',
-    'BatchMode=yes',
-    '-o',
-    'StrictHostKeyChecking=no',
-    '-o',
-    'UserKnownHostsFile=/dev/null',
-  ]
-  const read = async (script: string): Promise<string> =>
-    (await $`ssh -n ${options} root@${address} ${script}`).stdout.trim()
-  const until = (command: string): Promise<string> =>
-    read(`until ${command}; do sleep 5; done >/dev/null 2>&1`)
-  await until(`ping -c 1 ${await overlayOf(member)}`)
-  const listed = (await membersOn(member)).find(({ hostname }) => hostname === name)
-  assert.ok(listed, `${name} is no member`)
-  return { name, id: listed.id, banner, read, until }
-}
+const joined = async (machine: Machine): Promise<Guest> =>
+  joinedGuest(machine, (await theRoom()).member, shop)
 
 async function assertSeedGone(guest: Guest, seed: string): Promise<void> {
   await guest.until('test -e /etc/cloud/cloud-init.disabled')

@@ -39,10 +39,10 @@ export const device = {
     '-device',
     'usb-storage,id=usb-stick,drive=stick,removable=on,bootindex=0',
   ],
-  nvme: (file: string): string[] => [
+  nvme: (file: string, more = ''): string[] => [
     ...drive('nvme', file),
     '-device',
-    'nvme,drive=nvme,serial=NVME-1,bootindex=1',
+    `nvme,drive=nvme,serial=NVME-1,bootindex=1${more}`,
   ],
   sata: (file: string, serial: string): string[] => [
     ...drive('sata', file),
@@ -159,6 +159,7 @@ export class Machine {
     monitor.destroy()
   }
 
+  /** As a power cut: what the guest has not written to its disk is lost. */
   async stop(): Promise<void> {
     this.#child.kill()
     await this.#ended

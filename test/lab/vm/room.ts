@@ -1,4 +1,4 @@
-// The network of the guests: taps on the bridge of a lab with one member, and a DHCP server that
+// The network of the guests: taps on the bridge of a lab, and a DHCP server that
 // names no router and no name server, so that guests reach only each other and the lab.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -13,6 +13,7 @@ const NAME = `vm${process.pid}`
 
 export class Room {
   readonly member: TestNode
+  readonly members: readonly TestNode[]
   readonly #lab: Started
   readonly #links: string[] = []
   #bridge = ''
@@ -20,13 +21,15 @@ export class Room {
 
   private constructor(lab: Started) {
     this.#lab = lab
+    this.members = lab.nodes
     this.member = lab.nodes[0] as TestNode
   }
 
-  static async open(shop: Workshop): Promise<Room> {
-    const room = new Room(await startNodes(1, { base: SERVICES_BASE }))
+  static async open(shop: Workshop, count = 1): Promise<Room> {
+    const room = new Room(await startNodes(count, { base: SERVICES_BASE }))
     try {
-      await installAgent(room.member.container, IMAGE.deb, shop.operator.seed('lab'), true)
+      const seed = shop.operator.seed('lab')
+      for (const { container } of room.members) await installAgent(container, IMAGE.deb, seed, true)
       await room.#serveDhcp(shop.at('leases'))
     } catch (error) {
       await room.close()

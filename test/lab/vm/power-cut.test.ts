@@ -1,0 +1,105 @@
+// SLURM's leader dies, a virtual machine takes over, and its power is cut. Unlike a container, it
+// loses what it has not synced. Two lab nodes are the first leader and the third voter.
+import assert from 'node:assert/strict'
+import { $ } from '../../../lab/command.ts'
+import { labSuite } from '../../harness.ts'
+import { put, untilThere } from '../agents.ts'
+import type { TestNode } from '../nodes.ts'
+import { type Guest, joinedGuest, NO_TIME_POOL } from './guest.ts'
+import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
+import { Room } from './room.ts'
+import { IMAGE, Workshop } from './workshop.ts'
+
+const test = labSuite('lab/vm/power-cut', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
+
+const SPOOL = '/var/lib/cluster-os/state/services/slurm'
+const JOBS = 5
+/** Linux writes after 30 s, which an emulated machine may need for the failover alone. */
+const NO_WRITEBACK = 'sysctl -q vm.dirty_writeback_centisecs=0 vm.dirty_background_ratio=50'
+
+let shop: Workshop
+let room: Room
+let cable: string[]
+let guest: Guest
+
+const until = (command: string) =>
+  untilThere(room.member, VM_LIMIT_MS, `{ ${command}; } || ! sleep 3`)
+const untilLedBy = (name: string) =>
+  until(`cluster-os status | grep -q 'slurm: .*leader ${name}, state kept'`)
+
+/** `more`: keys for both roles. */
+async function configure(replaces: number, more: string): Promise<void> {
+  const config = `groups: {leaders: {nodes: [node2, guest]}}
+roles: {mesh: {${more}}, slurm: {leader_group: leaders, failover_after: 30s, ${more}}}\n`
+  await put(room.member, shop.operator.config(config, replaces), '/root/desired.yml')
+  await until('cluster-os config apply /root/desired.yml')
+}
+
+async function boot(name: string, disks: string[][]): Promise<void> {
+  const machine = new Machine(name, shop.folder, 'bios', [...disks, cable, ['-smp', '2']])
+  guest = await joinedGuest(machine, room.member, shop)
+}
+
+test.before(async () => {
+  shop = await Workshop.open('slurm')
+  room = await Room.open(shop, 2)
+  cable = await room.cable()
+  await configure(0, '')
+  await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
+  const content = shop.operator.seed('guest', ['--ssh-key', shop.at('key.pub')])
+  const file = { path: '/etc/cluster-os/seed.yml', permissions: '0600', content }
+  const settings = { bootcmd: [NO_TIME_POOL], write_files: [file], hostname: 'guest' }
+  const cidata = await shop.volume('cidata', 'cidata', {
+    'user-data': `#cloud-config\n${JSON.stringify(settings)}\n`,
+    'meta-data': 'instance-id: guest\n',
+  })
+  await $`zstd -qd -o ${shop.at('disk')} ${IMAGE.image}`
+  await untilLedBy('node2')
+  await boot('power-first', [
+    device.nvme(await shop.blankDisk('disk')),
+    device.volume('cidata', cidata),
+  ])
+  assert.equal(guest.name, 'guest')
+})
+
+test.after(async () => {
+  await stopMachines()
+  await room.close()
+  await shop.close()
+})
+
+test('the queue and its scripts survive a power cut just after a failover', async () => {
+  const [voter, leader] = room.members as [TestNode, TestNode]
+  await until('sinfo -h -n guest -o %t | grep -qx idle')
+  await until("cluster-os status | grep -q 'slurm: .*3/3 up to date'")
+  // An emulated machine is too slow to coordinate rounds. A paused role fails over without one.
+  await configure(1, 'paused: 2100-01-01T00:00:00Z')
+  await untilLedBy('node2')
+  const submit = 'sbatch --hold -J job-$n -w node1 -o /dev/null --wrap "echo $n >>/tmp/ran"'
+  await voter.read(`for n in $(seq ${JOBS}); do ${submit}; done`)
+  const queue = `tar -xzOf "$(ls -t ${SPOOL}/*-*.gz | head -n 1)" var/lib/slurm/slurmctld/job_state`
+  await guest.until(`${queue} | grep -q job-${JOBS}`)
+  await until(
+    `cluster-os roles --json | python3 -c 'import json, sys; sys.exit(len(json.load(sys.stdin)["voters"]) < 3)'`,
+  )
+  await guest.read(`sync; ${NO_WRITEBACK}`)
+  await leader.kill()
+  await guest.until(`ls ${SPOOL}/*-${guest.id.slice('ed25519:'.length).slice(0, 12)}-*`)
+  await guest.read('echo unsynced >/root/canary; sync /root')
+  await stopMachines()
+  // Bit 2: the drive's reliability is degraded.
+  await boot('power-second', [device.nvme(shop.at('disk'), ',smart_critical_warning=4')])
+  assert.equal(await guest.read('cat /root/canary'), '')
+  await untilLedBy('guest')
+  await until('jobs=$(squeue -h -o %i) && for job in $jobs; do scontrol release $job; done')
+  await until('jobs=$(squeue -h) && test -z "$jobs"')
+  assert.equal(await voter.read('sort /tmp/ran'), await voter.read(`seq ${JOBS}`))
+})
+
+test('a disk that SMART calls failing shows in status, doctor and the metrics', async () => {
+  await until("cluster-os status | grep -q 'guest: SMART reports that the disk nvme0n1 is failing'")
+  assert.match((await room.member.sh('cluster-os doctor')).stdout, /nvme0n1 is failing/)
+  assert.match(await room.member.read('cluster-os metrics'), /risks\{source="disk"\} 1/)
+})
+
+test.run()
