@@ -223,6 +223,8 @@ export class Services {
     const { role, service } = work
     const { members, leaders } = this.placement
     const seen = members.filter(isPresent).flatMap((each) => reportOf(each, role)?.inputs ?? [])
+    // The end of an upgrade starts a round: nodes of the first release recorded no progress.
+    if (isUpgrading(members)) seen.push('upgrading')
     if (service === undefined && this.#port.desired().groups === undefined) return seen
     // A coordinator that is about to hand the role back to its leader begins no round.
     const leader = leaders.get(role)?.member.id ?? this.#self
