@@ -205,7 +205,10 @@ function errorText(error: Error): string {
 function finishFile(): void {
   setTimeout(() => {
     if (running > 0) return
-    const left = process.getActiveResourcesInfo().filter((kind) => !IDLE.has(kind))
+    const active = process.getActiveResourcesInfo()
+    const left = active.filter((kind) => !IDLE.has(kind))
+    // On a busy machine this can fire in a process that is about to end by itself.
+    if (left.length === 0 && !active.includes('Timeout')) return
     process.stderr.write(`the test file leaves open: ${left.join(', ')}\n`)
     process.exit(1)
   }, LINGER_MS).unref()

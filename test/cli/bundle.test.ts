@@ -128,7 +128,9 @@ test('a signed role is pushed to this member, which lists it with its signer', a
   const { digest } = readBundle(bytes)
   const listed = await done('bundle list --json --settings HOME/agent.yml')
   const row = { name: 'motd', version: '1.0.0', sha256: digest, bytes: bytes.length }
-  assert.deepEqual(JSON.parse(listed), [{ ...row, signer: 'operator' }])
+  const [{ path }] = JSON.parse(listed) as [{ path: string }]
+  assert.deepEqual(JSON.parse(listed), [{ ...row, signer: 'operator', path }])
+  assert.deepEqual(readFileSync(path), bytes)
 })
 
 test('what an operator has signed counts no more once the operator is taken back', async () => {
