@@ -1,6 +1,7 @@
 // cluster-os backup: docs/cluster/backup.md. The role's controller does the work, and checks who asks.
 import { resolve } from 'node:path'
 import { table } from '../../../agent/src/cli/common/table.ts'
+import { counted } from '../../../agent/src/cli/selftest/check.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
@@ -32,7 +33,6 @@ const NEEDS: Readonly<Record<string, string>> = {
 }
 
 const minuteOf = (time: string): string => time.slice(0, 16).replace('T', ' ')
-const files = (count: number): string => `${count} ${count === 1 ? 'file' : 'files'}`
 
 export async function command(
   [action = '', word = '']: readonly string[],
@@ -83,6 +83,6 @@ async function restore(path: string, flags: BackupFlags, context: CommandContext
     { ask: 'restore', ...paths, at, overwrite },
     context,
   )
-  context.write(`restored ${files(restored)} to ${escapeLine(to)}\n`)
-  if (kept > 0) context.write(`left ${files(kept)} in place; see --to and --overwrite\n`)
+  context.write(`restored ${counted(restored, 'file')} to ${escapeLine(to)}\n`)
+  if (kept > 0) context.write(`left ${counted(kept, 'file')} in place; see --to and --overwrite\n`)
 }

@@ -92,7 +92,9 @@ def back_up(view: View, repository: Repository, say: Say) -> str:
         raise
     finally:
         shutil.rmtree(STAGING, ignore_errors=True)
-    if missing := missing + [f"cannot read {repository.unread}"] * bool(repository.unread):
+    if repository.unread:
+        missing.append(f"cannot read {repository.unread}")
+    if missing:
         raise Failure(f"the backup is incomplete: {'; '.join(missing)}")
     repository.read("tag", f"--add={COMPLETE}", summary["snapshot_id"])
     forget(repository, keep)

@@ -248,9 +248,9 @@ class Service(Controller):
             self.snapshot_failure = self.snapshot_failure or str(error)
 
     def protection(self, name: str) -> Values:
-        problems = [f"etcd's snapshot has failed: {self.snapshot_failure}"] * bool(
-            self.snapshot_failure
-        )
+        problems: list[str] = []
+        if self.snapshot_failure:
+            problems.append(f"etcd's snapshot has failed: {self.snapshot_failure}")
         if self.member.issued and time.time() - self.member.issued > (pki.DAYS - 30) * 86400:
             problems.append("its certificates were not renewed, and have under 30 days left")
         fix = "it is retried; for the cause, see there: journalctl -u cluster-os-kubernetes"

@@ -62,7 +62,7 @@ export class OperatorStatements {
     const { signer, date } = config.body
     if (!this.#chains.isOperator(signer)) return missing()
     // Whoever has a key that was taken back can put any date on what it signs.
-    const isTakenBack = this.#revocations.has('operator', signer)
+    const isTakenBack = this.isRevoked(signer)
     if (isTakenBack || !this.#chains.isOperatorOn(signer, date)) return refused('rights')
     return this.#chains.isBy(config, signer) ? undefined : refused('signature')
   }
@@ -70,11 +70,11 @@ export class OperatorStatements {
   /** Somebody was taken back; gives what counts no more by that. */
   reckon(): ConfigStatement[] {
     const [config, other] = [this.#config, this.#other]
-    if (other !== undefined && this.#revocations.has('operator', other.body.signer)) {
+    if (other !== undefined && this.isRevoked(other.body.signer)) {
       this.#other = undefined
     }
     if (config === undefined) return []
-    if (!this.#revocations.has('operator', config.body.signer)) return []
+    if (!this.isRevoked(config.body.signer)) return []
     this.#config = undefined
     return [config]
   }
