@@ -133,10 +133,16 @@ export async function recover(
     )
   }
   // Other operators may have signed roles, and revoked machines must stay out.
-  const statements = ['operators', 'revocations'].flatMap((kind) =>
-    listFolder(join(folder.path, kind)).map((name) => join(folder.path, kind, name)),
-  )
-  if (statements.length > 0) await statementCommand('add', statements, flags, context)
+  for (const kind of ['operators', 'revocations']) {
+    const files = listFolder(join(folder.path, kind)).map((name) => join(folder.path, kind, name))
+    const code = files.length > 0 ? await statementCommand('add', files, flags, context) : 0
+    // An operator's certificate may simply have expired.
+    if (code !== 0 && kind === 'revocations') {
+      throw new ClusterError('BACKUP', 'a revocation was refused, so its key could join again', {
+        hint: 'nothing was restored; move that file away, repeat the recovery, and revoke the key again',
+      })
+    }
+  }
   await change((text) => text, flags, context)
   const request = { ask: 'prepare', target, at: flags.at }
   const { id, config } = await ask<{ id: string; config: string }>(request, context)

@@ -8,10 +8,10 @@ import tempfile
 from pathlib import Path
 from typing import IO
 
-import wire
+from cluster_os import wire
 from cluster_os.system import NOT_HERE, Failure, log, run
 from cluster_os.view import Values, View
-from settings import STATE, taking_part
+from settings import PORT, STATE, taking_part
 
 HOOK_S = 3600
 
@@ -76,7 +76,9 @@ def exchange(view: View, role: str, verb: str, folder: Path) -> bool:
     failure = None
     for node in sorted(taking_part(view), key=lambda each: each.id != view.me.id):
         try:
-            with wire.request(view, node, {"ask": "part", "role": role, "verb": verb}) as peer:
+            with wire.request(
+                view, node, PORT, {"ask": "part", "role": role, "verb": verb}
+            ) as peer:
                 if verb != "save":
                     send_folder(peer, folder)
                 if (result := peer.result(log)) is False:

@@ -118,11 +118,12 @@ class Repository:
         }
         # Why the last command could not read a file that still exists.
         self.unread = ""
+        self._has_named_file = False
 
     @contextmanager
     def stream(self, *words: str, prefix: Sequence[str] = ()) -> Iterator[IO[bytes]]:
         errors: deque[str] = deque(maxlen=200)
-        self.unread, pipe = "", subprocess.PIPE
+        self.unread, self._has_named_file, pipe = "", False, subprocess.PIPE
         with subprocess.Popen(
             [*prefix, *self._command, *words],
             env=self._environment,
@@ -145,6 +146,8 @@ class Repository:
             self.unread = ""
             if child.returncode != 0:
                 raise cause_of(errors)
+        elif not self._has_named_file:
+            self.unread = f"some files: {cause_of(errors)}"
 
     def _watch(self, child: "subprocess.Popen[bytes]", errors: deque[str]) -> None:
         for raw in child.stderr or []:
@@ -152,6 +155,7 @@ class Repository:
             if line.startswith("{"):
                 message = json.loads(line)
                 line = message.get("message") or f"{message.get('item')}: {message.get('error')}"
+                self._has_named_file |= "item" in message
                 if "item" in message and not re.search("(no such file.{13}|'Err': 2)'?}$", line):
                     self.unread = line
             elif RETRY.match(line) and any(re.search(cause[0], line) for cause in CAUSES):

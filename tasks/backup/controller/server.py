@@ -1,11 +1,7 @@
 """Answers `cluster-os backup` on a Unix socket, and passes it on to the node that uses the target."""
 
-import hmac
-import json
 import socket
-import struct
 import threading
-import traceback
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
@@ -13,17 +9,15 @@ from typing import Any
 import parts
 import recover
 import restore
-import wire
+from cluster_os import wire
 from cluster_os.system import Failure
 from cluster_os.view import Values, View
 from jobs import Jobs
 from restic import choose, opened
-from settings import RUN, Say, Target, target_of
+from settings import PORT, RUN, Say, Target, target_of
 
 SOCKET = RUN / "user.sock"
 FOR_USERS = ("list", "restore")
-REQUEST_S = 10
-MAX_CONNECTIONS = 256
 # Each holds the repository's index in memory.
 MAX_READERS = 4
 
@@ -34,60 +28,9 @@ class Server:
         self._readers = threading.Semaphore(MAX_READERS)
         self._users: dict[int, threading.Lock] = {}
         self.address = current().me.ipv4
-        mesh = socket.create_server((self.address, wire.PORT))
-        RUN.mkdir(mode=0o755, exist_ok=True)
-        SOCKET.unlink(missing_ok=True)
-        local = socket.socket(socket.AF_UNIX)
-        local.bind(str(SOCKET))
-        SOCKET.chmod(0o666)
-        local.listen()
-        for listener in (mesh, local):
-            threading.Thread(target=self._accept, args=(listener,), daemon=True).start()
-
-    def _accept(self, listener: socket.socket) -> None:
-        free = threading.Semaphore(MAX_CONNECTIONS)
-
-        def serve(peer: socket.socket) -> None:
-            with peer, suppress(OSError):
-                self._serve(wire.Connection(peer))
-            free.release()
-
-        while free.acquire():
-            threading.Thread(target=serve, args=(listener.accept()[0],), daemon=True).start()
-
-    def _serve(self, connection: wire.Connection) -> None:
-        try:
-            answer = {"done": self._route(connection, self._read(connection))}
-        except (Failure, OSError) as error:
-            answer = {"error": str(error)}
-        except Exception:
-            traceback.print_exc()
-            answer = {
-                "error": "the request has failed; see: journalctl -u cluster-os-controller-backup"
-            }
-        with connection.reader:
-            connection.send(answer)
-
-    def _read(self, connection: wire.Connection) -> Values:
-        """With the `uid` of the caller."""
-        peer = connection.socket
-        peer.settimeout(REQUEST_S)
-        request = None
-        with suppress(ValueError, RecursionError):
-            request = json.loads(connection.reader.readline(wire.MAX_REQUEST))
-        peer.settimeout(None)
-        if not isinstance(request, dict) or request.get("version") != wire.VERSION:
-            raise Failure("the request is not understood")
-        if peer.family == socket.AF_UNIX:
-            credentials = peer.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
-            request["uid"] = struct.unpack("iII", credentials)[1]
-        elif not hmac.compare_digest(
-            ascii(request.get("secret")), ascii(self._current().secrets["peers"])
-        ):
-            raise Failure("the nodes do not have the same secret yet")
-        if request.get("uid") and (request.get("ask") not in FOR_USERS or "target" in request):
-            raise Failure("only the operator can do that; users can list and restore")
-        return request
+        listener = wire.Server(current, self._route)
+        listener.listen_on_mesh(PORT)
+        listener.listen_here(SOCKET, 0o666)
 
     def _route(self, connection: wire.Connection, request: Values) -> Any:
         def say(line: str) -> None:
@@ -95,13 +38,15 @@ class Server:
             with suppress(*([] if request["ask"] in FOR_USERS else [OSError])):
                 connection.send({"progress": line})
 
+        if request.get("uid") and (request.get("ask") not in FOR_USERS or "target" in request):
+            raise Failure("only the operator can do that; users can list and restore")
         view = self._current()
         if request["ask"] == "part":
             return parts.answer(view, connection, request["role"], request["verb"])
         # `setup` and `recover` bring one that is not configured yet.
         target = Target(**request["target"]) if "target" in request else target_of(view)
         if connection.socket.family == socket.AF_UNIX:
-            with wire.request(view, target.node(view), request) as other:
+            with wire.request(view, target.node(view), PORT, request) as other:
                 return other.result(say)
         if request["ask"] not in FOR_USERS:
             return self._operate(request, target, say)

@@ -17,6 +17,8 @@ MANIFEST = STAGING / "manifest-v1.json"
 KEEP = {"daily": 14, "weekly": 8, "monthly": 12, "yearly": 0}
 
 # Takes a line of progress.
+PORT = 645
+
 Say = Callable[[str], None]
 
 

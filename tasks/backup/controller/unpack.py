@@ -39,6 +39,11 @@ class Writer:
                     set_owner(draft, about)
                 else:
                     self.copy(content, draft, about)
+                # The user may have created it during the copy.
+                if os.path.lexists(path) and not self.may_overwrite:
+                    draft.unlink()
+                    self.kept += 1
+                    return
                 draft.replace(path)
             except BaseException:
                 draft.unlink(missing_ok=True)

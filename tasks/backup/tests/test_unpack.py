@@ -13,3 +13,14 @@ def test_data_that_ends_early_replaces_nothing_and_leaves_no_draft(tmp_path):
     with pytest.raises(tarfile.ReadError):
         unpack(job, io.BytesIO(b"half"))
     assert [(each.name, each.read_text()) for each in tmp_path.iterdir()] == [("thesis", "mine")]
+
+
+def test_a_file_that_is_created_during_the_copy_is_kept(tmp_path):
+    class Slow(io.BytesIO):
+        def read(self, size):
+            (tmp_path / "thesis").write_text("mine")
+            return super().read(size)
+
+    entry = {"type": "file", "size": 3, "uid": os.getuid(), "gid": os.getgid(), "mtime": 0}
+    unpack({"entry": entry, "to": str(tmp_path / "thesis"), "overwrite": False}, Slow(b"old"))
+    assert [(each.name, each.read_text()) for each in tmp_path.iterdir()] == [("thesis", "mine")]
