@@ -83,6 +83,17 @@ test('the values of a node that is down outlast a restart, and end when it has l
   assert.deepEqual(values.byName('web', [node('b')]), {})
 })
 
+test("a role's own value named protection stays a value", () => {
+  const { values } = valuesOf('protection')
+  for (const text of ['{"protection":"on"}', '{"protection":{"level":2}}']) {
+    values.take('web', text)
+    assert.equal(values.report('web').values, text)
+  }
+  values.take('web', '{"protection":{"last_good":{"dump":5}}}')
+  assert.equal(values.report('web').values, '{}')
+  assert.equal(values.report('web').lastGood?.['dump'], 5)
+})
+
 test('long work is never overdue, and a failure is after 90 s', async () => {
   const clock = handClock()
   let answer: string | { reason: string; isFault: boolean } = { reason: 'building', isFault: false }

@@ -222,7 +222,10 @@ function checked(printed: string): Extras & { text: string } {
   if (all === undefined) throw new Error('the program did not print one JSON object')
   const { status, background_artifacts: listed, local_values, artifact_names, ...rest } = all
   const { protection, ...values } = rest
-  const text = JSON.stringify(values)
+  // A role may use that key for a value of its own.
+  const keys = Object.keys(parseValues(JSON.stringify(protection)) ?? {})
+  const isReport = keys.includes('warnings') || keys.includes('last_good')
+  const text = JSON.stringify(isReport ? values : rest)
   if (Buffer.byteLength(text) > VALUES_MOST_BYTES) {
     throw new Error(`the program printed more than ${VALUES_MOST_BYTES} bytes`)
   }
