@@ -51,9 +51,8 @@ class Local:
     bricks: dict[str, str]
     info: dict[str, str]
 
-    def missing_options(self, reserve: str) -> dict[str, str]:
+    def missing_options(self) -> dict[str, str]:
         wanted = OPTIONS | (REPLICA_OPTIONS if len(self.bricks) > 1 else {})
-        wanted["storage.reserve"] = reserve
         return {key: value for key, value in wanted.items() if self.info.get(key) != value}
 
     def has_brick(self, address: str) -> bool:

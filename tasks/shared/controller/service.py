@@ -20,7 +20,7 @@ from view import View, Volume, view_of
 BRICK_DELAY_S = 15
 MAX_BACKOFF_S = 300
 # Later steps go on when one of these fails. Nothing is served without the firewall or the options.
-INDEPENDENT_STEPS = ("add ", "give up ", "detach ", START_BRICK)
+INDEPENDENT_STEPS = ("add ", "give up ", "detach ", "reserve ", START_BRICK)
 
 
 class Shared(Controller):

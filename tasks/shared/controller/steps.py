@@ -74,9 +74,12 @@ def actor_steps(view: View, local: gluster.Local) -> Iterator[Step]:
     volume = local.volume
     if not decide.has_quorum(view, volume):
         return
-    options = local.missing_options(decide.reserve(view, volume))
+    options = local.missing_options()
     if options:
         yield f"set {', '.join(options)}", lambda: gluster.set_options(options)
+    reserve = decide.reserve(view, volume)
+    if local.info.get("storage.reserve") != reserve:
+        yield "reserve free space", lambda: gluster.set_options({"storage.reserve": reserve})
     if local.info["status"] != "1":
         yield "start the volume", gluster.start_brick
     spares = decide.wanted_spares(view, volume)
