@@ -201,6 +201,8 @@ def kubelet_config(me: Node, settings: Settings) -> dict[str, object]:
             "memory.available": "100Mi",
             "nodefs.available": "5%",
             "imagefs.available": "5%",
+            "nodefs.inodesFree": "5%",
+            "imagefs.inodesFree": "5%",
         },
         "imageGCHighThresholdPercent": 95,
         "systemReserved": {
