@@ -54,6 +54,7 @@ async function step(
   title: string,
   script: string | (() => string),
   operation: Operation,
+  hint = 'fix the cause and run it again, or go on regardless with --force',
 ): Promise<void> {
   const { nodes, flags, context } = operation
   context.write(`${title}\n`)
@@ -73,9 +74,7 @@ async function step(
   await withEach(nodes, PARALLEL, runOn, () => context.signal.aborted)
   context.signal.throwIfAborted()
   if (failed.length === 0 || flags.force === true) return
-  throw new ClusterError('HOST_STATE', `${title}: failed on ${namesOf(failed)}`, {
-    hint: 'fix the cause and run it again, or go on regardless with --force',
-  })
+  throw new ClusterError('HOST_STATE', `${title}: failed on ${namesOf(failed)}`, { hint })
 }
 
 /** After a failure or Ctrl-C, the nodes go back into service. */
@@ -124,7 +123,9 @@ export async function shutdownCommand(
   const offMs = systemClock.now() + 10_000 + 1000 * nodes.length
   const leftS = (): number => Math.max(Math.round((offMs - systemClock.now()) / 1000), 5)
   const timer = 'systemd-run --quiet --timer-property=AccuracySec=100ms'
-  await step('switching off', () => `${timer} --on-active=${leftS()} systemctl poweroff`, operation)
+  const powerOff = (): string => `${timer} --on-active=${leftS()} systemctl poweroff`
+  const hint = 'the other nodes power off; switch these off by hand, which also ends their hold'
+  await step('switching off', powerOff, operation, hint)
   context.write(`the nodes power off in ${leftS()} s; switch them on again in any order\n`)
   return 0
 }

@@ -148,7 +148,14 @@ export class HealthMonitor {
   }
 }
 
-const isInMaintenance = (): boolean => fileStamp(MAINTENANCE_FILE) !== undefined
+function isInMaintenance(): boolean {
+  try {
+    return fileStamp(MAINTENANCE_FILE) !== undefined
+  } catch {
+    // An agent that is not root's, beside the machine's own.
+    return false
+  }
+}
 
 type Hardware = Omit<Machine, 'labels'>
 
