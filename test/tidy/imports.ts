@@ -13,6 +13,7 @@ const PACKAGE_PLACES: Record<string, RegExp> = {
   ssh2: /^agent\/src\/engine\/connection\/ssh\.ts$/,
   zx: /^agent\/src\/engine\/connection\/local\.ts$/,
   bcryptjs: /^agent\/src\/engine\/template\/filters\/password\.ts$/,
+  'csv-parse': /^agent\/src\/cli\/users\/class-list\.ts$/,
   jmespath: /^agent\/src\/engine\/template\/filters\/query\.ts$/,
   cac: /^agent\/src\/cli\/program\.ts$/,
   '@noble/ed25519': /^agent\/src\/cluster\/identity\/keys\.ts$/,

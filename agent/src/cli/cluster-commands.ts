@@ -10,7 +10,6 @@ import type { ArtifactFlags } from './config/artifact.ts'
 import type { BundleFlags } from './config/bundle.ts'
 import type { ConfigFlags } from './config/config-apply.ts'
 import type { PauseFlags } from './config/pause.ts'
-import type { UserFlags } from './config/user.ts'
 import type { RunsFlags } from './history/runs.ts'
 import type { FirstBootFlags } from './image/first-boot.ts'
 import type { UsbFlags } from './image/usb.ts'
@@ -25,6 +24,7 @@ import type { RevokeFlags } from './operator/revoke.ts'
 import type { SeedFlags } from './operator/seed.ts'
 import type { VotersFlags } from './operator/voters.ts'
 import type { SelftestFlags } from './selftest/check.ts'
+import type { UserFlags } from './users/entries.ts'
 
 type Values = Record<string, unknown>
 type Action = (words: readonly string[], flags: Values) => number | Promise<number>
@@ -45,7 +45,7 @@ const load = {
   bundle: () => import('./config/bundle.ts'),
   config: () => import('./config/config.ts'),
   pause: () => import('./config/pause.ts'),
-  user: () => import('./config/user.ts'),
+  user: () => import('./users/user.ts'),
   artifact: () => import('./config/artifact.ts'),
   selftest: () => import('./selftest/selftest.ts'),
   revoke: () => import('./operator/revoke.ts'),
@@ -117,7 +117,7 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
       (await load.selftest()).selftestCommand(flagsOf<SelftestFlags & Flags>(values), context),
   )
   add(
-    'user [action] [name]',
+    'user [action] [...names]',
     'Manage accounts on every node',
     OPTIONS.user,
     async (words, values) =>

@@ -101,11 +101,15 @@ export interface NewDocument {
   readonly name: string
   /** Where an operator has signed it elsewhere. */
   readonly signed?: ConfigStatement | undefined
+  /** The caller has shown the change in its own way. */
+  readonly hidesDifference?: boolean
+  /** Runs before the cluster gets it, and stops that by throwing. */
+  readonly onSigned?: () => void
 }
 
 /** Signs it where nobody has, and hands it to the agent here. Returns the exit code. */
 export async function applyDocument(
-  { document, name, signed }: NewDocument,
+  { document, name, signed, hidesDifference, onSigned }: NewDocument,
   view: ConfigView,
   flags: ConfigFlags,
   context: CommandContext,
@@ -118,8 +122,9 @@ export async function applyDocument(
     context.write(`this is already active, as version ${inForce.version}\n`)
     return finish(inForce.version)
   }
-  context.write(differenceTo(inForce, document, name, context))
+  if (hidesDifference !== true) context.write(differenceTo(inForce, document, name, context))
   const config = signed ?? (await sign(document, versionAfter(view), flags, context))
+  onSigned?.()
   await handIn(config, document, view, flags, context)
   context.write(`version ${config.body.version} is propagating to all members\n`)
   return finish(config.body.version)

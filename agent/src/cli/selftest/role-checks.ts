@@ -2,11 +2,13 @@
 import { resolve } from 'node:path'
 import { readBuiltIn } from '../../cluster/bundles/builtin.ts'
 import { agentSocket } from '../../cluster/client/control-client.ts'
+import { hasExpired, type User } from '../../cluster/config/users.ts'
 import { isPresent } from '../../cluster/node/member-view.ts'
 import { parseValues } from '../../cluster/rollout/values.ts'
 import { inOrder, RELEASED } from '../../cluster/services/released.ts'
 import { type ProgramEnd, runProgram } from '../../shared/sys/process.ts'
 import { installationFolder } from '../common/installed-program.ts'
+import { nowS } from '../common/operator-keys.ts'
 import { askSiteServices } from '../common/site-services.ts'
 import { type Check, failed, type Outcome, type Subject, skipped } from './check.ts'
 
@@ -22,7 +24,7 @@ export async function roleChecks({ status, members, flags, context }: Subject): 
   const up = members.filter(isPresent)
   const request = {
     version: VERSION,
-    user: flags.user ?? (hasAccounts ? desired.users?.[0]?.name : undefined) ?? 'nobody',
+    user: flags.user ?? (hasAccounts ? testUser(desired.users) : undefined) ?? 'nobody',
     user_is_default: flags.user === undefined,
     roles,
     built_in: roles.filter((role) => desired.roles.get(role)?.bundle === undefined),
@@ -60,4 +62,10 @@ function outcomeOf({ code, signal, stdout, stderr }: ProgramEnd): Outcome {
   if (version === VERSION && isKnown && typeof saw === 'string') return { result, saw }
   const printed = stdout.trim().slice(0, MAX_QUOTED) || 'nothing'
   return failed(`expected a result of version ${VERSION}, but the program printed: ${printed}`)
+}
+
+/** The first whose account works, and a student only if there is nobody else. */
+function testUser(users: readonly User[] = []): string | undefined {
+  const active = users.filter((user) => !hasExpired(user, nowS()))
+  return (active.find(({ invitation }) => invitation === undefined) ?? active[0])?.name
 }

@@ -82,7 +82,9 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
   },
   user: {
     'add NAME': 'create an account on every node, or change it',
-    'remove NAME': 'remove the account; its files stay',
+    'import FILE': 'create the accounts of a class list in CSV, each with an invitation',
+    'invite NAME...': 'replace the password by a one-time link that sets a new one',
+    'remove NAME...': 'remove the account; its files stay',
     list: 'list the accounts',
   },
   bundle: {
@@ -133,7 +135,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   metrics: ['--via root@10.0.0.12'],
   deploy: ['roles/motd', 'roles/motd --check', 'roles/nginx --group web -e nginx_port=8080'],
   config: ['set roles.motd.vars.greeting hello', 'set roles.motd.state off', 'edit'],
-  user: ['add alice --ssh-key alice.pub --wait'],
+  user: [
+    'add alice --ssh-key alice.pub --wait',
+    'import class.csv --group physics --expires 2027-06-30 --check',
+  ],
   bundle: ['build motd', 'sign motd-1.0.0.bundle', 'push motd-1.0.0.bundle'],
   pause: ['motd --for 2h'],
   unpause: ['motd'],

@@ -27,6 +27,38 @@ export function withValue(text: string, path: readonly string[], value: string):
   return text
 }
 
+/** Sets many keys of the top-level mapping `name`, each to one line of YAML, with one parse. */
+export function withEntries(
+  text: string,
+  name: string,
+  values: ReadonlyMap<string, string>,
+): string {
+  const root = rootOf(text)
+  const { key: own, value: node } = entryOf(root, name) ?? {}
+  const missing = new Map(values)
+  let changed = text
+  // From the end, so that earlier positions stay true.
+  for (const entry of node?.kind === 'mapping' ? node.entries.toReversed() : []) {
+    if (!missing.delete(entry.key.text)) continue
+    const colon = offsetOf(text, entry.key.at) + lengthOf(entry.key)
+    changed = splice(
+      changed,
+      colon,
+      endOf(text, node as MappingNode, entry),
+      `: ${values.get(entry.key.text)}`,
+    )
+  }
+  const lines = [...missing].map(([key, value]) => `${key}: ${value}`)
+  if (lines.length === 0) return changed
+  if (node?.kind === 'mapping') {
+    const indent = ' '.repeat((node.entries[0]?.key.at.column ?? 1) - 1)
+    return putInto(changed, node, own, lines.join(isInBraces(text, node) ? ', ' : `\n${indent}`))
+  }
+  if (root.kind === 'mapping' && isInBraces(text, root))
+    return withValue(text, [name], `{${lines.join(', ')}}`)
+  return putInto(withoutKey(text, [name]), root, undefined, [`${name}:`, ...lines].join('\n  '))
+}
+
 /** `mesh: {paused: ...}` for the names that are not there yet. */
 function nested([name = '', ...more]: readonly string[], value: string): string {
   return `${name}: ${more.length === 0 ? value : `{${nested(more, value)}}`}`

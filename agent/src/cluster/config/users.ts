@@ -17,6 +17,28 @@ export interface User {
   readonly keys: readonly string[]
   /** The sealed hash. */
   readonly password?: string
+  readonly email?: string
+  /** The last day of the account, in UTC. */
+  readonly expires?: string
+  /** `1:UNTIL:DIGEST`: seconds since 1970, and the first half of the SHA-256 of the link's token. */
+  readonly invitation?: string
+}
+
+export const LOGIN_NAME = /^[a-z][a-z0-9_.-]{0,31}$/
+export const FULL_NAME = /^[^:\p{Cc}]{0,200}$/u
+export const EMAIL = /^[\p{L}\d_.%+'’=-]{1,64}@(?=.{3,190}$)[\p{L}\d-]+(?:\.[\p{L}\d-]+)+$/u
+
+export const isDay = (text: string): boolean =>
+  /^2\d{3}-\d\d-\d\d$/.test(text) && new Date(Date.parse(text) || 0).toISOString().startsWith(text)
+
+export const hasExpired = (
+  { expires }: { readonly expires?: string | undefined },
+  nowS: number,
+): boolean => expires !== undefined && nowS >= Date.parse(expires) / 1000 + 86_400
+
+const readDay: Reader<string> = (node, name) => {
+  if (node.kind === 'scalar' && isDay(node.text)) return node.text
+  throw bad(node.at, `${name} must be a day such as 2027-06-30`)
 }
 
 /**
@@ -40,19 +62,22 @@ export function uidFor(name: string, taken: readonly number[] = []): number {
 export const gidFor = (name: string): number => GIDS.first + (hashOf(name) % GIDS.count)
 
 const readName = matching(
-  /^[a-z][a-z0-9_-]{0,31}$/,
-  'a letter, then lowercase letters, digits, dashes and underscores, at most 32',
+  LOGIN_NAME,
+  'a letter, then lowercase letters, digits, dots, dashes and underscores, at most 32',
 )
 
 function readUser({ key, value }: MappingEntry): User {
   const name = readName(key, 'the name of a user')
   const said = readKeys(value, name, {
     uid: between(1000, 2 ** 31 - 1),
-    comment: matching(/^[^:\p{Cc}]{0,200}$/u, 'one line without a colon'),
+    comment: matching(FULL_NAME, 'one line without a colon'),
     shell: matching(/^\/[\w./-]{1,100}$/, 'a path such as /bin/bash'),
     groups: listOf(readName),
     keys: listOf(matching(SSH_KEY, 'one public SSH key, as in id_ed25519.pub')),
     password: readSealed,
+    email: matching(EMAIL, 'an e-mail address'),
+    expires: readDay,
+    invitation: matching(/^1:\d{1,11}:[0-9a-f]{32}$/, 'as cluster-os user invite writes it'),
   })
   return { name, uid: uidFor(name), comment: '', shell: '/bin/bash', groups: [], keys: [], ...said }
 }

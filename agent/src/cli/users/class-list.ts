@@ -1,0 +1,190 @@
+// Reads a class list as spreadsheets, Moodle and Canvas save it: docs/cluster/class-lists.md.
+import { parse } from 'csv-parse/sync'
+import { EMAIL, FULL_NAME, LOGIN_NAME } from '../../cluster/config/users.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { encodeText, hasRawBytes, textLines } from '../../shared/text/encoding.ts'
+
+export interface Person {
+  readonly line: number
+  readonly name: string
+  readonly comment: string
+  readonly email: string
+  /** The list gives no login name. */
+  readonly isDerived: boolean
+}
+
+export type Problem = readonly [line: number, message: string]
+
+export interface ClassList {
+  readonly people: readonly Person[]
+  readonly problems: readonly Problem[]
+  /** How the file was read. */
+  readonly notes: readonly string[]
+}
+
+interface Row {
+  readonly line: number
+  readonly cells: readonly string[]
+}
+
+/** Headings, in lowercase and with letters only. */
+const COLUMNS = {
+  login: /^(?:user(?:name)?|(?:sis)?login(?:name|id)?|netid|benutzername|anmeldename)$/,
+  email: /^(?:student)?e?mail(?:address|adresse)?$/,
+  'student number': /^(?:idnumber|student(?:number|no|id)|sisuserid|matrikelnummer)$/,
+  'full name': /^(?:(?:full|student)?name|student)$/,
+  'first name': /^(?:first(?:name)?|givenname|forename|vorname)$/,
+  'last name': /^(?:last(?:name)?|surname|familyname|nachname)$/,
+}
+type Column = keyof typeof COLUMNS
+const IDENTIFYING: readonly Column[] = ['login', 'email', 'student number']
+const MAX_TITLE_ROWS = 50
+const MAX_ROWS = 5000
+const MAX_CELLS = 500_000
+/** What spreadsheets put into a cell that has no value, or below the last row. */
+const NOT_A_LOGIN = /^(?:total|sum|count|null|none|nan|true|false)$/
+
+const lettersOf = (cell: string): string => cell.toLowerCase().replaceAll(/[^a-z]/g, '')
+
+const columnsOf = ({ cells }: Row): (Column | undefined)[] =>
+  cells.map((cell) =>
+    (Object.keys(COLUMNS) as Column[]).find(
+      (column) => !/[\d@]/.test(cell) && COLUMNS[column].test(lettersOf(cell)),
+    ),
+  )
+
+const cleaned = (cell: string): string =>
+  cell
+    .replaceAll(/[\u200b\u200e\u200f\ufeff]/g, '')
+    .replaceAll(/[^\S\n]+/g, ' ')
+    .trim()
+    .normalize()
+    .replace(/^="(.*)"$/, '$1')
+
+/** The rows that are not empty, and the line at which broken quotes end the reading. */
+function rowsOf(text: string, delimiter: string): { rows: Row[]; brokenAt?: number } {
+  const rows: Row[] = []
+  let line = 1
+  const take = (record: string[], { lines }: { lines: number }): null => {
+    const cells = record.map(cleaned)
+    // The parser keeps an opening quote that it has given up on, with the rows after it.
+    if (record.some((cell) => /^"[^"]*\n/.test(cell))) throw new Error('an open quote')
+    if (cells.some(Boolean)) rows.push({ line, cells })
+    line = lines + 1
+    return null
+  }
+  try {
+    const relaxed = { relax_column_count: true, relax_quotes: true, trim: true }
+    parse(text, { delimiter, ...relaxed, on_record: take })
+    return { rows }
+  } catch {
+    return { rows, brokenAt: line }
+  }
+}
+
+/** The header is the row with the most known headings, by whichever delimiter gives the most. */
+function tableOf(text: string, file: string) {
+  const candidates = [',', ';', '\t'].flatMap((delimiter) => {
+    const read = rowsOf(text, delimiter)
+    return read.rows.slice(0, MAX_TITLE_ROWS).flatMap((header) => {
+      const columns = columnsOf(header)
+      const isHeader = IDENTIFYING.some((column) => columns.includes(column))
+      return isHeader ? [{ ...read, header, columns, known: columns.filter(Boolean).length }] : []
+    })
+  })
+  const [best] = candidates.toSorted((a, b) => b.known - a.known)
+  if (best !== undefined) return best
+  throw new ClusterError('USAGE', `${file} has no column of login names, addresses or numbers`, {
+    hint: 'it needs a header with Username, Email or Student number, and commas, semicolons or tabs between the cells',
+  })
+}
+
+/** A person, or what is wrong with the row. */
+function personOf(line: number, cell: (of: Column) => string, prefix: string): Person | string {
+  const given = IDENTIFYING.map(cell).find(Boolean)
+  if (given === undefined) return 'it has no login name, e-mail address or student number'
+  const email = (cell('email') || (given.includes('@') ? given : '')).toLowerCase()
+  if (email !== '' && !EMAIL.test(email)) return `"${email}" is not an e-mail address`
+  const word = given.includes('@')
+    ? given.normalize('NFD').replaceAll(/[+@].*|[\p{M}'’]/gu, '')
+    : given.replace(/^'(?=\d)/, '')
+  if (/^(?:\d+[.,' ][\d.,' ]*|\d(?:[.,]\d+)?e\+?\d{1,2})$/i.test(given)) {
+    return `"${given}" is a formatted number; format the column as text`
+  }
+  const name = word.toLowerCase().replace(/^(?=\d)/, prefix)
+  if (!LOGIN_NAME.test(name) || NOT_A_LOGIN.test(name)) {
+    return `"${name}" cannot be a login name; give one of up to 32 of a-z, 0-9, dot, dash and underscore in a column Username`
+  }
+  const [first, last, full] = [cell('first name'), cell('last name'), cell('full name')]
+  // Beside a column of first names, "Name" may be the last name.
+  const parts =
+    full !== '' && (first === '' || ` ${full} `.includes(` ${first} `))
+      ? [full]
+      : [first, last || full]
+  const comment = parts.join(' ').trim()
+  if (!FULL_NAME.test(comment))
+    return 'the name must be one line of up to 200 characters, without a colon'
+  return { line, name, comment, email, isDerived: cell('login') === '' || given.includes('@') }
+}
+
+function* duplicates(people: readonly Person[]): Generator<Problem> {
+  const seen = new Map<string, number>()
+  for (const { line, name, email } of people) {
+    const twice = [email, name].find((each) => each !== '' && seen.has(each))
+    if (twice !== undefined) yield [line, `${twice} is also on line ${seen.get(twice)}`]
+    else seen.set(name, line).set(email, line)
+  }
+}
+
+function plainText(decoded: string, file: string): string {
+  if (decoded.includes('\0')) {
+    throw new ClusterError('USAGE', `${file} is not a text file`, { hint: 'save it as CSV' })
+  }
+  const lines = textLines(decoded.trimEnd())
+  if (lines.length > MAX_ROWS || decoded.split(/[,;\t]/).length > MAX_CELLS) {
+    throw new ClusterError('USAGE', `${file} has over ${MAX_ROWS} lines or ${MAX_CELLS} cells`, {
+      hint: 'delete the rows and columns that are not needed',
+    })
+  }
+  const windows = new TextDecoder('windows-1252')
+  return lines
+    .map((each) => (hasRawBytes(each) ? windows.decode(encodeText(each)) : each))
+    .join('\n')
+}
+
+/** `decoded`: as `decodeText` gives it. `prefix` goes before a name that starts with a digit. */
+export function readClassList(decoded: string, file: string, prefix: string): ClassList {
+  const { rows, header, columns, brokenAt } = tableOf(plainText(decoded, file), file)
+  const used = columns.flatMap((column, at) =>
+    column ? [`${column} from "${header.cells[at]}"`] : [],
+  )
+  const notes = [`line ${header.line} is the header: ${used.join(', ')}`]
+  if (hasRawBytes(decoded)) notes.push('the file is not UTF-8, and was read as Windows-1252')
+  const problems: Problem[] = brokenAt === undefined ? [] : [[brokenAt, 'its quotes do not match']]
+  const twice = columns.find((column, at) => column && columns.indexOf(column) < at)
+  if (twice)
+    return { people: [], notes, problems: [[header.line, `two columns give the ${twice}`]] }
+  const isCanvas = header.cells.map(lettersOf).includes('sisloginid')
+  const people: Person[] = []
+  for (const { line, cells } of rows.filter((row) => String(row.cells) !== String(header.cells))) {
+    const cell = (column: Column): string => {
+      const text = cells[columns.indexOf(column)] ?? ''
+      return isCanvas && column === 'full name' ? text.replace(/^([^,]+), ([^,]+)$/, '$2 $1') : text
+    }
+    const isOfCanvas =
+      cell('full name') === 'Test Student' ||
+      (!IDENTIFYING.some(cell) && ['', 'Points Possible'].includes(cell('full name')))
+    const isRagged = cells.slice(columns.length).some(Boolean)
+    const person = isRagged ? 'it has more cells than the header' : personOf(line, cell, prefix)
+    if (line < header.line) {
+      // Sorting a sheet with its header puts people there.
+      const isFull = columns.every((column, at) => !column || cells[at])
+      if (typeof person !== 'string' && isFull) problems.push([line, 'it is above the header'])
+    } else if (isCanvas && isOfCanvas) notes.push(`line ${line} is skipped: Canvas has added it`)
+    else if (typeof person === 'string') problems.push([line, person])
+    else people.push(person)
+  }
+  if (people.length + problems.length === 0)
+    problems.push([header.line, 'nobody is listed below it'])
+  return { people, notes, problems: [...problems, ...duplicates(people)] }
+}

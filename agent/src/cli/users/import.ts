@@ -1,0 +1,118 @@
+// cluster-os user import: the accounts of a class list, in one change.
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { hasExpired, type User, uidFor } from '../../cluster/config/users.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { readShortText } from '../../shared/sys/files.ts'
+import { nowS } from '../common/operator-keys.ts'
+import { table } from '../common/table.ts'
+import { type Person, type Problem, readClassList } from './class-list.ts'
+import { checkEntry, type Entry, lastDayOf, type UserFlags, usersOf } from './entries.ts'
+import { applyWithInvitations } from './invitations.ts'
+
+const MAX_BYTES = 4 * 2 ** 20
+/** Accounts and groups of the system that an address may well begin with. */
+const SYSTEM_NAMES = 'root bin sys man mail news backup list nobody staff users operator'.split(' ')
+
+/** Why the row may be somebody else than the account that it leads to. */
+function conflictOf(
+  person: Person,
+  users: readonly User[],
+  taken: Set<string>,
+): string | undefined {
+  const { name, email, comment, isDerived } = person
+  const before = users.find((user) => user.name === name)
+  const owner = users.find((user) => user.email === email)
+  if (owner !== undefined && owner !== before && before?.email !== email) {
+    return `${email} already has the account ${owner.name}`
+  }
+  if (before === undefined)
+    return taken.has(name) ? `${name} is a group or a system account` : undefined
+  if (before.email && email) {
+    return before.email === email ? undefined : `the account ${name} belongs to ${before.email}`
+  }
+  if (!isDerived || email === '' || (comment !== '' && comment === before.comment)) return undefined
+  return `an account ${name} exists; if it is this person's: cluster-os user add ${name} --email ADDRESS`
+}
+
+function readPeople(
+  file: string,
+  users: readonly User[],
+  groups: readonly string[],
+  { prefix = 's' }: UserFlags,
+  context: CommandContext,
+): readonly Person[] {
+  checkEntry({ name: prefix, uid: uidFor(prefix), groups })
+  const text = readShortText(file, MAX_BYTES)
+  if (text === undefined) {
+    throw new ClusterError('USAGE', `${file} must be a file of at most 4 MiB`, {
+      hint: 'save the list as CSV',
+    })
+  }
+  const { people, notes, problems } = readClassList(text, file, prefix)
+  for (const note of notes) context.writeError(`${escapeLine(note)}\n`)
+  const taken = new Set([...SYSTEM_NAMES, ...groups, ...users.flatMap((user) => user.groups)])
+  const conflicts = people.flatMap((person): Problem[] => {
+    const message = conflictOf(person, users, taken)
+    return message === undefined ? [] : [[person.line, message]]
+  })
+  const all = [...problems, ...conflicts].toSorted(([a], [b]) => a - b)
+  if (all.length === 0) return people
+  for (const [line, message] of all)
+    context.writeError(`${escapeLine(`${file}:${line}: ${message}`)}\n`)
+  throw new ClusterError('USAGE', `${file} cannot be imported, and nothing was changed`, {
+    hint: 'correct or delete those lines; a column Username gives a person another login name',
+  })
+}
+
+export async function importUsers(
+  file: string,
+  view: ConfigView,
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<number> {
+  const users = usersOf(view)
+  const groups = [flags.group, flags.groups].join(',').split(',').filter(Boolean)
+  const uids = users.map(({ uid }) => uid)
+  const rows = readPeople(file, users, groups, flags, context).map(({ name, comment, email }) => {
+    const before = users.find((user) => user.name === name)
+    const uid = before?.uid ?? uidFor(name, uids)
+    uids.push(uid)
+    const listed = {
+      comment: before?.comment || comment,
+      email: before?.email ?? (email || undefined),
+      groups: [...new Set([...(before?.groups ?? []), ...groups])],
+      expires: lastDayOf(flags, before),
+    }
+    const entry: Entry = { ...before, name, uid, ...listed }
+    const isSame = JSON.stringify(entry) === JSON.stringify(before)
+    return { entry, state: before === undefined ? 'new' : isSame ? 'unchanged' : 'changed' }
+  })
+  const cells = rows.map(({ entry: { name, comment, email, groups, expires }, state }) =>
+    [name, state, comment, email, groups?.join(','), expires].map((each) =>
+      escapeLine(each || '-'),
+    ),
+  )
+  context.write(
+    `${table([['LOGIN', 'ACCOUNT', 'NAME', 'EMAIL', 'GROUPS', 'EXPIRES'], ...cells])}\n`,
+  )
+  const those = (wanted: string): Entry[] =>
+    rows.filter(({ state }) => state === wanted).map(({ entry }) => entry)
+  const [added, changed] = [those('new'), those('changed')]
+  context.write(
+    `${added.length} new, ${changed.length} changed, ${those('unchanged').length} unchanged\n`,
+  )
+  if (added.some((entry) => hasExpired(entry, nowS()))) {
+    throw new ClusterError(
+      'USAGE',
+      `--expires ${flags.expires} has passed, and nothing was changed`,
+      { hint: 'new accounts need a later day' },
+    )
+  }
+  const change =
+    flags.invite === false
+      ? { invited: [], others: [...added, ...changed] }
+      : { invited: added, others: changed }
+  return applyWithInvitations(change, view, flags, context)
+}

@@ -1,0 +1,90 @@
+// One-time links that set a password. The configuration gets a digest of each; the link itself is
+// only in the operator's file.
+import { createHash } from 'node:crypto'
+import { join } from 'node:path'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { parseDuration } from '../../cluster/identity/dates.ts'
+import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
+import { isPresent } from '../../cluster/node/member-view.ts'
+import { parseValues } from '../../cluster/rollout/values.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { randomToken } from '../../shared/sys/random.ts'
+import { nowS, operatorFolder, placeOf } from '../common/operator-keys.ts'
+import { applyDocument } from '../config/config-apply.ts'
+import { askMembers } from '../node/members.ts'
+import { type Entry, type UserFlags, withUsers } from './entries.ts'
+
+/** A spreadsheet may split at any of three delimiters, and runs what starts like a formula. */
+const csvCell = (text: string): string =>
+  `"${text.replaceAll(/(^|[,;\t])(?=[\s"]*[=+@＝＋＠－-])/g, "$1'").replaceAll('"', '""')}"`
+
+/** The hub's address: that of --url, or the `invitation_url` that a role publishes. */
+async function pageOf(flags: UserFlags, context: CommandContext): Promise<string> {
+  const published = (await askMembers(flags, context))
+    .filter(isPresent)
+    .flatMap(({ details }) => Object.values(details?.cluster?.roles ?? {}))
+    .map(({ values }) => parseValues(values)?.['invitation_url'])
+    .find((each) => typeof each === 'string')
+  const url =
+    flags.url === undefined ? URL.parse(published ?? '') : URL.parse('/hub/invite', flags.url)
+  if (url?.protocol === 'https:') return url.href
+  throw new ClusterError(
+    'USAGE',
+    "an invitation needs the hub's https address; nothing was changed",
+    {
+      hint: 'wait until cluster-os status shows it, or give --url https://HOST:30443; without a hub, import with --no-invite',
+    },
+  )
+}
+
+/** An invitation replaces the person's password. */
+export async function applyWithInvitations(
+  { invited, others }: { readonly invited: readonly Entry[]; readonly others: readonly Entry[] },
+  view: ConfigView,
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<number> {
+  const validS = parseDuration(flags.validFor ?? '14d')
+  if (validS === undefined) {
+    throw new ClusterError('USAGE', `--valid-for ${flags.validFor} is not a duration`, {
+      hint: 'write 12h, 7d or 4w',
+    })
+  }
+  const untilS = nowS() + validS
+  const links = invited.map((entry) => {
+    const token = randomToken(16)
+    const digest = createHash('sha256').update(token).digest('hex').slice(0, 32)
+    return { token, entry: { ...entry, password: undefined, invitation: `1:${untilS}:${digest}` } }
+  })
+  const document = withUsers(view, [...links.map(({ entry }) => entry), ...others])
+  if (flags.check === true) {
+    context.write('nothing was changed: this was a check\n')
+    return 0
+  }
+  const change = { document, name: 'users', hidesDifference: true }
+  if (links.length === 0) return applyDocument(change, view, flags, context)
+  const page = await pageOf(flags, context)
+  const own = `version-${(view.version ?? 0) + 1}-${randomToken(2)}.csv`
+  const file = placeOf(flags.out ?? join(operatorFolder(flags, context).path, 'invitations', own))
+  refuseOverwrite([file], flags.force === true)
+  const until = `${new Date(1000 * untilS).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+  // Browsers do not send what follows the #, so no log gets the token.
+  const rows = links.map(({ entry, token }) =>
+    [entry.name, entry.comment ?? '', entry.email ?? '', `${page}#${token}`, until]
+      .map(csvCell)
+      .join(','),
+  )
+  const onSigned = (): void => {
+    // Excel needs the BOM to read UTF-8.
+    putPrivate(
+      file,
+      Buffer.from(`\ufeffLogin,Name,Email,Link,Valid until\r\n${rows.join('\r\n')}\r\n`),
+    )
+    context.write(
+      `invitations: ${escapeLine(file)}\nSend each person their own link. It works once, until ${until}.\n`,
+    )
+  }
+  return applyDocument({ ...change, onSigned }, view, flags, context)
+}

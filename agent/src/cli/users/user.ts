@@ -1,0 +1,183 @@
+// cluster-os user: adds, invites, removes and lists the users of the configuration.
+import { sealValue } from '../../cluster/config/sealed.ts'
+import { hasExpired, type User, uidFor } from '../../cluster/config/users.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { hashPassword } from '../../engine/template/filters/password.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { readText } from '../../shared/sys/files.ts'
+import { randomFraction } from '../../shared/sys/random.ts'
+import { textLines } from '../../shared/text/encoding.ts'
+import { nowS, operatorFolder } from '../common/operator-keys.ts'
+import { USER_ACTIONS } from '../common/options.ts'
+import { newPasswordOf } from '../common/password-prompt.ts'
+import { actionOf, refuseStray } from '../common/subcommands.ts'
+import { table } from '../common/table.ts'
+import { activeConfig, applyDocument, checkDocument } from '../config/config-apply.ts'
+import { waitLimitMs } from '../node/services.ts'
+import {
+  checkEntry,
+  type Entry,
+  lastDayOf,
+  type UserFlags,
+  usersOf,
+  withoutUsers,
+  withUsers,
+} from './entries.ts'
+import { importUsers } from './import.ts'
+import { applyWithInvitations } from './invitations.ts'
+
+const flagsOf = (names: string, ...actions: string[]) =>
+  names.split(' ').map((name) => [name, actions] as const)
+const OWN_FLAGS = Object.fromEntries([
+  ...flagsOf('uid comment email shell sshKey askUserPassword userPasswordFile', 'add'),
+  ...flagsOf('groups expires', 'add', 'import'),
+  ...flagsOf('group prefix noInvite', 'import'),
+  ...flagsOf('validFor url out force', 'import', 'invite'),
+  ...flagsOf('wait timeout check', 'add', 'import', 'invite', 'remove'),
+  ...flagsOf('json', 'list'),
+])
+const HASH_ROUNDS = 100_000
+
+export async function userCommand(
+  [action, ...words]: readonly string[],
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<number> {
+  const act = actionOf('user', action, USER_ACTIONS)
+  refuseStray(`user ${act}`, OWN_FLAGS, { ...flags, noInvite: flags.invite === false || undefined })
+  waitLimitMs(flags)
+  const view = await activeConfig(flags, context)
+  const users = usersOf(view)
+  if (act === 'list') return list(users, flags, context)
+  const [name] = words
+  if (name === undefined || (words.length > 1 && (act === 'add' || act === 'import'))) {
+    const [what, example] = act === 'import' ? ['file', 'class.csv'] : ['name', 'alice']
+    throw new ClusterError('USAGE', `user ${act} ${name ? 'takes one' : 'needs a'} ${what}`, {
+      hint: `cluster-os user ${act} ${example}`,
+    })
+  }
+  if (act === 'import') return importUsers(name, view, flags, context)
+  const named = users.filter((user) => words.includes(user.name))
+  const unknown = words.find((word) => !named.some((user) => user.name === word))
+  if (act !== 'add' && unknown !== undefined) {
+    throw new ClusterError('USAGE', `there is no user ${unknown}`, {
+      hint: 'see: cluster-os user list',
+    })
+  }
+  if (act === 'invite') {
+    refuseExpired(named)
+    return applyWithInvitations({ invited: named, others: [] }, view, flags, context)
+  }
+  const document =
+    act === 'add'
+      ? withUsers(view, [await entryOf(name, named[0], users, flags, context)])
+      : withoutUsers(view, words)
+  const change = { document, name: `user ${name}` }
+  if (flags.check === true) return checkDocument(change, view, flags, context)
+  const code = await applyDocument(change, view, flags, context)
+  if (act === 'add' && flags.wait === true && code === 0) {
+    context.write(`the account ${name} is ready\n`)
+  }
+  if (act === 'remove') context.write(`the files of ${words.join(', ')} stay on the nodes\n`)
+  return code
+}
+
+function refuseExpired(users: readonly User[]): void {
+  const expired = users.find((user) => hasExpired(user, nowS()))
+  if (expired === undefined) return
+  throw new ClusterError('USAGE', `the account ${expired.name} has expired`, {
+    hint: `extend it first: cluster-os user add ${expired.name} --expires DAY`,
+  })
+}
+
+function list(users: readonly User[], { json }: UserFlags, context: CommandContext): number {
+  const shown = users.map(({ password, invitation, ...user }) => ({
+    ...user,
+    hasPassword: password !== undefined,
+    isInvited: invitation !== undefined,
+  }))
+  const hasDays = users.some(({ expires }) => expires)
+  const rows = shown.map(
+    ({ name, uid, groups, keys, hasPassword, isInvited, expires, comment }) => [
+      name,
+      String(uid),
+      groups.join(',') || '-',
+      String(keys.length),
+      hasPassword ? 'yes' : isInvited ? 'invited' : 'no',
+      ...(hasDays ? [expires ?? '-'] : []),
+      comment,
+    ],
+  )
+  const head = [
+    'NAME',
+    'UID',
+    'GROUPS',
+    'SSH KEYS',
+    'PASSWORD',
+    ...(hasDays ? ['EXPIRES'] : []),
+    'COMMENT',
+  ]
+  context.write(`${json === true ? JSON.stringify(shown, null, 2) : table([head, ...rows])}\n`)
+  return 0
+}
+
+/** Of an existing user only what the flags name changes. */
+async function entryOf(
+  name: string,
+  before: User | undefined,
+  users: readonly User[],
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<Entry> {
+  const uid =
+    flags.uid ??
+    before?.uid ??
+    uidFor(
+      name,
+      users.map((user) => user.uid),
+    )
+  if (before !== undefined && String(before.uid) !== String(uid)) {
+    throw new ClusterError('USAGE', `${name} has the uid ${before.uid}`, {
+      hint: 'a user keeps it',
+    })
+  }
+  const fields = {
+    name,
+    uid: /^\d+$/.test(String(uid)) ? Number(uid) : uid,
+    comment: flags.comment ?? before?.comment,
+    email: flags.email?.toLowerCase() ?? before?.email,
+    expires: lastDayOf(flags, before),
+    shell: flags.shell ?? before?.shell,
+    groups: flags.groups?.split(',').filter(Boolean) ?? before?.groups,
+    keys: flags.sshKey === undefined ? before?.keys : keysIn(flags.sshKey),
+    password: before?.password,
+    invitation: before?.invitation,
+  }
+  // Mistakes are reported before a password is asked for.
+  checkEntry(fields)
+  if (flags.askUserPassword === true || flags.userPasswordFile !== undefined) {
+    const { discoverySecret } = operatorFolder(flags, context).cluster()
+    const password = await newPasswordOf(
+      `user ${name}`,
+      flags.userPasswordFile,
+      '--user-password-file',
+      context,
+    )
+    const hash = hashPassword(password, 'sha512', { rounds: HASH_ROUNDS }, randomFraction)
+    fields.password = sealValue(hash, discoverySecret)
+    fields.invitation = undefined
+  }
+  return fields
+}
+
+export function keysIn(file: string): string[] {
+  const text = readText(file)
+  if (text.includes('PRIVATE KEY')) {
+    throw new ClusterError('USAGE', `${file} is a private key`, {
+      hint: `name the public one: ${file}.pub`,
+    })
+  }
+  return textLines(text)
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('#'))
+}

@@ -1,0 +1,132 @@
+// The user commands, with an agent on loopback.
+import assert from 'node:assert/strict'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
+import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
+import { withEntries } from '../../../agent/src/cluster/config/edit.ts'
+import { readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
+import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
+import { type Running, startAgent } from '../../cluster/agent/running.ts'
+import { suite } from '../../harness.ts'
+import { at, call, done, failed, WITH, withHome } from '../operator.ts'
+
+const test = suite('cli/users/import', { timeoutMs: 180_000 })
+withHome(test)
+
+let agent: Running
+test.before.each(async () => {
+  agent = await startAgent({ seed: readSeed(at('first.yml')) })
+})
+test.after.each(() => agent.stop())
+
+const LINKS = '--url https://hub.example --out HOME/links.csv'
+const user = (words: string): string => `user ${words} --socket ${agent.socket} ${WITH}`
+
+function importOf(text: string, flags = LINKS): string {
+  writeFileSync(at('class.csv'), text)
+  return user(`import HOME/class.csv ${flags}`)
+}
+
+async function active() {
+  for (; ; await pause(systemClock, 5)) {
+    const [{ version, signed, documents }] = (await agent.ask({ ask: 'config' })) as [ConfigView]
+    const text = documents.at(-1)?.text ?? ''
+    if (version === signed)
+      return { version, text, users: parseDesired(text, 'active').users ?? [] }
+  }
+}
+
+test('a thousand users are one signed change, and the same list again changes nothing', async () => {
+  const rows = Array.from(
+    { length: 1000 },
+    (_, n) => `Given Family${n},given.family${n}@students.example.edu`,
+  )
+  const command = importOf(
+    `Name,Email\n${rows.join('\n')}`,
+    `--group physics --expires 2099-06-30 ${LINKS}`,
+  )
+  assert.match(
+    await done(`${command} --check`),
+    /^given\.family7 +new +Given Family7 .* physics +2099-06-30$/m,
+  )
+  assert.deepEqual((await active()).users, [])
+  await done(command)
+  const first = await active()
+  assert.deepEqual([first.version, first.users.length], [1, 1000])
+  assert.match(await done(command), /0 new, 0 changed, 1000 unchanged/)
+  assert.deepEqual(await active(), first)
+  await done(user('import HOME/class.csv --group maths'))
+  assert.deepEqual(
+    (await active()).users,
+    first.users.map((each) => ({ ...each, groups: ['physics', 'maths'] })),
+  )
+})
+
+test('only a private file has the links, and no cell of it is a formula', async () => {
+  const printed = await done(importOf('Login,Name,Email\nno,"=1+1;@A1 ""x""",-a@example.edu'))
+  const [, row = ''] = readFileSync(at('links.csv'), 'utf8').split('\r\n')
+  const [start, rest = ''] = row.split('#')
+  assert.equal(start, `"no","'=1+1;'@A1 ""x""","'-a@example.edu","https://hub.example/hub/invite`)
+  assert.equal(statSync(at('links.csv')).mode & 0o777, 0o600)
+  assert.ok(!`${printed}${(await active()).text}`.includes(rest.slice(0, 32)))
+})
+
+test("a row that may be another person's account stops the whole import", async () => {
+  await done(importOf('Email\nann@x.org\nbob@x.org', '--no-invite'))
+  await active()
+  await done(user('add teacher'))
+  const before = await active()
+  const { stderr, error } = await call(
+    importOf('Email,Login\nnew@x.org,\nann@y.org,\nbob@x.org,rob\nteacher@x.org,\nroot@x.org,'),
+  )
+  assert.match(
+    stderr,
+    /:3: .*belongs to ann@x.org\n.*:4: .*account bob\n.*:5: .*exists.*\n.*:6: .*system account/,
+  )
+  assert.match(String(error), /nothing was changed/)
+  assert.deepEqual(await active(), before)
+})
+
+test('an invitation replaces a password, and a password an invitation', async () => {
+  const has = async () => (await active()).users.map((each) => [!!each.password, !!each.invitation])
+  await done(importOf('Login\njane.doe'))
+  await active()
+  await done(user('add jane.doe --user-password-file HOME/pw'))
+  assert.deepEqual(await has(), [[true, false]])
+  await done(user(`invite jane.doe ${LINKS} --force`))
+  assert.deepEqual(await has(), [[false, true]])
+})
+
+test('mistakes change nothing', async () => {
+  for (const [flags, message] of [
+    ['--group physics', /needs the hub's https address/],
+    ['--expires 01/02/2099', /is not a day/],
+    ['--expires 2099-02-30', /is not a day/],
+    ['--expires 2020-01-01', /has passed/],
+    ['--group Physics', /groups must be/],
+    ['--valid-for ever', /not a duration/],
+    ['--url https://hub.example --out HOME/class.csv', /already exists/],
+  ] as const) {
+    assert.match((await failed(importOf('Login\nann', flags))).message, message)
+  }
+  assert.deepEqual((await active()).users, [])
+})
+
+test('entries are set in each way of writing the mapping, and comments stay', () => {
+  const lines = new Map(['a', 'b', 'c'].map((name, n) => [name, `{uid: ${2000 + n}}`]))
+  for (const text of [
+    '',
+    '{}',
+    'users:',
+    'users: {}',
+    '{users: {b: {}}}',
+    'users:\n    b:\n      uid: 3000\n    a:\nvars: {}',
+  ]) {
+    const changed = withEntries(`# ours\n${text}\n`, 'users', lines)
+    const users = parseDesired(changed, 'changed').users?.map(({ name, uid }) => `${name}${uid}`)
+    assert.deepEqual(users?.toSorted(), ['a2000', 'b2001', 'c2002'])
+    assert.match(changed, /^# ours\n/)
+  }
+})
+
+test.run()
