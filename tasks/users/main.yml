@@ -1,43 +1,42 @@
 - name: Compare the users with the local accounts
   command:
-    argv: [sh, -c, "{{ lookup('file', 'survey.sh') }}", survey, "{{ users_folder }}"]
-    stdin: |
-      {% for user in users_all %}
-      {{ user.name }} {{ user.uid }}{% for group in user.groups %} {{ group.name }}:{{ group.gid }}{% endfor %}
-
-      {% endfor %}
-  register: users_found
+    argv: [python3, -Ic, "{{ lookup('file', 'survey.py') }}", "{{ users_folder }}", "{{ users_keys_folder }}"]
+    stdin: "{{ users_all | to_json }}"
+  register: users_survey
   check_mode: false
   changed_when: false
 
+- name: Read the differences
+  set_fact:
+    users_found: "{{ users_survey.stdout | from_json }}"
+
 - name: Create the folders
   file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
-  loop: ["{{ users_folder }}", "{{ users_keys_folder }}"]
+  loop: ["{{ users_folder }}", "{{ users_keys_folder }}", /etc/ssh/cluster-os-own-keys, /var/lib/cluster-os-logins]
 
 - name: Remove accounts, and keep their files
   user: {name: "{{ item }}", state: absent, force: true, remove: false}
-  loop: "{{ users_removed }}"
+  loop: "{{ users_found.removed }}"
 
 - name: Forget the removed accounts
   file: {path: "{{ item.0 }}/{{ item.1 }}", state: absent}
-  loop: "{{ [users_keys_folder, users_folder] | product(users_removed) | list }}"
+  loop: "{{ [users_keys_folder, users_folder] | product(users_found.removed) | list }}"
 
 # Before the account exists, so that an interrupted run does not take it for a local one.
 - name: Record the managed accounts
-  copy: {dest: "{{ users_folder }}/{{ item.name }}", content: '', mode: '0644'}
-  loop: "{{ users_wanted }}"
+  copy: {dest: "{{ users_folder }}/{{ item.name }}", content: "{{ item.marker }}", mode: '0644'}
+  loop: "{{ users_found.differing }}"
   loop_control: {label: "{{ item.name }}"}
 
 - name: Create each user's own group
   group: {name: "{{ item.name }}", gid: "{{ item.uid }}"}
-  loop: "{{ users_wanted }}"
+  loop: "{{ users_found.differing }}"
   loop_control: {label: "{{ item.name }}"}
 
 - name: Create the shared groups
-  group: {name: "{{ item.1 }}", gid: "{{ item.2 }}"}
-  loop: "{{ users_new_groups }}"
-  loop_control: {label: "{{ item.1 }}"}
-  when: item.1 not in users_all | map(attribute='name')
+  group: {name: "{{ item.key }}", gid: "{{ item.value }}"}
+  loop: "{{ users_found.groups | dict2items }}"
+  loop_control: {label: "{{ item.key }}"}
 
 - name: Create the accounts
   user:
@@ -47,11 +46,12 @@
     groups: "{{ item.groups | map(attribute='name') | list }}"
     comment: "{{ item.comment }}"
     shell: "{{ item.shell }}"
+    expires: "{{ item.ends if item.marker else omit }}"
     umask: '077'
-  loop: "{{ users_wanted }}"
+  loop: "{{ users_found.differing }}"
   loop_control: {label: "{{ item.name }}"}
 
-# By standard input, as other users can read a program's arguments.
+# By hand there is no controller to do it. By standard input, as other users can read a program's arguments.
 - name: Set the passwords
   shell: # noqa risky-shell-pipe
     cmd: |
@@ -60,12 +60,12 @@
         printf '%s:%s\n' "$name" "$hash" | chpasswd --encrypted && echo "$name" || exit
       done
     stdin: |
-      {% for user in users_wanted %}
+      {% for user in users_all if user.name not in users_found.clashes %}
       {{ user.name }}:{{ user.password or '*' }}
       {% endfor %}
   register: users_passwords
   changed_when: users_passwords.stdout != ''
-  when: users_wanted | length > 0
+  when: users_by_hand and users_all | length > 0
 
 # Not in the homes: users keep their own authorized_keys, and root writes nothing where they can.
 - name: Write the SSH keys
@@ -73,7 +73,7 @@
     dest: "{{ users_keys_folder }}/{{ item.name }}"
     content: "{{ item.ssh_keys | join('\n') }}\n"
     mode: '0644'
-  loop: "{{ users_wanted }}"
+  loop: "{{ users_found.differing }}"
   loop_control: {label: "{{ item.name }}"}
 
 - name: Configure sshd to read the keys
@@ -81,23 +81,29 @@
     dest: /etc/ssh/sshd_config.d/cluster-os-users.conf
     content: |
       # Written by the role users of Cluster-OS.
-      {% if users_with_keys %}
-      Match User {{ users_with_keys | map(attribute='name') | join(',') }}
-        AuthorizedKeysFile .ssh/authorized_keys {{ users_keys_folder }}/%u
+      {% if users_found.ssh %}
+      Match User {{ users_found.ssh | join(',') }}
+        AuthorizedKeysFile .ssh/authorized_keys {{ users_keys_folder }}/%u /etc/ssh/cluster-os-own-keys/%u
       {% endif %}
     mode: '0644'
   notify: Reload sshd
 
 - name: Run sshd
   systemd: {name: ssh.service, state: started, enabled: true}
-  when: users_with_keys | length > 0 and users_start_sshd | default(true) | bool
+  when: users_found.ssh | length > 0 and users_start_sshd | default(true) | bool
 
 - name: Apply the changes before a clash is reported
   meta: flush_handlers
 
+- name: Give the controller the accounts
+  copy:
+    content: "{{ {'version': 1, 'users': users_all, 'clashes': users_found.clashes} | to_json }}\n"
+    dest: /var/lib/cluster-os-logins/accounts.json
+    mode: '0600'
+  no_log: true
+  when: not users_by_hand
+
 - name: Report clashes with local accounts
   fail:
-    msg: >-
-      {% for clash in users_clashes %}{{ clash.1 }} was not created: {{ clash.2 }}; {% endfor
-      %}rename or remove one of the two
-  when: users_clashes | length > 0
+    msg: "{{ users_found.clashes.values() | join('; ') }}"
+  when: users_by_hand and users_found.clashes | length > 0

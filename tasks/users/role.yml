@@ -2,4 +2,7 @@ name: users
 version: 1.0.0
 rerun_on_roles: false
 users: true
-hooks: {maintenance: hooks/maintenance}
+controller: run
+secrets:
+  peers: {rotate: on-revoke}
+hooks: {backup: hooks/backup, maintenance: hooks/maintenance}

@@ -17,6 +17,7 @@ import { logIn, openBrowser } from './browser.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { addDisk } from './disks.ts'
 import { ASK_HELLO, converge, deployHello, podNodes } from './kubernetes.ts'
+import { passwd } from './logins.ts'
 import { startNodes } from './nodes.ts'
 
 const test = labSuite('lab/disaster', { costSeconds: 0, timeoutMs: 2_400_000, campaign: true })
@@ -79,6 +80,8 @@ test('a cluster in use is backed up', async () => {
   await lab.operate(`env add small ${await lab.operator.write('dependencies: [jq]')}`)
   await lab.as('demo', "echo 'dependencies: [tree]' >mine.yml; cluster-os env add mine mine.yml")
   await lab.as('demo', FILES)
+  await passwd(lab.node, 'demo', lab.password, 'chosen by demo')
+  lab.password = 'chosen by demo'
   lastJob = Number(await lab.as('demo', 'sbatch --parsable --wait -J before --wrap hostname'))
   await deployHello(lab.node)
   firstSeen = await firstSeenByHub()

@@ -1,0 +1,177 @@
+"""The controller: keeps users' own passwords and keys the same on all nodes, and redeems invitations."""
+
+import json
+import os
+import signal
+import socket
+import threading
+import time
+from contextlib import suppress
+from pathlib import Path
+
+import machine
+from accounts import Account, digest
+from cluster_os import wire
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, Waiting, read_json
+from cluster_os.view import Node, Values, View, known_fields
+from credentials import hash_of, ssh_key_of
+from store import Store
+
+PORT = 646
+SOCKET = Path("/run/cluster-os-logins/root.sock")
+PEER_S = 5
+WARN_AFTER_S = 45
+
+
+def wake() -> None:
+    os.kill(os.getpid(), signal.SIGHUP)
+
+
+class Logins(Controller):
+    view: View
+
+    def __init__(self) -> None:
+        # Never held during a request to another node.
+        self.lock = threading.RLock()
+        self.store = Store(machine.STATE / "credentials.json")
+        self.accounts: list[Account] = []
+        self.clashes: dict[str, str] = {}
+        self.address = ""
+        # Pairs of digests that an exchange has not made equal: the configurations differ.
+        self.exchanged: set[tuple[str, str]] = set()
+        self.failure, self.good_at = "", time.monotonic()
+
+    def reconcile(self, view: View) -> None:
+        self.view = view
+        settings = read_json(machine.STATE / "accounts.json")
+        if settings is None or not view.me.ipv4:
+            raise Waiting("waiting for the accounts and the mesh address")
+        with self.lock:
+            self.accounts = [Account(**known_fields(Account, each)) for each in settings["users"]]
+            self.clashes = settings["clashes"]
+        self.listen(view)
+        # First, so that a new node does not start with passwords that were replaced.
+        self.exchange_all()
+        self.apply()
+        if not self.failure:
+            self.exchange_all()
+        # Accounts expire at midnight.
+        self.interval_s = PEER_S if self.failure else min(60, 86400 - time.time() % 86400)
+        if self.clashes:
+            raise Failure("; ".join(self.clashes.values()), is_final=True)
+
+    def listen(self, view: View) -> None:
+        if not self.address:
+            server = wire.Server(lambda: self.view, self.answer)
+            server.listen_on_mesh(PORT)
+            server.listen_here(SOCKET, 0o600)
+            machine.watch_shadow(wake)
+            self.address = view.me.ipv4
+        if self.address != view.me.ipv4:
+            raise SystemExit("restarting for the new mesh address")
+
+    def apply(self) -> None:
+        with self.lock:
+            here = [each for each in self.accounts if each.name not in self.clashes]
+            machine.end_sessions(here)
+            machine.sync_passwords(here, self.store)
+            machine.write_keys(here, self.store)
+            self.store.prune(self.current())
+
+    def current(self) -> Values:
+        records = self.store.records
+        return {key: records[key] for each in self.accounts if (key := each.key) in records}
+
+    def digest(self) -> str:
+        return digest(json.dumps(self.current(), sort_keys=True))
+
+    def merge(self, records: Values) -> None:
+        with self.lock:
+            before = self.store.records
+            self.store.merge(records)
+            if self.store.records != before:
+                wake()
+
+    def peers(self) -> list[Node]:
+        others = [node for node in self.view.nodes.values() if node.id != self.view.me.id]
+        return [node for node in others if node.is_up and "credentials" in node.values]
+
+    def exchange(self, node: Node) -> None:
+        if "peers" not in self.view.secrets:
+            raise Failure("this node does not have the role's secret yet")
+        with wire.request(self.view, node, PORT, {"ask": "exchange"}, PEER_S) as peer:
+            peer.result()
+            peer.send({"done": self.current()})
+            self.merge(peer.result())
+
+    def exchange_all(self) -> None:
+        """With one node of each digest but this node's. The others then see the new one, and ask."""
+        if not self.failure:
+            self.good_at = time.monotonic()
+        self.failure, own = "", self.digest()
+        done: set[tuple[str, str]] = set()
+        for node in self.peers():
+            theirs = str(node.values["credentials"])
+            try:
+                if theirs != own and (theirs, own) not in self.exchanged | done:
+                    self.exchange(node)
+                    own = self.digest()
+                done.add((theirs, own))
+            except Failure as error:
+                self.failure = str(error)
+        self.exchanged = done
+
+    def answer(self, connection: wire.Connection, request: Values) -> object:
+        if request["ask"] == "exchange":
+            connection.socket.settimeout(wire.REQUEST_S)
+            connection.send({"done": "go on"})
+            self.merge(connection.result())
+            return self.current()
+        if connection.socket.family == socket.AF_UNIX:
+            if request["ask"] == "invitation":
+                return self.invited(request["token"]).name
+            if request["ask"] == "set":
+                return self.set(request)
+        raise Failure("the request is not understood")
+
+    def invited(self, token: str) -> Account:
+        account = next((each for each in self.accounts if each.is_invited_by(token)), None)
+        if account is None:
+            raise Failure("This link is not valid. Check that it is complete, and your newest.")
+        if account.key in self.store.records:
+            raise Failure("This link has been used. Log in, or ask for a new link.")
+        if time.time() > account.invited_until or not account.is_active:
+            raise Failure("This link has expired. Ask for a new one.")
+        return account
+
+    def set(self, request: Values) -> str:
+        """By a `token`, or for a `user` whose password the caller has checked."""
+        with self.lock:
+            name = self.invited(request["token"]).name if "token" in request else request["user"]
+            account = next(each for each in self.accounts if each.name == name)
+            self.store.set(
+                account.key, hash_of(request["password"], name), ssh_key_of(request["ssh_key"])
+            )
+            # It is stored; if /etc/shadow is locked now, the next pass writes it.
+            with suppress(Failure):
+                self.apply()
+        wake()
+        # A second node has it before the user is told, if one answers.
+        for node in self.peers()[:3]:
+            with suppress(Failure):
+                self.exchange(node)
+                break
+        return account.name
+
+    def values(self, view: View) -> Values | None:
+        if not self.address:
+            return None
+        what = f"passwords on {view.me.name} differ from another node's: {self.failure}"
+        is_stuck = self.failure and time.monotonic() - self.good_at > WARN_AFTER_S
+        warnings = [{"what": what, "fix": "see: cluster-os doctor"}] if is_stuck else []
+        return {
+            "credentials": self.digest(),
+            "local_values": {"socket": str(SOCKET)},
+            "protection": {"warnings": warnings},
+        }

@@ -1,0 +1,103 @@
+"""Compares the users on standard input with this machine's accounts, and changes nothing. The
+playbook then loops over the differences only. Arguments: the folders of markers and of SSH keys."""
+
+import grp
+import json
+import pwd
+import sys
+from collections.abc import Callable
+from datetime import date
+from pathlib import Path
+from typing import Any
+
+User = dict[str, Any]
+MANAGED, KEYS = map(Path, sys.argv[1:])
+DAY_S = 86400
+
+
+def find(look_up: Callable[[Any], Any], key: str | int) -> Any:
+    try:
+        return look_up(key)
+    except KeyError:
+        return None
+
+
+def text_of(path: Path) -> str | None:
+    return path.read_text(errors="replace") if path.exists() else None
+
+
+def clash_of(user: User) -> str:
+    name, uid = user["name"], int(user["uid"])
+    if not (MANAGED / name).exists() and find(pwd.getpwnam, name):
+        return "a local account has that name"
+    if (other := find(pwd.getpwuid, uid)) and other.pw_name != name:
+        return f"uid {uid} belongs to the local account {other.pw_name}"
+    if (other := find(grp.getgrnam, name)) and other.gr_gid != uid:
+        return "a local group has that name"
+    if (other := find(grp.getgrgid, uid)) and other.gr_name != name:
+        return f"gid {uid} belongs to the local group {other.gr_name}"
+    for group, gid in missing_groups(user).items():
+        if other := find(grp.getgrgid, gid):
+            return f"gid {gid} for {group} belongs to the local group {other.gr_name}"
+    return ""
+
+
+def missing_groups(user: User) -> dict[str, int]:
+    return {e["name"]: int(e["gid"]) for e in user["groups"] if not find(grp.getgrnam, e["name"])}
+
+
+def with_expiry(user: User) -> User:
+    """The marker says that the configuration has set an expiry. One set by hand is left alone."""
+    marker, ends = text_of(MANAGED / user["name"]) or "", -1
+    if "expires" in user:
+        marker = "expires\n"
+        ends = ((date.fromisoformat(user["expires"]) - date(1970, 1, 1)).days + 1) * DAY_S
+    return user | {"marker": marker, "ends": ends, "password": "", "invitation": ""}
+
+
+def is_current(user: User, groups: set[str], expiry_day: str) -> bool:
+    name, uid = user["name"], int(user["uid"])
+    account, keys = find(pwd.getpwnam, name), KEYS / name
+    return bool(
+        account
+        and (*account[2:5], account.pw_shell) == (uid, uid, user["comment"], user["shell"])
+        # A home elsewhere is on a mount, which may hang.
+        and (not account.pw_dir.startswith("/home/") or Path(account.pw_dir).exists())
+        and find(grp.getgrnam, name)
+        and groups == {each["name"] for each in user["groups"]}
+        and text_of(MANAGED / name) == user["marker"]
+        and (not user["marker"] or int(expiry_day or -1) == user["ends"] // DAY_S)
+        and text_of(keys) == "\n".join(user["ssh_keys"]) + "\n"
+        and (keys.stat().st_mode & 0o777) == 0o644
+    )
+
+
+def survey(users: list[User]) -> dict[str, object]:
+    clashes = {
+        user["name"]: f"{user['name']} was not created: {why}; rename or remove one of the two"
+        for user in users
+        if (why := clash_of(user))
+    }
+    wanted = [user for user in users if user["name"] not in clashes]
+    groups: dict[str, set[str]] = {user["name"]: set() for user in users}
+    for group in grp.getgrall():
+        for member in groups.keys() & group.gr_mem:
+            groups[member].add(group.gr_name)
+    shadow = [line.split(":") for line in (text_of(Path("/etc/shadow")) or "").splitlines()]
+    days = {fields[0]: fields[7] for fields in shadow if len(fields) > 7}
+    return {
+        "clashes": clashes,
+        "removed": sorted({each.name for each in MANAGED.glob("[!.]*")} - groups.keys()),
+        "groups": {
+            k: v for user in wanted for k, v in missing_groups(user).items() if k not in groups
+        },
+        "ssh": [user["name"] for user in wanted if user["ssh_keys"] or "invitation" in user],
+        "differing": [
+            user
+            for user in map(with_expiry, wanted)
+            if not is_current(user, groups[user["name"]], days.get(user["name"], ""))
+        ],
+    }
+
+
+print(json.dumps(survey(json.load(sys.stdin))))

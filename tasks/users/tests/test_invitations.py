@@ -1,0 +1,51 @@
+from dataclasses import replace
+
+import pytest
+from accounts import Account, digest
+from cluster_os.system import Failure
+from credentials import hash_of, ssh_key_of
+from service import Logins
+
+ANN = Account("ann", 2000, invitation=f"1:{2**33}:{digest('token')}")
+
+
+@pytest.fixture
+def logins(tmp_path, monkeypatch):
+    monkeypatch.setattr("machine.STATE", tmp_path)
+    return Logins()
+
+
+@pytest.mark.parametrize(
+    ("change", "token", "message"),
+    [
+        ({}, digest("token"), "not valid"),
+        ({"invitation": ""}, "", "not valid"),
+        ({"password": "$6$x"}, "token", "not valid"),
+        ({"invitation": f"1:5:{digest('token')}"}, "token", "expired"),
+        ({"expires": "2020-01-01"}, "token", "expired"),
+    ],
+)
+def test_a_link_is_refused(logins, change, token, message):
+    logins.accounts = [replace(ANN, **change)]
+    with pytest.raises(Failure, match=message):
+        logins.invited(token)
+
+
+def test_a_link_stays_used_when_the_account_is_extended(logins):
+    logins.accounts = [ANN]
+    logins.store.set(logins.invited("token").key, hash_of("a pässword", "ann"))
+    logins.accounts = [replace(ANN, expires="2999-01-01")]
+    with pytest.raises(Failure, match="has been used"):
+        logins.invited("token")
+
+
+@pytest.mark.parametrize("password", ["short", "x" * 257, "a\0 long one", "Jane.Doe"])
+def test_a_bad_password_is_refused(password):
+    with pytest.raises(Failure):
+        hash_of(password, "jane.doe")
+
+
+@pytest.mark.parametrize("text", ["BEGIN OPENSSH PRIVATE KEY", "ssh-ed25519 AAAA", "hello"])
+def test_a_bad_key_is_refused(text):
+    with pytest.raises(Failure, match=r"\.pub"):
+        ssh_key_of(text)

@@ -1,0 +1,70 @@
+// Own passwords and the end of an account, on three nodes with the role users alone.
+import assert from 'node:assert/strict'
+import { labSuite } from '../harness.ts'
+import { ServicesLab } from './acceptance/lab.ts'
+import { put, untilThere } from './agents.ts'
+import { CONVERGED_MS } from './cluster.ts'
+import { classList, isPassword, passwd, untilPassword } from './logins.ts'
+
+const test = labSuite('lab/logins', { costSeconds: 70, timeoutMs: 1_200_000 })
+const lab = new ServicesLab()
+
+test.before(() => lab.start('users'))
+test.after(() => lab.cluster.started.remove())
+
+test('passwd holds on all nodes, through a round, and for a node that was down', async () => {
+  const [first, second, third] = lab.nodes
+  await passwd(third, 'demo', lab.password, 'my own words')
+  await untilPassword(lab.nodes, 'demo', 'my own words')
+  await lab.operator.operated('user add demo --groups physics')
+  await lab.cluster.kill(third)
+  await passwd(second, 'demo', 'my own words', 'a second choice')
+  await lab.cluster.restart(third)
+  await untilPassword(lab.nodes, 'demo', 'a second choice')
+  const hash = await first.read('getent shadow demo | cut -d: -f2')
+  const readable = await lab.tryAs(
+    'other',
+    `grep -rlsF -D skip '${hash}' /etc /run /var/lib/cluster-os*`,
+  )
+  assert.equal(readable.stdout, '')
+  assert.ok(!(await first.read('journalctl; cluster-os members --json')).includes(hash))
+})
+
+test("the operator's reset wins, and an emptied password is put back", async () => {
+  await lab.operator.operated('user add demo --user-password-file /root/demo-password')
+  for (const node of lab.nodes) await node.read(isPassword('demo', lab.password))
+  await lab.node.read('passwd --delete demo')
+  await untilPassword(lab.nodes, 'demo', lab.password)
+})
+
+test('an expired or removed user loses open and new SSH sessions, and keeps the files', async () => {
+  const [{ node }, second] = [lab, lab.nodes[1]]
+  const ssh =
+    'ssh -i /root/jane -o BatchMode=yes -o StrictHostKeyChecking=accept-new jane.doe@node2'
+  await node.read("ssh-keygen -q -t ed25519 -N '' -f /root/jane")
+  for (const [at, ending] of ['add jane.doe --expires 2020-01-01', 'remove jane.doe'].entries()) {
+    await lab.operator.operated('user add jane.doe --ssh-key /root/jane.pub --expires never')
+    const session = node.sh(`${ssh} 'touch thesis-${at}; sleep 600'`)
+    await untilThere(second, CONVERGED_MS, `test -e /home/jane.doe/thesis-${at}`)
+    await lab.operator.operated(`user ${ending}`)
+    assert.equal((await session).exitCode, 255)
+    assert.equal((await node.sh(`${ssh} true`)).exitCode, 255)
+  }
+  assert.equal(await second.read('ls /home/jane.doe'), 'thesis-0\nthesis-1')
+})
+
+test.campaign('a thousand imported users get their accounts', async () => {
+  await put(lab.node, Buffer.from(classList(1000)), '/root/class.csv')
+  for (const words of [
+    'import /root/class.csv --group year --url https://hub.example',
+    'add late',
+  ]) {
+    const startMs = Date.now()
+    await lab.operator.operated(`user ${words}`)
+    console.log(`user ${words}: ${Math.round((Date.now() - startMs) / 1000)} s`)
+  }
+  for (const node of lab.nodes)
+    assert.equal(await node.read('grep -c ^student /etc/passwd'), '1000')
+})
+
+test.run()
