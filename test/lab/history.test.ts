@@ -43,7 +43,11 @@ const FAULTS: Record<string, [begin: Act, end: Act]> = {
 
 async function recovered(): Promise<void> {
   for (const role of ['slurm', 'kubernetes']) await lab.cluster.ready(role)
-  await untilSafe(lab.cluster, ...lab.nodes)
+  await untilSafe(lab.cluster, ...lab.nodes).catch(async (error: unknown) => {
+    const ask = 'gluster volume heal shared info; gluster volume status shared clients'
+    console.log((await lab.node.sh(`${ask}; tail -n 20 /var/log/glusterfs/glustershd.log`)).stdout)
+    throw error
+  })
 }
 
 /** `faultsMs`: when SLURM's leader was lost. */

@@ -27,10 +27,10 @@ const until = (command: string) =>
 const untilLedBy = (name: string) =>
   until(`cluster-os status | grep -q 'slurm: .*leader ${name}, state kept'`)
 
-/** `more`: keys for both roles. */
-async function configure(replaces: number, more: string): Promise<void> {
+async function configure(replaces: number, ...paused: string[]): Promise<void> {
+  const more = (role: string) => (paused.includes(role) ? 'paused: 2100-01-01T00:00:00Z' : '')
   const config = `groups: {leaders: {nodes: [node2, guest]}}
-roles: {mesh: {${more}}, slurm: {leader_group: leaders, failover_after: 30s, ${more}}}\n`
+roles: {mesh: {${more('mesh')}}, slurm: {leader_group: leaders, failover_after: 30s, ${more('slurm')}}}\n`
   await put(room.member, shop.operator.config(config, replaces), '/root/desired.yml')
   await until('cluster-os config apply /root/desired.yml')
 }
@@ -44,7 +44,7 @@ test.before(async () => {
   shop = await Workshop.open('slurm')
   room = await Room.open(shop, 2)
   cable = await room.cable()
-  await configure(0, '')
+  await configure(0)
   await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
   const content = shop.operator.seed('guest', ['--ssh-key', shop.at('key.pub')])
   const file = { path: '/etc/cluster-os/seed.yml', permissions: '0600', content }
@@ -73,7 +73,7 @@ test('the queue and its scripts survive a power cut just after a failover', asyn
   await until('sinfo -h -n guest -o %t | grep -qx idle')
   await until("cluster-os status | grep -q 'slurm: .*3/3 up to date'")
   // An emulated machine is too slow to coordinate rounds. A paused role fails over without one.
-  await configure(1, 'paused: 2100-01-01T00:00:00Z')
+  await configure(1, 'mesh', 'slurm')
   await untilLedBy('node2')
   const submit = 'sbatch --hold -J job-$n -w node1 -o /dev/null --wrap "echo $n >>/tmp/ran"'
   await voter.read(`for n in $(seq ${JOBS}); do ${submit}; done`)
@@ -91,6 +91,8 @@ test('the queue and its scripts survive a power cut just after a failover', asyn
   await boot('power-second', [device.nvme(shop.at('disk'), ',smart_critical_warning=4')])
   assert.equal(await guest.read('cat /root/canary'), '')
   await untilLedBy('guest')
+  // The mesh routes the controller's address.
+  await configure(2, 'slurm')
   await until('jobs=$(squeue -h -o %i) && for job in $jobs; do scontrol release $job; done')
   await until('jobs=$(squeue -h) && test -z "$jobs"')
   assert.equal(await voter.read('sort /tmp/ran'), await voter.read(`seq ${JOBS}`))
