@@ -67,7 +67,10 @@ const FILES: Record<keyof typeof OPTIONS, readonly string[]> = {
   ],
   artifact: ['cli/config/artifact', 'cluster/client/control-client'],
   user: [
-    'cli/config/user',
+    'cli/users/user',
+    'cli/users/entries',
+    'cli/users/import',
+    'cli/users/invitations',
     'cli/node/services',
     'cli/common/operator-keys',
     'cluster/client/control-client',
