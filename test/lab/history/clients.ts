@@ -65,8 +65,10 @@ export class Clients {
   async #run(node: TestNode, kind: Kind, count: number): Promise<void> {
     while (!this.#isStopped) {
       const name = `op-${++serial}`
-      const { stdout } = await node.sh(`${KINDS[kind].write(name)} && echo acknowledged`)
-      if (stdout.includes('acknowledged')) this.acknowledged.push({ kind, name, atMs: Date.now() })
+      // The nodes share this machine's clock, and Docker may report the end much later.
+      const { stdout } = await node.sh(`${KINDS[kind].write(name)} && date +acknowledged=%s%3N`)
+      const atMs = Number(/acknowledged=(\d+)/.exec(stdout)?.[1])
+      if (atMs) this.acknowledged.push({ kind, name, atMs })
       await sleep(count * PAUSE_MS)
     }
   }
