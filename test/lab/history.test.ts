@@ -20,7 +20,7 @@ const timeoutMs = 1000 * SECONDS + 1_800_000
 const test = labSuite('lab/history', { costSeconds: 0, timeoutMs, campaign: true })
 
 /** docs/cluster/jobs.md: before the leader fails, and while one that is cut off still runs. */
-const [BEFORE_MS, AFTER_MS] = [7000, 10_000]
+const [BEFORE_MS, AFTER_MS] = [10_000, 10_000]
 
 const lab = new ServicesLab()
 const othersOf = (node: TestNode) => lab.nodes.filter((each) => each !== node)

@@ -50,6 +50,15 @@ export function jobTests(test: Suite, lab: ServicesLab): void {
     assert.equal(await lab.as('demo', twice), 'new\nnew')
   })
 
+  test('a controller that runs past its deadline accepts no job', async () => {
+    const leader = await lab.cluster.leaderOf('slurm')
+    const guard = 'systemctl kill --kill-whom=main cluster-os-leader-slurm --signal'
+    const file = '/run/cluster-os-leader/slurm/until'
+    const { stderr } = await leader.sh(`${guard} STOP; cp ${file} /root/until; echo 1 >${file}
+      sbatch --test-only --wrap true; cp /root/until ${file}; ${guard} CONT`)
+    assert.match(stderr, /the controller is moving to another node/)
+  })
+
   test('without a relay, sbatch --mail-type warns and the job is accepted', async () => {
     const { exitCode, stdout, stderr } = await lab.tryAs(
       'demo',
