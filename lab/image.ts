@@ -45,9 +45,15 @@ const TOOLS_PACKAGES =
   `build-essential gfortran cmake pkgconf libopenmpi-dev python3-dev python3-venv
   git curl rsync unzip nano vim tmux htop man-db manpages manpages-dev less`.split(/\s+/)
 const ACCOUNTING_PACKAGES = ['slurmdbd', 'mariadb-server-core', 'mariadb-client']
+const MONITORING_PACKAGES = ['prometheus', 'prometheus-alertmanager', 'prometheus-node-exporter']
 
 /** What the built-in roles install: with it in the image, a node needs no archive. */
-export const SERVICE_PACKAGES = [...RELEASED_PACKAGES, ...TOOLS_PACKAGES, ...ACCOUNTING_PACKAGES]
+export const SERVICE_PACKAGES = [
+  ...RELEASED_PACKAGES,
+  ...TOOLS_PACKAGES,
+  ...ACCOUNTING_PACKAGES,
+  ...MONITORING_PACKAGES,
+]
 
 /** Roles start these after configuring them. By default chrony would query a public pool. */
 export const SERVICE_UNITS = [
@@ -58,6 +64,7 @@ export const SERVICE_UNITS = [
   'glusterd',
   'etcd',
   'containerd',
+  ...MONITORING_PACKAGES,
 ]
 
 /** The values of LAB_BASE. */

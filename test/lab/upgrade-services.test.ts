@@ -158,7 +158,7 @@ test('the history and the queue are as before, and the selftest passes', async (
 
 test('the command that status suggests adds the new roles, keeps the queue and sets no limit', async () => {
   const status = await home.done(ROOT, 'status')
-  const words = /cluster-os (config enable accounting tools)$/m.exec(status)?.[1]
+  const words = /cluster-os (config enable accounting tools monitoring)$/m.exec(status)?.[1]
   assert.ok(words, status)
   await home.signed(ROOT, ...words.split(' '), '--timeout', '25m')
   await kubernetes.converge(node)

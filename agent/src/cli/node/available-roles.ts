@@ -29,4 +29,4 @@ export async function askAvailableRoles(
 }
 
 export const suggestion = (roles: readonly string[]): string =>
-  `this cluster can also have ${roles.join(' and ')}: cluster-os config enable ${roles.join(' ')}`
+  `this cluster can also have ${roles.join(', ').replace(/, (?=[^,]*$)/, ' and ')}: cluster-os config enable ${roles.join(' ')}`

@@ -7,7 +7,7 @@ export const RELEASED = {
   /** Their skipped rows say "the built-in role". */
   skippedAsBuiltIn: 'slurm tools shared'.split(' '),
   /** Services that earlier releases lacked, each with the role that it adds to. */
-  addedLater: { accounting: 'slurm', tools: 'slurm' },
+  addedLater: { accounting: 'slurm', tools: 'slurm', monitoring: 'jupyterhub' },
   /** The role that creates the accounts of `cluster-os user`. */
   accountsRole: 'users',
   /** `cluster init --kubernetes upstream` stores the marker among the cluster's services. */

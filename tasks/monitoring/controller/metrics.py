@@ -1,0 +1,58 @@
+"""The cluster's own state in Prometheus' text format, for the node exporter to serve."""
+
+import json
+import shutil
+from collections import Counter
+from contextlib import suppress
+from typing import Any
+
+from cluster_os.system import Failure, run
+from cluster_os.view import View
+
+MAX_PROBLEMS = 50
+
+
+def sample(name: str, value: int, **labels: str) -> str:
+    def quoted(text: str) -> str:
+        printable = "".join(each if each.isprintable() else " " for each in text[:400])
+        return json.dumps(printable, ensure_ascii=False)
+
+    pairs = ",".join(f"{key}={quoted(text)}" for key, text in labels.items())
+    return f"cluster_os_{name}{{{pairs}}} {value}\n"
+
+
+def of_nodes(view: View) -> list[str]:
+    return [
+        line
+        for node in view.nodes.values()
+        for line in (
+            sample("node_up", int(node.is_up), node=node.name),
+            sample("node_in_maintenance", int(node.id in view.maintenance), node=node.name),
+        )
+    ]
+
+
+def of_status(status: dict[str, Any]) -> list[str]:
+    problems = [(e["source"], f"{e['what']}; {e['fix']}") for e in status.get("risks", [])]
+    for service in status.get("services", []):
+        role = service["role"]
+        for each in service["failed"][:3]:
+            problems.append((role, f"{role} has failed on {each['node']}: {each['reason']}"))
+    return [sample("problem", 1, source=role, what=what) for role, what in problems[:MAX_PROBLEMS]]
+
+
+def of_programs() -> list[str]:
+    """A program that fails leaves a gap. If it is SLURM's, `status` has the reason."""
+    lines = []
+    with suppress(Failure):
+        lines += of_status(json.loads(run("cluster-os", "status", "--json", timeout=20)))
+    if shutil.which("squeue"):
+        with suppress(Failure):
+            states = Counter(run("squeue", "-ahro", "%t", timeout=10).split())
+            lines += [sample("jobs_running", states["R"]), sample("jobs_waiting", states["PD"])]
+    return lines
+
+
+def text_of(lines: list[str]) -> str:
+    """One repeated line would make the exporter refuse them all."""
+    return "".join(sorted(set(lines)))

@@ -1,0 +1,30 @@
+# The playbook replaces each "2m" of an alert by monitoring_alert_after.
+groups:
+  - name: history
+    rules:
+      - record: node:cpu:ratio
+        expr: 1 - avg by (node) (rate(node_cpu_seconds_total{mode="idle"}[2m]))
+      - record: node:memory:ratio
+        expr: max by (node) (1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes)
+      - record: cluster:cpu:ratio
+        expr: 1 - avg(rate(node_cpu_seconds_total{mode="idle"}[2m]))
+      - record: cluster:memory:ratio
+        expr: 1 - sum(node_memory_MemAvailable_bytes) / sum(node_memory_MemTotal_bytes)
+      - record: cluster:nodes:count
+        expr: sum(cluster_os_node_up)
+  - name: alerts
+    rules:
+      - alert: NodeDown
+        expr: max by (node) (cluster_os_node_up) == 0 unless on (node) cluster_os_node_in_maintenance == 1
+        for: 2m
+        annotations: {summary: "{{ $labels.node }} is down"}
+      # The text is no label of the alert, as it may change while the problem lasts.
+      - alert: Problem
+        expr: max by (source) (cluster_os_problem)
+        for: 2m
+        annotations:
+          summary: '{{ range query (printf "cluster_os_problem{source=%q}" $labels.source) }}{{ .Labels.what }}. {{ end }}'
+      - alert: DiskNearlyFull
+        expr: min by (node, device) (node_filesystem_avail_bytes / node_filesystem_size_bytes unless node_filesystem_readonly == 1) < 0.05
+        for: 2m
+        annotations: {summary: "{{ $labels.device }} of {{ $labels.node }} is over 95 % full"}

@@ -1,0 +1,54 @@
+# The configuration's vars may set (docs/cluster/monitoring.md):
+#
+#   monitoring_mail_to      a list of addresses that get the alerts
+#   monitoring_mail_relay   HOST or HOST:PORT of the SMTP server
+#   monitoring_mail_from    the sender's address
+#   monitoring_mail_user    the login at the relay; its password is the role's secret mail_password
+#   monitoring_mail_tls     false allows a relay without STARTTLS (default: true)
+#   monitoring_webhook      a URL that gets the alerts; the role's secret webhook replaces it
+#   monitoring_alert_after  how long a problem lasts before it is an alert (default: 2m)
+monitoring_packages: [prometheus, prometheus-alertmanager, prometheus-node-exporter]
+monitoring_units: [exporter, prometheus, alertmanager]
+monitoring_folder: /etc/cluster-os-monitoring
+monitoring_run: /run/cluster-os-monitoring
+monitoring_after: "{{ monitoring_alert_after | default('2m') }}"
+monitoring_url: "{{ cluster_os_secrets.webhook | default(monitoring_webhook | default('')) }}"
+monitoring_to: "{{ [monitoring_mail_to] | flatten if monitoring_mail_to is defined else [] }}"
+monitoring_relay: "{{ monitoring_mail_relay | default('') }}"
+monitoring_address: '[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+\Z'
+
+monitoring_mail:
+  to: "{{ monitoring_to | join(', ') }}"
+  from: "{{ monitoring_mail_from | default('') }}"
+  smarthost: "{{ monitoring_relay if ':' in monitoring_relay else monitoring_relay ~ ':25' }}"
+  auth_username: "{{ monitoring_mail_user | default('') }}"
+  auth_password: "{{ cluster_os_secrets.mail_password | default('') }}"
+  require_tls: "{{ monitoring_mail_tls | default(true) | bool }}"
+  send_resolved: true
+
+# JSON is YAML too, and keeps every value text.
+monitoring_files:
+  prometheus.yml:
+    global: {scrape_interval: 30s, evaluation_interval: 30s}
+    rule_files: [rules.yml]
+    alerting:
+      alertmanagers:
+        - basic_auth: {username: alerts, password: "{{ cluster_os_secrets.alerts }}"}
+          file_sd_configs: [{files: ["{{ monitoring_run }}/sender.json"]}]
+    scrape_configs:
+      - job_name: node
+        params: {"collect[]": [cpu, diskstats, filesystem, loadavg, meminfo, netdev]}
+        file_sd_configs: [{files: ["{{ monitoring_run }}/nodes.json"]}]
+      - job_name: cluster
+        params: {"collect[]": [textfile]}
+        static_configs: [{targets: ["{{ cluster_os_ipv4 }}:648"]}]
+  alertmanager.yml:
+    route: {receiver: operator, group_by: [alertname], group_wait: 10s, group_interval: 1m, repeat_interval: 24h}
+    receivers:
+      - name: operator
+        email_configs: "{{ [monitoring_mail] if monitoring_to else [] }}"
+        webhook_configs: "{{ [{'url': monitoring_url}] if monitoring_url else [] }}"
+  # Users can reach the mesh, and must not silence alerts. The secret is random, so few rounds are enough.
+  alertmanager-web.yml:
+    basic_auth_users:
+      alerts: "{{ cluster_os_secrets.alerts | password_hash('bcrypt', 'ClusterOSmonitoring00.', rounds=4) }}"
