@@ -31,7 +31,10 @@
     - name: Restore the local homes
       command:
         argv: ["{{ shared_run }}", restore]
-        removes: "{{ shared_state }}/view.json"
+        removes: /var/lib/cluster-os-users
+
+    - name: Remove the handouts from Git's settings
+      blockinfile: {path: /etc/gitconfig, marker: "# {mark} handouts of the role {{ shared_name }}", state: absent}
 
     - name: Remove the settings
       file: {path: "{{ shared_state }}/view.json", state: absent}

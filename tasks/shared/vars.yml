@@ -21,6 +21,7 @@ shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
 shared_is_nfs: "{{ shared_nfs | default('') != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
+shared_groups: "{{ cluster_os_users | map(attribute='groups') | flatten | items2dict(key_name='name', value_name='gid') }}"
 shared_machine: "{{ shared_inspected.stdout | from_json }}"
 
 # By template.
@@ -42,6 +43,7 @@ shared_files: "{{ {} if shared_machine.obstacle else shared_mount_files | combin
 shared_settings:
   address: "{{ cluster_os_ipv4 }}"
   users: "{{ dict(cluster_os_users | map(attribute='name') | zip(cluster_os_users | map(attribute='uid'))) }}"
+  groups: "{{ shared_groups }}"
   homes: "{{ shared_name == 'shared' and shared_homes | default(true) | bool }}"
   brick_folder: "{{ shared_brick_folder | default('/srv/' ~ shared_unit) }}"
   replace_after: "{{ shared_replace_after | default('30m') }}"

@@ -48,6 +48,9 @@
     shell: "{{ item.shell }}"
     expires: "{{ item.ends if item.marker else omit }}"
     umask: '077'
+    home: "{{ '/shared/home/' ~ item.name if users_are_shared and not item.home else omit }}"
+    # The role shared makes a home there, once the folder is mounted.
+    create_home: "{{ not (item.home.startswith('/shared/') if item.home else users_are_shared) }}"
   loop: "{{ users_found.differing }}"
   loop_control: {label: "{{ item.name }}"}
 
@@ -87,6 +90,17 @@
       {% endif %}
     mode: '0644'
   notify: Reload sshd
+
+- name: Let a login wait for its shared home
+  when: users_are_shared and users_found.has_sshd
+  block:
+    - name: Install the program that waits
+      copy: {src: await-home, dest: /usr/local/sbin/cluster-os-await-home, mode: '0755'}
+
+    - name: Let sshd run it
+      lineinfile:
+        path: /etc/pam.d/sshd
+        line: session optional pam_exec.so quiet stdout /usr/local/sbin/cluster-os-await-home
 
 - name: Run sshd
   systemd: {name: ssh.service, state: started, enabled: true}

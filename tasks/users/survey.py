@@ -52,7 +52,9 @@ def with_expiry(user: User) -> User:
     if "expires" in user:
         marker = "expires\n"
         ends = ((date.fromisoformat(user["expires"]) - date(1970, 1, 1)).days + 1) * DAY_S
-    return user | {"marker": marker, "ends": ends, "password": "", "invitation": ""}
+    account = find(pwd.getpwnam, user["name"])
+    own = {"marker": marker, "ends": ends, "home": account.pw_dir if account else ""}
+    return user | own | {"password": "", "invitation": ""}
 
 
 def is_current(user: User, groups: set[str], expiry_day: str) -> bool:
@@ -87,6 +89,7 @@ def survey(users: list[User]) -> dict[str, object]:
     days = {fields[0]: fields[7] for fields in shadow if len(fields) > 7}
     return {
         "clashes": clashes,
+        "has_sshd": Path("/etc/pam.d/sshd").exists(),
         "removed": sorted({each.name for each in MANAGED.glob("[!.]*")} - groups.keys()),
         "groups": {
             k: v for user in wanted for k, v in missing_groups(user).items() if k not in groups

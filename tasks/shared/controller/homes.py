@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import group_folders
 from cluster_os.system import Failure, run
 from home_files import SKELETON, entries
 from system import MOUNT, PROGRAM, RUN, SETTINGS, STATE, read_object, succeeds, write_json
@@ -38,11 +39,14 @@ def account_of(name: str) -> pwd.struct_passwd | None:
         return None
 
 
-def due(users: dict[str, int], source: str) -> list[str]:
+def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
     """The users whose home is not where it belongs."""
     records = read_object(RECORDS)
+    # The role users gives a new account its shared home at once, and this role may not know it yet.
+    is_off = is_off or not read_object(SETTINGS).get("homes", True)
+    unrecorded = [each.name for each in MANAGED.glob("*")] if is_off else []
     found = []
-    for name in sorted({*users, *records}):
+    for name in sorted({*users, *records, *unrecorded}):
         account = account_of(name)
         if account is None:
             continue
@@ -59,7 +63,9 @@ def is_prepared(source: str) -> bool:
 
 def are_set_up(view: View, source: str) -> bool:
     """Every home has moved, or has a recorded reason to wait."""
-    return is_prepared(source) and set(due(view.users, source)) <= set(read_object(DELAYS))
+    if not is_prepared(source) or group_folders.are_due(view, source):
+        return False
+    return set(due(view.users, source)) <= set(read_object(DELAYS))
 
 
 def remember(name: str, **values: Any) -> None:
@@ -135,7 +141,8 @@ def move_in(
 
 
 def move_out(account: pwd.struct_passwd) -> None:
-    local = Path(read_object(RECORDS)[account.pw_name].get("local", f"/home/{account.pw_name}"))
+    record = read_object(RECORDS).get(account.pw_name, {})
+    local = Path(record.get("local", f"/home/{account.pw_name}"))
     if not local.exists():
         make_home(account, local)
     set_home(account, local)
@@ -169,13 +176,16 @@ def work(node: str) -> None:
     while True:
         view, source = view_of(read_object(SETTINGS)), mounted_source()
         names = due(view.users, source)
-        if source and is_prepared(source) and not names:
+        has_groups = not group_folders.are_due(view, source)
+        if source and is_prepared(source) and has_groups and not names:
             return
         if not source or not answers():
             time.sleep(1)
             continue
         if not is_prepared(source):
             prepare(view, source)
+        if not has_groups:
+            group_folders.make(view, source)
         for name in [each for each in names if retry_at.get(each, 0) <= time.monotonic()]:
             account = account_of(name)
             try:
@@ -199,7 +209,7 @@ def work(node: str) -> None:
 
 def restore_all() -> None:
     failures = []
-    for name in due({}, ""):
+    for name in due({}, "", is_off=True):
         try:
             move_out(pwd.getpwnam(name))
         except Failure as error:

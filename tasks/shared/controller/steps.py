@@ -7,6 +7,7 @@ from functools import partial
 
 import decide
 import gluster
+import group_folders
 import homes
 import units
 from cluster_os.system import read_text, run, write_file
@@ -116,7 +117,7 @@ def mount_steps(view: View, volume: Volume | None) -> Iterator[Step]:
     if not is_active(units.MOUNT_UNIT) or units.mounted_source() not in ("", source):
         yield f"mount {MOUNT}", units.mount
     is_due = not homes.is_prepared(source) or homes.due(view.users, source)
-    if is_due and not is_active(units.HOMES_UNIT):
+    if (is_due or group_folders.are_due(view, source)) and not is_active(units.HOMES_UNIT):
         yield "move the homes", lambda: run("systemctl", "start", units.HOMES_UNIT)
     if not units.SET_UP.exists() and homes.are_set_up(view, source):
         yield "let jobs start", units.SET_UP.touch

@@ -66,6 +66,8 @@ class View:
     # By address, in the order of their names.
     nodes: dict[str, Node]
     users: dict[str, int]
+    # The users' groups, with the gids that the cluster has given them.
+    groups: dict[str, int]
     brick_folder: str
     replace_after_s: int
     abandon: tuple[str, ...]
@@ -172,6 +174,7 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         address=own,
         nodes=nodes_of(cluster, own) if cluster else {},
         users={name: uid for name, uid in users.items() if matches(PLAIN_NAME, name)},
+        groups={k: gid for k, gid in given.get("groups", {}).items() if matches(PLAIN_NAME, k)},
         brick_folder=folder,
         replace_after_s=int(after[:-1]) * 60 ** "smh".index(after[-1]),
         abandon=tuple(setting("abandon", each, UUID, "a list of volume ids") for each in abandon),
