@@ -8,6 +8,7 @@ import shutil
 import stat
 import subprocess
 from pathlib import Path
+from typing import NamedTuple
 
 from cluster_os.system import Failure, write_file
 
@@ -22,6 +23,32 @@ USER_KERNELS = ENVS / ".jupyter"
 KERNEL_PREFIX = "cluster-os-"
 FEATURES = Path("/etc/slurm/features.d/environments")
 SLURM = "/usr/local/sbin/cluster-os-slurm"
+
+
+class Kernel(NamedTuple):
+    language: str
+    # A file that an environment with this kernel has.
+    marker: str
+    command: str
+    # Added to the name that users see, and to the folder's. No environment's name starts with a dash.
+    label: str = ""
+    tag: str = ""
+
+
+KERNEL_KINDS = [
+    Kernel(
+        "python",
+        "lib/python3*/site-packages/ipykernel_launcher.py",
+        "python -m ipykernel_launcher -f",
+    ),
+    Kernel(
+        "R",
+        "lib/R/library/IRkernel/DESCRIPTION",
+        "R -s -e 'IRkernel::main()' --args",
+        " (R)",
+        "-r-",
+    ),
+]
 
 
 def method_of(key: str) -> str | None:
@@ -126,22 +153,23 @@ def module_text(key: str) -> str:
     return "\n".join(lines) + "\n"
 
 
-def kernel_text(key: str) -> str:
+def kernel_text(key: str, kind: Kernel) -> str:
     prefix, name = ENVS / key, module_name(key.split("/")[0])
     script = (
         f"export CONDA_PREFIX={prefix} CONDA_DEFAULT_ENV={name} PATH={prefix}/bin:$PATH; "
         f". {prefix}/{INFO}/activate.sh; "
-        f'exec {prefix}/bin/python -m ipykernel_launcher -f "$0"'
+        f'exec {prefix}/bin/{kind.command} "$0"'
     )
     argv = ["/bin/bash", "-c", script, "{connection_file}"]
-    return json.dumps({"display_name": name, "language": "python", "argv": argv}, indent=2) + "\n"
+    about = {"display_name": name + kind.label, "language": kind.language, "argv": argv}
+    return json.dumps(about, indent=2) + "\n"
 
 
-def kernel_file(name: str) -> Path:
+def kernel_file(name: str, kind: Kernel) -> Path:
     if not name.startswith(OF_USER):
-        return KERNELS / f"{KERNEL_PREFIX}{name}/kernel.json"
+        return KERNELS / f"{KERNEL_PREFIX}{kind.tag}{name}/kernel.json"
     user, last = module_name(name).split("/")
-    return USER_KERNELS / user / f"kernels/{KERNEL_PREFIX}{user}.{last}/kernel.json"
+    return USER_KERNELS / user / f"kernels/{KERNEL_PREFIX}{kind.tag}{user}.{last}/kernel.json"
 
 
 def offer(keys: set[str], defaults: dict[str, str]) -> None:
@@ -155,8 +183,9 @@ def offer(keys: set[str], defaults: dict[str, str]) -> None:
         key = f"{name}/{version}"
         default = f'module_version("{module_key(key)}", "default")\n'
         files[MODULES / module_name(name) / ".modulerc.lua"] = default
-        if has_file(ENVS / key, "lib", "python3*", "site-packages", "ipykernel_launcher.py"):
-            files[kernel_file(name)] = kernel_text(key)
+        for kind in KERNEL_KINDS:
+            if has_file(ENVS / key, *kind.marker.split("/")):
+                files[kernel_file(name, kind)] = kernel_text(key, kind)
     for path, text in files.items():
         write_file(path, text, 0o644)
     written = [
