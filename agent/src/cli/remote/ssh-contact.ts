@@ -186,7 +186,8 @@ export class SshContact implements Contact {
 function lacking(error: unknown): keyof Passwords | undefined {
   if (!(error instanceof ClusterError)) return undefined
   if (error.code === 'BECOME') return 'sudo'
-  return error.message.includes('permission denied for') ? 'ssh' : undefined
+  const { level } = (error.cause ?? {}) as { level?: string }
+  return level === 'client-authentication' ? 'ssh' : undefined
 }
 
 /** Starts each attempt when one before has failed or has had its head start. */
