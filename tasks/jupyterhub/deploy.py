@@ -23,7 +23,8 @@ from cluster_os.view import Values, View
 HERE = Path(__file__).resolve().parent
 SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
 UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
-PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, sorted(HERE.glob("hub/*.py"))))).hexdigest()
+SOURCES = sorted([*HERE.glob("hub/*.py"), *HERE.glob("hub/templates/*")])
+PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, SOURCES))).hexdigest()
 DAY_S = 86400
 RENEW_S = 180 * DAY_S
 # A first start waits for Kubernetes, and may be slow.
@@ -79,6 +80,7 @@ def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
         kubectl("replace" if found else "create", "-f", "-", stdin=json.dumps(secret))
     digest = hashlib.sha256(json.dumps([data, PROGRAM], sort_keys=True).encode()).hexdigest()[:16]
     values = {"PREFIX": prefix, "HERE": HERE, "PORT": settings["port"], "DIGEST": digest}
+    values["UIDS"] = sorted(uid for uid in settings["users"].values() if uid >= 1000)
     apply(
         re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml.in").read_text())
     )
@@ -175,7 +177,12 @@ class Hub(Controller):
     def values(self, view: View) -> Values:
         settings = read_json(SETTINGS) or {}
         status = (url := settings.get("url")) and f"{url}, or the same port of any node"
-        return {"program": PROGRAM, "status": status, "protection": protection(settings)}
+        return {
+            "program": PROGRAM,
+            "status": status,
+            "invitation_url": url and f"{url}/hub/invite",
+            "protection": protection(settings),
+        }
 
 
 if __name__ == "__main__":

@@ -7,8 +7,13 @@ dependencies:
   - configurable-http-proxy=5.2.0
   - jupyterlab
   - ipykernel
+  - jupyter-resource-usage
+  - jupyter-server-proxy
+  - jupyterlab-git
+  - nbgitpuller
   - pip
   - pip:
       - jupyterhub-kubespawner==7.1.0
       - batchspawner==1.3.0
       - wrapspawner==1.0.1
+      - oauthenticator==17.4.0

@@ -14,53 +14,46 @@ import time
 from pathlib import Path
 from typing import Any
 
-from cluster_os.system import write_file
+from cluster_os import wire
+from cluster_os.system import Failure, run, write_file
+from cluster_os.view import read_view
 
-SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
+sys.path.insert(0, str(Path(__file__).parent))
+import gate_jobs  # noqa: E402
+import gate_reports  # noqa: E402
+from gate_users import Refusal, account_of, as_user, groups_of, last_day_of, settings  # noqa: E402
+
 # For the controller: why the hub's database is not being saved.
 UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 HUB_UID = 60900
-REQUEST_MOST = 2**18
+MAX_REQUEST = 2**18
 
 
-class Refusal(Exception):
-    pass
+def is_password(name: str, password: object) -> bool:
+    """By PAM's own helper, which reads the password from its standard input."""
+    check, typed = ["/usr/sbin/unix_chkpwd", name, "nonull"], str(password).encode()
+    is_plain = typed != b"" and b"\0" not in typed
+    return is_plain and subprocess.run(check, input=typed + b"\0").returncode == 0
 
 
-def account_of(name: object) -> pwd.struct_passwd:
-    uid = json.loads(SETTINGS.read_text())["users"].get(name) if isinstance(name, str) else None
-    # A local account of the same name is somebody else.
-    if not isinstance(uid, int) or uid < 1000 or pwd.getpwnam(str(name)).pw_uid != uid:
-        raise Refusal("no such user")
-    return pwd.getpwnam(str(name))
+def ask_users(ask: str, request: dict[str, Any], *fields: str) -> object:
+    """Passes these fields, and no others, on to the role users."""
+    path = read_view("jupyterhub").local.get("users", {}).get("socket")
+    if not path:
+        raise Refusal("Passwords cannot be set now. Try again in a minute.")
+    with wire.request_here(
+        Path(path), {"ask": ask, **{e: str(request[e]) for e in fields}}
+    ) as users:
+        return users.result()
 
 
-def as_user(account: pwd.struct_passwd, *argv: str, stdin: str = "") -> str:
-    name = account.pw_name
-    ended = subprocess.run(
-        argv,
-        input=stdin,
-        user=account.pw_uid,
-        group=account.pw_gid,
-        extra_groups=os.getgrouplist(name, account.pw_gid),
-        env={"HOME": account.pw_dir, "USER": name, "LOGNAME": name, "PATH": os.defpath},
-        cwd="/",
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    if ended.returncode != 0:
-        raise Refusal(ended.stderr.strip() or f"{argv[0]} has failed")
-    return ended.stdout.strip()
-
-
-def job_state(account: pwd.struct_passwd, job: int) -> str:
-    """By the list of the user's jobs, which has no error for one that has ended."""
-    listed = as_user(account, "squeue", "--noheader", "--me", "--all", "--format=%i %T %B")
-    for number, state, node in (line.split(" ", 2) for line in listed.splitlines()):
-        if number == str(job) and state != "COMPLETING":
-            # No pod can resolve a node's name.
-            return f"{state} {socket.gethostbyname(node)}" if state == "RUNNING" else state
+def end_orphan(job: int) -> str:
+    """Cancels the notebook job of a removed user, as whom nothing can run any more."""
+    known = {each.pw_uid for each in pwd.getpwall()}
+    listed = run("squeue", "--noheader", "--all", "--name=jupyter", "--format=%i %U")
+    for number, uid in map(str.split, listed.splitlines()):
+        if number == str(job) and int(uid) not in known:
+            run("scancel", number)
     return "GONE"
 
 
@@ -68,26 +61,44 @@ def answer(request: dict[str, Any]) -> object:
     if request["ask"] == "unsaved":
         report = {"since": int(request["since"]), "reason": str(request["reason"])[:160]}
         return write_file(UNSAVED, json.dumps(report | {"at": time.time()}))
-    account = account_of(request["user"])
+    if request["ask"] == "invitation":
+        return ask_users("invitation", request, "token")
+    if request["ask"] == "redeem":
+        return ask_users("set", request, "token", "password", "ssh_key")
+    if request["ask"] == "owner":
+        # Two accounts with one address are a mistake, and open neither.
+        (owner,) = (
+            k for k, email in settings()["emails"].items() if email == request["email"] != ""
+        )
+        return owner
+    if request["ask"] == "report":
+        return gate_reports.report(request["report"], request["user"])
+    is_cleanup = request["ask"] in ("cancel", "query")
+    if is_cleanup and not last_day_of(request["user"]):
+        return end_orphan(int(request["job"]))
+    account = account_of(request["user"], may_be_expired=is_cleanup)
     match request["ask"]:
         case "login":
-            # PAM's own helper, which reads the password from its standard input.
-            check = ["/usr/sbin/unix_chkpwd", account.pw_name, "nonull"]
-            password = str(request["password"]).encode()
-            is_plain = password != b"" and b"\0" not in password
-            return is_plain and subprocess.run(check, input=password + b"\0").returncode == 0
+            return is_password(account.pw_name, request["password"])
+        case "passwd":
+            if not is_password(account.pw_name, request["old"]):
+                raise Refusal("The current password is wrong.")
+            return ask_users("set", request, "user", "password", "ssh_key")
         case "account":
-            groups = os.getgrouplist(account.pw_name, account.pw_gid)
             own = {"uid": account.pw_uid, "gid": account.pw_gid, "home": account.pw_dir}
-            # Not the system's groups, such as sudo or docker.
-            return own | {"groups": [gid for gid in groups if gid >= 1000]}
+            return own | {"groups": groups_of(account)}
         case "submit":
             submit = ["sbatch", "--parsable", f"--chdir={account.pw_dir}"]
             return as_user(account, *submit, stdin=request["script"])
         case "cancel":
             return as_user(account, "scancel", str(int(request["job"])))
         case "query":
-            return job_state(account, int(request["job"]))
+            return gate_jobs.job_state(account, int(request["job"]))
+        case "job":
+            return gate_jobs.details(account, request["job"])
+        case "cancel-own":
+            gate_jobs.cancel(account, request["job"])
+            return None
     raise Refusal("no such request")
 
 
@@ -98,8 +109,8 @@ def main() -> None:
     try:
         if struct.unpack("3i", credentials)[1] != HUB_UID:
             raise Refusal("only the hub may ask")
-        reply = {"answer": answer(json.loads(sys.stdin.readline(REQUEST_MOST)))}
-    except (Refusal, OSError) as error:
+        reply = {"answer": answer(json.loads(sys.stdin.readline(MAX_REQUEST)))}
+    except (Refusal, Failure, OSError) as error:
         reply = {"refused": str(error)}
     except (KeyError, TypeError, ValueError):
         reply = {"refused": "no such user, or the request is not understood"}

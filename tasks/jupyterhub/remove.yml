@@ -21,4 +21,7 @@
       loop:
         - /etc/slurm/features.d/jupyterhub
         - /var/lib/cluster-os-environments/roles/jupyter.json
+        - /var/lib/cluster-os-environments/roles/vscode.json
         - /var/lib/cluster-os-jupyterhub
+        - /usr/local/lib/cluster-os-notebook
+        - /etc/profile.d/cluster-os-notebook.sh

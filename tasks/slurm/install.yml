@@ -79,6 +79,7 @@
   file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
   loop:
     - /etc/slurm
+    - /etc/systemd/system/munge.service.d
     - /etc/systemd/system/slurmctld.service.d
     - /etc/systemd/system/slurmd.service.d
 
@@ -96,6 +97,14 @@
     dest: /etc/systemd/system/slurmd.service.d/cluster-os.conf
     mode: '0644'
   notify: [Reload systemd, Restart slurmd]
+
+# Notebooks in pods mount that folder, and would lose a new one.
+- name: Keep munge's folder when it restarts
+  copy:
+    content: "# Written by the role slurm of Cluster-OS.\n[Service]\nRuntimeDirectoryPreserve=yes\n"
+    dest: /etc/systemd/system/munge.service.d/cluster-os.conf
+    mode: '0644'
+  notify: Reload systemd
 
 - name: Install SLURM, munge and Open MPI
   apt:

@@ -41,6 +41,7 @@ const SOURCES = {
   'role.kubernetes': 'tasks/kubernetes/upstream/environment.yml',
   'role.tools': 'tasks/tools/environment.yml',
   'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
+  'role.vscode': 'tasks/jupyterhub/vscode.yml',
 }
 export type KnownEnvironment = keyof typeof SOURCES
 export const KNOWN_ENVIRONMENTS = Object.keys(SOURCES) as KnownEnvironment[]

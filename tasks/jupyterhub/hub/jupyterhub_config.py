@@ -2,7 +2,11 @@
 
 from pathlib import Path
 
-from cluster_hub import SETTINGS, ClusterAuthenticator, ClusterSpawner
+import overview
+from cluster_hub import START_S, CancelHandler, ClusterSpawner
+from jupyterhub.handlers import default_handlers
+from logins import ClusterAuthenticator
+from node import SETTINGS
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
@@ -20,6 +24,14 @@ c.JupyterHub.allow_named_servers = True
 c.JupyterHub.named_server_limit_per_user = 3
 
 c.JupyterHub.authenticator_class = ClusterAuthenticator
+if oidc := SETTINGS.get("oidc"):
+    c.JupyterHub.authenticator_class = "site_login.SiteAuthenticator"
+    c.JupyterHub.template_vars = {"site_login": oidc.get("name", "your site's account")}
+if SETTINGS.get("domain_url"):
+    c.JupyterHub.subdomain_host = SETTINGS["domain_url"]
+    c.JupyterHub.cookie_host_prefix_enabled = True
+default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler)]
+c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])
 
@@ -34,10 +46,10 @@ c.JupyterHub.load_roles = [
 
 c.JupyterHub.spawner_class = ClusterSpawner
 c.Spawner.env_keep = []
-c.Spawner.start_timeout = c.Spawner.http_timeout = 300
-# JupyterLab would ask the internet for news, updates and extensions.
-c.Spawner.args = [
-    "--LabApp.news_url=None",
-    "--LabApp.extension_manager=readonly",
-    "--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate",
-]
+c.Spawner.cmd = ["/usr/local/lib/cluster-os-notebook/start"]
+c.Spawner.disable_user_config = True
+c.Spawner.default_url = "/lab"
+c.Spawner.http_timeout = START_S
+# A notebook may wait in a queue for a day, and so may a whole class.
+c.Spawner.start_timeout = 86400
+c.JupyterHub.concurrent_spawn_limit = 0

@@ -5,12 +5,14 @@ For `cluster-os selftest`, as root on a node, with the Python of the hub's envir
 
 import asyncio
 import json
+import re
 import sys
 import time
 import uuid
 from pathlib import Path
 from typing import Any
 
+from jupyterhub.utils import subdomain_hook_idna
 from tornado.httpclient import AsyncHTTPClient, HTTPClientError, HTTPRequest
 from tornado.websocket import websocket_connect
 
@@ -22,6 +24,10 @@ LIMIT_S = 300
 
 def request(url: str, method: str = "GET", body: object = None) -> HTTPRequest:
     headers = {"Authorization": f"token {SETTINGS['token']}"}
+    if SETTINGS["hub"].get("domain_url") and (
+        user := re.findall(r"^\w+://[^/]+/user/([^/]+)", url)
+    ):
+        headers["Host"] = subdomain_hook_idna(user[0], SETTINGS["domain"], "user")
     text = None if body is None else json.dumps(body)
     return HTTPRequest(
         url,

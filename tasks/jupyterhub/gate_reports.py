@@ -1,0 +1,128 @@
+"""What the hub's pages show of the cluster, from the commands that an operator would use."""
+
+import grp
+import json
+import pwd
+import re
+from collections import Counter
+from collections.abc import Callable
+from typing import Any
+
+import gate_jobs
+from cluster_os.system import Failure, run
+from gate_users import Account, account_of, as_user, settings
+
+CLOSED = re.compile("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
+
+
+def cluster_os(*words: str) -> Any:
+    return json.loads(run("cluster-os", *words, "--json", timeout=60))
+
+
+def of_role(role: str, *words: str) -> Any:
+    if role not in settings()["roles"]:
+        raise Failure(f"the role {role} is off")
+    return cluster_os(role, *words)
+
+
+def status() -> dict[str, object]:
+    found = cluster_os("status")
+    nodes = [
+        node
+        | {
+            "is_up": node["state"] in ("alive", "suspect"),
+            "notes": ["high CPU load" if each == "loaded" else each for each in node["notes"]],
+        }
+        for node in found["nodes"]
+        if node["state"] != "left"
+    ]
+    services = [each for each in found["services"] if not each.get("isOff")]
+    return {key: found[key] for key in ("health", "problems")} | {
+        "nodes": nodes,
+        "services": services,
+    }
+
+
+def gpus_in(resources: str) -> int:
+    return sum(map(int, re.findall(r"gres/gpu=(\d+)", resources)))
+
+
+def slurm_node(line: str) -> dict[str, object]:
+    head, _, reason = line.partition(" Reason=")
+    node = dict(re.findall(r"(\w+)=(\S*)", head))
+    cpus, memory, gpus = int(node["CPUEfctv"]), int(node["RealMemory"]), gpus_in(node["CfgTRES"])
+    return {
+        "name": node["NodeName"],
+        "total": {"cpus": cpus, "memory": memory / 1024, "gpus": gpus},
+        "free": {
+            "cpus": cpus - int(node["CPUAlloc"]),
+            "memory": (memory - int(node["AllocMem"])) / 1024,
+            "gpus": gpus - gpus_in(node["AllocTRES"]),
+        },
+        "is_open": not CLOSED.search(node["State"]),
+        "reason": reason.partition(" [")[0] or node["State"].lower(),
+        "takes_notebooks": "jupyter" in node["AvailableFeatures"].split(","),
+    }
+
+
+def slurm() -> list[dict[str, object]]:
+    lines = run("scontrol", "--oneliner", "show", "nodes", timeout=60).splitlines()
+    return [slurm_node(line) for line in lines if line.startswith("NodeName=")]
+
+
+def usage() -> dict[str, object]:
+    """A person counts in each of their groups."""
+    if "accounting" not in settings()["roles"]:
+        raise Failure("the role accounting is off")
+    options = ["-anXPT", "--starttime=now-30days", "--format=User,ElapsedRaw,AllocCPUS,AllocTRES"]
+    used: dict[str, Counter[str]] = {}
+    for line in run("sacct", *options, timeout=100).splitlines():
+        user, elapsed, cpus, resources = line.split("|")
+        seconds = {"cpu": int(elapsed) * int(cpus), "gpu": int(elapsed) * gpus_in(resources)}
+        used.setdefault(user, Counter()).update(jobs=1, **seconds)
+
+    def rows(sums: list[tuple[str, object, Counter[str]]]) -> list[dict[str, object]]:
+        return [
+            {"name": name, "about": about, "jobs": own["jobs"]}
+            | {key: own[key] / 3600 for key in ("cpu", "gpu")}
+            for name, about, own in sorted(sums, key=lambda each: -each[2]["cpu"])
+            if own["jobs"]
+        ]
+
+    comments = {each.pw_name: each.pw_gecos for each in pwd.getpwall()}
+    groups = [each for each in grp.getgrall() if each.gr_gid >= 1000]
+    return {
+        "users": rows([(name, comments.get(name, ""), own) for name, own in used.items()]),
+        "groups": rows(
+            [
+                (
+                    e.gr_name,
+                    len(e.gr_mem),
+                    sum((used.get(m, Counter()) for m in e.gr_mem), Counter()),
+                )
+                for e in groups
+            ]
+        ),
+    }
+
+
+def disk(account: Account) -> Any:
+    # Exit code 1: something was not counted.
+    text = as_user(account, "nice", "cluster-os", "du", "--json", codes=(0, 1), limit_s=1500)
+    if not text:
+        raise Failure("your home cannot be read")
+    return json.loads(text)
+
+
+def report(name: str, user: str) -> object:
+    if user:
+        own = {"queue": gate_jobs.queue, "ended": gate_jobs.ended, "disk": disk}
+        return own[name](account_of(user))
+    common: dict[str, Callable[[], object]] = {
+        "status": status,
+        "slurm": slurm,
+        "usage": usage,
+        "history": lambda: of_role("monitoring", "history"),
+        "backups": lambda: of_role("backup", "list")[-10:],
+    }
+    return common[name]()

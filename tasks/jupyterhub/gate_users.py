@@ -1,0 +1,64 @@
+"""The cluster's users, for the gate: their accounts, and programs that run as them."""
+
+import json
+import os
+import pwd
+import subprocess
+import time
+from pathlib import Path
+from typing import Any
+
+from cluster_os.system import read_json
+
+SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
+LAST_DAYS = SETTINGS.parent / "accounts/last-days-v1.json"
+Account = pwd.struct_passwd
+
+
+class Refusal(Exception):
+    pass
+
+
+def settings() -> dict[str, Any]:
+    return dict(json.loads(SETTINGS.read_text()))
+
+
+def last_day_of(name: str) -> str:
+    """Empty for a removed user. The playbook of an upgrade may not have written the file yet."""
+    days = read_json(LAST_DAYS)
+    return "9999" if days is None else str(days.get(name, ""))
+
+
+def account_of(name: str, may_be_expired: bool = False) -> Account:
+    uid = settings()["users"].get(name)
+    has_ended = last_day_of(name) < time.strftime("%Y-%m-%d", time.gmtime()) and not may_be_expired
+    # A local account of the same name is somebody else.
+    if has_ended or not isinstance(uid, int) or uid < 1000 or pwd.getpwnam(name).pw_uid != uid:
+        raise Refusal("no such user")
+    return pwd.getpwnam(name)
+
+
+def groups_of(account: Account) -> list[int]:
+    """Not the system's groups, such as sudo, docker or slurm."""
+    groups = os.getgrouplist(account.pw_name, account.pw_gid)
+    return [gid for gid in groups if gid >= 1000 and gid not in range(60000, 65536)]
+
+
+def as_user(
+    account: Account, *argv: str, stdin: str = "", codes: tuple[int, ...] = (0,), limit_s: int = 100
+) -> str:
+    name, path = account.pw_name, f"/usr/local/bin:{os.defpath}"
+    ended = subprocess.run(
+        ["timeout", "-vk5", str(limit_s), *argv],
+        input=stdin.encode(),
+        user=account.pw_uid,
+        group=account.pw_gid,
+        extra_groups=os.getgrouplist(name, account.pw_gid),
+        env={"HOME": account.pw_dir, "USER": name, "LOGNAME": name, "PATH": path},
+        cwd="/",
+        capture_output=True,
+        check=False,
+    )
+    if ended.returncode not in codes:
+        raise Refusal(ended.stderr.decode(errors="replace").strip() or f"{argv[0]} has failed")
+    return ended.stdout.decode(errors="replace").strip()

@@ -1,0 +1,57 @@
+"""What a notebook may ask for, and whether it fits."""
+
+import math
+from typing import Any
+
+Size = dict[str, float]
+UNITS = {"cpus": "CPUs", "memory": "GiB of memory", "gpus": "GPUs"}
+
+
+def number_fields(max_hours: float) -> dict[str, tuple[str, float, float, float, float]]:
+    """The label, the default, the least, the most, and the step."""
+    return {
+        "cpus": ("CPUs", 1, 0.5, 1024, 0.5),
+        "memory": ("Memory in GiB", 1, 0.5, 65536, 0.5),
+        "gpus": ("GPUs", 0, 0, 64, 1),
+        "hours": ("Stop after (hours)", min(4, max_hours), 0.5, max_hours, 0.5),
+    }
+
+
+def checked(asked: dict[str, Any], sizes: list[dict[str, Any]], max_hours: float) -> Size:
+    """Of the form, or of a request to the API. ValueError has a text for the user."""
+    if name := asked.get("size"):
+        named = next((each for each in sizes if each["name"] == name), None)
+        if named is None:
+            raise ValueError(f"The sizes are: {', '.join(each['name'] for each in sizes)}.")
+        asked = {"hours": asked.get("hours")} | named
+    size = {}
+    for key, (label, default, least, most, step) in number_fields(max_hours).items():
+        try:
+            size[key] = float(default if asked.get(key) is None else asked[key])
+        except (TypeError, ValueError):
+            size[key] = math.nan
+        if not least <= size[key] <= most or size[key] % step:
+            raise ValueError(f"{label}: {least} to {most}, in steps of {step}.")
+    return size
+
+
+def above_limit(size: Size, running: list[Size], limits: dict[str, float]) -> str:
+    """Why a user cannot have this notebook beside their others, or nothing."""
+    advice = " Stop one on the page Home." if running else ""
+    if len(running) >= limits.get("notebooks", math.inf):
+        return f"You may run {limits['notebooks']:g} at once.{advice}"
+    for key, unit in UNITS.items():
+        if sum(each[key] for each in [size, *running]) > limits.get(key, math.inf):
+            return f"Your notebooks may have {limits[key]:g} {unit} in all.{advice}"
+    return ""
+
+
+def fits(size: Size, room: Size) -> bool:
+    return all(size[key] <= room[key] for key in UNITS)
+
+
+def outlook(size: Size, nodes: list[dict[str, Any]]) -> str:
+    """`now`, `later` or `never`."""
+    if any(each["is_open"] and fits(size, each["free"]) for each in nodes):
+        return "now"
+    return "later" if not nodes or any(fits(size, each["total"]) for each in nodes) else "never"

@@ -1,0 +1,54 @@
+"""The configuration of a notebook server that the hub has started."""
+
+import json
+import os
+import sys
+from pathlib import Path
+
+c = get_config()  # type: ignore[name-defined]  # noqa: F821
+
+ENVIRONMENTS = Path("/run/cluster-os-environments/roles.json")
+HERE = Path(__file__).parent
+RUNTIME = os.environ.get("JUPYTER_RUNTIME_DIR", "")
+# An empty object, after the proxy has passed it through str.format.
+NO_GALLERY = {"EXTENSIONS_GALLERY": "{{}}"}
+
+sys.path.append(str(HERE))
+c.ServerApp.jpserver_extensions = {"cluster_notebook": True}
+c.ServerApp.kernel_spec_manager_class = "cluster_notebook.KernelSpecs"
+
+# JupyterLab would ask the internet for news, updates and extensions.
+c.LabApp.news_url = None
+c.LabApp.extension_manager = "readonly"
+c.LabApp.check_for_updates_class = "jupyterlab.NeverCheckForUpdate"
+
+c.ResourceUseDisplay.track_cpu_percent = True
+c.ResourceUseDisplay.enable_prometheus_metrics = False
+
+# Every user of a node can connect to a TCP port there. A pod has its ports to itself.
+if "SLURM_JOB_ID" in os.environ:
+    c.KernelManager.transport = "ipc"
+
+if prefix := json.loads(ENVIRONMENTS.read_text()).get("vscode", {}).get("prefix"):
+    c.ServerProxy.servers = {
+        "vscode": {
+            "command": [
+                f"{prefix}/bin/node",
+                f"{prefix}/share/code-server/out/node/entry.js",
+                f"--config={RUNTIME}/vscode.yaml",
+                f"--session-socket={RUNTIME}/vscode",
+                # Only this user can open it, and this server checks the login.
+                "--socket={unix_socket}",
+                "--auth=none",
+                "--disable-telemetry",
+                "--disable-update-check",
+                "--disable-getting-started-override",
+                "--disable-proxy",
+                ".",
+            ],
+            "environment": {} if "CLUSTER_OS_MARKETPLACE" in os.environ else NO_GALLERY,
+            "unix_socket": True,
+            "timeout": 180,
+            "launcher_entry": {"title": "VS Code", "icon_path": str(HERE / "editor.svg")},
+        }
+    }

@@ -1,0 +1,67 @@
+import pytest
+import sizes
+from check_settings import mistake
+
+SIZES = [{"name": "Small", "cpus": 2, "memory": 4}]
+SETTINGS = {
+    "sizes": SIZES,
+    "limits": {},
+    "idle_minutes": 60,
+    "max_hours": 24,
+    "domain": None,
+    "oidc": None,
+    "has_oidc_secret": False,
+}
+
+
+def size(cpus, memory=1, gpus=0):
+    return {"cpus": cpus, "memory": memory, "gpus": gpus}
+
+
+def test_a_named_size_takes_only_the_hours_from_the_form():
+    asked = {"size": "Small", "cpus": "64", "gpus": "8", "hours": "2"}
+    assert sizes.checked(asked, SIZES, 24) == size(2, 4) | {"hours": 2}
+
+
+def test_a_request_of_an_earlier_release_keeps_its_defaults():
+    assert sizes.checked({"cpus": 0.5}, SIZES, 24) == size(0.5) | {"hours": 4}
+
+
+@pytest.mark.parametrize(
+    "asked", [{"size": "Huge"}, {"cpus": "nan"}, {"cpus": 0.3}, {"hours": 25}, {"gpus": [1]}]
+)
+def test_a_bad_request_is_refused(asked):
+    with pytest.raises(ValueError):
+        sizes.checked(asked, SIZES, 24)
+
+
+def test_limits_count_all_notebooks_of_a_user():
+    assert sizes.above_limit(size(2), [size(2)], {"cpus": 4}) == ""
+    assert "4 CPUs in all" in sizes.above_limit(size(2), [size(2.5)], {"cpus": 4})
+    assert "1 at once" in sizes.above_limit(size(1), [size(1)], {"notebooks": 1})
+
+
+def test_a_size_has_to_fit_one_node_and_a_closed_node_may_return():
+    node = {"total": size(4), "free": size(2), "is_open": True}
+    assert [sizes.outlook(size(n), [node, node]) for n in (2, 3, 5)] == ["now", "later", "never"]
+    assert sizes.outlook(size(1), [node | {"is_open": False}]) == "later"
+    assert sizes.outlook(size(1), []) == "later"
+
+
+@pytest.mark.parametrize(
+    "key, value",
+    [
+        ("sizes", "Small"),
+        ("sizes", [{"name": "A", "cpu": 1}]),
+        ("sizes", [{"name": "A", "memory": "4G"}]),
+        ("sizes", SIZES * 2),
+        ("limits", {"cpus": "many"}),
+        ("idle_minutes", "1h"),
+        ("domain", "https://hub.example.org"),
+        ("oidc", {"issuer": "http://login.example.org", "client_id": "hub"}),
+        ("oidc", {"issuer": "https://login.example.org", "client_id": "hub"}),
+    ],
+)
+def test_a_mistake_in_the_settings_is_named(key, value):
+    assert mistake(SETTINGS) == ""
+    assert mistake(SETTINGS | {key: value}).startswith(f"jupyterhub_{key} ")
