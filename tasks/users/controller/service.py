@@ -45,8 +45,11 @@ class Logins(Controller):
     def reconcile(self, view: View) -> None:
         self.view = view
         settings = read_json(machine.STATE / "accounts.json")
-        if settings is None or not view.me.ipv4:
-            raise Waiting("waiting for the accounts and the mesh address")
+        # After an upgrade the playbook runs only once every node has the package, and is ready.
+        if settings is None:
+            return
+        if not view.me.ipv4:
+            raise Waiting("waiting for the mesh address")
         with self.lock:
             self.accounts = [Account(**known_fields(Account, each)) for each in settings["users"]]
             self.clashes = settings["clashes"]
