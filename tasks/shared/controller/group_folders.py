@@ -5,8 +5,10 @@ They lie in a folder that only root can write, so no link of a user leads root e
 
 import grp
 import os
+import stat
 from pathlib import Path
 
+from cluster_os.system import log
 from system import MOUNT, STATE, read_object, write_json
 from view import View
 
@@ -40,16 +42,24 @@ def make_folder(path: Path, gid: int, mode: int) -> None:
     path.chmod(mode)
 
 
+def is_ours(path: Path, mode: int) -> bool:
+    """Not a folder that the site has made, which may hold a user's links."""
+    path.mkdir(mode=0o700, exist_ok=True)
+    about = path.lstat()
+    return about.st_uid == 0 and about.st_mode in (stat.S_IFDIR | 0o700, stat.S_IFDIR | mode)
+
+
 def make(view: View, source: str) -> None:
+    """A folder that cannot be made holds up no home and no job. It is tried again at the next change."""
     groups = wanted(view)
-    try:
-        make_folder(GROUPS, 0, 0o755)
-        for name, (members, teachers) in groups.items():
+    for name, (members, teachers) in groups.items():
+        try:
+            if not is_ours(GROUPS, 0o755) or not is_ours(GROUPS / name, 0o750):
+                raise FileExistsError("it exists with another owner or mode")
+            make_folder(GROUPS, 0, 0o755)
             make_folder(GROUPS / name, members, 0o750)
             make_folder(GROUPS / name / "common", members, 0o2770)
             make_folder(GROUPS / name / "handouts", teachers, 0o2775)
-    except PermissionError:
-        # A site's own export may not let root do it.
-        if not view.nfs:
-            raise
+        except OSError as error:
+            log(f"{GROUPS / name} is left as it is: {error}")
     write_json(DONE, {"source": source, "groups": groups})

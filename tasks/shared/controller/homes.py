@@ -21,7 +21,8 @@ PUBLIC = MOUNT / "public"
 # The role users has a file here for each account that it manages.
 MANAGED = Path("/var/lib/cluster-os-users")
 # By user: `local`, the earlier home; `copied_ns`, when it was last copied; `source`, the volume that
-# has the finished home; `staged_ns`, set while a copy waits to be put in place.
+# has the finished home, and `created_ns`, of which account; `staged_ns`, set while a copy waits to be
+# put in place.
 RECORDS = STATE / "homes.json"
 # By user: why the home has not moved yet.
 DELAYS = RUN / "delays.json"
@@ -39,19 +40,39 @@ def account_of(name: str) -> pwd.struct_passwd | None:
         return None
 
 
+def created_ns(name: str) -> int:
+    """When the role users made the account, or changed its expiry."""
+    try:
+        return (MANAGED / name).stat().st_mtime_ns
+    except FileNotFoundError:
+        return 0
+
+
+def is_new(name: str, record: dict[str, Any]) -> bool:
+    """Records of earlier releases do not say."""
+    return bool(record.get("created_ns", created_ns(name)) != created_ns(name))
+
+
+def is_advancing() -> bool:
+    """The homes of a whole class take minutes on a busy cluster."""
+    return any(e.exists() and time.time() - e.stat().st_mtime < 60 for e in (RECORDS, PREPARED))
+
+
 def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
     """The users whose home is not where it belongs."""
     records = read_object(RECORDS)
     # The role users gives a new account its shared home at once, and this role may not know it yet.
     is_off = is_off or not read_object(SETTINGS).get("homes", True)
-    unrecorded = [each.name for each in MANAGED.glob("*")] if is_off else []
+    names = [each.name for each in MANAGED.glob("*")] if is_off else users
     found = []
-    for name in sorted({*users, *records, *unrecorded}):
+    for name in sorted(names):
         account = account_of(name)
         if account is None:
             continue
         is_shared = account.pw_dir == str(HOMES / name)
-        is_done = is_shared and records.get(name, {}).get("source") == source
+        record = records.get(name, {})
+        # A user who was removed and added again may have lost the home meanwhile.
+        is_done = is_shared and record.get("source") == source and not is_new(name, record)
         if not is_done if name in users else is_shared:
             found.append(name)
     return found
@@ -137,7 +158,7 @@ def move_in(
     if staged_ns:
         as_user(account, str(PROGRAM), "place", str(home), node)
         remember(name, copied_ns=staged_ns, staged_ns=0)
-    remember(name, source=source)
+    remember(name, source=source, created_ns=created_ns(name))
 
 
 def move_out(account: pwd.struct_passwd) -> None:

@@ -160,5 +160,7 @@ def why_not_ready(view: View) -> str:
     if not units.answers():
         return f"{MOUNT} does not answer"
     if not homes.are_set_up(view, units.mounted_source()):
+        if homes.is_advancing():
+            raise Waiting("making the homes")
         return f"the homes are not set up yet; see: journalctl -u {units.HOMES_UNIT}"
     return ""
