@@ -84,8 +84,8 @@
     dest: /etc/ssh/sshd_config.d/cluster-os-users.conf
     content: |
       # Written by the role users of Cluster-OS.
-      {% if users_found.ssh %}
-      Match User {{ users_found.ssh | join(',') }}
+      {% if users_found.ssh or users_found.may_set_key %}
+      Match User {{ (users_found.ssh + users_found.may_set_key) | unique | join(',') }}
         AuthorizedKeysFile .ssh/authorized_keys {{ users_keys_folder }}/%u /etc/ssh/cluster-os-own-keys/%u
       {% endif %}
     mode: '0644'

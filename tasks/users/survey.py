@@ -95,6 +95,7 @@ def survey(users: list[User]) -> dict[str, object]:
             k: v for user in wanted for k, v in missing_groups(user).items() if k not in groups
         },
         "ssh": [user["name"] for user in wanted if user["ssh_keys"] or "invitation" in user],
+        "may_set_key": [user["name"] for user in wanted if user["password"]],
         "differing": [
             user
             for user in map(with_expiry, wanted)
