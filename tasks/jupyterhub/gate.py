@@ -68,7 +68,9 @@ def answer(request: dict[str, Any]) -> object:
     if request["ask"] == "owner":
         # Two accounts with one address are a mistake, and open neither.
         (owner,) = (
-            k for k, email in settings()["emails"].items() if email == request["email"] != ""
+            k
+            for k, email in settings()["emails"].items()
+            if email.lower() == request["email"] != ""
         )
         return owner
     if request["ask"] == "report":

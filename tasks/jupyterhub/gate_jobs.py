@@ -109,8 +109,8 @@ def own_active(account: Account, link: str) -> Job | None:
 
 def cancel(account: Account, link: str) -> None:
     if job := own_active(account, link):
-        # Of an array, only the tasks of that row.
-        as_user(account, "scancel", re.sub(r"%\d+", "", job["id"]))
+        # That row of an array stands for its waiting tasks.
+        as_user(account, "scancel", *["--state=PENDING"] * ("[" in job["id"]), link)
     else:
         raise Refusal("it has ended, or is not yours")
 

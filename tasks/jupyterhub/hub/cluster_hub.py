@@ -30,9 +30,10 @@ def checked(asked: dict[str, Any]) -> dict[str, Any]:
         raise Refusal(str(error)) from error
 
 
-async def nodes_of(place: str) -> list[dict[str, Any]]:
-    """Those that take notebooks. None while the scheduler does not answer."""
-    found = CACHE.get("pods", pod_nodes, 5, 3) if place == "kubernetes" else report(place, 5, "", 3)
+async def nodes_of(place: str, wait_s: float = 3) -> list[dict[str, Any]]:
+    """Those that take notebooks; the list is empty while the scheduler does not answer."""
+    is_slurm = place == "slurm"
+    found = report(place, 5, "", wait_s) if is_slurm else CACHE.get("pods", pod_nodes, 5, wait_s)
     return [each for each in (await found).get("value", []) if each.get("takes_notebooks", True)]
 
 
@@ -42,6 +43,8 @@ class ClusterSpawner(WrapSpawner):
     chosen: dict[str, Any] | None = None
     child_spawner: Any
     is_cancelled = False
+    # An earlier hub has left it in the queue.
+    is_orphan = False
 
     def _options_form_default(self) -> Any:
         return ClusterSpawner.form
@@ -60,8 +63,11 @@ class ClusterSpawner(WrapSpawner):
         values = {"places": PLACES, "nodes": nodes, "choices": choices, "fields": fields}
         return str(await template.render_async(values, idle=SETTINGS.get("idle_minutes")))
 
-    def options_from_form(self, form: dict[str, list[str]]) -> dict[str, Any]:
-        return checked({name: values[0] for name, values in form.items()})
+    async def options_from_form(self, form: dict[str, list[str]]) -> dict[str, Any]:
+        options = checked({name: values[0] for name, values in form.items()})
+        # A refusal here shows on the form itself.
+        await self.admit(options)
+        return options
 
     def construct_child(self) -> Any:
         if self.chosen is None or self.child_spawner is not None:
@@ -95,7 +101,7 @@ class ClusterSpawner(WrapSpawner):
         return child
 
     async def admit(self, options: dict[str, Any]) -> None:
-        if sizes.outlook(options, await nodes_of(options["where"])) == "never":
+        if sizes.outlook(options, await nodes_of(options["where"], 20)) == "never":
             raise Refusal(f"No node of {PLACES[options['where']]} is large enough for that.")
         others = [e for e in self.user.spawners.values() if e is not self and e.active and e.chosen]
         running = [each.chosen["options"] for each in others]
@@ -106,7 +112,7 @@ class ClusterSpawner(WrapSpawner):
 
     async def start(self) -> Any:
         self.chosen, self.child_spawner, self.port, self.is_cancelled = None, None, 0, False
-        options = checked(self.user_options)
+        self.is_orphan, options = False, checked(self.user_options)
         account = await gate(ask="account", user=self.user.name)
         await self.admit(options)
         self.chosen = {"options": options, "account": account}
@@ -125,7 +131,7 @@ class ClusterSpawner(WrapSpawner):
                 deadline = time.monotonic() + START_S
             if stage != "submitting" and not is_saved:
                 # A hub that restarts now must know what to clean up.
-                self.orm_spawner.state, is_saved = self.get_state(), True
+                self.orm_spawner.state, is_saved = self.get_state() | {"is_orphan": True}, True
                 self.db.commit()
             if self.is_cancelled and is_saved:
                 raise Refusal("The start was cancelled.", 409)
@@ -140,15 +146,21 @@ class ClusterSpawner(WrapSpawner):
                 yield {"progress": PROGRESS[stage[0]], "message": shown}
             await asyncio.sleep(0.5)
 
+    async def poll(self) -> Any:
+        if self.is_orphan:
+            await self.stop(now=True)
+            return 1
+        return await super().poll()
+
     def get_state(self) -> dict[str, Any]:
         return {**super().get_state(), "child_conf": {}, "chosen": self.chosen}
 
     def load_child_class(self, state: dict[str, Any]) -> None:
-        self.chosen = state.get("chosen")
+        self.chosen, self.is_orphan = state.get("chosen"), state.get("is_orphan", False)
 
     def clear_state(self) -> None:
         super().clear_state()
-        self.chosen = None
+        self.chosen, self.is_orphan = None, False
 
 
 class CancelHandler(BaseHandler):

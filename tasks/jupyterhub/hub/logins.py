@@ -6,12 +6,12 @@ import time
 from pathlib import Path
 from typing import Any
 
-from jupyterhub import orm
+from jupyterhub import orm, roles
 from jupyterhub.auth import Authenticator
 from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.login import LoginHandler
 from jupyterhub.utils import new_token
-from node import gate
+from node import SETTINGS, gate
 from throttle import Throttle
 from tornado import ioloop, web
 
@@ -59,6 +59,10 @@ class Sweep:
 
     async def end(self, name: str) -> None:
         user = self.hub.users[name]
+        # A later account of that name must not inherit the right.
+        if user.admin and name not in SETTINGS["admins"]:
+            user.admin = False
+            roles.strip_role(self.hub.db, user.orm_user, "admin")
         log_out(self.hub.db, user.orm_user, list(user.api_tokens))
         for server, spawner in list(user.spawners.items()):
             spawner.is_cancelled = True

@@ -52,7 +52,6 @@ def _jupyter_server_extension_points() -> list[dict[str, str]]:
 
 def _load_jupyter_server_extension(server: Any) -> None:
     # Not for a Jupyter that the user starts from here.
-    os.environ.pop("JUPYTER_CONFIG_PATH", None)
-    if limit_s := 60 * float(os.environ.get("CLUSTER_OS_IDLE_MINUTES", 0)):
+    if limit_s := 60 * float(os.environ.pop("CLUSTER_OS_IDLE_MINUTES", 0)):
         watch = IdleWatch(server, limit_s)
         PeriodicCallback(watch, 1000 * watch.every_s).start()

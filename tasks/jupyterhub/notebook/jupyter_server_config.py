@@ -21,6 +21,8 @@ c.ServerApp.kernel_spec_manager_class = "cluster_notebook.KernelSpecs"
 c.LabApp.news_url = None
 c.LabApp.extension_manager = "readonly"
 c.LabApp.check_for_updates_class = "jupyterlab.NeverCheckForUpdate"
+# It would run npm, which looks for updates.
+c.LanguageServerManager.autodetect = False
 
 c.ResourceUseDisplay.track_cpu_percent = True
 c.ResourceUseDisplay.enable_prometheus_metrics = False
