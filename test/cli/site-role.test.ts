@@ -78,6 +78,7 @@ test("its rows follow the built-in ones, and a program's fault fails only that r
     'skipped  Kubernetes DNS       the role kubernetes is off',
     'skipped  notebook in a pod    the role jupyterhub is off',
     'skipped  notebook in a job    the role jupyterhub is off',
+    'skipped  monitoring           the role monitoring is off',
     'FAILED   fails                why',
     'skipped  skips                the built-in role slurm is off',
     "FAILED   crashes              KeyError: 'key'",

@@ -5,11 +5,15 @@ import { labSuite } from '../harness.ts'
 import { dumpTests, historyTests, limitTests } from './acceptance/accounting.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
 import { backupTests } from './acceptance/backups.ts'
+import { classroomTests } from './acceptance/classroom.ts'
+import { crowdTests } from './acceptance/crowd.ts'
 import { dailyWorkTests } from './acceptance/daily-work.ts'
 import { environmentTests } from './acceptance/environments.ts'
+import { hubSettingTests } from './acceptance/hub-settings.ts'
 import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
+import { lostNodeTests } from './acceptance/lost-node.ts'
 import { notebookTests } from './acceptance/notebooks.ts'
 import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
@@ -48,10 +52,18 @@ kubernetesTests(test, lab)
 
 notebookTests(test, lab)
 
+classroomTests(test, lab)
+
 backupTests(test, lab)
+
+crowdTests(test, lab)
+
+hubSettingTests(test, lab)
 
 workflowTests(test, lab)
 
 accountingFaultTests(test, lab)
+
+lostNodeTests(test, lab)
 
 test.run()

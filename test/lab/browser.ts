@@ -5,22 +5,46 @@ import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
 import { CONVERGED_MS } from './cluster.ts'
 
-export async function openBrowser(): Promise<Browser> {
+/** `rules`: for Chromium's resolver, before the one that refuses all names. */
+export async function openBrowser(rules = ''): Promise<Browser> {
   await ensurePrograms({
     chromium: 'chromium',
     '/usr/share/fonts/truetype/dejavu': 'fonts-dejavu-core',
   })
   return chromium.launch({
     executablePath: '/usr/bin/chromium',
-    args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 172.29.*', '--no-proxy-server'],
+    args: [`--host-resolver-rules=${rules}MAP * ~NOTFOUND, EXCLUDE 172.29.*`, '--no-proxy-server'],
     timeout: CONVERGED_MS,
   })
 }
 
-export async function logIn(browser: Browser, url: string, user: string, password: string) {
+export async function inBrowser(work: (browser: Browser) => Promise<void>, rules = '') {
+  const browser = await openBrowser(rules)
+  try {
+    await work(browser)
+  } catch (error) {
+    for (const page of browser
+      .contexts()
+      .flatMap((each) => each.pages())
+      .slice(-3)) {
+      const text = await page.innerText('body', { timeout: 5000 }).catch(String)
+      console.log(`${page.url()}\n${text.slice(0, 2000)}`)
+    }
+    throw error
+  } finally {
+    await browser.close()
+  }
+}
+
+export async function newPage(browser: Browser, url: string): Promise<Page> {
   const viewport = { width: 1100, height: 560 }
   const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport, baseURL: url })
   page.setDefaultTimeout(CONVERGED_MS)
+  return page
+}
+
+export async function logIn(browser: Browser, url: string, user: string, password: string) {
+  const page = await newPage(browser, url)
   await page.goto('/hub/login')
   await page.fill('#username_input', user)
   await page.fill('#password_input', password)
@@ -51,10 +75,10 @@ export async function runCell(page: Page, line: string): Promise<string> {
 }
 
 /** SCREENSHOTS=1 renews the manual's picture. */
-export async function screenshot(page: Page, name: string): Promise<void> {
+export async function screenshot(page: Page, name: string, fullPage = false): Promise<void> {
   if (process.env['SCREENSHOTS'] === '1') {
     await page.addStyleTag({ content: '.Toastify { display: none }' })
-    await page.screenshot({ path: join(ROOT, 'docs/cluster', name) })
+    await page.screenshot({ path: join(ROOT, 'docs/cluster', name), fullPage })
   }
 }
 

@@ -23,7 +23,7 @@ test.before(async () => {
   await cluster.ready('mesh')
   const file = await operator.write('vars: {kubernetes_replace_after: 90}\nusers: {demo: {}}\n')
   assert.equal((await operator.operate(`config apply ${file}`)).exitCode, 0)
-  await operator.addPacked('role.kubernetes', 'role.jupyter')
+  await operator.addPacked('role.kubernetes', 'role.jupyter', 'role.vscode')
   await kubernetes.converge(operator.node)
 })
 

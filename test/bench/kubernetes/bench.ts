@@ -155,7 +155,7 @@ try {
       await operator.operate(`config set roles.${role}.state on --no-wait`)
     }
   }
-  await operator.addPacked('role.jupyter')
+  await operator.addPacked('role.jupyter', 'role.vscode')
   await operator.operate('user add demo')
   await converge(last)
   await runRows('## Kubernetes and notebooks', ROWS)

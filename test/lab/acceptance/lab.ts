@@ -12,6 +12,7 @@ import { converge } from '../kubernetes.ts'
 import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
 
 const NODES = 3
+const BUILD_UNIT = 'cluster-os-environments-build.service'
 const PASSWORD_FILE = '/root/demo-password'
 
 /** Its fields are set by `start`, so read them inside a test. Tests leave it as they found it. */
@@ -29,6 +30,10 @@ export class ServicesLab {
   /** node1. */
   get node(): TestNode {
     return this.nodes[0]
+  }
+
+  get hubUrl(): string {
+    return `https://${this.node.ipv4}:30443`
   }
 
   /** `prepare` runs on each new machine before it joins. */
@@ -55,6 +60,10 @@ export class ServicesLab {
     for (const name of environments) await packedFile(name)
     this.cluster = await Cluster.start(NODES, services)
     for (const node of this.nodes) await prepare?.(node)
+    // A node would begin to build what is about to arrive as packed files.
+    const builds = (verb: string) =>
+      Promise.all(this.nodes.map((node) => node.read(`systemctl -q ${verb} ${BUILD_UNIT}`)))
+    await builds('mask')
     await this.cluster.join(...this.nodes)
     this.operator = await Environments.on(this.node, this.cluster)
     await this.cluster.ready('mesh')
@@ -65,6 +74,7 @@ export class ServicesLab {
     }
     await this.operator.addPacked(...environments)
     await trustLikeThisMachine(this.nodes)
+    await builds('unmask')
     await converge(this.node)
   }
 

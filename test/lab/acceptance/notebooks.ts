@@ -36,7 +36,8 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
         "import numpy, os; print(numpy.load('squares.npy'), 'job', os.environ['SLURM_JOB_ID'])"
       assert.match(await runCell(page, load), /^\[ 0 +1 +4 +9 16\] job \d+$/)
       await screenshot(page, 'notebook.png')
-      assert.equal(await runCell(page, 'print(os.getuid())'), uid)
+      const transport = "__import__('ipykernel').get_connection_info(unpack=True)['transport']"
+      assert.equal(await runCell(page, `print(os.getuid(), ${transport})`), `${uid} ipc`)
       await stopNotebook(page)
     } finally {
       await browser.close()
@@ -50,7 +51,7 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       const verify = `-CAfile ${authority} -verify_ip ${ipv4} -verify_return_error`
       await node.read(`openssl s_client -connect ${ipv4}:30443 ${verify} </dev/null 2>&1`)
     }
-    const submit = `from cluster_hub import *; asyncio.run(gate(ask="submit", user="root", script="#!/bin/sh"))`
+    const submit = `from node import *; asyncio.run(gate(ask="submit", user="root", script="#!/bin/sh"))`
     const asked = await node.sh(`kubectl -n jupyter exec deploy/hub -- python -Bc '${submit}'`)
     assert.match(asked.stderr, /RuntimeError: no such user/)
     const asHub = 'kubectl -n jupyter --as system:serviceaccount:jupyter:hub'
@@ -58,6 +59,18 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       (await node.sh(`${asHub} run root --image localhost/base:1`)).stderr,
       /denied request/,
     )
+    const runAs = async (user: string) => {
+      const id = Number(await node.read(`id -u ${user}`))
+      const securityContext = { runAsUser: id, runAsGroup: id, allowPrivilegeEscalation: false }
+      const containers = [{ name: 'try', image: 'localhost/base:1', securityContext }]
+      const spec = { containers, automountServiceAccountToken: false }
+      const overrides = quoteWord(JSON.stringify({ spec }))
+      return node.sh(`${asHub} run try --image x --dry-run=server --overrides ${overrides}`)
+    }
+    assert.equal((await runAs('demo')).stderr, '')
+    for (const local of ['ops', 'slurm']) {
+      assert.match((await runAs(local)).stderr, /a user of the cluster/)
+    }
   })
 }
 

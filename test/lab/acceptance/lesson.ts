@@ -1,0 +1,127 @@
+// A student's first lesson in a browser: a handout, a job, the page Cluster, and VS Code.
+import assert from 'node:assert/strict'
+import type { Page } from 'playwright-core'
+import type { Suite } from '../../harness.ts'
+import { untilThere } from '../agents.ts'
+import { inBrowser, logIn, screenshot, stopNotebook } from '../browser.ts'
+import { CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import type { ServicesLab } from './lab.ts'
+
+const COURSE = '/shared/groups/class'
+const HOME = '/shared/home/student.0'
+const JOB_NAME = '<i>week 1</i>|a'
+const JOB = `#!/bin/bash
+module load demo
+srun python -c "import numpy; print('<b>sum</b>', numpy.arange(5).sum())"`
+const EXERCISE = `set -ex
+module load demo
+echo 'int main() { return 0; }' | gcc -x c - -o /tmp/built && /tmp/built
+curl --version; conda --version; cluster-os env list
+srun true || true
+sbatch --wait --job-name "${JOB_NAME}" job.sh
+sbatch --hold --job-name later --wrap true
+squeue --me; sacct
+echo mine >${COURSE}/common/notes`
+
+async function publishHandout(lab: ServicesLab): Promise<void> {
+  await lab.as(
+    'teacher',
+    `cd ${COURSE}/handouts; rm -rf week1; git init -qb main week1; cd week1
+cat >job.sh <<'END'\n${JOB}\nEND
+cat >exercise.sh <<'END'\n${EXERCISE}\nEND
+git add .; git -c user.name=teacher -c user.email=teacher@example.edu commit -qm 'Week 1'`,
+  )
+}
+
+async function workInTerminal(lab: ServicesLab, page: Page): Promise<void> {
+  await page.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
+  await untilThere(lab.node, CONVERGED_MS, `test -e ${HOME}/week1/exercise.sh`)
+  await page.locator('.xterm-screen').click()
+  await page.keyboard.type('cd ~/week1; bash exercise.sh >log 2>&1; echo $? >code\n')
+  await untilThere(lab.node, CONVERGED_MS, `test -s ${HOME}/week1/code`)
+  const log = await lab.node.read(`cat ${HOME}/week1/log`)
+  assert.equal(await lab.node.read(`cat ${HOME}/week1/code`), '0', log)
+  assert.match(log, /srun does not work in a notebook that runs in Kubernetes/)
+  assert.match(log, /later student\. PD/)
+}
+
+async function untilShown(page: Page, selector: string, text: RegExp): Promise<void> {
+  await page.locator(selector, { hasText: text }).first().waitFor()
+}
+
+async function readClusterPage(lab: ServicesLab, page: Page): Promise<void> {
+  const foreign: string[] = []
+  page.on('request', (each) => each.url().includes(':30443/') || foreign.push(each.url()))
+  await page.goto('/hub/cluster')
+  await untilShown(page, '#mine tr', /\|a\s*completed.*\d+ %/s)
+  await untilShown(page, '#nodes tr', /node3\s*up\s*\d+ %/)
+  await untilShown(page, '#disk', /student\.0 held .*week1/s)
+  await untilShown(page, '#history', /up: 3 now/)
+  await untilShown(page, '#queue tr', /later\s*student\.0\s*waiting.*on hold/s)
+  await untilShown(page, '#services tr', /slurm\s*ok\s*3 of 3/)
+  assert.equal(await page.locator('main i, #usage, #backups').count(), 0)
+  await screenshot(page, 'cluster.png', true)
+  await page.setViewportSize({ width: 360, height: 700 })
+  assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360)
+  await page.emulateMedia({ colorScheme: 'dark' })
+  await page.locator('html[data-bs-theme=dark]').waitFor()
+  page.once('dialog', (dialog) => void dialog.accept())
+  await page.getByRole('button', { name: /^Cancel job/ }).press('Enter')
+  await untilShown(page, '#queue', /0 waiting/)
+  assert.match(await lab.node.read('squeue -h -t CANCELLED -o %j'), /later/)
+  await page.locator('#mine tr', { hasText: JOB_NAME }).getByRole('link').press('Enter')
+  await untilShown(page, '#output pre', /<b>sum<\/b> 10/)
+  assert.match(await page.innerText('#job'), /CPU Efficiency/)
+  const others = await lab.as('other', 'sbatch --parsable --hold --wrap true')
+  const form = { _xsrf: await page.evaluate<string>('jhdata.xsrf_token') }
+  assert.equal((await page.request.get(`/hub/cluster/jobs/${others}`)).status(), 404)
+  assert.equal((await page.request.post(`/hub/cluster/jobs/${others}`, { form })).status(), 404)
+  await lab.as('other', `squeue -hj ${others} | grep PD; scancel ${others}`)
+  assert.deepEqual(foreign, [])
+}
+
+/** While the class exists, and student.0 has this password. */
+export function lessonTests(test: Suite, lab: ServicesLab, password: string): void {
+  test('lesson: members share a folder, and only teachers write the handouts', async () => {
+    await publishHandout(lab)
+    await lab.as('student.1', `cat ${COURSE}/handouts/week1/job.sh; touch ${COURSE}/common/ours`)
+    assert.equal(
+      await lab.as('student.2', `stat -c %G ${COURSE}/common/ours`, lab.nodes[2]),
+      'class',
+    )
+    for (const [user, script] of [
+      ['student.1', `touch ${COURSE}/handouts/forged`],
+      ['student.1', `mv ${COURSE}/handouts ${COURSE}/gone`],
+      ['other', `ls ${COURSE}/handouts`],
+    ] as const) {
+      assert.match((await lab.tryAs(user, script)).stderr, /Permission denied/)
+    }
+    for (const node of lab.nodes) await node.read('test ! -e /home/student.1')
+  })
+
+  test('lesson: a student pulls a handout, submits a job from a pod, finds it, and opens VS Code', () =>
+    inBrowser(async (browser) => {
+      await lab.node.read(`rm -rf ${HOME}/week1`)
+      const page = await logIn(browser, lab.hubUrl, 'student.0', password)
+      const repo = `${COURSE}/handouts/week1`
+      const query = new URLSearchParams({ repo, branch: 'main', urlpath: 'lab/tree/week1?reset' })
+      await page.goto(`/hub/user-redirect/git-pull?${query.toString()}`)
+      await untilSlowly('the form shows what is free', async () => {
+        await page.reload()
+        return /Free in SLURM: 3 CPUs.*Small.*starts now/s.test(await page.innerText('form'))
+      })
+      await screenshot(page, 'start.png', true)
+      await page.getByRole('button', { name: 'Start' }).click()
+      await page.locator('.jp-DirListing-item', { hasText: 'exercise.sh' }).waitFor()
+      await untilShown(page, '#jp-main-statusbar', /Mem:\s*\d/)
+      await page.locator('.jp-SideBar [title=Git]').waitFor()
+      await page.locator('.jp-LauncherCard', { hasText: 'VS Code' }).waitFor()
+      await screenshot(page, 'lab.png')
+      await workInTerminal(lab, page)
+      await lab.as('student.1', `echo ours >>${COURSE}/common/notes`)
+      await page.goto(`/user/student.0/vscode/?folder=${HOME}/week1`)
+      await page.locator('.explorer-item', { hasText: 'exercise.sh' }).waitFor()
+      await readClusterPage(lab, page)
+      await stopNotebook(page)
+    }))
+}

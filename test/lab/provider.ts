@@ -1,0 +1,43 @@
+// An OpenID Connect provider on the lab's own network: oidc-provider, with its login form for development.
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import OidcProvider from 'oidc-provider'
+import type { TestNode } from './nodes.ts'
+
+export interface Provider {
+  readonly issuer: string
+  readonly ca: string
+  /** Of the client `hub`. */
+  readonly secret: string
+  stop(): void
+}
+
+/** The login NAME has the address NAME@example.edu, and NAME+unverified claims the same. */
+export async function startProvider(node: TestNode, callback: string): Promise<Provider> {
+  const host = await node.read("ip -4 route show default | awk '{ print $3 }'")
+  const pem = await node.read(
+    `openssl req -x509 -newkey rsa:2048 -nodes -keyout - -subj /CN=provider -addext subjectAltName=IP:${host}`,
+  )
+  const server = createServer({ key: pem, cert: pem }).listen(0, host)
+  await once(server, 'listening')
+  const issuer = `https://${host}:${(server.address() as AddressInfo).port}`
+  const secret = randomBytes(16).toString('hex')
+  const provider = new OidcProvider(issuer, {
+    clients: [{ client_id: 'hub', client_secret: secret, redirect_uris: [callback] }],
+    claims: { email: ['email', 'email_verified'] },
+    findAccount: (_, sub) => ({
+      accountId: sub,
+      claims: () => ({
+        sub,
+        email: `${sub.split('+')[0]}@example.edu`,
+        email_verified: !sub.includes('+'),
+      }),
+    }),
+  })
+  const answer = provider.callback()
+  server.on('request', (request, response) => void answer(request, response))
+  const stop = (): void => server.close().closeAllConnections()
+  return { issuer, ca: pem.slice(pem.indexOf('-----BEGIN CERT')), secret, stop }
+}
