@@ -16,7 +16,10 @@ export const RELEASED = {
     marker: 'kubernetes-upstream',
     vars: { kubernetes_distribution: 'upstream' },
   },
-  helpGroups: { Backups: ['backup'], Kubernetes: ['kubeconfig', 'kubernetes'] },
+  helpGroups: {
+    'Backups and alerts': ['backup', 'monitoring'],
+    Kubernetes: ['kubeconfig', 'kubernetes'],
+  },
   exampleRole: 'slurm',
 } as const
 
