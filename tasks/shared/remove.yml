@@ -34,7 +34,7 @@
         removes: /var/lib/cluster-os-users
 
     - name: Remove the handouts from Git's settings
-      blockinfile: {path: /etc/gitconfig, marker: "# {mark} handouts of the role {{ shared_name }}", state: absent, create: true}
+      blockinfile: {path: /etc/gitconfig, marker: "# {mark} handouts of the role {{ shared_name }}", state: absent, create: true, mode: "0644"}
 
     - name: Remove the settings
       file: {path: "{{ shared_state }}/view.json", state: absent}
