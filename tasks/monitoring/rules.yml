@@ -18,7 +18,7 @@ groups:
         expr: max by (node) (cluster_os_node_up) == 0 unless on (node) cluster_os_node_in_maintenance == 1
         for: 2m
         annotations: {summary: "{{ $labels.node }} is down"}
-      # The text is no label of the alert, as it may change while the problem lasts.
+      # The text may change while the problem lasts, so it is an annotation and not a label.
       - alert: Problem
         expr: max by (source) (cluster_os_problem)
         for: 2m
