@@ -1,4 +1,5 @@
-"""cluster-os-kubernetes [serve] | stop | leave | purge | snapshot | recover [SNAPSHOT] | issue NAME..."""
+"""cluster-os-kubernetes [serve] | stop | leave | purge | snapshot | issue NAME...
+cluster-os-kubernetes recover [SNAPSHOT [TOKEN_FILE]]"""
 
 import os
 import sys
@@ -30,8 +31,9 @@ def main(words: list[str]) -> int:
             operations.purge()
         case ["snapshot"]:
             print(operations.snapshot())
-        case ["recover", *snapshot] if len(snapshot) <= 1:
-            operations.recover(Path(snapshot[0]).resolve() if snapshot else None)
+        case ["recover", *files] if len(files) <= 2:
+            snapshot, token, *_ = (Path(f).resolve() if f else None for f in [*files, "", ""])
+            operations.recover(snapshot, token)
         case _:
             print(__doc__, file=sys.stderr)
             return 2

@@ -5,7 +5,7 @@ import time
 from abc import ABC, abstractmethod
 from pathlib import Path
 
-from cluster_os.system import log
+from cluster_os.system import Failure, log
 from cluster_os.view import Node, View
 
 from .common import Settings
@@ -25,6 +25,8 @@ class Distribution(ABC):
     # The files of the role's state that belong with a snapshot.
     keys: tuple[str, ...]
     snapshots: Path
+    # A node that has lost its credentials cannot join until its old Node is deleted.
+    refuses_known_names = False
 
     @abstractmethod
     def install(self, view: View, settings: Settings) -> str:
@@ -43,10 +45,14 @@ class Distribution(ABC):
 
     @abstractmethod
     def configure(self, me: Node, is_server: bool, via: Node, settings: Settings) -> None:
-        """Writes the configuration from the last grant. `via`: a server that works."""
+        """Writes the configuration from the last grant. `via`: another server, if there is one."""
 
     @abstractmethod
     def start(self, me: Node, is_server: bool, restart: bool) -> None: ...
+
+    def is_starting(self) -> bool:
+        """Whether it is still doing what comes before kubelet, such as importing images."""
+        return False
 
     @abstractmethod
     def retire(self) -> None:
@@ -67,6 +73,12 @@ class Distribution(ABC):
 
     @abstractmethod
     def snapshot(self) -> Path: ...
+
+    def keys_for(self, snapshot: Path, token: str | None) -> dict[str, str] | None:
+        """The `keys` to replace, if the snapshot is of an earlier cluster."""
+        if token is not None:
+            raise Failure("--token is for k3s only")
+        return None
 
     @abstractmethod
     def reset(self, me: Node, snapshot: Path | None) -> None:

@@ -1,20 +1,18 @@
 """The hooks `backup` and `maintenance`: docs/cluster/hooks.md."""
 
 import json
-import secrets
 import shutil
 import time
-from dataclasses import replace
 from pathlib import Path
 
 from cluster_os.system import NOT_HERE, Failure, log, read_json, read_text, write_file
-from cluster_os.view import View, read_view
+from cluster_os.view import read_view
 
 from . import operations
 from .api import Api
 from .common import ROLE, STATE
 from .member import Member, distribution_of
-from .plan import Plan, stored_plan
+from .plan import stored_plan
 
 ABOUT, SNAPSHOT = "kubernetes-v1.json", "etcd.db"
 EVICTION_S = 300
@@ -31,28 +29,16 @@ def backup(verb: str, folder: Path) -> int:
     if view.me not in plan.serving(view):
         return NOT_HERE
     if verb == "load":
-        load(folder, member, plan, view)
+        saved = read_json(folder / ABOUT)
+        if saved["distribution"] != member.distribution:
+            raise Failure(f"the backup is of {saved['distribution']}, not of {member.distribution}")
+        operations.restore(folder / SNAPSHOT, saved["keys"], member, plan, view)
         return 0
     distribution = distribution_of(member.distribution)
     shutil.copyfile(distribution.snapshot(), folder / SNAPSHOT)
     keys = {name: read_text(STATE / name) for name in distribution.keys}
     write_file(folder / ABOUT, json.dumps({"distribution": member.distribution, "keys": keys}))
     return 0
-
-
-def load(folder: Path, member: Member, plan: Plan, view: View) -> None:
-    """Under a new cluster id, so that all nodes join again, with the backup's authority."""
-    saved, distribution = read_json(folder / ABOUT), distribution_of(member.distribution)
-    if saved["distribution"] != member.distribution:
-        raise Failure(f"the backup is of {saved['distribution']}, not of {member.distribution}")
-    with operations.controller_stopped():
-        operations.stop()
-        for name in distribution.keys:
-            write_file(STATE / name, saved["keys"][name])
-        distribution.restore(view.me, folder / SNAPSHOT)
-        cluster, epoch = secrets.token_hex(8), plan.epoch + 1
-        replace(plan, cluster=cluster, epoch=epoch, serial=0, servers=(view.me.id,)).save()
-        replace(member, cluster=cluster, epoch=epoch, identity="", stamp="").save()
 
 
 def maintenance(step: str, scope: str) -> None:

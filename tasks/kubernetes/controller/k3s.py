@@ -1,6 +1,8 @@
 """Stock k3s: one program, one configuration file and one unit. Not run by the tests."""
 
+import hashlib
 import json
+import mmap
 import platform
 import re
 import secrets
@@ -10,7 +12,7 @@ import threading
 import time
 from pathlib import Path
 
-from cluster_os.system import Failure, Waiting, run, write_file
+from cluster_os.system import Failure, Waiting, read_json, read_text, run, write_file
 from cluster_os.view import Node, View
 
 from .common import API_PORT, STATE, Settings, link, read_settings, systemctl
@@ -24,26 +26,39 @@ DATA = Path("/var/lib/rancher/k3s")
 SERVER = STATE / "server"
 ARCH = {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
 RETRY_S = 600
+# k3s runs the control plane outside any pod.
+SERVER_MB = 768
 
 
 def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -> dict[str, object]:
     """`via`: None for the first server. Tokens are named by their files."""
     reserved = f"cpu={settings['reserved_cpus']},memory={settings['reserved_mb']}Mi"
+    kubelet = [f"system-reserved={reserved}"]
     config: dict[str, object] = {
         "node-name": me.name,
         "node-ip": me.ipv4,
         "flannel-iface": "cos0",
         "token-file": f"{SERVER}/token" if is_server else f"{STATE}/agent-token",
-        "kubelet-arg": [f"system-reserved={reserved}"],
+        "kubelet-arg": kubelet,
     }
+    if settings["container"]:
+        # overlayfs does not work on overlayfs.
+        config["snapshotter"] = "native"
     if is_server:
+        kubelet.append(f"kube-reserved=memory={SERVER_MB}Mi")
         config["agent-token-file"] = f"{STATE}/agent-token"
         config["disable"] = ["traefik", "servicelb", "local-storage", "metrics-server"]
     start = {"server": f"https://{via.ipv4}:{API_PORT}"} if via else {"cluster-init": True}
     return config | start
 
 
+def password_of(token: str) -> str:
+    """A full token is K10HASH::USER:PASSWORD, where the hash is of the cluster's authority."""
+    return token.strip().rpartition(":")[2]
+
+
 class K3s(Distribution):
+    refuses_known_names = True
     client_authority = DATA / "server/tls/client-ca"
     server_authority = DATA / "server/tls/server-ca"
     units = ("k3s",)
@@ -58,6 +73,7 @@ class K3s(Distribution):
         self._download: threading.Thread | None = None
         self._failure: tuple[str, float, object] | None = None
         self._installed: list[Path] = []
+        self._is_founding = False
 
     def published(self) -> dict[str, object]:
         return {"arch": ARCH, "k3s": self._files, "artifacts": self._files[2:]}
@@ -119,23 +135,44 @@ class K3s(Distribution):
         for path in (SERVER / "token", STATE / "agent-token"):
             if not path.exists():
                 write_file(path, secrets.token_hex(32))
-        self.configure(me, True, me, read_settings())
-        self.start(me, True, False)
-        if not Path(f"{self.client_authority}.key").exists():
-            raise Waiting("k3s makes its certificate authorities")
+        self._write_config(me, True, None, read_settings())
+        systemctl("start --no-block", "k3s")
+        self._is_founding = True
+        if not (DATA / "server/agent-token").exists():
+            raise Waiting("k3s is creating its database and its certificate authorities")
 
     def grant(self, node: Node, as_server: bool, is_new: bool) -> Grant:
-        names = ["agent-token", *(["server/token"] if as_server else [])]
-        return {name: (STATE / name).read_text() for name in names}
+        """With a full token, a node verifies the server before it sends the password."""
+        token, agents = (read_text(DATA / "server" / name) for name in ("token", "agent-token"))
+        if not (token.startswith("K10") and agents.startswith("K10")):
+            raise Waiting("k3s has not written its tokens yet")
+        if as_server:
+            return {"server/token": token, "agent-token": password_of(agents)}
+        return {"agent-token": agents}
 
     def configure(self, me: Node, is_server: bool, via: Node, settings: Settings) -> None:
+        is_alone = via.id == me.id
         # With a database on the disk, k3s ignores `cluster-init` and `server`.
-        config = config_of(me, is_server, None if via.id == me.id else via, settings)
-        write_file(CONFIG, json.dumps(config, indent=2) + "\n")
+        is_founder = (DATA / "server/db/etcd").exists() or "cluster-init" in (
+            read_json(CONFIG) or {}
+        )
+        if is_alone and not (is_server and is_founder):
+            raise Waiting("waiting for a server")
+        self._write_config(me, is_server, None if is_alone else via, settings)
+
+    def _write_config(
+        self, me: Node, is_server: bool, via: Node | None, settings: Settings
+    ) -> None:
+        write_file(CONFIG, json.dumps(config_of(me, is_server, via, settings), indent=2) + "\n")
         write_file(STATE / "node.env", f"MODE={'server' if is_server else 'agent'}\n")
 
     def start(self, me: Node, is_server: bool, restart: bool) -> None:
+        # The founder has just started with these settings, and may still be setting up etcd.
+        restart, self._is_founding = restart and not self._is_founding, False
         systemctl(f"{'restart' if restart else 'start'} --no-block", "k3s")
+
+    def is_starting(self) -> bool:
+        return run("systemctl", "show", "--value", "-p", "ActiveState", "k3s") == "activating\n"
 
     def retire(self) -> None:
         systemctl("stop", "k3s")
@@ -144,11 +181,24 @@ class K3s(Distribution):
 
     def snapshot(self) -> Path:
         run(PROGRAM, "etcd-snapshot", "save", timeout=600)
+        run(PROGRAM, "etcd-snapshot", "prune", timeout=600)
         return max(self.snapshots.iterdir(), key=lambda each: each.stat().st_mtime)
+
+    def keys_for(self, snapshot: Path, token: str | None) -> dict[str, str] | None:
+        """k3s moves the database away before it finds that the token is wrong."""
+        own = password_of(read_text(SERVER / "token"))
+        password = own if token is None else password_of(token)
+        if not is_token_of(snapshot, password):
+            whose = "this cluster's token" if token is None else "that token"
+            raise Failure(
+                f"the snapshot was not made with {whose}, so nothing was changed; "
+                f"give the copy of {SERVER}/token from its time with --token FILE"
+            )
+        return None if password == own else {"server/token": password}
 
     def reset(self, me: Node, snapshot: Path | None) -> None:
         # It refuses while the configuration names a server.
-        self.configure(me, True, me, read_settings())
+        self._write_config(me, True, None, read_settings())
         restore = [f"--cluster-reset-restore-path={snapshot}"] if snapshot else []
         run(PROGRAM, "server", "--cluster-reset", *restore, timeout=900)
 
@@ -156,6 +206,15 @@ class K3s(Distribution):
         """k3s takes its authorities from the snapshot, where the token encrypts them."""
         put_aside(DATA / "server")
         self.reset(me, snapshot)
+
+
+def is_token_of(snapshot: Path, password: str) -> bool:
+    """k3s stores the cluster's keys in etcd, under the start of the password's hash."""
+    key = f"/bootstrap/{hashlib.sha256(password.encode()).hexdigest()[:12]}"
+    if snapshot.stat().st_size == 0:
+        return False
+    with snapshot.open("rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as data:
+        return data.find(key.encode()) >= 0
 
 
 def is_release(files: object, key: list[str], pinned: list[str | None]) -> bool:

@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import secrets
 import shutil
 import signal
 import subprocess
@@ -11,16 +12,16 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from cluster_os.system import Failure, log
-from cluster_os.view import read_view
+from cluster_os.system import Failure, log, write_file
+from cluster_os.view import View, read_view
 
 from . import pki
 from .common import RECOVERY_LOCK, ROLE, STATE, read_settings, systemctl
 from .member import LEAVING, Member, distribution_of
-from .plan import stored_plan
+from .plan import Plan, stored_plan
 
 SERVICE = "cluster-os-kubernetes.service"
-LINKS = ("cni0", "kube-vxlan", "flannel.1")
+LINKS = ("cni0", "kube-vxlan", "flannel.1", "kube-route")
 MOUNTS = ("/var/lib/kubelet/", "/run/kube-containerd/", "/run/k3s/", "/run/netns/cni-")
 LEAVE_S = 300
 
@@ -123,19 +124,41 @@ def controller_stopped() -> Iterator[None]:
         systemctl("start", SERVICE)
 
 
-def recover(file: Path | None) -> None:
+def restore(file: Path, keys: dict[str, str], member: Member, plan: Plan, view: View) -> None:
+    """Under a new cluster id, so that all nodes join again, with the snapshot's authority."""
+    distribution = distribution_of(member.distribution)
+    with controller_stopped():
+        stop()
+        for name in keys.keys() & distribution.keys:
+            write_file(STATE / name, keys[name])
+        distribution.restore(view.me, file)
+        cluster, epoch = secrets.token_hex(8), plan.epoch + 1
+        replace(plan, cluster=cluster, epoch=epoch, serial=0, servers=(view.me.id,)).save()
+        replace(member, cluster=cluster, epoch=epoch, identity="", stamp="").save()
+
+
+def recover(file: Path | None, token_file: Path | None) -> None:
     """Makes this server the only one. Former servers that return start afresh."""
     member, plan, view = server(), stored_plan(), read_view(ROLE)
-    if plan is None or (file is not None and not file.is_file()):
-        raise Failure(f"{file} is not a file")
+    if plan is None:
+        raise Failure("this node has no record of the servers")
+    for each in (file, token_file):
+        if each is not None and not each.is_file():
+            raise Failure(f"{each} is not a file")
+    if token_file and not file:
+        raise Failure("--token needs --snapshot")
     # By the members that are up: servers that are only starting do not serve yet.
     if file is None and 2 * sum(node.is_up for node in plan.nodes(view)) > len(plan.servers):
         raise Failure("most servers are up, so a recovery needs --snapshot")
     distribution = distribution_of(member.distribution)
-    with controller_stopped():
-        systemctl("stop", *distribution.units)
-        distribution.reset(view.me, file)
-        member.epoch, member.stamp = plan.epoch + 1, ""
-        replace(plan, epoch=member.epoch, serial=0, servers=(view.me.id,)).save()
-        member.save()
+    token = token_file.read_text(errors="replace") if token_file else None
+    if file and (keys := distribution.keys_for(file, token)):
+        restore(file, keys, member, plan, view)
+    else:
+        with controller_stopped():
+            systemctl("stop", *distribution.units)
+            distribution.reset(view.me, file)
+            member.epoch, member.stamp = plan.epoch + 1, ""
+            replace(plan, epoch=member.epoch, serial=0, servers=(view.me.id,)).save()
+            member.save()
     log(f"{view.me.name} is now the only server; others are added as nodes are available")

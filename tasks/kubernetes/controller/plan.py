@@ -36,6 +36,11 @@ class Plan:
         tag = f"{self.cluster}/{self.epoch}"
         return [n for n in self.nodes(view) if n.is_up and n.values.get("serving") == tag]
 
+    def other_server(self, view: View) -> Node | None:
+        """The best one to join. One that is down will do, as after a power cut it is on its way."""
+        known = sorted(self.nodes(view), key=lambda node: not node.is_up)
+        return next((node for node in self.serving(view) + known if node.id != view.me.id), None)
+
     def as_server_set(self) -> dict[str, object]:
         counts = {"epoch": self.epoch, "serial": self.serial}
         return {"id": self.cluster, **counts, "founded": self.founded, "members": self.servers}

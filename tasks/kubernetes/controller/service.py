@@ -33,6 +33,8 @@ STARTUP_GRACE_S = 180
 # A server counts as working for this long after its last good health check.
 SERVING_S = 45
 REGISTER_S = 60
+# More time for that while the distribution is still starting.
+SLOW_START_S = 900
 
 
 class Service(Controller):
@@ -144,7 +146,7 @@ class Service(Controller):
                 return
             if not others:
                 raise Waiting("waiting for a server")
-            query = {"cluster": plan.cluster, "server": is_new}
+            query = {"cluster": plan.cluster, "server": is_new, "fresh": not member.cluster}
             grant = join.request(me, others[0], settings["secret"], query)
         member.take(grant, me, plan, member.is_server or is_new)
 
@@ -157,6 +159,8 @@ class Service(Controller):
         if as_server and (node.id not in plan.servers or node.id == view.me.id):
             raise Failure("this node is not in the server set yet")
         with self.granting:
+            if query.get("fresh") is True and self.distribution.refuses_known_names:
+                Api(view.me.ipv4).call("DELETE", f"/api/v1/nodes/{node.name}")
             if as_server:
                 self.distribution.keep_only(plan.nodes(view))
             log(f"admitting {node.name} as a {'server' if as_server else 'worker'}")
@@ -168,8 +172,7 @@ class Service(Controller):
         restart = member.stamp != self.stamp and self.may_restart(view)
         if self.is_started and not restart:
             return
-        others = [node for node in plan.serving(view) if node.id != me.id]
-        self.distribution.configure(me, member.is_server, (others or [self.via or me])[0], settings)
+        self.distribution.configure(me, member.is_server, plan.other_server(view) or me, settings)
         self.distribution.start(me, member.is_server, restart)
         self.is_started, self.register_at = True, time.monotonic() + REGISTER_S
         if restart:
@@ -230,7 +233,7 @@ class Service(Controller):
             self.snapshot()
         self.images.ensure_own(settings)
         node = api.call("GET", f"/api/v1/nodes/{me.name}")
-        if node is None and time.monotonic() > self.register_at:
+        if node is None and self.is_registration_overdue():
             # kubelet registers only at its start.
             self.member.stamp = ""
         if not is_ready(node):
@@ -238,6 +241,10 @@ class Service(Controller):
         self.register_at = 0
         self.images.ensure_imported(settings)
         self.check_converged(view, plan, settings, is_busy)
+
+    def is_registration_overdue(self) -> bool:
+        late_s = time.monotonic() - self.register_at
+        return late_s > 0 and (late_s > SLOW_START_S or not self.distribution.is_starting())
 
     def snapshot(self) -> None:
         try:

@@ -35,6 +35,14 @@ def members(at: str = "127.0.0.1") -> dict[str, dict[str, Any]]:
     return {each["peerURLs"][0]: each for each in listed}
 
 
+def restore_command() -> list[str]:
+    """Ubuntu 24.04 has etcd 3.4, which has no etcdutl."""
+    command = [shutil.which("etcdutl") or "etcdctl", "snapshot", "restore"]
+    # Clients that watch must notice that the revisions have gone back.
+    bump = ["--bump-revision=1000000000", "--mark-compacted"]
+    return command + (bump if "--bump-revision" in run(*command, "--help") else [])
+
+
 def peer_url(node: Node) -> str:
     return f"https://{node.ipv4}:2380"
 
@@ -166,10 +174,8 @@ class Upstream(Distribution):
         shutil.rmtree(restored, ignore_errors=True)
         own = [f"--name={me.name}", f"--initial-cluster={me.name}={peer_url(me)}"]
         own += [f"--initial-advertise-peer-urls={peer_url(me)}", f"--data-dir={restored}"]
-        # Clients that watch must notice that the revisions have gone back.
-        bump = ["--bump-revision=1000000000", "--mark-compacted"]
         token = f"--initial-cluster-token=recovered-{int(time.time())}"
-        run("etcdutl", "snapshot", "restore", *source, *own, *bump, token, timeout=600)
+        run(*restore_command(), *source, *own, token, timeout=600)
         put_aside(ETCD)
         restored.rename(ETCD)
         (SERVER / "learner").unlink(missing_ok=True)

@@ -17,7 +17,8 @@ IMAGES = "k3s-airgap-images-arm64.tar.zst"
 
 def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it():
     me, other = Node("", "node2", "10.77.0.2"), Node("", "node1", "10.77.0.1")
-    config = partial(config_of, me, settings={"reserved_cpus": 6, "reserved_mb": 12000})
+    settings = {"reserved_cpus": 6, "reserved_mb": 12000, "container": False}
+    config = partial(config_of, me, settings=settings)
     node = {
         "node-name": "node2",
         "node-ip": "10.77.0.2",
@@ -25,6 +26,7 @@ def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it():
         "kubelet-arg": ["system-reserved=cpu=6,memory=12000Mi"],
     }
     server = node | {
+        "kubelet-arg": ["system-reserved=cpu=6,memory=12000Mi", "kube-reserved=memory=768Mi"],
         "token-file": f"{STATE}/server/token",
         "agent-token-file": f"{STATE}/agent-token",
         "disable": ["traefik", "servicelb", "local-storage", "metrics-server"],

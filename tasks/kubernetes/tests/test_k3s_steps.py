@@ -1,0 +1,149 @@
+"""What the controller writes for k3s, and which commands it gives in which order. k3s is not run."""
+
+import hashlib
+import json
+import os
+import subprocess
+import time
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from cluster_os.system import Failure, Waiting, write_file
+from cluster_os.view import Node, View
+from controller import k3s, service
+from controller.plan import Plan
+
+ROLE = Path(__file__).parent.parent
+SETTINGS = {"reserved_cpus": 0, "reserved_mb": 256, "container": False}
+ONE, TWO = (Node(f"id{n}", f"node{n}", f"10.77.0.{n}") for n in (1, 2))
+
+
+@pytest.fixture
+def calls(tmp_path, monkeypatch):
+    paths = {"CONFIG": "config", "DATA": "data", "STATE": "state", "SERVER": "state/server"}
+    for name, path in paths.items():
+        monkeypatch.setattr(k3s, name, tmp_path / path)
+    seen = []
+    monkeypatch.setattr(k3s, "systemctl", lambda *words: seen.append(" ".join(words)))
+    monkeypatch.setattr(k3s, "run", lambda _, *words, **__: seen.append(" ".join(words)))
+    monkeypatch.setattr(k3s, "read_settings", lambda: SETTINGS)
+    return seen
+
+
+def config():
+    return json.loads(k3s.CONFIG.read_text())
+
+
+def write_tokens():
+    write_file(k3s.DATA / "server/token", "K10abc::server:first\n")
+    write_file(k3s.DATA / "server/agent-token", "K10abc::node:second\n")
+
+
+def test_the_founder_waits_for_its_tokens_and_is_not_restarted(calls):
+    founder = k3s.K3s()
+    with pytest.raises(Waiting):
+        founder.found(ONE)
+    write_tokens()
+    founder.found(ONE)
+    founder.configure(ONE, True, ONE, SETTINGS)
+    founder.start(ONE, True, True)
+    assert config()["cluster-init"] is True
+    assert set(calls) == {"start --no-block k3s"}
+    founder.start(ONE, True, True)
+    assert calls[-1] == "restart --no-block k3s"
+
+
+def test_a_worker_that_boots_before_all_servers_still_names_one(calls):
+    down = Node(ONE.id, ONE.name, ONE.ipv4, "down")
+    view = View(TWO, {ONE.id: down, TWO.id: TWO})
+    server = Plan("0" * 16, "k3s", 1, 0, (ONE.id,), True).other_server(view)
+    k3s.K3s().configure(TWO, False, server, SETTINGS)
+    assert config()["server"] == "https://10.77.0.1:6443"
+    assert "cluster-init" not in config()
+
+
+@pytest.mark.parametrize("is_server", [False, True])
+def test_a_node_that_knows_no_other_server_does_not_found_a_second_cluster(calls, is_server):
+    with pytest.raises(Waiting):
+        k3s.K3s().configure(TWO, is_server, TWO, SETTINGS)
+    assert not k3s.CONFIG.exists()
+
+
+def test_nodes_get_tokens_that_verify_the_server_and_workers_only_their_own(calls):
+    with pytest.raises(Waiting):
+        k3s.K3s().grant(TWO, False, False)
+    write_tokens()
+    assert k3s.K3s().grant(TWO, False, False) == {"agent-token": "K10abc::node:second\n"}
+    granted = k3s.K3s().grant(TWO, True, True)
+    assert granted == {"server/token": "K10abc::server:first\n", "agent-token": "second"}
+
+
+@pytest.mark.parametrize(("is_fresh", "before"), [(True, ["DELETE node2"]), (False, [])])
+def test_the_old_node_of_a_purged_machine_is_deleted_before_the_grant(
+    monkeypatch, is_fresh, before
+):
+    seen = []
+    api = SimpleNamespace(call=lambda verb, path: seen.append(f"{verb} {Path(path).name}"))
+    monkeypatch.setattr(service, "Api", lambda _: api)
+    monkeypatch.setattr(service, "read_view", lambda _: View(ONE, {ONE.id: ONE, TWO.id: TWO}))
+    monkeypatch.setattr(service, "grant_for", lambda *_: seen.append("grant"))
+    server = SimpleNamespace(
+        plan=Plan("c", "k3s", 1, 0, (ONE.id,), True),
+        member=SimpleNamespace(cluster="c"),
+        granting=service.threading.Lock(),
+        distribution=k3s.K3s(),
+    )
+    service.Service.grant(server, TWO.ipv4, {"cluster": "c", "server": False, "fresh": is_fresh})
+    assert seen == [*before, "grant"]
+
+
+@pytest.mark.parametrize(
+    ("late_s", "is_starting", "expected"),
+    [(-30, False, False), (30, False, True), (30, True, False), (1000, True, True)],
+)
+def test_a_node_that_imports_its_images_is_given_longer(late_s, is_starting, expected):
+    distribution = SimpleNamespace(is_starting=lambda: is_starting)
+    node = SimpleNamespace(register_at=time.monotonic() - late_s, distribution=distribution)
+    assert service.Service.is_registration_overdue(node) is expected
+
+
+def test_snapshots_are_pruned_after_a_new_one(calls, tmp_path, monkeypatch):
+    write_file(tmp_path / "snapshots/on-demand-1", "data")
+    monkeypatch.setattr(k3s.K3s, "snapshots", tmp_path / "snapshots")
+    assert k3s.K3s().snapshot().name == "on-demand-1"
+    assert calls == ["etcd-snapshot save", "etcd-snapshot prune"]
+
+
+def test_a_snapshot_needs_the_token_of_its_cluster(calls, tmp_path):
+    snapshot = tmp_path / "snapshot"
+    snapshot.write_text(f"\0/bootstrap/{hashlib.sha256(b'old').hexdigest()[:12]}\0")
+    write_file(k3s.SERVER / "token", "K10abc::server:new\n")
+    for token in (None, "wrong"):
+        with pytest.raises(Failure, match="nothing was changed.*--token FILE"):
+            k3s.K3s().keys_for(snapshot, token)
+    assert k3s.K3s().keys_for(snapshot, "K10def::server:old\n") == {"server/token": "old"}
+    write_file(k3s.SERVER / "token", "old")
+    assert k3s.K3s().keys_for(snapshot, None) is None
+
+
+def test_a_container_gets_the_native_snapshotter():
+    assert k3s.config_of(TWO, False, ONE, SETTINGS | {"container": True})["snapshotter"] == "native"
+
+
+def test_kubectl_always_names_a_kubeconfig(tmp_path):
+    script = (ROLE / "kubectl").read_text().replace("exec /opt", "echo $KUBECONFIG #")
+    (tmp_path / ".kube").mkdir()
+    (tmp_path / ".kube/config").touch()
+    printed = subprocess.check_output(["sh", "-c", script], env={"HOME": str(tmp_path)}, text=True)
+    assert printed == f"{tmp_path}/.kube/config\n"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="a network namespace needs root")
+def test_without_a_router_there_are_routes_and_a_later_router_wins():
+    script = f"""{ROLE}/k3s/routes; {ROLE}/k3s/routes; ip -o route get 10.43.0.1; ip route show default
+        ip link add lan type bridge; ip address add 192.0.2.2/24 dev lan; ip link set lan up
+        ip route add default via 192.0.2.1 metric 1024; ip -o route get 198.51.100.1"""
+    printed = subprocess.check_output(["unshare", "--net", "sh", "-ec", script], text=True)
+    devices = [line.split(" dev ")[1].split()[0] for line in printed.splitlines()]
+    assert devices == ["kube-route", "kube-route", "lan"]
