@@ -21,7 +21,7 @@ commands:
       build NAME FILE: build a packed file on this machine
     options:
       --channel <old=new>: "add, build: replace a channel; may be repeated"
-      --cuda <version>: "add, build: the CUDA version of the nodes' drivers"
+      --cuda <version>: "add, build: the CUDA version, or 0 for none (add: that of the nodes' drivers)"
       --rebuild: "add: solve again even if the file is unchanged"
       --lock: "show: print the lock of the version in use"
       --out <file>: "build: the file to write (NAME-VERSION.env)"

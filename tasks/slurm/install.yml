@@ -19,9 +19,7 @@
 
 - name: Read the hardware
   shell: |
-    gpus=$(for device in /dev/nvidia[0-9]* $(test ! -e /dev/kfd || echo /dev/dri/renderD*); do
-      test ! -c "$device" || printf '"%s",' "$device"
-    done)
+    gpus=$(for gpu in $(sh -c {{ lookup('file', 'gpus') | quote }}); do printf '"%s",' "$gpu"; done)
     container=false cgroups=false
     if systemd-detect-virt --quiet --container; then container=true
     elif grep -qsw memory /sys/fs/cgroup/cgroup.controllers; then cgroups=true; fi
@@ -112,3 +110,16 @@
     install_recommends: false
     lock_timeout: 900
   when: slurm_missing.stdout != ''
+
+# Before 24.11, SLURM opens libpmix.so, a link that only this package has. Without it every srun fails.
+- name: Look for the link to PMIx
+  command: dpkg-query -W -f '${Status}' libpmix-dev
+  register: slurm_pmix
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  when: slurm_needs_pmix_link | bool
+
+- name: Install the link to PMIx
+  apt: {name: libpmix-dev, install_recommends: false, update_cache: true, lock_timeout: 900}
+  when: slurm_needs_pmix_link | bool and 'ok installed' not in slurm_pmix.stdout

@@ -44,6 +44,7 @@ slurm_releases:
   - {since: '23.11', no_cgroups: autodetect} # Ubuntu 24.04
   - {since: '24.05', no_cgroups: disabled} # Debian 13 has 24.11
 slurm_version: "{{ slurm_available.stdout | regex_search('[0-9]+[.][0-9]+') | default('0', true) }}"
+slurm_needs_pmix_link: "{{ slurm_version != '0' and slurm_version is version('24.11', '<') }}"
 slurm_release: "{{ slurm_releases | selectattr('since', 'version', slurm_version, '<=') | list | last | default(slurm_releases[-1]) }}"
 
 # What the host says about itself: tasks/slurm/install.yml checks each value before it is used.
@@ -53,8 +54,13 @@ share_memory_mb: "{{ slurm_host.memory_mb }}"
 slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
 slurm_groups: "{{ cluster_os_groups | list | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
 slurm_features: "{{ (group_names | select('in', slurm_groups) | list + group_names | select('match', 'label_') | list) | unique | sort }}"
+# `gpu:rtx_3090:2,gpu:t4:1`, or `gpu:3`.
+slurm_gpu_kinds: "{{ slurm_host.gpus | map('regex_replace', '^[^:]*', 'gpu') | list }}"
+slurm_gres: >-
+  {% for kind in slurm_gpu_kinds | unique | sort %}{{ kind }}:{{ slurm_gpu_kinds | select('equalto', kind) | list | length
+  }}{{ '' if loop.last else ',' }}{% endfor %}
 slurm_node_conf: >-
-  RealMemory={{ slurm_memory_mb }}{{ ' Gres=gpu:' ~ slurm_host.gpus | length if slurm_host.gpus else ''
+  RealMemory={{ slurm_memory_mb }}{{ ' Gres=' ~ slurm_gres if slurm_host.gpus else ''
   }}{{ ' CoreSpecCount=' ~ share_kubernetes_cpus if share_kubernetes_cpus | int > 0 else ''
   }}{{ ' Feature=' ~ slurm_features | join(',') if slurm_features else '' }}
 
@@ -64,7 +70,7 @@ slurm_checks:
   - {name: the hostname, value: "{{ slurm_host.hostname }}", pattern: '[A-Za-z0-9][A-Za-z0-9-]{0,62}\Z'}
   - {name: the memory for jobs in MiB, value: "{{ slurm_memory_mb }}", pattern: '[1-9][0-9]{1,7}\Z'}
   - {name: the number of CPUs, value: "{{ slurm_host.cpus }}", pattern: '[1-9][0-9]{0,3}\Z'}
-  - {name: the GPU devices, value: "{{ slurm_host.gpus | join(' ') }}", pattern: '(/dev/(nvidia|dri/renderD)[0-9]{1,3} ?){0,64}\Z'}
+  - {name: the GPU devices, value: "{{ slurm_host.gpus | join(' ') }}", pattern: '(/dev/(nvidia|dri/renderD)[0-9]{1,3}(:[a-z0-9_]{1,48})? ?){0,64}\Z'}
   - {name: the groups, value: "{{ (slurm_features + slurm_groups) | join(' ') }}", pattern: '[A-Za-z0-9_ ]*\Z'}
   - {name: the controller's address, value: "{{ slurm_address }}", pattern: '[A-Za-z0-9][A-Za-z0-9.-]{0,252}\Z'}
   - {name: slurm_mpi_network, value: "{{ slurm_mpi_network | default('mesh') }}", pattern: '(mesh|lan|[0-9.]{7,15}/[0-9]{1,2})\Z'}

@@ -79,6 +79,25 @@ test('a GPU device becomes a resource of its node', async () => {
   )
 })
 
+test('a job can ask for a model of GPU, and slurmd waits for a device that comes late', async () => {
+  await nodes[1].read(`mount -t tmpfs none /proc/driver; cd /proc/driver; mkdir -p nvidia/gpus/a nvidia/gpus/b
+    printf 'Model: Tesla T4\\nDevice Minor: 0\\n' >nvidia/gpus/a/information
+    printf 'Model: NVIDIA GeForce RTX 3090\\nDevice Minor: 1\\n' >nvidia/gpus/b/information
+    mknod /dev/nvidia1 c 1 5`)
+  assert.equal((await run(started, ['--limit', 'node1,node2'])).exitCode, 0)
+  await untilThere(
+    nodes[0],
+    DEADLINE_MS,
+    'sinfo -h -n node2 -o "%t %G" | grep -q "^idle .*rtx_3090:1"',
+  )
+  assert.equal((await run(started, ['--limit', 'node1,node2'])).stats['node2']?.changed, 0)
+  await nodes[1].read('rm /dev/nvidia1; systemctl restart --no-block slurmd')
+  await untilThere(nodes[1], DEADLINE_MS, 'systemctl show -P SubState slurmd | grep -qx start-pre')
+  await nodes[1].read('mknod /dev/nvidia1 c 1 5; systemctl start slurmd')
+  const job = "srun --gres gpu:rtx_3090:1 sh -c 'echo $(hostname) $SLURM_STEP_GPUS'"
+  assert.equal(await nodes[0].read(`cd /tmp; ${job}`), 'node2 1')
+})
+
 test('chrony accepts its settings, and the removal playbook stops the daemons', async () => {
   assert.match(await nodes[0].read('chronyd -p'), /^local stratum 10$/m)
   assert.match(

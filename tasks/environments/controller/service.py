@@ -13,7 +13,7 @@ from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, read_json, write_file
 from cluster_os.view import Values, View
 
-from . import agent, install, own, report
+from . import agent, cuda, install, own, report
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
 from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
@@ -94,6 +94,8 @@ class Service(Controller):
         with own.stored_records() as records:
             cluster.update(records)
         self.in_use = None
+        drivers = [cuda.own_version(), *(peer.values.get("cuda") for peer in cluster.peers)]
+        write_file(cuda.OF_CLUSTER, cuda.oldest(drivers), 0o644)
         self.collect_build(cluster)
         statuses = {
             version.key: self.converge(cluster, version, is_newest=version is versions[0])
@@ -303,6 +305,7 @@ class Service(Controller):
         return {
             **values,
             **({"report": self.reports.own} if self.reports.own else {}),
+            **({"cuda": driver} if (driver := cuda.own_version()) else {}),
             "background_artifacts": list(dict.fromkeys(background)),
             "artifact_names": {
                 each.image: key.split("/")[0] for key, each in entries.items() if each.image

@@ -8,6 +8,7 @@ import rattler
 from cluster_os.system import Failure, log
 from rattler import exceptions
 
+from . import cuda
 from .common import PLATFORM, Recipe
 from .conda import channel_alias
 
@@ -67,7 +68,8 @@ class Solver:
             raise Failure(f"a channel is misspelled: {error}", True) from error
         self._platforms = [rattler.Subdir(PLATFORM), rattler.Subdir("noarch")]
         self._gateway = rattler.Gateway(cache_dir=cache / "repodata")
-        self._machine = MACHINE | ({"__cuda": recipe["cuda"]} if recipe["cuda"] else {})
+        version = cuda.for_build(recipe["cuda"])
+        self._machine = MACHINE | ({"__cuda": version} if version else {})
 
     async def solve(self) -> list[str]:
         try:

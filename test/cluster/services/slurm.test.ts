@@ -77,6 +77,17 @@ test("Kubernetes' share is left out, unless the node is too small for it", async
   assert.match(small.text, /RealMemory=2744(?! CoreSpec)/)
 })
 
+test('only releases before 24.11 get the package with the link to PMIx', async () => {
+  const shown = { slurm_settings: { Link: '{{ slurm_needs_pmix_link }}' } }
+  assert.match((await render('23.11.4-1.2ubuntu5', {}, shown)).text, /Link=True/)
+  assert.match((await render('24.11.5-4', {}, shown)).text, /Link=False/)
+})
+
+test('GPUs are counted by model', async () => {
+  const gpus = ['/dev/nvidia0:t4', '/dev/nvidia1:a100', '/dev/nvidia2:t4']
+  assert.match((await render('24.11.5-4', { gpus })).text, / Gres=gpu:a100:1,gpu:t4:2\b/)
+})
+
 test('CgroupPlugin=disabled is written only for releases that have it', async () => {
   assert.match(
     (await render('23.11.4-1.2ubuntu5', { cgroups: false })).text,

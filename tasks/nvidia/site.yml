@@ -1,0 +1,43 @@
+# Installs the distribution's NVIDIA driver on nodes with such a card: docs/cluster/gpus.md.
+# nvidia_packages replaces the list of packages.
+- name: NVIDIA's driver
+  hosts: all
+  become: true
+  gather_facts: false
+  vars:
+    nvidia_system: "{{ nvidia_probe.stdout.split() }}"
+    nvidia_defaults:
+      debian: [nvidia-kernel-dkms, nvidia-smi, libcuda1, nvidia-persistenced, firmware-nvidia-gsp, linux-headers-amd64]
+      ubuntu: [nvidia-headless-580-server, nvidia-utils-580-server, linux-headers-generic]
+  tasks:
+    - name: Look for a card without a driver
+      shell: |
+        test -n "$({{ playbook_dir | quote }}/cards)" && ! command -v nvidia-smi >/dev/null || exit 0
+        ! systemd-detect-virt --quiet --container || exit 0
+        . /etc/os-release
+        echo "$ID $VERSION_CODENAME"
+      register: nvidia_probe
+      check_mode: false
+      changed_when: false
+
+    - name: Install the driver
+      when: nvidia_probe.stdout != ''
+      block:
+        - name: Add Debian's sections contrib and non-free
+          copy:
+            content: "deb {{ nvidia_mirror | default('http://deb.debian.org/debian') }} {{ nvidia_system[1] }} contrib non-free non-free-firmware\n"
+            dest: /etc/apt/sources.list.d/cluster-os-nvidia.list
+            mode: '0644'
+          when: nvidia_system[0] == 'debian'
+
+        - name: Install the packages
+          apt:
+            name: "{{ nvidia_packages | default(nvidia_defaults[nvidia_system[0]]) }}"
+            update_cache: true
+            install_recommends: false
+            lock_timeout: 900
+          when: not ansible_check_mode
+
+        # The free driver has the card until then.
+        - name: Ask for a reboot
+          copy: {content: "*** System restart required ***\n", dest: /run/reboot-required, mode: '0644'}
