@@ -5,7 +5,15 @@ export const BASES = ['ubuntu2404', 'debian13'] as const
 export type Base = (typeof BASES)[number]
 
 const NETWORK = ['nftables', 'wireguard-tools', 'wpasupplicant', 'wireless-regdb', 'iw', 'iproute2']
-const SYSTEM = ['apparmor', 'ca-certificates', 'iputils-ping', 'procps', 'dbus', 'smartmontools']
+const SYSTEM = [
+  'apparmor',
+  'ca-certificates',
+  'iputils-ping',
+  'procps',
+  'dbus',
+  'smartmontools',
+  'logrotate',
+]
 /** For settings that are off by default. */
 const OPTIONAL = ['libpam-slurm-adopt', 'restic']
 const MICROCODE = ['intel-microcode', 'amd64-microcode']
@@ -30,6 +38,12 @@ const HARDWARE: Readonly<Record<Base, readonly string[]>> = {
   ],
 }
 
+/** SLURM before 24.11 opens libpmix.so, which only this package has. */
+const FOR_OLDER_SLURM: Readonly<Record<Base, readonly string[]>> = {
+  ubuntu2404: ['libpmix-dev'],
+  debian13: [],
+}
+
 export function packagesOf(base: Base): string[] {
   return [
     ...HARDWARE[base],
@@ -38,6 +52,7 @@ export function packagesOf(base: Base): string[] {
     ...NETWORK,
     ...SYSTEM,
     ...SERVICE_PACKAGES,
+    ...FOR_OLDER_SLURM[base],
     ...OPTIONAL,
   ]
 }

@@ -59,6 +59,7 @@ export function playbookVariables(
     image_service_units: SERVICE_UNITS,
     image_pins: pins,
     image_has_archive: hasArchive,
+    image_mirror: process.env['LAB_MIRROR'] ?? '',
   }
 }
 

@@ -5,6 +5,7 @@
 #   image_service_units  units that stay off until a role has configured them
 #   image_pins           apt preferences for this build
 #   image_has_archive    false where the base already has the packages and the guest no network
+#   image_mirror         replaces Ubuntu's archive, unless it is empty
 - name: Provision the node image
   hosts: all
   become: true
@@ -27,6 +28,24 @@
     # It boots without an initramfs, which only works on virtual hardware.
     - name: Remove Ubuntu's shortcut for cloud disks
       file: {path: /etc/default/grub.d/40-force-partuuid.cfg, state: absent}
+
+    - name: Upgrade Ubuntu's packages
+      when: image_has_archive
+      block:
+        - name: Look for Ubuntu's list of sources
+          stat: {path: /etc/apt/sources.list.d/ubuntu.sources}
+          register: image_sources
+
+        - name: Use the mirror
+          replace:
+            path: /etc/apt/sources.list.d/ubuntu.sources
+            regexp: '^URIs: .*'
+            replace: "URIs: {{ image_mirror }}"
+          when: image_mirror != '' and image_sources.stat.exists
+
+        - name: Upgrade the base, within the pins
+          apt: {upgrade: dist, update_cache: true, allow_downgrade: true}
+          when: image_sources.stat.exists
 
     - name: Install the kernel, firmware and the packages of the services
       apt:
@@ -65,7 +84,7 @@
       shell: |
         set -e
         systemctl --no-reload disable {{ image_service_units | map('quote') | join(' ') }}
-        systemctl --no-reload mask systemd-networkd-wait-online.service
+        systemctl --no-reload mask systemd-networkd-wait-online.service apt-daily.timer apt-daily-upgrade.timer
         systemctl --no-reload enable systemd-networkd.service cluster-os-first-boot.service \
           cluster-os-first-boot-end.service cluster-os-console.service cluster-os-stick-artifacts.service
       register: image_units

@@ -1,4 +1,4 @@
-// Ubuntu Server's cloud image: one pinned release, verified by Canonical's signed checksums.
+// Ubuntu Server's cloud image: the current build of 24.04, verified by Canonical's signed checksums.
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ClusterError } from '../../agent/src/shared/errors.ts'
@@ -19,7 +19,7 @@ export interface CloudRelease {
 
 export const CLOUD_IMAGE = 'ubuntu-24.04-server-cloudimg-amd64.img'
 const KEYRING = '/usr/share/keyrings/ubuntu-cloudimage-keyring.gpg'
-const NOBLE = 'https://cloud-images.ubuntu.com/releases/noble/release-20240423'
+const NOBLE = 'https://cloud-images.ubuntu.com/releases/noble/release'
 
 export const UBUNTU: CloudRelease = {
   url: process.env['UBUNTU_URL'] || NOBLE,

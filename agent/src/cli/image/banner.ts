@@ -3,6 +3,7 @@
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { askIfThere } from '../../cluster/client/control-client.ts'
 import { isLinkLocal, isOurs } from '../../cluster/node/interfaces.ts'
+import type { ServiceStatus } from '../../cluster/rollout/summary.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { interfaceAddresses } from '../../shared/net/interfaces.ts'
 import { machineName } from '../../shared/sys/machine.ts'
@@ -11,6 +12,8 @@ import { type DoctorFlags, diagnoses } from '../node/doctor.ts'
 
 /** More would scroll the name off a console of 25 lines. */
 const PROBLEMS_SHOWN = 2
+/** Of a console's 80, after the service's name. */
+const TEXT_COLUMNS = 64
 
 export async function bannerCommand(flags: DoctorFlags, context: CommandContext): Promise<number> {
   const status = await askIfThere<Status>({ ask: 'status' }, flags, context)
@@ -22,9 +25,7 @@ export async function bannerCommand(flags: DoctorFlags, context: CommandContext)
     ['name', machineName()],
     ['addresses', addresses.join(', ') || 'none: no DHCP answer by cable or wifi'],
     ['cluster', clusterState(status)],
-    ...(status?.services ?? [])
-      .filter(({ isOff }) => isOff !== true)
-      .map(({ role, ready, nodes }) => [role, `${ready}/${nodes} ready`]),
+    ...serviceRows(status?.services ?? []),
     ...problems.slice(0, PROBLEMS_SHOWN).flatMap(({ what, mend }) => [
       ['problem', what],
       ['fix', mend],
@@ -34,8 +35,22 @@ export async function bannerCommand(flags: DoctorFlags, context: CommandContext)
   return 0
 }
 
-function clusterState(status: Status | undefined): string {
+/** One row for each service. A note that begins with a URL gives its address. */
+export function serviceRows(services: readonly ServiceStatus[]): string[][] {
+  return services
+    .filter(({ isOff }) => isOff !== true)
+    .map(({ role, health, ready, nodes, failed, pending, notes = [] }) => {
+      const why = (failed[0] ?? pending[0])?.reason ?? ''
+      const url = notes.flatMap(({ reason }) => /^https?:\/\/[^\s,]+/.exec(reason) ?? [])[0]
+      const state = health === 'failed' ? 'failed' : `${ready}/${nodes} ready`
+      const text = [state, health === 'ok' ? url : why].filter(Boolean).join(': ')
+      return [role, text.length > TEXT_COLUMNS ? `${text.slice(0, TEXT_COLUMNS - 3)}...` : text]
+    })
+}
+
+export function clusterState(status: Pick<Status, 'members'> | undefined): string {
   if (status === undefined) return 'not joined'
   const alive = status.members['alive'] ?? 0
-  return alive > 1 ? `joined, ${alive} nodes up` : 'no other node is up'
+  if (alive > 1) return `joined, ${alive} nodes up`
+  return status.members['dead'] ? 'no other node is up' : 'first node, waiting for others'
 }

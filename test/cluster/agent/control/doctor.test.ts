@@ -112,6 +112,11 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
   ['that is alone', { others: 0 }, /no other node has answered/],
 ]
 
+test('a new node that is alone has a note, and one that had company has a problem', () => {
+  const notes = [0, 2].map((receipts) => diagnose({ ...HEALTHY, others: 0, receipts })[0]?.isNote)
+  assert.deepEqual(notes, [true, false])
+})
+
 test('a few strays and a few datagrams that were not sent are nothing wrong', () => {
   assert.deepEqual(
     diagnose({ ...HEALTHY, ignored: { tag: 2, 'other source': 9 }, sendFailures: { EPERM: 2 } }),

@@ -293,7 +293,9 @@ function alone(symptoms: Symptoms): Diagnosis | undefined {
     'does agent.yml name one of them under hints, and was the agent restarted since? Behind a ' +
     'NAT router, set advertise to the outer address. A revoked node also ' +
     'gets no answers: check with cluster-os revoke ID --explain on another machine'
-  const isNote = isFounding(symptoms)
+  // Every cluster that is made with a stick starts so.
+  const isNew = symptoms.receipts === 0 && heard === 0 && symptoms.dead.length === 0
+  const isNote = isFounding(symptoms) || (isNew && settings.interfaces.length === 0)
   if (settings.interfaces.length === 0) return { what, mend, isNote }
   return {
     what: `${what} by the interfaces that agent.yml names: ${named(settings, interfaces)}`,

@@ -6,7 +6,8 @@ import type { Diagnosis } from './doctor.ts'
 export function serviceDiagnoses(services: readonly ServiceStatus[]): Diagnosis[] {
   return services.flatMap(({ role, health, failed, pending }): Diagnosis[] => {
     if (health === 'converging') {
-      const what = `the role ${role} is converging: ${pending.map(({ node }) => node).join(', ')}`
+      const names = [...new Set(pending.map(({ node }) => node))]
+      const what = `the role ${role} is converging: ${names.join(', ')}`
       return [{ what, mend: `follow it with: cluster-os logs -f ${role}`, isNote: true }]
     }
     return (health === 'failed' ? failed : []).map(({ node, reason }) => ({
