@@ -45,16 +45,6 @@ let lastJob = 0
 
 const facts = () => Promise.all(FACTS.map((script) => lab.node.read(script)))
 
-async function fromOutside(...words: string[]): Promise<string> {
-  const { folder } = lab.cluster.started.lab
-  const HOME = join(folder, 'operator')
-  const ssh = `-i ${folder}/id_ed25519 -o UserKnownHostsFile=${folder}/known_hosts`
-  const flags = ['--via', `root@${lab.node.ipv4}`, `--via-options=${ssh}`]
-  const env = { ...process.env, HOME, CLUSTER_OS_PASSWORD_FILE: join(HOME, 'password') }
-  const main = join(ROOT, 'agent/src/bin/cli.ts')
-  return (await $({ env })`${process.execPath} ${main} ${words} ${flags}`).stdout
-}
-
 /** Logs in, and gives the hub's record of when demo was first seen. */
 async function firstSeenByHub(): Promise<string> {
   const browser = await openBrowser()
@@ -85,11 +75,14 @@ test('a cluster in use is backed up', async () => {
   lastJob = Number(await lab.as('demo', 'sbatch --parsable --wait -J before --wrap hostname'))
   await deployHello(lab.node)
   firstSeen = await firstSeenByHub()
-  await fromOutside('deploy', join(ROOT, 'test/fixtures/bundles/rolling'), '-e', 'release=kept')
+  await lab.fromOutside('deploy', join(ROOT, 'test/fixtures/bundles/rolling'), '-e', 'release=kept')
   await converge(lab.node)
   await addDisk(lab.nodes[1], 'usb', 2048)
   const recovery = join(kept, 'recovery.json')
-  assert.match(await fromOutside('backup', 'setup', USB_TARGET, '--out', recovery), /^backed up/m)
+  assert.match(
+    await lab.fromOutside('backup', 'setup', USB_TARGET, '--out', recovery),
+    /^backed up/m,
+  )
   before = await facts()
   assert.ok(before.every(Boolean), before.join('\n'))
 })
@@ -107,7 +100,7 @@ test('new machines get the same users, files, history, environments and objects'
   await Promise.all(lab.nodes.map(({ container }) => installAgent(container, deb, seed, true)))
   await lab.cluster.ready('mesh')
   const moved = ['--target', 'node3:/mnt/shared/backup']
-  await fromOutside('backup', 'recover', join(kept, 'recovery.json'), ...moved)
+  await lab.fromOutside('backup', 'recover', join(kept, 'recovery.json'), ...moved)
   assert.deepEqual(await facts(), before)
   await untilThere(lab.node, CONVERGED_MS, ASK_HELLO)
   assert.equal(await firstSeenByHub(), firstSeen)
@@ -118,14 +111,14 @@ test('new machines get the same users, files, history, environments and objects'
 
 test('the restored cluster passes its self-test, and is backed up again', async () => {
   await lab.node.read('cluster-os selftest --wait >&2')
-  assert.match(await fromOutside('backup', 'now'), /^backed up/)
+  assert.match(await lab.fromOutside('backup', 'now'), /^backed up/)
 })
 
 test('maintenance moves the pods off a node', async () => {
   assert.ok((await podNodes(lab.node, 'app=hello')).includes('node2'))
-  await fromOutside('maintenance', 'node2')
+  await lab.fromOutside('maintenance', 'node2')
   assert.ok(!(await podNodes(lab.node, 'app=hello')).includes('node2'))
-  await fromOutside('maintenance', 'node2', '--end')
+  await lab.fromOutside('maintenance', 'node2', '--end')
   await untilThere(
     lab.node,
     CONVERGED_MS,

@@ -1,8 +1,11 @@
 // The rows of the commands that do a whole job in one step.
+import { RELEASED } from '../cluster/services/released.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
+import { ClusterError } from '../shared/errors.ts'
 import { SOCKET, WHOSE } from './common/cluster-options.ts'
 import { CONNECTION, INVENTORY, type Option, VAULT } from './common/options.ts'
+import { loadBundled } from './role-commands.ts'
 
 type Values = Record<string, unknown>
 type Action = (words: readonly string[], flags: Values) => Promise<number>
@@ -46,7 +49,10 @@ const REMOVE: readonly Option[] = [
 
 const UPGRADE: readonly Option[] = [
   CHECK,
-  ['--timeout <time>', 'how long each node may take (10m)'],
+  ['--timeout <time>', 'how long each node may take (10m); with --system, how long to follow it'],
+  ['--system', "install the distribution's updates instead, from its archive or one tar file"],
+  ['--force', 'with --system: go on although a service stops without a node'],
+  ['--cancel', 'with --system: update no more nodes'],
   ...SIGNING,
 ]
 
@@ -68,6 +74,7 @@ const MAINTENANCE: readonly Option[] = [
   REQUEUE,
   ['--force', 'go on although a service needs this node, or a step has failed'],
   ['--end', 'put the node back into service'],
+  ['--here', 'this node, as root and without the operator key'],
   ...SIGNING,
 ]
 
@@ -106,7 +113,26 @@ export function addOperateRows(
     async (words, values) =>
       (await import('./node/role-programs.ts')).hookCommand(words, flagsOf(values), context),
   )
-  add('upgrade [...packages]', 'Upgrade Cluster-OS node by node', UPGRADE, async (words, values) =>
-    (await import('./operate/upgrade.ts')).upgradeCommand(words, flagsOf(values), context),
+  add(
+    'upgrade [...packages]',
+    'Upgrade Cluster-OS or the system, node by node',
+    UPGRADE,
+    (words, values) => upgrade(words, flagsOf(values), context),
   )
+}
+
+async function upgrade(
+  words: readonly string[],
+  flags: Flags & { readonly system?: boolean; readonly cancel?: boolean },
+  context: CommandContext,
+): Promise<number> {
+  if (flags.system === true) {
+    return (await loadBundled(RELEASED.updatesRole, 'upgrade')).command(words, flags, context)
+  }
+  if (flags.cancel === true) {
+    throw new ClusterError('USAGE', '--cancel needs --system', {
+      hint: 'an upgrade of Cluster-OS stops with Ctrl-C',
+    })
+  }
+  return (await import('./operate/upgrade.ts')).upgradeCommand(words, flags, context)
 }

@@ -45,6 +45,10 @@ export async function siteCommands(context: CommandContext): Promise<RoleCommand
   )
 }
 
+/** The build bundles every file that this pattern matches. */
+export const loadBundled = (role: string, name: string): Promise<Bundled> =>
+  import(`../../../tasks/${role}/commands/${name}.ts`)
+
 export async function runRoleCommand(
   { role, name, program, verbs, options }: RoleCommand,
   { words, flags, argv }: Invocation,
@@ -56,11 +60,7 @@ export async function runRoleCommand(
     const key = flag.replace(/^--| .*/g, '').replace(/-./g, (dash) => dash.slice(1).toUpperCase())
     if (only.every((verb) => verbs.includes(verb))) refuseStray(title, { [key]: only }, flags)
   }
-  if (program === undefined) {
-    // The build bundles every file that this pattern matches.
-    const bundled = (await import(`../../../tasks/${role}/commands/${name}.ts`)) as Bundled
-    return bundled.command(words, flags, context)
-  }
+  if (program === undefined) return (await loadBundled(role, name)).command(words, flags, context)
   const path = resolve(SHARED_FOLDER, 'tasks', role, program)
   if (fileKind(path) !== 'file') {
     throw new ClusterError('USAGE', `${title} works on a node`, { hint: 'run it there as root' })

@@ -1,8 +1,9 @@
 // The lab that the acceptance tests of all services share: three nodes, as `make up` has them.
 // With LAB=up the tests use the running lab of `make up`, and with LAB=PATH that of another checkout.
 import assert from 'node:assert/strict'
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import { $ } from '../../../lab/command.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { put } from '../agents.ts'
@@ -83,6 +84,17 @@ export class ServicesLab {
     const { exitCode, stdout, stderr } = await this.operator.operate(words)
     assert.equal(exitCode, 0, `${words}\n${stdout}\n${stderr}`)
     return stdout
+  }
+
+  /** As `operate`, on this machine and through node1. */
+  async fromOutside(...words: string[]): Promise<string> {
+    const { folder } = this.cluster.started.lab
+    const HOME = join(folder, 'operator')
+    const ssh = `-i ${folder}/id_ed25519 -o UserKnownHostsFile=${folder}/known_hosts`
+    const flags = ['--via', `root@${this.node.ipv4}`, `--via-options=${ssh}`]
+    const env = { ...process.env, HOME, CLUSTER_OS_PASSWORD_FILE: join(HOME, 'password') }
+    const main = join(ROOT, 'agent/src/bin/cli.ts')
+    return (await $({ env })`${process.execPath} ${main} ${words} ${flags}`).stdout
   }
 
   /** Waits until the agent names such a risk, or without one until it names none. */

@@ -1,5 +1,6 @@
 // cluster-os shutdown and maintenance. The roles do the work, in the steps of their `maintenance`
 // hook: docs/cluster/hooks.md. A step ends on all nodes before the next begins.
+import { currentContact } from '../../cluster/client/contact.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import { hasMajority } from '../../cluster/election/quorum.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
@@ -9,6 +10,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { runOnTerminal } from '../../shared/sys/process.ts'
 import { withEach } from '../../shared/sys/semaphore.ts'
 import { type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { memberName } from '../node/health.ts'
@@ -19,11 +21,13 @@ export interface MaintenanceFlags extends OperatingFlags {
   readonly requeue?: boolean
   readonly cancel?: boolean
   readonly end?: boolean
+  readonly here?: boolean
 }
 
 interface Operation {
   readonly nodes: readonly MemberView[]
-  readonly secret: Uint8Array
+  /** Of the operator. Without it, the one node is this machine. */
+  readonly secret?: Uint8Array
   readonly flags: MaintenanceFlags
   readonly context: CommandContext
 }
@@ -44,6 +48,7 @@ async function begin(
   flags: MaintenanceFlags,
   context: CommandContext,
 ): Promise<Operation> {
+  if (flags.here === true) return { nodes, flags, context }
   const folder = operatorFolder(flags, context)
   const { secret } = await operatorHand(folder, folder.cluster(), flags, context)
   return { nodes, secret, flags, context }
@@ -56,9 +61,14 @@ async function step(
   operation: Operation,
   hint = 'fix the cause and run it again, or go on regardless with --force',
 ): Promise<void> {
-  const { nodes, flags, context } = operation
+  const { nodes, secret, flags, context } = operation
   context.write(`${title}\n`)
   const failed: MemberView[] = []
+  const argv = (): [string, ...string[]] => [
+    'sh',
+    '-c',
+    typeof script === 'string' ? script : script(),
+  ]
   const runOn = async (node: MemberView): Promise<void> => {
     const say = (text: string): void => {
       for (const line of text.split('\n').filter(Boolean)) {
@@ -66,9 +76,11 @@ async function step(
       }
     }
     const to = { signal: context.signal, write: say, writeError: say }
-    const code = await withMemberShell(node, operation, context, (shell) =>
-      shell.show(['sh', '-c', typeof script === 'string' ? script : script()], to),
-    ).catch((error: unknown) => say((error as Error).message))
+    const running =
+      secret === undefined
+        ? runOnTerminal(argv())
+        : withMemberShell(node, { secret, flags }, context, (shell) => shell.show(argv(), to))
+    const code = await running.catch((error: unknown) => say((error as Error).message))
     if (code !== 0) failed.push(node)
   }
   await withEach(nodes, PARALLEL, runOn, () => context.signal.aborted)
@@ -135,12 +147,7 @@ export async function maintenanceCommand(
   flags: MaintenanceFlags,
   context: CommandContext,
 ): Promise<number> {
-  if (word === undefined) {
-    throw new ClusterError('USAGE', 'maintenance needs a node', {
-      hint: 'list them: cluster-os nodes',
-    })
-  }
-  const node = await memberNamed(word, flags, context)
+  const node = await chosenNode(word, flags, context)
   const name = namesOf([node])
   if (!isPresent(node)) {
     throw new ClusterError('UNREACHABLE', `${name} is not up`, { hint: 'switch it on first' })
@@ -159,6 +166,21 @@ export async function maintenanceCommand(
   await awaitHandover(node, operation)
   context.write(`${name} may be switched off. Afterwards: cluster-os maintenance ${name} --end\n`)
   return 0
+}
+
+async function chosenNode(
+  word: string | undefined,
+  flags: MaintenanceFlags,
+  context: CommandContext,
+): Promise<MemberView> {
+  const isHere = flags.here === true
+  if (word !== undefined && !isHere) return memberNamed(word, flags, context)
+  if (word === undefined && isHere && (await currentContact()) === undefined) {
+    const self = (await askMembers(flags, context)).find(({ isSelf }) => isSelf)
+    if (self !== undefined) return self
+  }
+  const message = isHere ? '--here works on a node, without a name' : 'maintenance needs a node'
+  throw new ClusterError('USAGE', message, { hint: 'list them: cluster-os nodes' })
 }
 
 async function refuseLostMajority(node: MemberView, { flags, context }: Operation): Promise<void> {

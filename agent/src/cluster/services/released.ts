@@ -10,6 +10,8 @@ export const RELEASED = {
   addedLater: { accounting: 'slurm', tools: 'slurm', monitoring: 'jupyterhub' },
   /** The role that creates the accounts of `cluster-os user`. */
   accountsRole: 'users',
+  /** The role whose command `upgrade --system` is. */
+  updatesRole: 'system',
   /** `cluster init --kubernetes upstream` stores the marker among the cluster's services. */
   distribution: {
     flag: 'kubernetes',

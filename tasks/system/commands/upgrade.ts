@@ -1,0 +1,178 @@
+// cluster-os upgrade --system: asks for an update in the configuration, and follows it. The nodes'
+// controllers do the work, so it goes on without this command.
+import { resolve } from 'node:path'
+import { addFile } from '../../../agent/src/cli/config/artifact.ts'
+import {
+  activeConfig,
+  applyDocument,
+  type ConfigFlags,
+} from '../../../agent/src/cli/config/config-apply.ts'
+import { memberName } from '../../../agent/src/cli/node/health.ts'
+import { askMembers } from '../../../agent/src/cli/node/members.ts'
+import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
+import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
+import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
+import { withoutKey, withValue } from '../../../agent/src/cluster/config/edit.ts'
+import { isPresent } from '../../../agent/src/cluster/node/member-view.ts'
+import { parseValues } from '../../../agent/src/cluster/rollout/values.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
+import { fileKind } from '../../../agent/src/shared/sys/files.ts'
+import { runProgram } from '../../../agent/src/shared/sys/process.ts'
+
+interface Flags extends ConfigFlags {
+  readonly cancel?: boolean
+}
+
+/** As controller/schedule.py reads it. */
+interface Request {
+  readonly at: number
+  readonly force?: boolean
+  readonly bundle?: string
+}
+
+export interface NodeUpdate {
+  readonly name: string
+  readonly isUp: boolean
+  readonly at: number
+  readonly phase: string
+  readonly note: string
+  readonly status: string
+}
+
+const ROLE = 'system'
+const VARIABLE = 'system_update'
+const PATH = ['roles', ROLE, 'vars', VARIABLE]
+const BUSY = ['claimed', 'draining', 'installing', 'rebooting', 'starting']
+const POLL_MS = 2000
+const LIST_MS = 30 * 60_000
+
+export async function command(
+  files: readonly string[],
+  flags: Flags,
+  context: CommandContext,
+): Promise<number> {
+  const limitMs = waitLimitMs({ ...flags, wait: true })
+  await checkBundle(files)
+  const view = await activeConfig(flags, context)
+  const text = view.documents.at(-1)?.text ?? ''
+  const last = lastRequest(text, view)
+  const nodes = await askNodes(flags, context)
+  const apply = (document: string): Promise<number> => {
+    const change = { document, name: 'upgrade --system', hidesDifference: true }
+    const { timeout: _, ...signing } = flags
+    return applyDocument(change, view, { ...signing, wait: false }, context)
+  }
+  if (flags.check === true) {
+    for (const { name, isUp, status } of nodes) {
+      const state = isUp ? status || 'no update is known to be waiting' : 'down'
+      context.write(`${escapeLine(`${name}: ${state}`)}\n`)
+    }
+    return 0
+  }
+  if (flags.cancel === true) {
+    if (last === undefined) return 0
+    context.write('a node that is installing finishes; the others are left as they are\n')
+    return apply(withoutKey(text, PATH))
+  }
+  const isSame = files.length === 0 && (last?.force === true) === (flags.force === true)
+  const isRunning = nodes.some(({ at, isUp }) => isUp && at === last?.at)
+  if (last !== undefined && isSame && isRunning && outcomeOf(nodes, last.at) === undefined) {
+    return follow(last.at, limitMs, flags, context)
+  }
+  const [file] = files
+  const request: Request = {
+    at: Math.max(Math.floor(systemClock.wall() / 1000), ...nodes.map(({ at }) => at + 1)),
+    ...(flags.force === true && { force: true }),
+    ...(file !== undefined && { bundle: await addFile(file, flags, context) }),
+  }
+  const code = await apply(withValue(text, PATH, JSON.stringify(request)))
+  return code === 0 ? follow(request.at, limitMs, flags, context) : code
+}
+
+async function checkBundle([file, ...more]: readonly string[]): Promise<void> {
+  if (file === undefined) return
+  const listed =
+    more.length === 0 && fileKind(file) === 'file'
+      ? await runProgram(['tar', '-tf', resolve(file)], { timeoutMs: LIST_MS })
+      : undefined
+  if (listed?.code === 0 && /\.deb$/m.test(listed.stdout)) return
+  throw new ClusterError('USAGE', 'upgrade --system takes one tar archive of .deb files, or none', {
+    hint: 'make it with: tar -cf updates.tar *.deb',
+  })
+}
+
+function lastRequest(text: string, { services = [] }: ConfigView): Request | undefined {
+  const role = withServices(parseDesired(text, 'the configuration'), services).roles.get(ROLE)
+  if (role?.isOff === false && role.bundle === undefined) {
+    return role.vars[VARIABLE] as Request | undefined
+  }
+  throw new ClusterError('DESIRED', `the built-in role ${ROLE} installs updates, and is not on`, {
+    hint: `cluster-os config enable ${ROLE}`,
+  })
+}
+
+async function askNodes(flags: Flags, context: CommandContext): Promise<NodeUpdate[]> {
+  const members = (await askMembers(flags, context)).filter(
+    (each) =>
+      (isPresent(each) || each.state === 'dead') &&
+      each.details?.cluster?.roles?.[ROLE] !== undefined,
+  )
+  return members.map((member) => {
+    const values = parseValues(member.details?.cluster?.roles?.[ROLE]?.values) ?? {}
+    const text = (key: string): string => (typeof values[key] === 'string' ? values[key] : '')
+    const at = Number.isSafeInteger(values['at']) ? Number(values['at']) : 0
+    const [phase, note, status] = [text('phase'), text('note'), text('status')]
+    return { name: memberName(member), isUp: isPresent(member), at, phase, note, status }
+  })
+}
+
+/** The exit code: 2 after a failure, 4 where a node was down. Undefined while it goes on. */
+export function outcomeOf(nodes: readonly NodeUpdate[], run: number): number | undefined {
+  const isIn = (phases: readonly string[]) => (node: NodeUpdate) =>
+    node.at >= run && phases.includes(node.phase)
+  if (nodes.some(isIn(['failed', 'idle']))) return 2
+  const left = nodes.filter((node) => !isIn(['done'])(node))
+  if (nodes.length === 0 || left.some((node) => node.isUp || isIn(BUSY)(node))) return undefined
+  return left.length > 0 ? 4 : 0
+}
+
+const ENDINGS: Readonly<Record<number, string>> = {
+  0: 'every node is up to date, and ready',
+  2: 'stopped; fix the cause, and run this again',
+  4: 'the nodes that are down update themselves if they return within a week',
+}
+
+async function follow(
+  run: number,
+  limitMs: number,
+  flags: Flags,
+  context: CommandContext,
+): Promise<number> {
+  context.write('the nodes update one at a time, also if this command ends\n')
+  const untilMs = systemClock.now() + limitMs
+  const shown = new Map<string, string>()
+  // A node that has just booted has no report yet, and still counts.
+  const known = new Map<string, NodeUpdate>()
+  for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
+    // The member that is asked reboots too.
+    const asked = await askNodes(flags, context).catch(() => [])
+    for (const node of asked) {
+      const before = known.get(node.name)
+      known.set(node.name, node.phase === '' && before ? { ...before, isUp: node.isUp } : node)
+    }
+    for (const { name, at, phase, note } of known.values()) {
+      const line = phase === 'failed' ? `failed: ${note}` : note
+      if (at < run || shown.get(name) === line) continue
+      shown.set(name, line)
+      context.write(`${escapeLine(`${name}: ${line}`)}\n`)
+    }
+    const code = outcomeOf([...known.values()], run)
+    if (code === undefined && systemClock.now() < untilMs) continue
+    context.write(`${ENDINGS[code ?? -1] ?? 'it goes on; see: cluster-os status'}\n`)
+    return code ?? 4
+  }
+  return Number(context.signal.reason) || 130
+}

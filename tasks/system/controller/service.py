@@ -1,0 +1,113 @@
+"""The controller: starts an update or the daily check when it is due, and reports."""
+
+import os
+import signal
+import threading
+import time
+import traceback
+from collections.abc import Callable
+
+import apt
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, Waiting
+from cluster_os.view import Values, View
+from proxy import PORT, Proxy
+from record import Record
+from schedule import DAY_S, HOUR_S, Run, due_run
+from update import Update, has_fallen_back, needs_reboot
+
+PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in", "count", "security")
+
+
+class System(Controller):
+    view: View
+
+    def __init__(self) -> None:
+        self.record = Record.load()
+        if self.record.phase == "failed" and has_fallen_back():
+            self.record.phase = "starting"
+        self.update = Update(self.record, lambda: self.view)
+        self.worker: threading.Thread | None = None
+        self.proxy: Proxy | None = None
+        self.due: Run | None = None
+        # A machine that has just started has other work.
+        self.check_at = time.monotonic() + HOUR_S
+
+    def reconcile(self, view: View) -> None:
+        """An update is not a reason to be unready: it waits until all roles are ready."""
+        self.view, record = view, self.record
+        if not view.me.ipv4 or "peers" not in view.secrets:
+            raise Waiting("waiting for the mesh address and the role's secret")
+        address = (view.me.ipv4, PORT)
+        self.proxy = self.proxy or Proxy(address, self.secret, apt.archive_hosts)
+        if self.proxy.server_address != address:
+            raise SystemExit("restarting for the new mesh address")
+        self.due = due = due_run(view.vars, time.time())
+        if self.worker and self.worker.is_alive():
+            return
+        if record.phase in ("rebooting", "starting"):
+            self.start(lambda: self.update.carry_out(None))
+        elif due and is_due(due, record) and not view.paused:
+            self.start(lambda: self.update.carry_out(due))
+        elif record.phase == "installing":
+            self.update.enter("failed", "the installation was interrupted")
+        elif record.phase not in ("idle", "done", "failed"):
+            self.start(lambda: self.update.end("idle", "the update was cancelled"))
+        elif time.monotonic() > self.check_at and abs(time.time() - record.checked) > DAY_S:
+            self.check_at = time.monotonic() + 6 * HOUR_S
+            self.start(self.check)
+
+    def secret(self) -> str:
+        return self.view.secrets["peers"]
+
+    def start(self, work: Callable[[], None]) -> None:
+        def guarded() -> None:
+            try:
+                work()
+            except Exception:
+                traceback.print_exc()
+                self.update.enter("failed", "see: journalctl -u cluster-os-controller-system")
+            finally:
+                self.worker = None
+                os.kill(os.getpid(), signal.SIGHUP)
+
+        self.worker = worker = threading.Thread(target=guarded, daemon=True)
+        worker.start()
+
+    def check(self) -> None:
+        try:
+            self.update.look(None)
+        except Failure as error:
+            self.record.check_error = str(error)
+        self.record.save()
+
+    def values(self, view: View) -> Values:
+        record, due = self.record, self.due
+        failure = {
+            "what": f"the system update of {view.me.name} has failed: {record.note}"[:240],
+            "fix": "after fixing the cause: cluster-os upgrade --system",
+        }
+        return {name: getattr(record, name) for name in PUBLISHED} | {
+            "format": 1,
+            "artifacts": [due.bundle] if due and due.bundle and is_due(due, record) else [],
+            "status": status_of(record, needs_reboot(record)),
+            "protection": {"warnings": [failure] * (record.phase == "failed")},
+        }
+
+
+def is_due(run: Run, record: Record) -> bool:
+    if record.phase == "failed":
+        return run.at > record.at and not run.is_weekly
+    return run.at > record.at or (run.at == record.at and record.phase != "done")
+
+
+def status_of(record: Record, is_reboot_due: bool) -> str:
+    if record.phase not in ("idle", "done", "failed"):
+        return f"updating: {record.note}"
+    waiting = f"updates waiting: {record.count}, for security: {record.security}"
+    parts = [
+        waiting * (record.count > 0),
+        "a reboot is waiting" * is_reboot_due,
+        f"updates are unknown: {record.check_error}" * bool(record.check_error),
+    ]
+    return "; ".join(filter(None, parts))

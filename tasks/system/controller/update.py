@@ -1,0 +1,220 @@
+"""The steps of one node's update. Each can be repeated, so a restart goes on from the record."""
+
+import os
+import signal
+import subprocess
+import threading
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+import apt
+import boot
+from cluster_os.system import Failure, log, read_text, run
+from cluster_os.view import View
+from proxy import proxy_url
+from record import STATE, Record
+from schedule import Run, due_run, obstacle, others
+
+# A boot removes it.
+BEFORE_REBOOT = Path("/run/cluster-os-system/rebooting")
+# Time for a claim to reach the other nodes.
+CLAIM_S = 10
+# Less than the time limit of a kernel on trial.
+READY_LIMIT = "20m"
+POLL_S = 2
+
+
+class Cancelled(Exception):
+    """The run is no longer due: the window has closed, or the operator has cancelled it."""
+
+
+def needs_reboot(record: Record) -> bool:
+    return Path("/run/reboot-required").exists() or bool(new_kernel(record))
+
+
+def new_kernel(record: Record) -> str:
+    return "" if boot.newest() in (boot.running(), record.bad_kernel) else boot.newest()
+
+
+def has_fallen_back() -> bool:
+    """Whether a kernel has had its trial, and the old one runs again."""
+    tried = read_text(boot.ON_TRIAL).strip()
+    return tried not in ("", boot.running()) and not BEFORE_REBOOT.exists()
+
+
+class Update:
+    def __init__(self, record: Record, view: Callable[[], View]) -> None:
+        self.record, self.view = record, view
+
+    def enter(self, phase: str, note: str) -> None:
+        if (phase, note) != (self.record.phase, self.record.note):
+            log(f"update: {note}")
+        self.record.phase, self.record.note = phase, note
+        self.record.save()
+        os.kill(os.getpid(), signal.SIGHUP)
+
+    def pause(self, current: Run, seconds: float = POLL_S) -> None:
+        time.sleep(seconds)
+        if due_run(self.view().vars, time.time()) != current:
+            raise Cancelled
+
+    def carry_out(self, current: Run | None) -> None:
+        """Without a run, it finishes the update that the record has."""
+        try:
+            if current is None or self.prepare(current):
+                self.apply()
+        except Cancelled:
+            self.end("idle", "the update was cancelled before it changed this node")
+        except (Failure, OSError) as error:
+            # A node that may be half updated stays out of service.
+            is_whole = self.record.phase not in ("installing", "rebooting", "starting")
+            (self.end if is_whole else self.enter)("failed", str(error))
+
+    def end(self, phase: str, note: str) -> None:
+        try:
+            if self.record.held and not apt.is_interrupted():
+                self.release()
+        except Failure as error:
+            phase, note = "failed", note if phase == "failed" else str(error)
+        self.enter(phase, note)
+
+    def release(self) -> None:
+        if self.record.held:
+            run("cluster-os", "maintenance", "--here", "--end", timeout=600)
+        self.record.held = False
+
+    def prepare(self, current: Run) -> bool:
+        """Downloads, waits for its turn and drains the node. False if there is nothing to do."""
+        record = self.record
+        record.at = current.at
+        self.enter("checking", "looking for updates")
+        self.look(current)
+        is_due = record.count or record.held or needs_reboot(record) or apt.is_interrupted()
+        if not is_due:
+            self.enter("done", "up to date")
+            return False
+        self.enter("checking", f"downloading {record.count} packages")
+        if not apt.is_interrupted():
+            apt.download()
+        self.await_turn(current)
+        self.enter("draining", "waiting until the cluster is ready")
+        if not current.accepts_outage and not record.held:
+            self.await_ready("before the update")
+        record.held = record.held or self.view().me.id not in self.view().maintenance
+        self.enter("draining", "draining")
+        self.drain(current)
+        self.enter("installing", f"installing {record.count} packages")
+        return True
+
+    def look(self, current: Run | None) -> None:
+        """Refreshes apt's lists, and counts the updates."""
+        record = self.record
+        if current and current.bundle:
+            file = Path(read_text(STATE / "artifact-folder"), current.bundle)
+            while not file.exists():
+                self.enter("checking", "fetching the bundle from the other nodes")
+                self.pause(current)
+            apt.use_bundle(file)
+        else:
+            self.reach_archive(current)
+        found = apt.pending()
+        record.count, record.security, record.check_error = found.count, found.security, ""
+        record.checked = int(time.time())
+
+    def reach_archive(self, current: Run | None) -> None:
+        record, tried = self.record, set()
+        try:
+            apt.use_archive()
+            reason = ""
+        except Failure as error:
+            reason = str(error)
+        record.reaches, record.tried_in = not reason, current.at if current else record.tried_in
+        while reason:
+            up = [n for n in others(self.view()) if n.is_up and n.id not in tried]
+            if current:
+                self.enter("checking", "looking for a node that reaches the archive")
+            if node := next((n for n in up if n.values.get("reaches") is True), None):
+                tried.add(node.id)
+                try:
+                    return apt.use_archive(proxy_url(node.ipv4, self.view().secrets["peers"]))
+                except Failure as error:
+                    log(f"through {node.name}: {error}")
+            elif current and any(n.values.get("tried_in") != current.at for n in up):
+                self.pause(current)
+            else:
+                raise Failure(f"no node reaches the archive ({reason})")
+
+    def await_turn(self, current: Run) -> None:
+        while True:
+            while why := obstacle(self.view(), current, self.record.held):
+                if why != self.record.note:
+                    self.enter("waiting", why)
+                self.pause(current)
+            self.enter("claimed", "starting")
+            self.pause(current, CLAIM_S if others(self.view()) else 0)
+            if not obstacle(self.view(), current, self.record.held, has_claimed=True):
+                return
+
+    def await_ready(self, when: str) -> None:
+        try:
+            run("cluster-os", "status", "--wait", "--timeout", READY_LIMIT, timeout=None)
+        except Failure as error:
+            raise Failure(f"the services are not ready {when}: see cluster-os status") from error
+
+    def drain(self, current: Run) -> None:
+        command = ["cluster-os", "maintenance", "--here", *["--force"] * current.accepts_outage]
+        pipe, lines = subprocess.PIPE, [""]
+        with subprocess.Popen(
+            command, stdout=pipe, stderr=subprocess.STDOUT, errors="replace", start_new_session=True
+        ) as child:
+            reader = threading.Thread(target=lambda: lines.extend(child.stdout or []))
+            reader.start()
+            try:
+                while child.poll() is None:
+                    if (note := lines[-1].strip()) and note != self.record.note:
+                        self.enter("draining", note)
+                    self.pause(current, 1)
+            except BaseException:
+                os.killpg(child.pid, signal.SIGINT)
+                raise
+            finally:
+                reader.join()
+        if child.returncode != 0:
+            said = [line.strip() for line in lines if line.strip()][-3:]
+            raise Failure(f"it cannot go out of service: {'; '.join(said)}")
+
+    def apply(self) -> None:
+        record = self.record
+        if record.phase == "installing":
+            boot.keep_running_kernel()
+            apt.install()
+            boot.install_loader()
+            record.count = record.security = 0
+            record.kernel = new_kernel(record)
+            is_reboot_due = needs_reboot(record) or apt.uses_replaced_files()
+            apt.clean(boot.running())
+            if is_reboot_due:
+                BEFORE_REBOOT.touch()
+                self.enter("rebooting", "rebooting")
+        if record.phase == "rebooting" and BEFORE_REBOOT.exists():
+            self.reboot()
+        self.enter("starting", "waiting until the services are ready")
+        self.await_ready("after the update")
+        boot.accept()
+        self.release()
+        self.enter("starting", "waiting until all data is copied")
+        run("cluster-os", "hook", "maintenance", "flush", "node", timeout=None)
+        tried, record.kernel = record.kernel, ""
+        if tried not in ("", boot.running()):
+            record.bad_kernel = tried
+            raise Failure(f"the kernel {tried} did not work, so it runs {boot.running()} again")
+        self.enter("done", "updated and ready")
+
+    def reboot(self) -> None:
+        if self.record.kernel:
+            boot.try_once(self.record.kernel)
+        # Time for the phase to reach the other nodes.
+        time.sleep(POLL_S)
+        run("systemctl", "reboot")
+        threading.Event().wait()

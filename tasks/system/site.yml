@@ -1,0 +1,81 @@
+# Keeps the operating system going without an operator: docs/cluster/updates.md. The controller
+# installs the updates. Variables: vars.yml.
+- name: System
+  hosts: all
+  become: true
+  gather_facts: false
+  vars_files: [vars.yml]
+  tasks:
+    - name: Look at the machine
+      shell: |
+        container=false missing=
+        command -v python3 >/dev/null || missing=python3
+        if systemd-detect-virt --quiet --container; then container=true
+        else
+          test -x /usr/sbin/logrotate || missing="$missing logrotate"
+          test -x /usr/sbin/chronyd || missing="$missing chrony"
+        fi
+        printf '{"container": %s, "missing": "%s"}' $container "$missing"
+      register: system_probe
+      check_mode: false
+      changed_when: false
+
+    # A node without an archive gets its updates through this role, so that is no failure.
+    - name: Install the packages
+      apt: {name: "{{ system_missing }}", update_cache: true, install_recommends: false, lock_timeout: 900}
+      register: system_installed
+      ignore_errors: "{{ 'python3' not in system_missing }}"
+      when: system_missing | length > 0
+
+    - name: Create the folders
+      file: {path: "{{ item }}", state: directory, mode: '0755'}
+      loop: "{{ system_files.values() | map('dirname') | unique | list + ['/etc/chrony/conf.d', '/var/lib/cluster-os-system'] }}"
+
+    - name: Write the settings and the units
+      copy: {src: "files/{{ item.key }}", dest: "{{ item.value }}", mode: '0644'}
+      loop: "{{ system_files | dict2items }}"
+      loop_control: {label: "{{ item.value }}"}
+      notify: Load the settings
+
+    - name: Keep apt from installing updates by itself
+      file: {path: "/etc/systemd/system/{{ item }}", src: /dev/null, state: link, follow: false}
+      loop: "{{ system_apt_timers }}"
+      notify: Load the settings
+
+    - name: Keep time with the other nodes
+      template: {src: chrony.conf.j2, dest: /etc/chrony/conf.d/cluster-os-system.conf, mode: '0644'}
+      when: system_keeps_time
+      notify: Restart chrony
+
+    - name: Record where the artifacts are
+      copy:
+        content: "{{ cluster_os_artifact_folder }}"
+        dest: /var/lib/cluster-os-system/artifact-folder
+        mode: '0644'
+
+    - name: Apply the changes
+      meta: flush_handlers
+
+    - name: Limit a kernel's trial at boot
+      systemd: {name: cluster-os-kernel-trial.timer, enabled: true}
+      when: not system_host.container and not ansible_check_mode
+
+    # Containers share their host's clock.
+    - name: Run chrony
+      systemd: {name: chrony.service, state: started, enabled: true}
+      when:
+        - system_keeps_time and not system_host.container
+        - "'chrony' not in system_missing or (system_installed is not failed and not ansible_check_mode)"
+  handlers:
+    - name: Load the settings
+      shell: | # noqa command-instead-of-module
+        set -e
+        systemctl daemon-reload
+        systemctl stop {{ system_apt_timers | join(' ') }}
+        systemctl reset-failed {{ system_apt_timers | join(' ') }} 2>/dev/null || true
+        systemctl try-restart systemd-journald.service
+        systemctl kill --signal HUP --kill-who main systemd-logind.service 2>/dev/null || true
+
+    - name: Restart chrony
+      command: systemctl try-restart chrony.service # noqa command-instead-of-module
+      failed_when: false

@@ -1,0 +1,136 @@
+// (Campaign.) `upgrade --system` on three nodes in use, with real packages from an archive that only
+// node2 reaches. A container that reboots stops, so the test starts it again, as firmware would.
+import assert from 'node:assert/strict'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { $ } from '../../lab/command.ts'
+import { labSuite } from '../harness.ts'
+import { ServicesLab } from './acceptance/lab.ts'
+import { untilReason } from './acceptance/power.ts'
+import { put, untilThere } from './agents.ts'
+import { CONVERGED_MS } from './cluster.ts'
+import { heldBy, release, submit, untilState } from './jobs.ts'
+import type { TestNode } from './nodes.ts'
+
+const test = labSuite('lab/system', { costSeconds: 0, timeoutMs: 1_200_000, campaign: true })
+const lab = new ServicesLab()
+
+const VERSION = "dpkg-query -Wf '${Version} ${db:Status-Status}' sample"
+/** Each acknowledged line is in /root/written, and each failure in /root/failed. */
+const WRITER = `while sleep 0.3; do
+  line=$(date +%s%N)
+  echo $line | dd of=/shared/home/demo/$(hostname) oflag=append conv=notrunc,fsync status=none \\
+    2>>/root/failed && echo $line >>/root/written
+done`
+const WRITER_UNIT = `[Unit]
+After=cluster-os-shared.service glusterd.service cos0.service
+[Service]
+ExecStartPre=/bin/sh -c 'until test -d /shared/home/demo; do sleep 1; done'
+ExecStart=/bin/sh /root/writer
+TimeoutStartSec=0
+[Install]
+WantedBy=multi-user.target`
+
+const onAll = (script: string): Promise<string[]> =>
+  Promise.all(lab.nodes.map((node) => node.read(script)))
+
+/** Builds /srv/archive/sample.deb, and the index of that folder. */
+function publish(node: TestNode, version: number, postinst: string): Promise<string> {
+  return node.read(`set -e; mkdir -p /srv/archive /srv/sample/DEBIAN; cd /srv/sample/DEBIAN
+    printf 'Package: sample\\nVersion: ${version}\\nArchitecture: all\\nMaintainer: lab\\nDescription: a test\\n' >control
+    printf '#!/bin/sh\\n${postinst}\\n' >postinst; chmod 755 postinst
+    cd /srv/archive; dpkg-deb -b /srv/sample sample.deb; dpkg-scanpackages . >Packages
+    tar -cf /root/updates.tar sample.deb`)
+}
+
+test.before(async () => {
+  await lab.start('users,shared,slurm,system')
+  for (const node of lab.nodes) await publish(node, 1, 'true')
+  await onAll(`dpkg -i /srv/archive/sample.deb; rm -f /etc/apt/sources.list.d/*
+    echo 'deb [trusted=yes] http://127.0.0.1:8099/ ./' >/etc/apt/sources.list`)
+})
+test.after(() => lab.cluster.started.remove())
+
+test('apt installs nothing by itself, and chrony and systemd take the settings', async () => {
+  assert.equal(await lab.node.read('systemctl is-enabled apt-daily-upgrade.timer; :'), 'masked')
+  assert.equal(await lab.node.read('systemctl show -P RuntimeWatchdogUSec'), '2min')
+  const logind = 'systemd-analyze cat-config systemd/logind.conf'
+  assert.match(await lab.node.read(logind), /^HandleLidSwitch=ignore$/m)
+  assert.match(await lab.node.read('chronyd -p'), /^allow 10\.\d+\.0\.0\/16$/m)
+  await lab.node.read('systemd-analyze verify /etc/systemd/system/cluster-os-kernel-trial.*')
+})
+
+test('a file that is no bundle, and an archive that no node reaches, change nothing', async () => {
+  assert.match((await lab.operator.operate('upgrade --system /etc/hosts')).stderr, /one tar/)
+  const { exitCode, stdout } = await lab.operator.operate('upgrade --system')
+  assert.equal(exitCode, 2, stdout)
+  assert.match(stdout, /failed: no node reaches the archive/)
+})
+
+test('an update that waits for a job can be cancelled', async () => {
+  await publish(lab.node, 2, 'true')
+  const job = await submit(lab.node, heldBy('long'), '--nodelist node1')
+  await untilState(lab.node, job, 'RUNNING')
+  const asked = await lab.operator.operate('upgrade --system /root/updates.tar --timeout 1s')
+  assert.equal(asked.exitCode, 4, asked.stdout + asked.stderr)
+  await untilThere(lab.node, CONVERGED_MS, `cluster-os status | grep -q 'for the jobs ${job}'`)
+  await lab.operate('upgrade --system --cancel')
+  await untilReason(lab, lab.node, 'none')
+  await untilThere(lab.node, CONVERGED_MS, '! cluster-os status | grep -q updating')
+  assert.match(await lab.operate('upgrade --system --check'), /^node1: updates waiting: 1,/m)
+  await release(lab.nodes, 'long')
+  assert.deepEqual(await onAll(VERSION), ['1 installed', '1 installed', '1 installed'])
+})
+
+test('a package that fails stops the update at the first node, which stays out of service', async () => {
+  await publish(lab.node, 3, 'exit 1')
+  const { exitCode, stdout } = await lab.operator.operate('upgrade --system /root/updates.tar')
+  assert.equal(exitCode, 2, stdout)
+  assert.match(stdout, /^node1: failed: .*sample.*post-?inst/m)
+  assert.deepEqual(await onAll(VERSION), ['3 half-configured', '1 installed', '1 installed'])
+  const status = await lab.node.read('cluster-os status')
+  assert.match(status, /system update of node1 has failed/)
+  assert.match(status, /node1: in maintenance/)
+})
+
+/** Starts nodes that have stopped, until `work` ends. Gives their names in that order. */
+async function asFirmware(work: Promise<unknown>): Promise<string[]> {
+  const rebooted: string[] = []
+  const ended = work.then(() => true)
+  while (!(await Promise.race([ended, sleep(1000, false)]))) {
+    const containers = lab.nodes.map(({ container }) => container)
+    const states = (await $`docker inspect -f ${'{{.State.Running}}'} ${containers}`).lines()
+    const [off, ...more] = lab.nodes.filter((_, at) => states[at] === 'false')
+    assert.deepEqual(more, [])
+    if (off === undefined) continue
+    rebooted.push(off.name)
+    await $`docker start ${off.container}`
+  }
+  return rebooted
+}
+
+test('run again, it reboots all nodes in turn, and no write and no job fails', async () => {
+  await publish(lab.nodes[1], 4, 'touch /run/reboot-required')
+  await lab.nodes[1].read('systemd-run python3 -m http.server -b 127.0.0.1 -d /srv/archive 8099')
+  for (const node of lab.nodes) {
+    await put(node, Buffer.from(WRITER), '/root/writer')
+    await put(node, Buffer.from(WRITER_UNIT), '/etc/systemd/system/writer.service')
+  }
+  await onAll('systemctl enable --now writer')
+  const task =
+    'until test -e ~/end; do sleep 1; test $((n += 1)) -lt 15 || break; done; echo $SLURM_ARRAY_TASK_ID >>~/jobs-$SLURM_ARRAY_TASK_ID'
+  await submit(lab.node, task, '--array 1-100%2 --no-requeue')
+  const updating = lab.fromOutside('upgrade', '--system')
+  assert.deepEqual(await asFirmware(updating), ['node1', 'node2', 'node3'])
+  assert.match(await updating, /every node is up to date/)
+  assert.deepEqual(await onAll(VERSION), ['4 installed', '4 installed', '4 installed'])
+  await onAll('systemctl stop writer')
+  const lost = 'cat /root/failed; grep -vxFf /shared/home/demo/$(hostname) /root/written; :'
+  assert.deepEqual(await onAll(lost), ['', '', ''])
+  for (const count of await onAll('wc -l </root/written')) assert.ok(Number(count) > 20)
+  assert.ok(Number(await lab.as('demo', 'ls jobs-* | wc -l; touch end')) > 5)
+  await untilThere(lab.node, CONVERGED_MS, 'test -z "$(squeue -h || echo unknown)"')
+  assert.equal(await lab.as('demo', 'cat jobs-* | sort -u | wc -l; cat jobs-* | wc -l'), '100\n100')
+  assert.match(await lab.node.read('cluster-os status --wait'), /^healthy/m)
+})
+
+test.run()
