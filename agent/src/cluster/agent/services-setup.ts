@@ -362,6 +362,7 @@ export class Services {
     for (const role of this.progress.roles()) {
       if (!this.#isOn(role) && removalOf(role) === undefined) this.progress.forget(role)
     }
+    if (isUpgrading(this.placement.members)) this.progress.dropInterruptedRuns(works)
     this.progress.watch(works)
     this.#inputs.look(works)
     this.#leaders.look(works)

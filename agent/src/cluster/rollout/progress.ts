@@ -26,10 +26,26 @@ export class NodeProgress {
   readonly #port: ProgressPort
   readonly #entries: Stored<readonly (readonly [string, Entry])[]>
   readonly #probes = new Map<string, { readonly version: string; readonly probe: Probe }>()
+  /** Roles that have not run since the agent has started. */
+  readonly #inherited: Set<string>
 
   constructor(port: ProgressPort) {
     this.#port = port
     this.#entries = new Stored(port.file, [])
+    this.#inherited = new Set(this.roles())
+  }
+
+  /**
+   * During an upgrade. Installing the package breaks a run that is in progress, and the next may have
+   * to wait for all nodes, while `upgrade` waits for this one. So the service's readiness decides.
+   */
+  dropInterruptedRuns(works: readonly RoleSpec[]): void {
+    for (const { role, bundle, version } of works) {
+      const entry = this.of(role)
+      if (bundle !== undefined || !this.#inherited.has(role) || !entry?.hasSucceeded) continue
+      if (entry.state === 'ok' || entry.version === version) continue
+      this.#set(role, { version: entry.version, state: 'ok', hasSucceeded: true })
+    }
   }
 
   of(role: string): Entry | undefined {
@@ -44,6 +60,7 @@ export class NodeProgress {
   /** From a run. A routine check of the same version changes nothing until it has a result. */
   take(role: string, { message, ...progress }: Progress): void {
     const before = this.of(role)
+    this.#inherited.delete(role)
     if (progress.state === 'applying' && before?.version === progress.version) return
     if (progress.state === 'ok' && progress.version === REMOVAL) return this.forget(role)
     const hasSucceeded = progress.state === 'ok' || before?.hasSucceeded === true
