@@ -84,7 +84,7 @@
       shell: |
         set -e
         systemctl --no-reload disable {{ image_service_units | map('quote') | join(' ') }}
-        systemctl --no-reload mask systemd-networkd-wait-online.service apt-daily.timer apt-daily-upgrade.timer
+        systemctl --no-reload mask systemd-networkd-wait-online.service
         systemctl --no-reload enable systemd-networkd.service cluster-os-first-boot.service \
           cluster-os-first-boot-end.service cluster-os-console.service cluster-os-stick-artifacts.service
       register: image_units

@@ -11,8 +11,10 @@
       ubuntu: [nvidia-headless-580-server, nvidia-utils-580-server, linux-headers-generic]
   tasks:
     - name: Look for a card without a driver
-      shell: |
-        test -n "$({{ playbook_dir | quote }}/cards)" && ! command -v nvidia-smi >/dev/null || exit 0
+      shell: | # noqa risky-shell-pipe
+        test -n "$({{ playbook_dir | quote }}/cards)" || exit 0
+        # A failed build of the module leaves its packages half configured.
+        ! command -v nvidia-smi >/dev/null || dpkg --audit | grep -q nvidia || exit 0
         ! systemd-detect-virt --quiet --container || exit 0
         . /etc/os-release
         echo "$ID $VERSION_CODENAME"

@@ -20,6 +20,10 @@
 - name: Read the hardware
   shell: |
     gpus=$(for gpu in $(sh -c {{ lookup('file', 'gpus') | quote }}); do printf '"%s",' "$gpu"; done)
+    # A node that is registered without models can change that only while it has no job.
+    if grep -qs '^Name=gpu File=' /etc/slurm/node-gres.conf && pgrep -f '^slurmstepd: [[]' >/dev/null; then
+      gpus=$(echo "$gpus" | sed 's/:[a-z0-9_]*//g')
+    fi
     container=false cgroups=false
     if systemd-detect-virt --quiet --container; then container=true
     elif grep -qsw memory /sys/fs/cgroup/cgroup.controllers; then cgroups=true; fi

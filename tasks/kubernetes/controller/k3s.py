@@ -3,6 +3,7 @@
 import hashlib
 import json
 import mmap
+import os
 import platform
 import re
 import secrets
@@ -28,6 +29,12 @@ ARCH = {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.
 RETRY_S = 600
 # k3s runs the control plane outside any pod.
 SERVER_MB = 768
+# What a small node still leaves to pods: the hub and one notebook.
+PODS_MB = 1536
+
+
+def memory_mb() -> int:
+    return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >> 20
 
 
 def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -> dict[str, object]:
@@ -45,7 +52,8 @@ def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -
         # overlayfs does not work on overlayfs.
         config["snapshotter"] = "native"
     if is_server:
-        kubelet.append(f"kube-reserved=memory={SERVER_MB}Mi")
+        spare_mb = memory_mb() - settings["reserved_mb"] - PODS_MB
+        kubelet.append(f"kube-reserved=memory={max(0, min(SERVER_MB, spare_mb))}Mi")
         config["agent-token-file"] = f"{STATE}/agent-token"
         config["disable"] = ["traefik", "servicelb", "local-storage", "metrics-server"]
     start = {"server": f"https://{via.ipv4}:{API_PORT}"} if via else {"cluster-init": True}

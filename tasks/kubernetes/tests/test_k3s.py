@@ -15,7 +15,8 @@ STATE = "/var/lib/cluster-os-kubernetes"
 IMAGES = "k3s-airgap-images-arm64.tar.zst"
 
 
-def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it():
+def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it(monkeypatch):
+    monkeypatch.setattr("controller.k3s.memory_mb", lambda: 16000)
     me, other = Node("", "node2", "10.77.0.2"), Node("", "node1", "10.77.0.1")
     settings = {"reserved_cpus": 6, "reserved_mb": 12000, "container": False}
     config = partial(config_of, me, settings=settings)
@@ -35,6 +36,8 @@ def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it():
     assert config(True, None) == server | {"cluster-init": True}
     assert config(True, other) == server | joining
     assert config(False, other) == node | {"token-file": f"{STATE}/agent-token"} | joining
+    monkeypatch.setattr("controller.k3s.memory_mb", lambda: 13536)
+    assert config(True, None)["kubelet-arg"][1] == "kube-reserved=memory=0Mi"
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ import { askMembers } from '../../../agent/src/cli/node/members.ts'
 import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
 import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
-import { withoutKey, withValue } from '../../../agent/src/cluster/config/edit.ts'
+import { withValue } from '../../../agent/src/cluster/config/edit.ts'
 import { isPresent } from '../../../agent/src/cluster/node/member-view.ts'
 import { parseValues } from '../../../agent/src/cluster/rollout/values.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
@@ -31,9 +31,10 @@ interface Request {
   readonly at: number
   readonly force?: boolean
   readonly bundle?: string
+  readonly cancel?: boolean
 }
 
-export interface NodeUpdate {
+interface NodeUpdate {
   readonly name: string
   readonly isUp: boolean
   readonly at: number
@@ -60,7 +61,8 @@ export async function command(
   const text = view.documents.at(-1)?.text ?? ''
   const last = lastRequest(text, view)
   const nodes = await askNodes(flags, context)
-  const apply = (document: string): Promise<number> => {
+  const apply = (request: Request): Promise<number> => {
+    const document = withValue(text, PATH, JSON.stringify(request))
     const change = { document, name: 'upgrade --system', hidesDifference: true }
     const { timeout: _, ...signing } = flags
     return applyDocument(change, view, { ...signing, wait: false }, context)
@@ -72,24 +74,30 @@ export async function command(
     }
     return 0
   }
+  const now = Math.floor(systemClock.wall() / 1000)
+  const at = Math.max(now, (last?.at ?? 0) + 1, ...nodes.map((node) => node.at + 1))
   if (flags.cancel === true) {
-    if (last === undefined) return 0
     context.write('a node that is installing finishes; the others are left as they are\n')
-    return apply(withoutKey(text, PATH))
-  }
-  const isSame = files.length === 0 && (last?.force === true) === (flags.force === true)
-  const isRunning = nodes.some(({ at, isUp }) => isUp && at === last?.at)
-  if (last !== undefined && isSame && isRunning && outcomeOf(nodes, last.at) === undefined) {
-    return follow(last.at, limitMs, flags, context)
+    return apply({ at, cancel: true })
   }
   const [file] = files
   const request: Request = {
-    at: Math.max(Math.floor(systemClock.wall() / 1000), ...nodes.map(({ at }) => at + 1)),
+    at,
     ...(flags.force === true && { force: true }),
     ...(file !== undefined && { bundle: await addFile(file, flags, context) }),
   }
-  const code = await apply(withValue(text, PATH, JSON.stringify(request)))
-  return code === 0 ? follow(request.at, limitMs, flags, context) : code
+  if (last !== undefined && isFollowed(last, request, nodes)) {
+    return follow(last.at, limitMs, flags, context)
+  }
+  const code = await apply(request)
+  return code === 0 ? follow(at, limitMs, flags, context) : code
+}
+
+/** Whether the last request is still at work, and the new one asks for nothing else. */
+function isFollowed(last: Request, asked: Request, nodes: readonly NodeUpdate[]): boolean {
+  const isSame = last.force === asked.force && last.bundle === (asked.bundle ?? last.bundle)
+  const hasBegun = nodes.some(({ at, isUp }) => isUp && at === last.at)
+  return isSame && hasBegun && outcomeOf(nodes, last.at) === undefined
 }
 
 async function checkBundle([file, ...more]: readonly string[]): Promise<void> {
@@ -130,7 +138,7 @@ async function askNodes(flags: Flags, context: CommandContext): Promise<NodeUpda
 }
 
 /** The exit code: 2 after a failure, 4 where a node was down. Undefined while it goes on. */
-export function outcomeOf(nodes: readonly NodeUpdate[], run: number): number | undefined {
+function outcomeOf(nodes: readonly NodeUpdate[], run: number): number | undefined {
   const isIn = (phases: readonly string[]) => (node: NodeUpdate) =>
     node.at >= run && phases.includes(node.phase)
   if (nodes.some(isIn(['failed', 'idle']))) return 2

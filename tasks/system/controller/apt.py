@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import tarfile
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -16,8 +17,6 @@ SETTINGS = Path("/run/cluster-os-system/apt.conf")
 LOG = Path("/var/log/cluster-os-system-update.log")
 UNIT = "cluster-os-system-apt.service"
 MAX_PACKAGES = 5000
-# It installs what an update newly depends on, such as a kernel, and removes nothing.
-UPGRADE = ("--with-new-pkgs", "--no-install-recommends", "upgrade")
 KEEP_SETTINGS = ("--force-confdef", "--force-confold")
 KERNEL_PACKAGE = r"linux-(?:image|modules|modules-extra|headers)-[0-9]\S*"
 
@@ -99,8 +98,14 @@ def index_entry(file: Path) -> str:
     return f"{control}Filename: ./{file.name}\nSize: {file.stat().st_size}\nSHA256: {digest}\n"
 
 
+def upgrade() -> list[str]:
+    """It installs what an update newly depends on, such as a kernel, and removes nothing."""
+    repair = ["--fix-broken"] * is_interrupted()
+    return [*repair, "--no-remove", "--with-new-pkgs", "--no-install-recommends", "upgrade"]
+
+
 def pending() -> Pending:
-    return parse_pending(ask("--simulate", *UPGRADE))
+    return parse_pending(ask("--simulate", *upgrade()))
 
 
 def parse_pending(simulation: str) -> Pending:
@@ -109,7 +114,7 @@ def parse_pending(simulation: str) -> Pending:
 
 
 def download() -> None:
-    ask("--download-only", *UPGRADE, timeout=6 * 3600)
+    ask("--download-only", *upgrade(), timeout=6 * 3600)
 
 
 def is_interrupted() -> bool:
@@ -134,8 +139,10 @@ def change(*argv: str) -> None:
 
 def install() -> None:
     LOG.write_text("")
-    change("dpkg", *KEEP_SETTINGS, "--configure", "--pending")
-    change(*apt_get(*(f"-oDpkg::Options::={each}" for each in KEEP_SETTINGS), *UPGRADE))
+    # apt refuses to start after an interrupted dpkg. What still fails, a newer version may mend.
+    with suppress(Failure):
+        change("dpkg", *KEEP_SETTINGS, "--configure", "--pending")
+    change(*apt_get(*(f"-oDpkg::Options::={each}" for each in KEEP_SETTINGS), *upgrade()))
 
 
 def clean(kept_kernel: str) -> None:

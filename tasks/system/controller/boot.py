@@ -36,8 +36,8 @@ def newest(boot: Path = BOOT) -> str:
     """Of the running kernel's flavour. Empty in a container."""
 
     def split(release: str) -> tuple[str, list[int]]:
-        flavour = re.search(r"(?:-[a-z][a-z0-9]*)*$", release)
-        return flavour[0] if flavour else "", [int(n) for n in re.findall(r"\d+", release)]
+        version = re.sub(r"(?:-[a-z][a-z0-9]*)+$", "", release)
+        return release[len(version) :], [int(n) for n in re.findall(r"\d+", version)]
 
     releases = [each.name.removeprefix("vmlinuz-") for each in boot.glob("vmlinuz-*")]
     alike = [each for each in releases if split(each)[0] == split(running())[0]]
@@ -46,8 +46,8 @@ def newest(boot: Path = BOOT) -> str:
 
 def is_ours() -> bool:
     """On the Debian image, no package installs the boot loader or keeps it current."""
-    has_package = any(Path("/var/lib/dpkg/info").glob("grub-pc.list"))
-    has_package |= any(Path("/var/lib/dpkg/info").glob("grub-efi-amd64.list"))
+    info = Path("/var/lib/dpkg/info")
+    has_package = any((info / f"{name}.list").exists() for name in ("grub-pc", "grub-efi-amd64"))
     return Path("/usr/lib/cluster-os-image").exists() and not has_package
 
 
@@ -89,7 +89,8 @@ def keep_running_kernel() -> None:
     is_new = write_file(DEFAULTS, SETTINGS + IMAGE_SETTINGS * is_ours(), 0o644)
     if is_new or "saved_entry" not in read_text(MENU):
         run("update-grub", timeout=TIMEOUT_S)
-    run("grub-set-default", entry_of(running(), read_text(MENU)))
+    if read_text(ON_TRIAL).strip() != running():
+        run("grub-set-default", entry_of(running(), read_text(MENU)))
     os.sync()
 
 

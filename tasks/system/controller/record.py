@@ -19,6 +19,11 @@ class Record:
     note: str = ""
     # The update, and not the operator, has put the node into maintenance.
     held: bool = False
+    # An installation has begun, and the node has not been seen to work since.
+    is_changed: bool = False
+    # With --force: the node may be needed for the services to start, or they did not work before.
+    is_forced: bool = False
+    was_ready: bool = True
     # The kernel that the next boot tries, and the last one that did not work here.
     kernel: str = ""
     bad_kernel: str = ""

@@ -52,6 +52,8 @@ def due_run(variables: Values, now: float) -> Run | None:
         bundle = str(request.get("bundle", ""))
         if not re.fullmatch("([0-9a-f]{64})?", bundle):
             raise Failure("system_update names a bundle that is not a SHA-256", True)
+        if request.get("cancel") is True:
+            return next((run for run in runs if run.at > request["at"]), None)
         if now - request["at"] < WEEK_S:
             runs.append(Run(request["at"], False, accepts or request.get("force") is True, bundle))
     return max(runs, key=lambda run: run.at, default=None)
@@ -62,24 +64,28 @@ def others(view: View) -> list[Node]:
     return [n for n in view.nodes.values() if n.id != view.me.id and n.values.get("format") == 1]
 
 
+def number(node: Node, key: str) -> int:
+    value = node.values.get(key)
+    return value if type(value) is int else 0
+
+
 def obstacle(view: View, run: Run, is_held: bool, has_claimed: bool = False) -> str:
     """Why this node must not go out of service now. Empty on its turn."""
     for node in others(view):
-        phase, is_same = node.values.get("phase"), node.values.get("at") == run.at
-        # Only the operator's command goes past what an earlier run has left.
-        counts = is_same or run.is_weekly
-        if phase == "failed" and counts:
+        phase = node.values.get("phase")
+        # Only the operator's command goes past the failure of an earlier run.
+        if phase == "failed" and (number(node, "at") >= run.at or run.is_weekly):
             return f"stopped, because the update of {node.name} has failed"
         # Of two that claim at the same moment, the order below picks one.
-        is_busy = phase in BUSY and not (has_claimed and phase == "claimed" and node.is_up)
-        if is_busy and (counts or node.is_up):
+        if phase in BUSY and not (has_claimed and phase == "claimed" and node.is_up):
             return f"waiting for {node.name}" + ("" if node.is_up else ", which is down")
     for node in others(view):
-        is_done = (node.values.get("phase"), node.values.get("at")) == ("done", run.at)
+        phase, at = node.values.get("phase"), number(node, "at")
+        is_done = at >= run.at and phase in ("done", "idle")
         # A node that a failure has left out of service goes first.
         is_earlier = (node.values.get("held") is not True, node.name) < (not is_held, view.me.name)
         # It may be downloading through this node.
-        is_behind = node.values.get("at") != run.at or node.values.get("phase") == "checking"
+        is_behind = at < run.at or phase == "checking"
         if node.is_up and (is_behind or is_earlier) and not is_done:
             return f"waiting for {node.name}"
     return ""

@@ -89,7 +89,8 @@ class System(Controller):
         }
         return {name: getattr(record, name) for name in PUBLISHED} | {
             "format": 1,
-            "artifacts": [due.bundle] if due and due.bundle and is_due(due, record) else [],
+            # For the whole week, as a node that was off fetches it from the others.
+            "background_artifacts": [due.bundle] if due and due.bundle else [],
             "status": status_of(record, needs_reboot(record)),
             "protection": {"warnings": [failure] * (record.phase == "failed")},
         }

@@ -6,6 +6,7 @@ import subprocess
 import threading
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 
 import apt
@@ -14,14 +15,14 @@ from cluster_os.system import Failure, log, read_text, run
 from cluster_os.view import View
 from proxy import proxy_url
 from record import STATE, Record
-from schedule import Run, due_run, obstacle, others
+from schedule import Run, due_run, number, obstacle, others
 
 # A boot removes it.
 BEFORE_REBOOT = Path("/run/cluster-os-system/rebooting")
 # Time for a claim to reach the other nodes.
 CLAIM_S = 10
 # Less than the time limit of a kernel on trial.
-READY_LIMIT = "20m"
+READY_S = 20 * 60
 POLL_S = 2
 
 
@@ -41,6 +42,15 @@ def has_fallen_back() -> bool:
     """Whether a kernel has had its trial, and the old one runs again."""
     tried = read_text(boot.ON_TRIAL).strip()
     return tried not in ("", boot.running()) and not BEFORE_REBOOT.exists()
+
+
+def is_ready(limit_s: int) -> bool:
+    """Whether all roles become ready on all nodes that are up."""
+    try:
+        run("cluster-os", "status", "--wait", "--timeout", str(limit_s), timeout=None)
+    except Failure:
+        return False
+    return True
 
 
 class Update:
@@ -67,13 +77,12 @@ class Update:
         except Cancelled:
             self.end("idle", "the update was cancelled before it changed this node")
         except (Failure, OSError) as error:
-            # A node that may be half updated stays out of service.
-            is_whole = self.record.phase not in ("installing", "rebooting", "starting")
-            (self.end if is_whole else self.enter)("failed", str(error))
+            self.end("failed", str(error))
 
     def end(self, phase: str, note: str) -> None:
+        """A node that may be half updated stays out of service."""
         try:
-            if self.record.held and not apt.is_interrupted():
+            if not self.record.is_changed:
                 self.release()
         except Failure as error:
             phase, note = "failed", note if phase == "failed" else str(error)
@@ -90,20 +99,29 @@ class Update:
         record.at = current.at
         self.enter("checking", "looking for updates")
         self.look(current)
-        is_due = record.count or record.held or needs_reboot(record) or apt.is_interrupted()
+        is_due = (
+            record.count
+            or record.held
+            or record.is_changed
+            or needs_reboot(record)
+            or apt.is_interrupted()
+        )
         if not is_due:
             self.enter("done", "up to date")
             return False
         self.enter("checking", f"downloading {record.count} packages")
-        if not apt.is_interrupted():
-            apt.download()
+        apt.download()
         self.await_turn(current)
         self.enter("draining", "waiting until the cluster is ready")
-        if not current.accepts_outage and not record.held:
-            self.await_ready("before the update")
+        record.is_forced = current.accepts_outage
+        if not record.is_changed:
+            record.was_ready = is_ready(60 if record.is_forced else READY_S)
+            if not record.was_ready and not record.is_forced:
+                raise Failure("the services are not ready before the update: see cluster-os status")
         record.held = record.held or self.view().me.id not in self.view().maintenance
         self.enter("draining", "draining")
         self.drain(current)
+        record.is_changed = True
         self.enter("installing", f"installing {record.count} packages")
         return True
 
@@ -140,7 +158,7 @@ class Update:
                     return apt.use_archive(proxy_url(node.ipv4, self.view().secrets["peers"]))
                 except Failure as error:
                     log(f"through {node.name}: {error}")
-            elif current and any(n.values.get("tried_in") != current.at for n in up):
+            elif current and any(number(n, "tried_in") < current.at for n in up):
                 self.pause(current)
             else:
                 raise Failure(f"no node reaches the archive ({reason})")
@@ -156,11 +174,20 @@ class Update:
             if not obstacle(self.view(), current, self.record.held, has_claimed=True):
                 return
 
-    def await_ready(self, when: str) -> None:
-        try:
-            run("cluster-os", "status", "--wait", "--timeout", READY_LIMIT, timeout=None)
-        except Failure as error:
-            raise Failure(f"the services are not ready {when}: see cluster-os status") from error
+    def await_services(self) -> None:
+        """Roles that have failed while this node was away need time to recover."""
+        record = self.record
+        deadline = time.monotonic() + (READY_S if record.was_ready else 120)
+        while time.monotonic() < deadline:
+            # Pods may have no other node.
+            with suppress(Failure):
+                if record.is_forced:
+                    self.release()
+            if is_ready(60):
+                return
+            time.sleep(POLL_S)
+        if record.was_ready:
+            raise Failure("the services are not ready after the update: see cluster-os status")
 
     def drain(self, current: Run) -> None:
         command = ["cluster-os", "maintenance", "--here", *["--force"] * current.accepts_outage]
@@ -187,6 +214,8 @@ class Update:
     def apply(self) -> None:
         record = self.record
         if record.phase == "installing":
+            if boot.ON_TRIAL.exists():
+                run("systemctl", "stop", "cluster-os-kernel-trial.timer")
             boot.keep_running_kernel()
             apt.install()
             boot.install_loader()
@@ -200,8 +229,9 @@ class Update:
         if record.phase == "rebooting" and BEFORE_REBOOT.exists():
             self.reboot()
         self.enter("starting", "waiting until the services are ready")
-        self.await_ready("after the update")
+        self.await_services()
         boot.accept()
+        record.is_changed = False
         self.release()
         self.enter("starting", "waiting until all data is copied")
         run("cluster-os", "hook", "maintenance", "flush", "node", timeout=None)

@@ -43,6 +43,8 @@ def test_the_newest_kernel_is_of_the_running_flavour(tmp_path, monkeypatch):
     for release in ("6.12.9+deb13-amd64", "6.12.57+deb13-amd64", "6.16.3+deb13-rt-amd64"):
         (tmp_path / f"vmlinuz-{release}").touch()
     assert boot.newest(tmp_path) == "6.12.57+deb13-amd64"
+    (tmp_path / "vmlinuz-6.12.57+deb13.1-amd64").touch()
+    assert boot.newest(tmp_path) == "6.12.57+deb13.1-amd64"
 
 
 @pytest.fixture

@@ -31,6 +31,12 @@ def test_a_request_lasts_a_week_and_the_newer_run_wins():
     assert due_run(request | WINDOW, SUNDAY + 1) == Run(SUNDAY, True)
 
 
+def test_cancelling_ends_the_open_window_and_not_the_next():
+    variables = WINDOW | {"system_update": {"at": SUNDAY + 60, "cancel": True}}
+    assert due_run(variables, SUNDAY + 120) is None
+    assert due_run(variables, SUNDAY + 7 * 86400) == Run(SUNDAY + 7 * 86400, True)
+
+
 @pytest.mark.parametrize(
     "variables",
     [
@@ -60,12 +66,13 @@ def test_nodes_go_in_order_and_one_that_is_off_is_passed():
     assert why(node("a", "waiting"), node("c", "waiting")) == "waiting for a"
     assert why(node("a", "done"), node("c", "waiting")) == ""
     assert why(node("a", "done", "down", at=1)) == ""
+    assert why(node("a", "done", at=9)) == ""
 
 
 def test_no_node_starts_while_another_downloads_or_is_out_of_service():
     for other in (node("c", "checking"), node("c", "done", at=1), node("c", "installing")):
         assert why(other) == "waiting for c"
-    assert why(node("a", "rebooting", "down")) == "waiting for a, which is down"
+    assert why(node("a", "rebooting", "down", at=1)) == "waiting for a, which is down"
 
 
 def test_of_two_nodes_that_claim_at_once_one_goes_on():

@@ -35,6 +35,22 @@ test('after an upgrade a built-in role is probed before it is applied again, and
   )
 })
 
+test('a run that the installation has broken does not hold up an upgrade, and a later failure does', async () => {
+  const clock = handClock()
+  const work = { role: 'files', version: 'new', service: { ready: '/ready' } } as RoleWork
+  const old = progressOf(clock)
+  old.take('files', { version: 'old', state: 'ok' })
+  old.take('files', { version: 'old', state: 'failed', message: 'no such file' })
+  const progress = progressOf(clock)
+  progress.dropInterruptedRuns([work])
+  progress.watch([work])
+  await clock.pass(0)
+  assert.deepEqual(progress.report('files', work), { version: 'old', state: 'ok', isReady: true })
+  progress.take('files', { version: 'newer', state: 'failed' })
+  progress.dropInterruptedRuns([work])
+  assert.equal(progress.report('files', work).state, 'failed')
+})
+
 test('an applied role is not ready before its controller answers, or while its files are unknown', () => {
   const progress = progressOf(handClock())
   progress.take('db', { version: 'new', state: 'ok' })

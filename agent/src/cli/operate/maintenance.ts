@@ -162,7 +162,9 @@ export async function maintenanceCommand(
   if (flags.force !== true) await refuseLostMajority(node, operation)
   await step('checking that the services can do without it', hook('check', 'node'), operation)
   if (flags.check === true) return 0
-  await quiesce('node', { hold, release }, operation)
+  // A failure does not end a maintenance that has begun earlier.
+  const undo = node.details?.maintenance ? ':' : release
+  await quiesce('node', { hold, release: undo }, operation)
   await awaitHandover(node, operation)
   context.write(`${name} may be switched off. Afterwards: cluster-os maintenance ${name} --end\n`)
   return 0

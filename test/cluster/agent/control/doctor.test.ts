@@ -112,11 +112,6 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
   ['that is alone', { others: 0 }, /no other node has answered/],
 ]
 
-test('a new node that is alone has a note, and one that had company has a problem', () => {
-  const notes = [0, 2].map((receipts) => diagnose({ ...HEALTHY, others: 0, receipts })[0]?.isNote)
-  assert.deepEqual(notes, [true, false])
-})
-
 test('a few strays and a few datagrams that were not sent are nothing wrong', () => {
   assert.deepEqual(
     diagnose({ ...HEALTHY, ignored: { tag: 2, 'other source': 9 }, sendFailures: { EPERM: 2 } }),
@@ -172,7 +167,7 @@ const NOTES: readonly [string, Partial<Symptoms>, boolean][] = [
   ['another cluster and no member', { ignored: { tag: 4 }, others: 0, uptimeMs: 0 }, false],
   ['nobody, as the cluster was just made there', { others: 0, isFirst: true, receipts: 0 }, true],
   ['nobody, where it has had company', { others: 0, isFirst: true }, false],
-  ['nobody, where it came by a seed', { others: 0, receipts: 0 }, false],
+  ['nobody, where it came by a seed', { others: 0, receipts: 0 }, true],
 ]
 
 for (const [what, symptoms, isNote] of NOTES) {
