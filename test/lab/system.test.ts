@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { untilReason } from './acceptance/power.ts'
 import { put, untilThere } from './agents.ts'
 import { CONVERGED_MS } from './cluster.ts'
 import { heldBy, release, submit, untilState } from './jobs.ts'
@@ -74,8 +73,13 @@ test('an update that waits for a job can be cancelled', async () => {
   assert.equal(asked.exitCode, 4, asked.stdout + asked.stderr)
   await untilThere(lab.node, CONVERGED_MS, `cluster-os status | grep -q 'for the jobs ${job}'`)
   await lab.operate('upgrade --system --cancel')
-  await untilReason(lab, lab.node, 'none')
   await untilThere(lab.node, CONVERGED_MS, '! cluster-os status | grep -q updating')
+  const stateAfter = (step: string) =>
+    lab.node.read(`cluster-os hook maintenance ${step} node >&2; sinfo -h -n node1 -o %T`)
+  assert.match(await stateAfter('check'), /^mixed/)
+  // SLURM still shows the reason of the first hold.
+  assert.match(await stateAfter('hold'), /^draining/)
+  assert.match(await stateAfter('release'), /^mixed/)
   assert.match(await lab.operate('upgrade --system --check'), /^node1: updates waiting: 1,/m)
   await release(lab.nodes, 'long')
   assert.deepEqual(await onAll(VERSION), ['1 installed', '1 installed', '1 installed'])

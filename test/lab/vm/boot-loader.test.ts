@@ -1,5 +1,5 @@
 // The role system's use of GRUB, on a small Debian disk that is laid out as the image's. The "new"
-// kernels are copies of the real one: with its initramfs it boots, and without one it panics.
+// kernel is a copy of the real one. It panics while its initramfs has an init that exits.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,6 +16,7 @@ const test = labSuite('lab/vm/boot-loader', { costSeconds: 0, timeoutMs: VM_LIMI
 
 const PACKAGES = `systemd-sysv udev python3 linux-image-cloud-amd64 initramfs-tools e2fsprogs
   grub-pc-bin grub-efi-amd64-signed shim-signed`.split(/\s+/)
+const NEW = '9.1-cloud-amd64'
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-vm-'))
 const [root, disk] = [join(folder, 'root'), join(folder, 'disk')]
 
@@ -45,7 +46,7 @@ const start = (firmware: Firmware): Machine =>
 /** Boots, runs the commands and powers off. Gives the path of the kernel that GRUB has loaded. */
 async function session(firmware: Firmware, ...commands: string[]): Promise<string> {
   const machine = start(firmware)
-  assert.doesNotMatch(await machine.expect(/\n# $/), /Press any key/)
+  assert.doesNotMatch(await machine.expect(/\n# /), /Press any key/)
   let printed = ''
   for (const command of [...commands, 'sync; cat /proc/cmdline']) {
     machine.type(`${command}; echo "exit=$?"`)
@@ -57,37 +58,35 @@ async function session(firmware: Firmware, ...commands: string[]): Promise<strin
 }
 
 const python = (code: string): string => `cd /opt/controller && python3 -c "import boot; ${code}"`
-const copy = (file: string, release: string): string =>
-  `ln /boot/${file}-$(uname -r) /boot/${file}-${release}`
+const copy = (file: string): string => `ln -f /boot/${file}-$(uname -r) /boot/${file}-${NEW}`
+const BROKEN_INITRAMFS = `cd /tmp && to=/boot/initrd.img-${NEW} && cp /bin/false init &&
+  cp /initrd.img $to && truncate -s %4 $to && echo init | cpio -o -H newc >>$to`
 
 test('a kernel that panics is tried once, and the old one boots again', async () => {
   await session(
     'bios',
     python('boot.keep_running_kernel()'),
-    `${copy('vmlinuz', '9.1-cloud-amd64')} && update-grub`,
+    BROKEN_INITRAMFS,
+    `${copy('vmlinuz')} && update-grub`,
     python('boot.try_once(boot.newest())'),
   )
   const panicking = start('bios')
   await panicking.expect(/Kernel panic[^]*Rebooting in 10 seconds/)
   await panicking.stop()
   assert.match(
-    await session(
-      'bios',
-      `${copy('initrd.img', '9.1-cloud-amd64')} && update-grub`,
-      python('boot.try_once(boot.newest())'),
-    ),
+    await session('bios', copy('initrd.img'), python('boot.try_once(boot.newest())')),
     /^\/boot\/vmlinuz-6\./,
   )
 })
 
 test('under Secure Boot, the reinstalled loader also tries a kernel once', async () => {
-  assert.equal(await session('secure'), '/boot/vmlinuz-9.1-cloud-amd64')
+  assert.equal(await session('secure'), `/boot/vmlinuz-${NEW}`)
   const accept = python('boot.running = boot.newest; boot.accept()')
   assert.match(await session('secure', accept), /^\/boot\/vmlinuz-6\./)
 })
 
 test('a kernel that was accepted is the default', async () => {
-  assert.equal(await session('bios'), '/boot/vmlinuz-9.1-cloud-amd64')
+  assert.equal(await session('bios'), `/boot/vmlinuz-${NEW}`)
 })
 
 test.run()

@@ -36,7 +36,7 @@ export class NodeProgress {
   }
 
   /**
-   * During an upgrade. Installing the package breaks a run that is in progress, and the next may have
+   * During an upgrade. Installing the package breaks a run that is in progress. The next may have
    * to wait for all nodes, while `upgrade` waits for this one. So the service's readiness decides.
    */
   dropInterruptedRuns(works: readonly RoleSpec[]): void {
