@@ -81,7 +81,7 @@ test('a kernel that panics is tried once, and the old one boots again', async ()
 
 test('under Secure Boot, the reinstalled loader also tries a kernel once', async () => {
   assert.equal(await session('secure'), `/boot/vmlinuz-${NEW}`)
-  const accept = python('boot.running = boot.newest; boot.accept()')
+  const accept = python(`boot.running = lambda: '${NEW}'; boot.accept()`)
   assert.match(await session('secure', accept), /^\/boot\/vmlinuz-6\./)
 })
 
