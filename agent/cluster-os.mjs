@@ -20,7 +20,10 @@ if (!existsSync(main)) {
 const child = spawn(runtime(), [main, ...process.argv.slice(2)], {
   stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
 })
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill(signal))
+// As a message, so that the child can tell it from the same signal sent to the whole group.
+for (const signal of ['SIGINT', 'SIGTERM']) {
+  process.on(signal, () => child.send(signal, () => undefined))
+}
 child.on('error', (error) => {
   process.stderr.write(`error: cannot start Node: ${error.message}\nhint: install it again\n`)
   process.exit(1)

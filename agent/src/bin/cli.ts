@@ -32,17 +32,27 @@ let signalCode: number | undefined
 let signalledAtMs = 0
 const abort = new AbortController()
 
+const signalCounts = { direct: 0, launcher: 0 }
+
+/**
+ * The second time means now. A terminal signals the whole group, so one Ctrl-C comes by both ways,
+ * however late. npx passes it on as well: twice within a moment is once.
+ */
+function onSignal(signal: string, code: number, way: keyof typeof signalCounts): void {
+  const now = systemClock.now()
+  const isRepeated = ++signalCounts[way] > 1 && now - signalledAtMs > SAME_SIGNAL_MS
+  if (signalCode !== undefined && isRepeated) process.exit(code)
+  if (signalCode !== undefined) return
+  signalledAtMs = now
+  signalCode = code
+  process.stderr.write(`\n${signal}: stopping; repeat to force\n`)
+  abort.abort(code)
+}
+
 for (const [signal, code] of Object.entries(SIGNALS)) {
-  process.on(signal, () => {
-    // The second time means now. A terminal signals the whole group, and a launcher passes the
-    // signal on: twice within a moment is once.
-    const now = systemClock.now()
-    if (signalCode !== undefined && now - signalledAtMs > SAME_SIGNAL_MS) process.exit(code)
-    if (signalCode !== undefined) return
-    signalledAtMs = now
-    signalCode = code
-    process.stderr.write(`\n${signal}: stopping; repeat to force\n`)
-    abort.abort(code)
+  process.on(signal, () => onSignal(signal, code, 'direct'))
+  process.on('message', (sent) => {
+    if (sent === signal) onSignal(signal, code, 'launcher')
   })
 }
 
