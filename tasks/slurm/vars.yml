@@ -54,10 +54,10 @@ share_memory_mb: "{{ slurm_host.memory_mb }}"
 slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
 slurm_groups: "{{ cluster_os_groups | list | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
 slurm_features: "{{ (group_names | select('in', slurm_groups) | list + group_names | select('match', 'label_') | list) | unique | sort }}"
-# `gpu:rtx_3090:2,gpu:t4:1`, or `gpu:3`.
+# `gpu:rtx_3090:2,gpu:t4:1`, or `gpu:3`. In the order of the devices, as SLURM numbers the GPUs by it.
 slurm_gpu_kinds: "{{ slurm_host.gpus | map('regex_replace', '^[^:]*', 'gpu') | list }}"
 slurm_gres: >-
-  {% for kind in slurm_gpu_kinds | unique | sort %}{{ kind }}:{{ slurm_gpu_kinds | select('equalto', kind) | list | length
+  {% for kind in slurm_gpu_kinds | unique %}{{ kind }}:{{ slurm_gpu_kinds | select('equalto', kind) | list | length
   }}{{ '' if loop.last else ',' }}{% endfor %}
 slurm_node_conf: >-
   RealMemory={{ slurm_memory_mb }}{{ ' Gres=' ~ slurm_gres if slurm_host.gpus else ''

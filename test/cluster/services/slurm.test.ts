@@ -85,7 +85,7 @@ test('only releases before 24.11 get the package with the link to PMIx', async (
 
 test('GPUs are counted by model', async () => {
   const gpus = ['/dev/nvidia0:t4', '/dev/nvidia1:a100', '/dev/nvidia2:t4']
-  assert.match((await render('24.11.5-4', { gpus })).text, / Gres=gpu:a100:1,gpu:t4:2\b/)
+  assert.match((await render('24.11.5-4', { gpus })).text, / Gres=gpu:t4:2,gpu:a100:1\b/)
 })
 
 test('CgroupPlugin=disabled is written only for releases that have it', async () => {
