@@ -18,7 +18,7 @@
   when: slurm_is_cluster and inventory_hostname is match('.*-[0-9a-f]{6}$')
 
 - name: Read the hardware
-  shell: |
+  shell: | # noqa risky-shell-pipe
     gpus=$(for gpu in $(sh -c {{ lookup('file', 'gpus') | quote }}); do printf '"%s",' "$gpu"; done)
     # A node that is registered without models can change that only while it has no job.
     if grep -qs '^Name=gpu File=' /etc/slurm/node-gres.conf && pgrep -f '^slurmstepd: [[]' >/dev/null; then

@@ -25,6 +25,6 @@ def test_cards_are_found_and_one_without_its_driver_is_reported(tmp_path):
             (folder / name).write_text(f"{value}\n")
     found = subprocess.check_output([ROLE / "cards", tmp_path], text=True)
     assert found.split() == ["0000:01:00.0", "0000:3b:00.0"]
-    assert "reboot" in status()
+    assert "upgrade --system" in status()
     (tmp_path / "proc/driver/nvidia/gpus").mkdir(parents=True)
     assert status() == ""
