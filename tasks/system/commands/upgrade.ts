@@ -129,10 +129,11 @@ async function askNodes(flags: Flags, context: CommandContext): Promise<NodeUpda
       each.details?.cluster?.roles?.[ROLE] !== undefined,
   )
   return members.map((member) => {
-    const values = parseValues(member.details?.cluster?.roles?.[ROLE]?.values) ?? {}
+    const report = member.details?.cluster?.roles?.[ROLE]
+    const values = parseValues(report?.values) ?? {}
     const text = (key: string): string => (typeof values[key] === 'string' ? values[key] : '')
     const at = Number.isSafeInteger(values['at']) ? Number(values['at']) : 0
-    const [phase, note, status] = [text('phase'), text('note'), text('status')]
+    const [phase, note, status] = [text('phase'), text('note'), report?.status ?? '']
     return { name: memberName(member), isUp: isPresent(member), at, phase, note, status }
   })
 }
