@@ -77,6 +77,9 @@ def install_loader() -> None:
     run("grub-install", *uefi, "--force-extra-removable", "--no-nvram", timeout=TIMEOUT_S)
     disk = run("grub-probe", "--target=disk", BOOT).strip()
     run("grub-install", "--target=i386-pc", disk, timeout=TIMEOUT_S)
+    # The signed GRUB reads this file first. With the image's, it would not find its saved default.
+    menu = (BOOT / "efi/EFI/debian/grub.cfg").read_text()
+    (BOOT / "efi/EFI/BOOT/grub.cfg").write_text(menu)
     os.sync()
 
 
