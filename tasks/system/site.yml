@@ -20,7 +20,7 @@
       check_mode: false
       changed_when: false
 
-    # A node without an archive gets its updates through this role, so that is no failure.
+    # A node without an archive gets its updates through this role, so a failure here is ignored.
     - name: Install the packages
       apt: {name: "{{ system_missing }}", update_cache: true, install_recommends: false, lock_timeout: 900}
       register: system_installed

@@ -139,7 +139,7 @@ def change(*argv: str) -> None:
 
 def install() -> None:
     LOG.write_text("")
-    # apt refuses to start after an interrupted dpkg. What still fails, a newer version may mend.
+    # apt refuses to start after an interrupted dpkg. The upgrade may fix what still fails.
     with suppress(Failure):
         change("dpkg", *KEEP_SETTINGS, "--configure", "--pending")
     change(*apt_get(*(f"-oDpkg::Options::={each}" for each in KEEP_SETTINGS), *upgrade()))
