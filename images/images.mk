@@ -1,17 +1,19 @@
 # The node image and the release, included by the Makefile.
 BASE ?= ubuntu2404
+# Without it, both distributions are packed. The lab's default does not count here.
+PACKED_KUBERNETES = $(if $(filter command,$(origin KUBERNETES)),$(KUBERNETES))
 
 .PHONY: image release test-vm
 
-# image: build the node image and its installer, in dist/image; BASE=ubuntu2404 or debian13, PIN=an earlier manifest
+# image: build the node image and its installer, in dist/image; BASE=ubuntu2404 or debian13, PIN=an earlier manifest, KUBERNETES=k3s or upstream packs only that one
 image: setup
-	@$(RUNTIME) images/build.ts '$(BASE)' '$(PIN)'
+	@$(RUNTIME) images/build.ts '$(BASE)' '$(PIN)' '$(PACKED_KUBERNETES)'
 
-# release: build packages, image, installer, bill of materials and checksums, in dist/release; BASE=, PIN=, KEY=a GnuPG key that signs
+# release: build packages, image, installer, bill of materials and checksums, in dist/release; BASE=, PIN=, KUBERNETES=, KEY=a GnuPG key that signs
 release: setup
-	@$(RUNTIME) images/release.ts '$(BASE)' '$(PIN)' '$(KEY)'
+	@$(RUNTIME) images/release.ts '$(BASE)' '$(PIN)' '$(KEY)' '$(PACKED_KUBERNETES)'
 
 # test-vm: install and boot the debian13 image in QEMU; select with FILE= or NAME=; KEEP=1 reuses the built image
 test-vm: setup
-	@test -e dist/image/debian13/SHA256SUMS -a -n '$(KEEP)' || $(RUNTIME) images/build.ts debian13
+	@test -e dist/image/debian13/SHA256SUMS -a -n '$(KEEP)' || $(RUNTIME) images/build.ts debian13 '' upstream
 	@$(RUNTIME) test/run.ts --lab --limit 14400 $(if $(NAME),--name "$$NAME") $(or $(FILE),test/lab/vm)

@@ -1,4 +1,4 @@
-// make release: node images/release.ts BASE [MANIFEST] [GNUPG_KEY]
+// make release: node images/release.ts BASE [MANIFEST] [GNUPG_KEY] [DISTRIBUTION]
 import { copyFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { readComponents } from '../agent/licences.ts'
@@ -7,19 +7,21 @@ import { ensurePrograms } from '../lab/programs.ts'
 import { ROOT } from '../lab/site.ts'
 import { baseNamed, ensureNodeImage } from './image.ts'
 import { readManifest } from './manifest.ts'
+import { distributionNamed, packedNames, packParts, putBeside } from './pack.ts'
 import { billOfMaterials } from './sbom.ts'
 import { DIST, filesIn, main, run, say, VERSION, writeSums } from './step.ts'
 
 const LICENCES = './usr/share/doc/cluster-os/third-party-licences.txt'
 
 await main(async () => {
-  const [baseName = '', pinFile = '', key = ''] = process.argv.slice(2)
-  const base = baseNamed(baseName)
+  const [baseName = '', pinFile = '', key = '', kubernetes = ''] = process.argv.slice(2)
+  const [base, distribution] = [baseNamed(baseName), distributionNamed(kubernetes)]
   if (key !== '') {
     await ensurePrograms({ gpg: 'gpg' })
     await run(['gpg', '--list-secret-keys', '--', key], { hint: `GnuPG has no secret key ${key}` })
   }
   const files = await ensureNodeImage(base, pinFile)
+  await putBeside(files.image, await packParts(distribution))
   const [folder, part] = [join(DIST, 'release'), join(DIST, 'release.part')]
   rmSync(part, { recursive: true, force: true })
   mkdirSync(part)
@@ -32,6 +34,7 @@ await main(async () => {
   for (const file of [image, installer, manifest, licences, deb, arm, join(ROOT, 'LICENSE')]) {
     copyFileSync(file, join(part, basename(file)))
   }
+  for (const name of packedNames(image)) copyFileSync(join(files.folder, name), join(part, name))
   const texts = await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ${LICENCES}`
   writeFileSync(join(part, basename(LICENCES)), texts.stdout)
   const bill = billOfMaterials(readManifest(manifest), readComponents(DIST), process.versions.node)

@@ -67,7 +67,9 @@ export function filesIn(folder: string, patterns = ['**']): string[] {
 
 export async function writeSums(folder: string): Promise<void> {
   const lines: string[] = []
-  for (const name of filesIn(folder)) lines.push(`${await sha256Of(join(folder, name))}  ${name}\n`)
+  for (const name of filesIn(folder).filter((each) => each !== 'SHA256SUMS')) {
+    lines.push(`${await sha256Of(join(folder, name))}  ${name}\n`)
+  }
   writeFileSync(join(folder, 'SHA256SUMS'), lines.join(''))
 }
 

@@ -144,7 +144,7 @@ class Hub(Controller):
     max_retry_s = 5
     inputs: object = None
     changed_at = 0.0
-    deploy_at = 0.0
+    deployed_at = 0.0
     is_rolling = False
 
     def reconcile(self, view: View) -> None:
@@ -159,11 +159,12 @@ class Hub(Controller):
             raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
         now, inputs = time.monotonic(), (settings, about["prefix"], kubernetes)
         if inputs != self.inputs:
-            self.inputs, self.changed_at, self.deploy_at = inputs, now, now
-        if kubernetes.get("acts_for") and now >= self.deploy_at and not is_upgrading(view):
+            self.inputs, self.changed_at, self.deployed_at = inputs, now, 0
+        # Daily by the wall clock, to renew the certificate in time.
+        is_due = abs(time.time() - self.deployed_at) > DAY_S
+        if kubernetes.get("acts_for") and is_due and not is_upgrading(view):
             deploy(settings, about["prefix"], kubernetes["issue"])
-            # Daily, to renew the certificate in time.
-            self.changed_at, self.deploy_at, self.is_rolling = now, now + DAY_S, True
+            self.changed_at, self.deployed_at, self.is_rolling = now, time.time(), True
         # The old pod still answers for a moment.
         if self.is_rolling:
             rollout = kubectl("rollout", "status", "deployment/hub", "--watch=false")

@@ -306,6 +306,7 @@ const LISTS = [
   'hint',
   'package',
   'artifact',
+  'env',
   'eraseDisk',
   'to',
   'channel',

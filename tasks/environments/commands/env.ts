@@ -9,6 +9,7 @@ import {
   applyDocument,
   type ConfigFlags,
 } from '../../../agent/src/cli/config/config-apply.ts'
+import { readPacked } from '../../../agent/src/cli/image/packed.ts'
 import { askMembers } from '../../../agent/src/cli/node/members.ts'
 import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
@@ -20,10 +21,17 @@ import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileKind } from '../../../agent/src/shared/sys/files.ts'
 import { randomToken } from '../../../agent/src/shared/sys/random.ts'
 import { isOrdinaryUser, ownEnvCommand } from './own-env.ts'
-import { buildPacked, readPacked } from './packed.ts'
+import { buildPacked } from './packed.ts'
 import { hasCredentials, type Recipe, readRecipe } from './recipe.ts'
 import { listEnvironments, showEnvironment, versionsOf } from './show.ts'
-import { type Entry, environmentsIn, fieldsOf, ROLE, type VersionState } from './state.ts'
+import {
+  type Entry,
+  environmentsIn,
+  fieldsOf,
+  fromStick,
+  ROLE,
+  type VersionState,
+} from './state.ts'
 import { entriesOf, operatorView, ownerOf, readNodes, type View } from './view.ts'
 
 export interface EnvFlags extends ConfigFlags {
@@ -112,7 +120,7 @@ async function operate(
       : act === 'rollback'
         ? rolledBack(before)
         : []
-  const document = withEnvironment(view, name, after)
+  const document = withoutStick(withEnvironment(view, name, after), all, name)
   const code = await applyDocument({ document, name: `env ${name}` }, view, flags, context)
   if (act !== 'remove' && (flags.wait !== true || code !== 0)) {
     context.write(`for its state on each node: cluster-os env show ${name}\n`)
@@ -139,6 +147,13 @@ function withRemoval(text: string, { own }: View, name: string): string {
   )
   const value = open.map(([each, { created }]) => `${each}: ${created}`).join(', ')
   return withValue(text, ['roles', ROLE, 'vars', REMOVED], `{${value}}`)
+}
+
+/** Else the stick's version would return whenever the configuration lacks that name. */
+function withoutStick(text: string, { nodes }: View, name: string): string {
+  const [entry] = fromStick(nodes).get(name) ?? []
+  const path = ['roles', ROLE, 'vars', `${REMOVED}_from_stick`, name]
+  return entry === undefined ? text : withValue(text, path, `"${entry.version}"`)
 }
 
 interface Before {

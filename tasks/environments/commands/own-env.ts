@@ -1,6 +1,7 @@
 // cluster-os env for an ordinary user on a node. The agent's socket is root's, so the command asks
 // tasks/environments/controller/handler.py, which knows the caller by the socket's credentials.
 
+import { readPacked } from '../../../agent/src/cli/image/packed.ts'
 import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
 import { currentContact } from '../../../agent/src/cluster/client/contact.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
@@ -10,10 +11,9 @@ import { askUnix } from '../../../agent/src/shared/net/unix.ts'
 import { ownUid } from '../../../agent/src/shared/sys/durable-write.ts'
 import { fileKind } from '../../../agent/src/shared/sys/files.ts'
 import type { EnvFlags } from './env.ts'
-import { readPacked } from './packed.ts'
 import type { Recipe } from './recipe.ts'
 import { listEnvironments, showEnvironment, usageLine, useLine } from './show.ts'
-import { entriesByName, type Fields, fieldsOf, textOf } from './state.ts'
+import { entriesByName, type Fields, fieldsOf, fromStick, textOf } from './state.ts'
 import { entriesOf, ownerOf, ownIn, type View } from './view.ts'
 
 const SOCKET = '/run/cluster-os-environments/user.sock'
@@ -123,13 +123,14 @@ async function look(
 ): Promise<number> {
   const { view: answer } = await ask({ ask: 'view' }, context)
   if (answer === undefined) return 1
+  const nodes = answer.nodes.map((node) => ({
+    ...node,
+    report: fieldsOf(answer.reports[textOf(node.values['report']) ?? '']),
+  }))
   const view: View = {
-    configured: entriesByName(answer.environments),
+    configured: new Map([...fromStick(nodes), ...entriesByName(answer.environments)]),
     own: ownIn(answer.own),
-    nodes: answer.nodes.map((node) => ({
-      ...node,
-      report: fieldsOf(answer.reports[textOf(node.values['report']) ?? '']),
-    })),
+    nodes,
   }
   if (act === 'show') {
     const own = `${answer.user}/${name}`

@@ -57,6 +57,24 @@ export const environmentsOf = ({ roles }: Desired): Map<string, readonly Entry[]
 export const environmentsIn = (document: string): Map<string, readonly Entry[]> =>
   environmentsOf(parseDesired(document, 'the configuration'))
 
+/** The site's environments that came on the installer stick. The nodes list them. */
+export function fromStick(nodes: readonly NodeValues[]): Map<string, readonly Entry[]> {
+  const found = new Map<string, readonly Entry[]>()
+  for (const node of nodes) {
+    const listed = { ...fieldsOf(node.report['versions']), ...fieldsOf(node.values['versions']) }
+    for (const [key, entry] of Object.entries(listed)) {
+      const [, name, version = ''] = /^([a-z][\w-]*)\/([0-9a-f]{10})$/.exec(key) ?? []
+      if (name === undefined || fieldsOf(entry)['stick'] !== true) continue
+      if (found.get(name)?.[0]?.images !== undefined) continue
+      const { image = '' } = nodeState(node, name, version)
+      const platform = textOf(node.values['platform']) ?? ''
+      const isHeld = /^[0-9a-f]{64} linux-\w+$/.test(`${image} ${platform}`)
+      found.set(name, [{ version, ...(isHeld && { images: { [platform]: image } }) }])
+    }
+  }
+  return found
+}
+
 export const isInstalled = ({ state }: NodeState): boolean =>
   state === 'mounted' || state === 'unpacked'
 

@@ -14,6 +14,7 @@ import {
   environmentsOf,
   type Fields,
   fieldsOf,
+  fromStick,
   type NodeValues,
   ROLE,
   textOf,
@@ -102,5 +103,6 @@ export function operatorView(document: string, nodes: readonly NodeValues[]): Vi
   const users = new Set(desired.users?.map(({ name }) => name))
   const records = nodes.find(({ report }) => 'own' in report)?.report['own']
   const own = [...ownIn(records)].filter(([name]) => users.has(ownerOf(name) ?? ''))
-  return { configured: environmentsOf(desired), own: new Map(own), nodes }
+  const configured = new Map([...fromStick(nodes), ...environmentsOf(desired)])
+  return { configured, own: new Map(own), nodes }
 }

@@ -12,6 +12,7 @@ from .common import PLATFORM, SHA256, VERSION, mapping, text
 from .report import Reports
 
 NAME = re.compile(r"(role\.)?[a-z][a-z0-9_-]{0,31}")
+KEY = re.compile(f"{NAME.pattern}/{VERSION.pattern}")
 # Other roles put the recipes of their own environments here, as NAME.json.
 RECIPES = Path("/var/lib/cluster-os-environments/roles")
 # An environment of the configuration that has such a name replaces the role's recipe.
@@ -28,6 +29,8 @@ class Version:
     # The artifact or the path of the recipe, or the image for this platform that the operator has supplied.
     source: str | None
     image: str | None
+    # A site's environment that came on the installer stick, and is not in the configuration.
+    is_of_stick: bool = False
 
     @property
     def key(self) -> str:
@@ -62,6 +65,12 @@ class Peer:
             return None
         return text(artifacts[index], SHA256) if 0 <= index < len(artifacts) else None
 
+    def of_stick(self) -> dict[str, str]:
+        """The images of such versions that it has, by NAME/VERSION."""
+        listed = mapping(self._report.get("versions")) | mapping(self.values.get("versions"))
+        keys = [key for key in listed if self.version(key).get("stick") is True]
+        return {key: image for key in keys if KEY.fullmatch(key) and (image := self.image(key))}
+
     def default(self, name: str) -> str | None:
         return text(mapping(self._part("defaults", name).get("defaults")).get(name), VERSION)
 
@@ -84,6 +93,7 @@ class Cluster:
         # The internal names of users' environments that exceed their limit.
         self.suspended: set[str] = set()
         self._removed = mapping(wanted.get("removed"))
+        self.removed_from_stick = mapping(wanted.get("removed_from_stick"))
         # The newest version first, then the one before.
         self.environments: dict[str, list[Version]] = {}
         for name, entries in self.configured.items():

@@ -1,6 +1,7 @@
 """`cluster-os env build`: an image as a file, for a cluster that reaches no channel.
 
-The file is the squashfs image and one more block, which says what it is. Mounts ignore that block.
+The file is the squashfs image and one more block, which says what it is. Mounts ignore that block,
+and agent/src/cli/image/packed.ts reads it.
 """
 
 import importlib.util

@@ -43,6 +43,7 @@ class Entry:
     is_held: bool = False
     error: str = ""
     final: bool = False
+    is_of_stick: bool = False
 
 
 def describe(versions: dict[str, Entry], defaults: dict[str, str]) -> dict[str, Any]:
@@ -56,6 +57,8 @@ def describe(versions: dict[str, Entry], defaults: dict[str, str]) -> dict[str, 
         entries[key] = {"state": entry.state}
         if entry.image and entry.is_held:
             entries[key]["image"] = places[entry.image]
+        if entry.is_of_stick:
+            entries[key]["stick"] = True
         if entry.state == "failed":
             error = " ".join(entry.error.encode("ascii", "ignore").decode().split())
             error = error[: max(60, min(room, MAX_ERROR))]

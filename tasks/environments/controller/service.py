@@ -13,7 +13,7 @@ from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, read_json, write_file
 from cluster_os.view import Values, View
 
-from . import agent, cuda, install, own, report
+from . import agent, cuda, install, own, report, stick
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
 from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
@@ -53,6 +53,7 @@ class Service(Controller):
         self.defaults: dict[str, str] = kept.get("defaults", {})
         self.failures: dict[str, tuple[Failure, float]] = {}
         self.first_seen: dict[str, float] = {}
+        self.of_stick: dict[str, str] = {}
         self.builder: Builder | None = None
         self.reports = report.Reports()
         self.in_use: set[str] | None = None
@@ -93,6 +94,7 @@ class Service(Controller):
         cluster = Cluster(json.loads(wanted), members, self.reports)
         with own.stored_records() as records:
             cluster.update(records)
+        self.of_stick = stick.add_to(cluster)
         self.in_use = None
         drivers = [cuda.own_version(), *(peer.values.get("cuda") for peer in cluster.peers)]
         write_file(cuda.OF_CLUSTER, cuda.oldest(drivers), 0o644)
@@ -195,6 +197,10 @@ class Service(Controller):
         if held and not method and not (cluster.artifacts / held).exists():
             held = None
         image = cluster.image_of(version, held)
+        if image is None and key in self.of_stick:
+            image = (
+                self.of_stick[key] if (cluster.artifacts / self.of_stick[key]).exists() else None
+            )
         if image is None:
             if method:
                 return VersionStatus(method)
@@ -294,7 +300,13 @@ class Service(Controller):
             image = status.image or version.image
             is_held = self.images.get(key) == image and (cluster.artifacts / str(image)).exists()
             entries[key] = report.Entry(
-                status.state, version.source, image, is_held, status.note, status.final
+                status.state,
+                version.source,
+                image,
+                is_held,
+                status.note,
+                status.final,
+                version.is_of_stick,
             )
         values, rest = report.split(entries, self.defaults, records)
         is_fetching = any(each.state == "fetching" for each in entries.values())

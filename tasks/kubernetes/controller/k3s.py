@@ -13,13 +13,13 @@ import threading
 import time
 from pathlib import Path
 
-from cluster_os.system import Failure, Waiting, read_json, read_text, run, write_file
+from cluster_os.system import PACKED, Failure, Waiting, read_json, read_text, run, write_file
 from cluster_os.view import Node, View
 
 from .common import API_PORT, STATE, Settings, link, read_settings, systemctl
 from .distribution import Distribution, put_aside
 from .join import Grant
-from .k3s_release import download, file_names
+from .k3s_release import download, file_names, packed_files
 
 PROGRAM = Path("/usr/local/bin/k3s")
 CONFIG = Path("/etc/rancher/k3s/config.yaml")
@@ -119,6 +119,13 @@ class K3s(Distribution):
                 self._files = list(files or [])
                 write_file(kept, json.dumps(self._files))
                 return self._files[2:]
+        packed = packed_files(release["version"], ARCH, PACKED)
+        if all(path.exists() for path in packed):
+            self._add(release["version"], packed)
+            write_file(kept, json.dumps(self._files))
+            for path in packed:
+                path.unlink()
+            return self._release(view, settings)
         alike = [n for n in view.nodes.values() if n.is_up and n.values.get("arch") == ARCH]
         if not alike or alike[0].id != view.me.id:
             raise Waiting(f"{alike[0].name if alike else 'a node'} downloads k3s")
@@ -129,13 +136,15 @@ class K3s(Distribution):
             self._download.start()
         raise Waiting(f"downloading k3s {release['version']}")
 
+    def _add(self, version: str, paths: list[Path]) -> None:
+        added = [run("cluster-os", "artifact", "add", each, timeout=900) for each in paths]
+        self._files = [version, ARCH, *(each.strip() for each in added)]
+
     def _fetch(self, settings: Settings) -> None:
         release = settings["k3s"]
         try:
             with tempfile.TemporaryDirectory(dir=STATE) as folder:
-                paths = download(release, ARCH, Path(folder))
-                added = [run("cluster-os", "artifact", "add", each, timeout=900) for each in paths]
-            self._files = [release["version"], ARCH, *(each.strip() for each in added)]
+                self._add(release["version"], download(release, ARCH, Path(folder)))
         except Failure as error:
             self._failure = (str(error), time.monotonic() + RETRY_S, release)
 

@@ -1,8 +1,11 @@
-"""Downloads a release of k3s, and checks it."""
+"""Downloads a release of k3s, and checks it. As a program, it does so for the installer stick."""
 
 import hashlib
 import http.client
+import json
+import os
 import re
+import sys
 import urllib.parse
 import urllib.request
 from pathlib import Path
@@ -47,3 +50,22 @@ def download(release: dict[str, Any], arch: str, folder: Path) -> list[Path]:
     except (OSError, http.client.HTTPException) as error:
         raise Failure(f"k3s cannot be downloaded ({str(error)[:70]}): {WAYS_OUT}") from error
     return [folder / name for name in names]
+
+
+def packed_files(version: str, arch: str, folder: Path) -> list[Path]:
+    return [folder / f"{version}.{name}" for name in file_names(arch)]
+
+
+def pack(folder: Path) -> None:
+    release = json.loads((Path(__file__).parent.parent / "k3s/release.json").read_text())
+    release |= {"url": os.environ.get("K3S_URL") or release["url"], "sha256": {}}
+    targets = packed_files(release["version"], "amd64", folder)
+    for file, target in zip(download(release, "amd64", folder), targets, strict=True):
+        file.rename(target)
+
+
+if __name__ == "__main__":
+    try:
+        pack(Path(sys.argv[1]))
+    except Failure as failure:
+        sys.exit(str(failure).removesuffix(f": {WAYS_OUT}"))

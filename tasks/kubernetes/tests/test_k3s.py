@@ -1,15 +1,17 @@
 """k3s' configuration and download. The release is two small text files; k3s itself is not run."""
 
 import hashlib
+import json
 import threading
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
+from pathlib import Path
 
 import pytest
-from cluster_os.system import Failure
+from cluster_os.system import Failure, run
 from cluster_os.view import Node
 from controller.k3s import config_of
-from controller.k3s_release import download
+from controller.k3s_release import download, file_names, packed_files
 
 STATE = "/var/lib/cluster-os-kubernetes"
 IMAGES = "k3s-airgap-images-arm64.tar.zst"
@@ -53,7 +55,12 @@ def fetch(tmp_path, monkeypatch):
     threading.Thread(target=server.serve_forever).start()
     url = f"http://127.0.0.1:{server.server_port}"
     release = {"url": url, "version": folder.name, "sha256": {}}
-    yield lambda **more: download(release | more, "arm64", tmp_path)
+
+    def fetch(**more):
+        return download(release | more, "arm64", tmp_path)
+
+    fetch.url = url
+    yield fetch
     server.shutdown()
 
 
@@ -69,3 +76,18 @@ def test_a_release_is_checked_by_its_list_or_by_the_configuration(fetch, tmp_pat
 def test_a_failed_download_names_two_alternatives(fetch):
     with pytest.raises(Failure, match="404.*as artifacts.*distribution: upstream$"):
         fetch(version="v9")
+
+
+def test_the_files_for_the_stick_have_the_names_that_a_node_looks_for(fetch, tmp_path, monkeypatch):
+    role = Path(__file__).parent.parent
+    version = json.loads((role / "k3s/release.json").read_text())["version"]
+    for folder in (version, "stick"):
+        (tmp_path / folder).mkdir()
+    with (tmp_path / version / "sha256sum-amd64.txt").open("w") as sums:
+        for name in file_names("amd64"):
+            (tmp_path / version / name).write_text(name)
+            sums.write(f"{hashlib.sha256(name.encode()).hexdigest()}  {name}\n")
+    monkeypatch.setenv("K3S_URL", fetch.url)
+    run(role / "k3s/pack", tmp_path / "stick")
+    packed = packed_files(version, "amd64", tmp_path / "stick")
+    assert [path.read_text() for path in packed] == file_names("amd64")

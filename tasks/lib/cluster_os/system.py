@@ -9,6 +9,8 @@ from typing import Any
 
 # The exit code of a `backup` hook on a node that does not have the role's data.
 NOT_HERE = 69
+# Where the installer leaves the stick's packed files. A service deletes those that it has taken.
+PACKED = Path("/var/lib/cluster-os-image/packed")
 
 
 class Failure(Exception):

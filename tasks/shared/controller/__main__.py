@@ -39,6 +39,8 @@ def main(words: list[str]) -> None:
             hooks.maintenance(step, scope)
         case ["backup", verb, _]:
             hooks.backup(verb)
+        case ["disk", verb]:
+            hooks.disk(verb)
         case ["stop"]:
             units.stop_all()
         case ["homes"]:

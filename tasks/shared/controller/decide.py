@@ -122,7 +122,7 @@ def reserve(view: View, volume: Volume) -> str:
 def all_mounts_follow(view: View, servers: tuple[str, ...]) -> bool:
     """A mount that still follows a former server would not learn of a new brick. Its writes would
     miss that brick, and GlusterFS would never notice."""
-    up = [each for each in view.nodes if view.is_up(each)]
+    up = [each for each in view.nodes if view.is_running(each)]
     return all(followed in servers for each in up for followed in view.report(each).follows)
 
 
@@ -134,7 +134,7 @@ def next_change(
         each
         for each in volume.fenced
         if view.node(each).state == "revoked"
-        or (view.is_up(each) and view.node(each).report and not view.report(each).server)
+        or (view.is_running(each) and view.node(each).report and not view.report(each).server)
     )
     if noticed:
         return "unfence", noticed

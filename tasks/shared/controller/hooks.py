@@ -1,4 +1,4 @@
-"""`drain`, and the hooks `backup` and `maintenance`: docs/cluster/hooks.md."""
+"""`drain`, and the hooks `backup`, `disk` and `maintenance`: docs/cluster/hooks.md."""
 
 import json
 import time
@@ -6,9 +6,9 @@ import time
 import decide
 import gluster
 import units
-from cluster_os.system import Failure, log
+from cluster_os.system import Failure, log, run, write_file
 from cluster_os.view import read_view
-from node import read_state
+from node import MOVING, brick_folder, read_state
 from system import MOUNT, NAME, SETTINGS, read_object
 from view import View, view_of
 
@@ -45,7 +45,7 @@ def is_needed() -> bool:
     if view.nfs or not state.is_server or state.volume is None:
         return False
     out = (cluster.me.id, *cluster.maintenance)
-    staying = [node.ipv4 for node in cluster.nodes.values() if node.is_up and node.id not in out]
+    staying = [n.ipv4 for n in cluster.nodes.values() if view.is_up(n.ipv4) and n.id not in out]
     return not decide.is_usable(state.volume, [e for e in state.volume.servers if e in staying])
 
 
@@ -75,3 +75,20 @@ def backup(verb: str) -> None:
         if len(volume.servers) == 1 or (not volume.filling and gluster.is_healed(volume)):
             found["source"] = state.local.bricks[view.address]
     print(json.dumps(found))
+
+
+def disk(verb: str) -> None:
+    """The mask keeps a step that has already begun from starting the server again."""
+    if not SETTINGS.exists() or (view := current_view()).nfs:
+        return
+    if verb == "folder":
+        print(json.dumps({"use": NAME, "path": brick_folder(view)}))
+    elif verb == "stop":
+        write_file(MOVING, "")
+        run("systemctl", "mask", "--runtime", gluster.UNIT)
+        run("systemctl", "stop", gluster.UNIT, timeout=330)
+    elif verb == "start":
+        run("systemctl", "unmask", "--runtime", gluster.UNIT)
+        MOVING.unlink(missing_ok=True)
+        if gluster.SERVING.exists():
+            run("systemctl", "start", "--no-block", gluster.UNIT)

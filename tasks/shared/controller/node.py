@@ -8,6 +8,7 @@ from pathlib import Path
 import decide
 import gluster
 import units
+from cluster_os.fstab import is_disk_missing
 from cluster_os.system import read_text
 from system import MOUNT, NAME, RUN, STATE, read_object, write_json
 from view import View, Volume, volume_of
@@ -17,6 +18,8 @@ from view import View, Volume, volume_of
 REMEMBERED = STATE / "volume.json"
 # By server: seconds since this boot at which it was first seen down.
 DOWN_SINCE = RUN / "down.json"
+# While `cluster-os disk add` copies the brick.
+MOVING = RUN / "moving"
 
 
 @dataclass(frozen=True)
@@ -43,6 +46,17 @@ def obstacle(view: View) -> str:
     if not units.MOUNT_SETTINGS.exists() and (units.is_mounted() or any(MOUNT.glob("*"))):
         return f"{MOUNT} is already in use on this machine; move it away, or switch the role off"
     return ""
+
+
+def brick_folder(view: View) -> str:
+    """Where this node's copy is, or would be made."""
+    local = gluster.read_local() if gluster.SERVING.exists() else None
+    brick = local.bricks.get(view.address) if local else None
+    return str(Path(brick).parent) if brick else view.brick_folder
+
+
+def lacks_disk(view: View) -> bool:
+    return MOVING.exists() or is_disk_missing(brick_folder(view))
 
 
 def read_state(view: View) -> NodeState:

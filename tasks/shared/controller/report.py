@@ -9,7 +9,7 @@ import gluster
 import homes
 import units
 from cluster_os.system import Waiting
-from node import NodeState, overdue_servers, read_state
+from node import MOVING, NodeState, brick_folder, lacks_disk, overdue_servers, read_state
 from protection import Protection
 from space import listed
 from system import MOUNT, NAME, is_active, read_object, wait_until
@@ -93,7 +93,8 @@ def published(
         return {"status": "; ".join([export, *home_notes(view)])}
     state = read_state(view)
     # glusterd rewrites its files when it catches up with a peer.
-    if has_lost_copy(view, state):
+    is_away = lacks_disk(view)
+    if has_lost_copy(view, state) and not is_away:
         wait_until(lambda: not has_lost_copy(view, read_state(view)), 10)
         state = read_state(view)
     volume = state.volume
@@ -106,6 +107,12 @@ def published(
         "server": state.is_server or is_stale,
         "follows": units.followed_servers(),
     }
+    if is_away:
+        # It stays fenced until it has set its list of bricks aside.
+        values |= {"server": state.local is not None, "no_disk": True}
+        if volume and is_listed and decide.actor(view, volume, False) is None:
+            values["status"] = f"{MOUNT} is stopped until this node has its disk"
+        return values
     if volume and is_listed:
         values["overdue"] = overdue_servers(view, volume) if state.is_server else [view.address]
     if state.is_spare and not is_stale and gluster.SERVING.exists() and is_active(gluster.UNIT):
@@ -139,6 +146,11 @@ def why_not_served(view: View) -> str:
         raise Waiting("waiting for the first server to create the volume")
     if not units.is_guarded():
         return "the firewall table is missing"
+    if MOVING.exists():
+        raise Waiting("moving its copy to another disk")
+    if lacks_disk(view):
+        is_needed = view.address in state.volume.servers
+        return f"the disk of {brick_folder(view)} is missing" if is_needed else ""
     if state.is_server and not gluster.is_brick_running():
         return "the brick is not running; see /var/log/glusterfs/bricks"
     if has_lost_copy(view, state):

@@ -11,9 +11,9 @@ import group_folders
 import homes
 import units
 from cluster_os.system import read_text, run, write_file
-from node import REMEMBERED, NodeState, read_state
+from node import MOVING, REMEMBERED, NodeState, read_state
 from system import MOUNT, is_active, write_json
-from view import View, Volume
+from view import NO_DISK, View, Volume
 
 Step = tuple[str, Callable[[], object]]
 START_BRICK = "start the brick"
@@ -38,6 +38,8 @@ def due_steps(view: View) -> Iterator[Step]:
             f"record version {volume.version} of the volume",
             lambda: write_json(REMEMBERED, asdict(volume)),
         )
+    if MOVING.exists():
+        return
     yield from server_steps(view, state)
     if volume and state.is_actor and state.local and state.local.volume.version == volume.version:
         yield from actor_steps(view, state.local)
@@ -101,7 +103,7 @@ def actor_steps(view: View, local: gluster.Local) -> Iterator[Step]:
         brick = view.report(about[0]).spare
         yield f"add a copy on {names}", lambda: gluster.add(local, about[0], brick)
     else:
-        fence = [each for each in about if view.node(each).state in ("down", "left")]
+        fence = [each for each in about if view.node(each).state in ("down", "left", NO_DISK)]
         yield f"give up the copy on {names}", lambda: gluster.remove(local, about, fence)
 
 

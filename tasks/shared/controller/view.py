@@ -10,6 +10,8 @@ from cluster_os.view import View as AgentView
 from system import MOUNT, NAME
 
 COPIES = 3
+# The state of a node that is up without the disk for its copy. As a server it counts as down.
+NO_DISK = "no disk"
 UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 ADDRESS = r"10(\.[0-9]{1,3}){3}"
 FOLDER = r"(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}){1,8}"
@@ -83,6 +85,9 @@ class View:
     def is_up(self, address: str) -> bool:
         return self.node(address).state == "up"
 
+    def is_running(self, address: str) -> bool:
+        return self.node(address).state in ("up", NO_DISK)
+
     def report(self, address: str) -> Report:
         return self.node(address).report or Report()
 
@@ -148,7 +153,8 @@ def nodes_of(cluster: AgentView, own: str) -> dict[str, Node]:
         is_valid = matches(PLAIN_NAME, each.name) and addresses_of([each.ipv4], own)
         if is_valid and (is_member or each.ipv4 not in nodes):
             report = report_of(each.values, own) if is_member else None
-            nodes[each.ipv4] = Node(each.name, each.ipv4, each.state, each.id in group, report)
+            state = NO_DISK if each.is_up and each.values.get("no_disk") is True else each.state
+            nodes[each.ipv4] = Node(each.name, each.ipv4, state, each.id in group, report)
     return nodes
 
 

@@ -1,7 +1,16 @@
 from typing import Any
 
 import pytest
-from decide import choose, has_quorum, known_volumes, needs_consent, next_change, reserve, rivals
+from decide import (
+    choose,
+    has_quorum,
+    known_volumes,
+    needs_consent,
+    next_change,
+    reserve,
+    rivals,
+    wanted_spares,
+)
 from gluster import Health
 from report import safety
 from views import SPARE, A, B, at, make_view, server
@@ -134,3 +143,18 @@ def test_status_promises_nothing_unless_the_volume_is_known_to_be_healed() -> No
         (Health(volume.servers[:1], 0, 0), "1 of 3 copies up (n2, n3 down): /shared is stopped"),
     ]:
         assert text in safety(view, volume, health)
+
+
+def test_a_node_without_its_disk_is_passed_over_as_a_spare():
+    published = {1: server(1, 2), 2: server(1, 2), 3: {"volume": None, "no_disk": True}, 4: SPARE}
+    view = make_view("up up up up", published)
+    assert wanted_spares(view, view.report(view.address).volume) == at(4)
+
+
+def test_a_server_without_its_disk_is_replaced_only_as_one_that_is_down():
+    away = {2: THREE, 3: THREE | {"no_disk": True}}
+    assert change("up up up up", {1: THREE, **away, 4: SPARE}) == ""
+    assert change("up up up", {1: THREE | OVERDUE, **away}) == ""
+    assert change("up up up up", {1: THREE | OVERDUE, **away, 4: SPARE}) == "remove n3"
+    view = make_view("up up up", {1: THREE, 2: away[3], 3: away[3]})
+    assert not has_quorum(view, view.report(view.address).volume)

@@ -1,8 +1,31 @@
-"""The controller of the role system."""
+"""Without arguments, the controller of the role system. The verbs are for `cluster-os disk`."""
 
 import os
+import sys
+from argparse import ArgumentParser
 
+import disks
+from cluster_os.system import Failure
 from service import System
 
 os.environ["PATH"] = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-System().run()
+parser = ArgumentParser()
+verbs = parser.add_subparsers(dest="verb")
+verbs.add_parser("disks")
+add = verbs.add_parser("add-disk")
+for name in ("--device", "--use", "--erase"):
+    add.add_argument(name, default="")
+for name in ("--force", "--check"):
+    add.add_argument(name, action="store_true")
+asked = parser.parse_args()
+if asked.verb is None:
+    System().run()
+try:
+    if asked.verb == "disks":
+        disks.print_disks()
+    else:
+        disks.add_or_undo(asked)
+except (Failure, OSError) as failure:
+    sys.exit(f"error: {failure}")
+except KeyboardInterrupt:
+    sys.exit(130)

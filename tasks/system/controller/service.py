@@ -8,6 +8,7 @@ import traceback
 from collections.abc import Callable
 
 import apt
+import disks
 from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting
 from cluster_os.view import Values, View
@@ -16,7 +17,7 @@ from record import Record
 from schedule import DAY_S, HOUR_S, Run, due_run
 from update import Update, has_fallen_back, needs_reboot
 
-PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in", "count", "security")
+PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in")
 
 
 class System(Controller):
@@ -36,6 +37,7 @@ class System(Controller):
     def reconcile(self, view: View) -> None:
         """An update is not a reason to be unready: it waits until all roles are ready."""
         self.view, record = view, self.record
+        disks.mount_late_disks()
         if not view.me.ipv4 or "peers" not in view.secrets:
             raise Waiting("waiting for the mesh address and the role's secret")
         address = (view.me.ipv4, PORT)
@@ -92,7 +94,9 @@ class System(Controller):
             # For the whole week, as a node that was off fetches it from the others.
             "background_artifacts": [due.bundle] if due and due.bundle else [],
             "status": status_of(record, needs_reboot(record)),
-            "protection": {"warnings": [failure] * (record.phase == "failed")},
+            "protection": {
+                "warnings": [failure] * (record.phase == "failed") + disks.warnings(view.me.name)
+            },
         }
 
 

@@ -43,6 +43,54 @@ test('the stick has the image, the seed and the other files on a FAT partition',
   assert.match(sh('dd if=stick of=fat bs=1M skip=3 conv=sparse 2>&-; fsck.vfat -n fat'), /files/)
 })
 
+const packedFile = (name: string, platform = 'linux-64'): string => {
+  const about = `{"name": "${name}", "version": "0123456789", "platform": "${platform}"}`
+  return `hsqs${`cluster-os environment 1\n${about}`.padEnd(4096)}`
+}
+
+function withPackedFiles(): void {
+  const parts = [
+    { service: 'jupyterhub', title: 'the hub', files: ['role.jupyter.env'] },
+    { service: 'kubernetes', title: 'k3s', distribution: 'k3s', files: [] },
+    { service: 'kubernetes', title: 'upstream', distribution: 'upstream', files: ['up.env'] },
+    { service: 'nvidia', title: 'the driver', files: [] },
+  ]
+  writeFileSync(at('release/n.packed.json'), JSON.stringify({ format: 1, parts }))
+  sh('cd release; echo hub >role.jupyter.env; echo up >up.env; sha256sum n* *.env >SHA256SUMS')
+}
+
+test("the stick has the services' and the site's packed files, and usb says what is missing", async () => {
+  withPackedFiles()
+  writeFileSync(at('mine'), packedFile('science'))
+  const said = await done(`${USB} --env HOME/mine`)
+  assert.deepEqual(said.match(/.*internet.*/g), [
+    'kubernetes will need internet: the stick lacks k3s',
+  ])
+  assert.equal(
+    sh('mdir -b -i stick@@3M ::packed'),
+    '::/packed/role.jupyter.env\n::/packed/science.env\n',
+  )
+  writeFileSync(at('release/role.jupyter.env'), 'other')
+  assert.match((await failed(`${USB} --force`)).message, /role\.jupyter\.env is damaged/)
+})
+
+test('--env takes one packed version of each environment, and an image that installs it', async () => {
+  writeFileSync(at('mine'), packedFile('science'))
+  assert.match((await failed(`${USB} --env HOME/mine`)).message, /no n\.packed\.json beside/)
+  withPackedFiles()
+  assert.match((await failed(`${USB} --env HOME/mine --env HOME/mine`)).message, /second version/)
+  const refusals: [string, RegExp][] = [
+    ['dependencies: [python]', /is not a packed environment/],
+    [packedFile('science').slice(0, 999), /is truncated/],
+    [packedFile('science', 'linux-aarch64'), /is for linux-aarch64/],
+    [packedFile('role.jupyter'), /is a service's own/],
+  ]
+  for (const [text, message] of refusals) {
+    writeFileSync(at('mine'), text)
+    assert.match((await failed(`${USB} --env HOME/mine`)).message, message)
+  }
+})
+
 test('a damaged or incomplete release is refused', async () => {
   writeFileSync(at('release/n.img.zst'), 'imago\n')
   assert.match((await failed(USB)).message, /n\.img\.zst is damaged/)

@@ -9,6 +9,8 @@ export interface Stick {
   readonly installer: string
   readonly image: string
   readonly artifacts: readonly string[]
+  /** The files of the folder `packed`, by their names there. */
+  readonly packed: ReadonlyMap<string, string>
   /** Small files by name, which people may edit on any system. */
   readonly texts: Readonly<Record<string, string>>
 }
@@ -21,8 +23,9 @@ const DATA_PARTITION = 'EBD0A0A2-B9E5-4433-87C0-68B6B72699C7'
 
 const mebibytes = (bytes: number): number => Math.ceil(bytes / MIB)
 
-export function stickBytes({ installer, image, artifacts }: Stick): number {
-  const files = [installer, image, ...artifacts].reduce((sum, file) => sum + fileBytes(file), 0)
+export function stickBytes({ installer, image, artifacts, packed }: Stick): number {
+  const all = [installer, image, ...artifacts, ...packed.values()]
+  const files = all.reduce((sum, file) => sum + fileBytes(file), 0)
   return mebibytes(files * 1.01 + SPARE_BYTES) * MIB
 }
 
@@ -53,9 +56,10 @@ export async function writeStick(
     progress(`writing ${to} (${mebibytes(fileBytes(file))} MiB)`)
     await runTool(['mcopy', ...volume, file, `::${to}`])
   }
-  await runTool(['mmd', ...volume, '::artifacts'])
+  await runTool(['mmd', ...volume, '::artifacts', '::packed'])
   await copy(stick.image, 'node.img.zst')
   for (const file of stick.artifacts) await copy(file, `artifacts/${basename(file)}`)
+  for (const [name, file] of stick.packed) await copy(file, `packed/${name}`)
   await withPrivateFolder(async (folder) => {
     for (const [name, text] of Object.entries(stick.texts)) {
       writeAtomic(join(folder, name), Buffer.from(text), 0o600)

@@ -16,6 +16,7 @@ import {
 import { fileBytes, LargeFile, renameFile } from '../../shared/sys/large-files.ts'
 import { nowS, placeOf } from '../common/operator-keys.ts'
 import { checkDevice, confirmErase, readDevice } from './device.ts'
+import { choosePacked, indexFileOf, readIndex, siteFiles } from './packed.ts'
 import { type Stick, stickBytes, writeStick } from './stick.ts'
 import { checkTools, runTool } from './tools.ts'
 
@@ -23,6 +24,7 @@ export interface UsbFlags {
   readonly seed?: string
   readonly out?: string
   readonly artifact?: readonly string[]
+  readonly env?: readonly string[]
   readonly eraseDisk?: readonly string[]
   readonly userData?: string
   readonly force?: boolean
@@ -45,15 +47,18 @@ export async function usbCommand(
   }
   const progress = (line: string): void => context.write(`${escapeLine(line)}\n`)
   const target = placeOf(out)
-  const stick = stickOf(resolve(image), seed, flags)
+  const plain = stickOf(resolve(image), seed, flags)
   const validUntil = checkSeed(seed)
+  const { own, packed, notes } = await packedFor(plain.image, readSeed(seed).services ?? [], flags)
+  const stick = { ...plain, packed }
+  notes.forEach(progress)
   checkTools()
   const bytes = stickBytes(stick)
   const device = fileKind(target) === 'other' ? await readDevice(target) : undefined
   if (device === undefined) checkFile(target, flags)
   else checkDevice(device, bytes)
   progress('verifying the image')
-  for (const file of [stick.installer, stick.image]) verify(file)
+  for (const file of [stick.installer, stick.image, ...own]) verify(file)
   if (device === undefined) await writeFile(stick, target, bytes, progress)
   else {
     if (flags.force !== true) await confirmErase(device, context)
@@ -65,7 +70,7 @@ export async function usbCommand(
 
 const forWindows = (text: string): string => text.replaceAll(/\r?\n/g, '\r\n')
 
-function stickOf(image: string, seed: string, flags: UsbFlags): Stick {
+function stickOf(image: string, seed: string, flags: UsbFlags): Omit<Stick, 'packed'> {
   if (!image.endsWith('.img.zst')) {
     throw new ClusterError('USAGE', `${image} is not a node image`, { hint: USAGE })
   }
@@ -88,10 +93,38 @@ function stickOf(image: string, seed: string, flags: UsbFlags): Stick {
   return { installer, image, artifacts, texts }
 }
 
+/** `own`: the files that came with the image. `notes`: what will need internet. */
+async function packedFor(
+  image: string,
+  services: readonly string[],
+  { env = [] }: UsbFlags,
+): Promise<{ own: string[]; packed: Stick['packed']; notes: string[] }> {
+  const index = readIndex(image)
+  if (index === undefined) {
+    const lack = `there is no ${basename(indexFileOf(image))} beside the image`
+    if (env.length > 0) {
+      const hint = 'copy the whole folder, or build the image again with make image'
+      throw new ClusterError('USAGE', `--env cannot be used, as ${lack}`, { hint })
+    }
+    return { own: [], packed: new Map(), notes: [`services may need internet: ${lack}`] }
+  }
+  const { files: own, missing } = choosePacked(image, index, services)
+  for (const file of [...own, ...env]) checkSource(file)
+  const named = own.map((file) => [basename(file), file] as const)
+  const notes = missing.map(
+    ({ service, title }) => `${service} will need internet: the stick lacks ${title}`,
+  )
+  return {
+    own,
+    packed: new Map([...named, ...(await siteFiles(env.map((file) => resolve(file))))]),
+    notes: notes.length > 0 ? notes : ["the cluster's services need no internet"],
+  }
+}
+
 function checkSource(file: string): void {
   if (fileKind(file) !== 'file') {
     throw new ClusterError('FILE_UNREADABLE', `there is no file ${file}`, {
-      hint: 'check the name; an image needs its installer and SHA256SUMS beside it',
+      hint: 'check the name; an image needs the other files of its folder beside it',
     })
   }
   if (fileBytes(file) <= FAT_MOST_BYTES) return

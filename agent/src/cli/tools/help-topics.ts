@@ -30,6 +30,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'upgrade',
     'maintenance',
     'shutdown',
+    'disk',
     'remove',
     'revoke',
     'leave',

@@ -1,0 +1,62 @@
+// (Campaign.) All default services on nodes with no route out. Only node1 has the stick's packed
+// files, where the installer leaves them; test/lab/vm/year.test.ts runs the installer itself.
+import assert from 'node:assert/strict'
+import { basename } from 'node:path'
+import { packParts } from '../../images/pack.ts'
+import { $ } from '../../lab/command.ts'
+import { labSuite } from '../harness.ts'
+import { untilThere } from './agents.ts'
+import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Environments, packedFile } from './environments.ts'
+import { converge } from './kubernetes.ts'
+import type { TestNode } from './nodes.ts'
+
+const test = labSuite('lab/offline', { costSeconds: 0, timeoutMs: 1_700_000, campaign: true })
+
+const PACKED = '/var/lib/cluster-os-image/packed'
+
+let cluster: Cluster
+let operator: Environments
+let nodes: [TestNode, TestNode]
+
+test.before(async () => {
+  const parts = await packParts('upstream')
+  const packed = [...parts.flatMap(({ files }) => files), await packedFile('demo')]
+  cluster = await Cluster.start(2, 'all')
+  nodes = cluster.started.nodes as [TestNode, TestNode]
+  for (const node of nodes)
+    await node.read('ip route flush default; ip -6 route flush default; : >/etc/resolv.conf')
+  await nodes[0].read(`mkdir -p ${PACKED}`)
+  for (const file of packed)
+    await $`docker cp ${file} ${nodes[0].container}:${PACKED}/${basename(file)}`
+  await cluster.join(...nodes)
+  operator = await Environments.on(nodes[0], cluster)
+  await cluster.ready('mesh')
+  assert.equal((await operator.operate('user add demo')).exitCode, 0)
+  await converge(nodes[0])
+})
+test.after(() => cluster.started.remove())
+
+test('every row of selftest passes, and no node has built anything', async () => {
+  const { exitCode, stdout } = await nodes[1].sh('cluster-os selftest --wait')
+  assert.equal(exitCode, 0, stdout)
+  assert.doesNotMatch(stdout, /^skipped/m)
+  assert.match(stdout, /^ok +environments +demo is installed on 2 nodes/m)
+  assert.match(await nodes[1].read("runuser -l demo -c 'conda --version'"), /^conda \d/)
+  assert.equal(await nodes[0].read(`ls ${PACKED}`), '')
+  for (const node of nodes)
+    await node.read('! ls /var/cache/cluster-os-environments/downloads/packages')
+})
+
+test("users see the stick's environment, and the operator can remove it", async () => {
+  assert.match(
+    await nodes[1].read("runuser -l demo -c 'cluster-os env list'"),
+    /^demo .* in use +2\/2$/m,
+  )
+  await operator.operated('env remove demo')
+  for (const node of nodes)
+    await untilThere(node, CONVERGED_MS, '! ls -d /opt/cluster-os/envs/demo/*')
+  await untilThere(nodes[0], CONVERGED_MS, "cluster-os env list | grep -q '^no environments'")
+})
+
+test.run()

@@ -1,0 +1,116 @@
+// A cluster of one virtual machine, made by the README's commands. Its network has no router and no
+// name server, and one port of this machine leads to its SSH service.
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { freePort } from '../../../images/packer.ts'
+import { $ } from '../../../lab/command.ts'
+import { ROOT } from '../../../lab/site.ts'
+import { until } from '../agents.ts'
+import type { Ran } from '../nodes.ts'
+import { device, type Firmware, Machine, VM_LIMIT_MS } from './machine.ts'
+import type { Workshop } from './workshop.ts'
+
+const DISK_BYTES = 32 * 2 ** 30
+
+export class Solo {
+  machine!: Machine
+  readonly #shop: Workshop
+  readonly #firmware: Firmware
+  readonly #port: number
+  #boots = 0
+
+  private constructor(shop: Workshop, firmware: Firmware, port: number) {
+    this.#shop = shop
+    this.#firmware = firmware
+    this.#port = port
+  }
+
+  /** `options`: of `cluster-os usb`. */
+  static async install(shop: Workshop, firmware: Firmware, options: string[] = []): Promise<Solo> {
+    await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
+    const seed = shop.operator.seed('room', ['--no-wifi', '--ssh-key', shop.at('key.pub')])
+    await $`truncate --size ${DISK_BYTES} ${shop.at('disk')}`
+    const devices = [device.stick(await shop.stick(seed, options)), device.nvme(shop.at('disk'))]
+    const installer = new Machine(`solo-${firmware}`, shop.folder, firmware, devices)
+    assert.match(await installer.expect(/type reboot, to restart\./), /Cluster-OS is installed/)
+    await installer.pullStick()
+    return new Solo(shop, firmware, await freePort())
+  }
+
+  /** Unlike other guests, it comes back when it reboots. */
+  async boot(...devices: string[][]): Promise<void> {
+    const forward = `hostfwd=tcp:127.0.0.1:${this.#port}-:22`
+    const name = `solo-${this.#firmware}-${++this.#boots}`
+    this.machine = new Machine(name, this.#shop.folder, this.#firmware, [
+      device.nvme(this.#shop.at('disk')),
+      ['-netdev', `user,id=lan,restrict=on,${forward}`],
+      ['-device', 'virtio-net-pci,netdev=lan,romfile='],
+      ['-action', 'reboot=reset', '-smp', '2'],
+      ...devices,
+    ])
+    await this.machine.expect(/login:/)
+    await this.until('cluster-os members')
+  }
+
+  get #ssh(): string[] {
+    const hosts = `UserKnownHostsFile=${this.#shop.at('known_hosts')}`
+    return ['-p', String(this.#port), '-i', this.#shop.at('key'), '-o', hosts]
+  }
+
+  async sh(script: string): Promise<Ran> {
+    const settings = [
+      'BatchMode=yes',
+      'StrictHostKeyChecking=accept-new',
+      'ConnectTimeout=60',
+      'ServerAliveInterval=60',
+    ]
+    const options = ['-F', '/dev/null', ...this.#ssh, ...settings.flatMap((each) => ['-o', each])]
+    const { exitCode, stdout, stderr } = await $({
+      nothrow: true,
+    })`ssh -n ${options} root@127.0.0.1 ${script}`
+    return { exitCode: exitCode ?? 1, stdout, stderr }
+  }
+
+  async read(script: string): Promise<string> {
+    const { exitCode, stdout, stderr } = await this.sh(script)
+    assert.equal(exitCode, 0, `${script}\n${stdout}\n${stderr}`)
+    return stdout.trim()
+  }
+
+  /** Asks seldom, as each login costs an emulated machine seconds. It may reboot meanwhile. */
+  async until(script: string): Promise<void> {
+    const holds = async () => (await this.sh(script)).exitCode === 0 || sleep(15_000, false)
+    await until(script, VM_LIMIT_MS, holds, async () => (await this.sh('cluster-os status')).stdout)
+  }
+
+  /** An operator's command, on this machine. */
+  async operate(...words: string[]): Promise<Ran> {
+    const HOME = this.#shop.at('operator')
+    const env = { ...process.env, HOME, CLUSTER_OS_PASSWORD_FILE: join(HOME, 'password') }
+    const via = ['--via', 'root@127.0.0.1', `--via-options=${this.#ssh.join(' ')}`]
+    const main = join(ROOT, 'agent/src/bin/cli.ts')
+    const { exitCode, stdout, stderr } = await $({
+      env,
+      nothrow: true,
+    })`${process.execPath} ${main} ${words} ${via}`
+    return { exitCode: exitCode ?? 1, stdout, stderr }
+  }
+
+  async operated(...words: string[]): Promise<string> {
+    const { exitCode, stdout, stderr } = await this.operate(...words)
+    assert.equal(exitCode, 0, `${words.join(' ')}\n${stdout}\n${stderr}`)
+    return stdout
+  }
+
+  /** On an emulated machine a role may count as failed for a while, only because it is slow. */
+  untilReady(): Promise<void> {
+    return this.until('cluster-os status --wait --timeout 10m')
+  }
+
+  async powerOff(): Promise<void> {
+    await this.sh('systemctl poweroff')
+    await this.machine.expect(/reboot: Power down/)
+    await this.machine.stop()
+  }
+}
