@@ -153,7 +153,8 @@ def nodes_of(cluster: AgentView, own: str) -> dict[str, Node]:
         is_valid = matches(PLAIN_NAME, each.name) and addresses_of([each.ipv4], own)
         if is_valid and (is_member or each.ipv4 not in nodes):
             report = report_of(each.values, own) if is_member else None
-            state = NO_DISK if each.is_up and each.values.get("no_disk") is True else each.state
+            lacks_disk = each.is_up and report and each.values.get("no_disk") is True
+            state = NO_DISK if lacks_disk else each.state
             nodes[each.ipv4] = Node(each.name, each.ipv4, state, each.id in group, report)
     return nodes
 
