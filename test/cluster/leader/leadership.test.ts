@@ -30,6 +30,8 @@ class World {
   readonly nodes = ['a', 'b', 'c'].map((name) => this.#node(name)) as [Node, Node, Node]
   readonly starts: string[] = []
   readonly moves: string[] = []
+  readonly kept: number[] = []
+  isOff = false
   mostAtOnce = 0
   startTimeoutMs: number | undefined
   #holder: Node | undefined
@@ -93,18 +95,26 @@ class World {
       self: id,
       log: () => undefined,
       lease,
-      view: () => ({
-        spec: SPEC,
-        failoverAfterMs: FAILOVER_MS,
-        startTimeoutMs: this.startTimeoutMs,
-        candidates: this.nodes.map((each) => each.id),
-        claims: claims(),
-        isApplied: node.isApplied,
-      }),
+      view: () =>
+        this.isOff
+          ? undefined
+          : {
+              spec: SPEC,
+              failoverAfterMs: FAILOVER_MS,
+              startTimeoutMs: this.startTimeoutMs,
+              candidates: this.nodes.map((each) => each.id),
+              claims: claims(),
+              isApplied: node.isApplied,
+            },
       move: (to) => void this.moves.push(`${id}>${to}`),
       onChange: () => undefined,
       guard: (_spec, _restore, deadlineMs) => this.#guard(node, deadlineMs),
-      state: { prepare: async () => undefined, replicate: async () => undefined, copies: 1 },
+      state: {
+        prepare: async () => undefined,
+        replicate: async () => undefined,
+        keepLast: async (term) => void this.kept.push(term),
+        copies: 1,
+      },
     })
     const node: Node = {
       id,
@@ -135,6 +145,14 @@ test('a leader starts only once the playbook has succeeded there', async () => {
   a.isApplied = true
   await world.clock.pass(1000)
   assert.deepEqual(world.starts, ['a'])
+})
+
+test('the leader of a role that is switched off keeps its last snapshot, without a lease', async () => {
+  const world = await led()
+  world.elect(undefined)
+  world.isOff = true
+  await world.clock.pass(1500)
+  assert.deepEqual([world.nodes[0].isRunning, world.kept], [false, [1]])
 })
 
 test('new terms and short gaps in the lease restart nothing', async () => {

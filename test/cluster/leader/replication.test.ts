@@ -112,6 +112,12 @@ test('a standby that cannot store is reported, with the time of the last good sn
   assert.deepEqual(replication.protection.lastGood, { snapshot: 1000 })
 })
 
+test('the next leader finds a last snapshot that only the former leader has kept', async () => {
+  writeFileSync(join(nodes[0].folder, 'taken'), 'last')
+  await nodes[0].replication.keepLast(term)
+  assert.equal(await takeOver(nodes[1]), 'last')
+})
+
 test('a damaged copy is passed over', async () => {
   down = [nodes[0]]
   const { snapshots } = nodes[1].standby

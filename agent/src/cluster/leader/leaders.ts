@@ -168,6 +168,7 @@ export class Leaders {
       state: {
         prepare: async () => (hasState() ? replication.prepare() : undefined),
         replicate: async () => (hasState() ? replication.replicate() : undefined),
+        keepLast: (term) => replication.keepLast(term),
         get copies() {
           return replication.copies
         },

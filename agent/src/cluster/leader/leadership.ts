@@ -36,6 +36,8 @@ export interface ServiceState {
   prepare(): Promise<string | undefined>
   /** Copies the newest snapshot to the standbys; resolves when they have it, or have failed. */
   replicate(): Promise<void>
+  /** Keeps the last snapshot on this node, where the next leader asks for it. */
+  keepLast(term: number): Promise<void>
   readonly copies: number | undefined
 }
 
@@ -297,11 +299,13 @@ export class Leadership {
   }
 
   async #stop(stage: Running): Promise<void> {
-    const { lease, state, log, now } = this.#port
+    const { lease, view, state, log, now } = this.#port
     stage.phase = 'stopping'
     this.#publish()
     await stage.guard.stop()
-    if (lease() !== undefined) await state.replicate()
+    // A role that is off has no lease and no standbys.
+    if (view() === undefined) await state.keepLast(this.#term)
+    else if (lease() !== undefined) await state.replicate()
     // Within the deadline no other node can have started.
     this.#releasedTerm = now() < stage.deadlineMs ? lease()?.term : undefined
     this.#stage = undefined

@@ -207,6 +207,14 @@ export class Replication implements ServiceState {
     return this.#next
   }
 
+  async keepLast(term: number): Promise<void> {
+    const { self, standby, log } = this.#port
+    await this.#running
+    await standby.snapshots
+      .adopt(term, briefOf(self))
+      .catch((error: unknown) => log(`cannot save the state error=${String(error)}`))
+  }
+
   #assess(): void {
     const { self, clock, standby, candidates, guardFailure, nameOf: named, onChange } = this.#port
     const { newest, newestBytes } = standby.snapshots
