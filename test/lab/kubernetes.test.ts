@@ -64,7 +64,9 @@ test('switched off, it frees its ports and keeps its data until that is purged',
   await operator.operated(`config apply ${await operator.write(before.replace('roles: {', off))}`)
   for (const each of cluster.up) {
     assert.doesNotMatch(await each.read('ss -Hlntu'), /:(?:644|2379|2380|644[35]|10250|8472) /)
-    assert.doesNotMatch(await each.read('nft list ruleset; ps -eo args'), /30443|httpd|kube/)
+    // The node exporter's flags name kubelet's folder.
+    const left = await each.read('nft list ruleset; ps -eo args | grep -v node-exporter')
+    assert.doesNotMatch(left, /30443|httpd|kube/)
   }
   const data = 'ls -d /var/lib/cluster-os-kubernetes/etcd /var/lib/rancher/k3s/server 2>&- || true'
   assert.notEqual(await node.read(data), '')
