@@ -113,7 +113,7 @@ export class Cluster {
 }
 
 /** Straight from the socket: the command line takes ten times as long to start. */
-export async function statusOn(node: TestNode): Promise<Status | undefined> {
+export async function statusOn(node: Pick<TestNode, 'sh'>): Promise<Status | undefined> {
   const ask = `socket(S, 1, 1, 0); connect(S, pack "Sa*", 1, "/run/cluster-os/agent.sock") or exit 1;
     alarm 10; syswrite S, qq({"ask":"status"}\\n); print <S>`
   const { exitCode, stdout } = await node.sh(`perl -e '${ask}'`)

@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePort } from '../../../images/packer.ts'
+import { accelerator, freePort } from '../../../images/packer.ts'
 import { $ } from '../../../lab/command.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { until } from '../agents.ts'
+import { statusOn } from '../cluster.ts'
 import type { Ran } from '../nodes.ts'
 import { device, type Firmware, Machine, VM_LIMIT_MS } from './machine.ts'
 import type { Workshop } from './workshop.ts'
@@ -50,7 +51,9 @@ export class Solo {
       ...devices,
     ])
     await this.machine.expect(/login:/)
-    await this.until('cluster-os members')
+    // QEMU translates a library again for each new address, which doubles a program's start time.
+    const fixed = 'echo kernel.randomize_va_space=0 | tee /etc/sysctl.d/emulated.conf | sysctl -p-'
+    await this.until(accelerator() === 'tcg' ? fixed : 'true')
   }
 
   get #ssh(): string[] {
@@ -64,6 +67,10 @@ export class Solo {
       'StrictHostKeyChecking=accept-new',
       'ConnectTimeout=60',
       'ServerAliveInterval=60',
+      // Each login costs an emulated machine seconds.
+      'ControlMaster=auto',
+      `ControlPath=${this.#shop.at('master')}`,
+      'ControlPersist=120',
     ]
     const options = ['-F', '/dev/null', ...this.#ssh, ...settings.flatMap((each) => ['-o', each])]
     const { exitCode, stdout, stderr } = await $({
@@ -78,7 +85,7 @@ export class Solo {
     return stdout.trim()
   }
 
-  /** Asks seldom, as each login costs an emulated machine seconds. It may reboot meanwhile. */
+  /** Asks seldom. The machine may reboot meanwhile. */
   async until(script: string): Promise<void> {
     const holds = async () => (await this.sh(script)).exitCode === 0 || sleep(15_000, false)
     await until(script, VM_LIMIT_MS, holds, async () => (await this.sh('cluster-os status')).stdout)
@@ -104,8 +111,16 @@ export class Solo {
   }
 
   /** On an emulated machine a role may count as failed for a while, only because it is slow. */
-  untilReady(): Promise<void> {
-    return this.until('cluster-os status --wait --timeout 10m')
+  async untilReady(): Promise<void> {
+    const services = async () => (await statusOn(this))?.services ?? []
+    const isReady = async (): Promise<boolean> => {
+      await sleep(15_000)
+      const found = await services()
+      return found.length > 0 && found.every(({ health }) => health === 'ok')
+    }
+    await until('all services', 2 * VM_LIMIT_MS, isReady, async () =>
+      JSON.stringify(await services()),
+    )
   }
 
   async powerOff(): Promise<void> {
