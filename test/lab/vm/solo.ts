@@ -58,14 +58,22 @@ export class Solo {
 
   get #ssh(): string[] {
     const hosts = `UserKnownHostsFile=${this.#shop.at('known_hosts')}`
-    return ['-p', String(this.#port), '-i', this.#shop.at('key'), '-o', hosts]
+    return [
+      '-p',
+      String(this.#port),
+      '-i',
+      this.#shop.at('key'),
+      '-o',
+      hosts,
+      '-o',
+      'ConnectTimeout=120',
+    ]
   }
 
   async sh(script: string): Promise<Ran> {
     const settings = [
       'BatchMode=yes',
       'StrictHostKeyChecking=accept-new',
-      'ConnectTimeout=60',
       'ServerAliveInterval=60',
       // Each login costs an emulated machine seconds.
       'ControlMaster=auto',
