@@ -104,7 +104,7 @@ test('kernel: upgrade --system installs a real package, and the node boots it', 
   assert.match(shown, /every node is up to date/)
   kernel = await solo.read('uname -r')
   assert.notEqual(kernel, before)
-  assert.match(await solo.read(`dpkg -S /boot/vmlinuz-${kernel}`), /^linux-/)
+  assert.match(await solo.read(`dpkg -s linux-image-${kernel}`), /^Status: install ok installed/m)
   assert.equal(await solo.read(FILES), files)
 })
 
