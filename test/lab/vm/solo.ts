@@ -67,6 +67,8 @@ export class Solo {
       hosts,
       '-o',
       'ConnectTimeout=120',
+      '-o',
+      'ServerAliveInterval=120',
     ]
   }
 
@@ -74,7 +76,6 @@ export class Solo {
     const settings = [
       'BatchMode=yes',
       'StrictHostKeyChecking=accept-new',
-      'ServerAliveInterval=60',
       // Each login costs an emulated machine seconds.
       'ControlMaster=auto',
       `ControlPath=${this.#shop.at('master')}`,

@@ -45,7 +45,9 @@ test.after(() => shop.close())
 
 test('without internet, every row of selftest passes, and the console names the hub', async () => {
   assert.equal(await solo.read('ip route show default | grep -v kube-route; :'), '')
+  await solo.untilReady()
   await solo.operated('user', 'add', 'demo')
+  await solo.until('test -d /shared/home/demo')
   await selftest()
   await solo.machine.expect(/first node, waiting for others.*jupyterhub +1\/1 ready: https:/s)
 })
