@@ -41,6 +41,10 @@ def apply(manifest: str) -> None:
     kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", stdin=manifest)
 
 
+def names_of(settings: dict[str, Any]) -> set[str]:
+    return {name for name in settings["names"] if re.fullmatch(r"[A-Za-z0-9*][\w.-]*", str(name))}
+
+
 def certificate(
     settings: dict[str, Any], stored: dict[str, str], issue: list[str]
 ) -> dict[str, str]:
@@ -51,10 +55,10 @@ def certificate(
             "names": "",
             "issued": "0",
         }
-    names = {name for name in settings["names"] if re.fullmatch(r"[A-Za-z0-9*][\w.-]*", str(name))}
+    names = names_of(settings)
     before = set(stored.get("names", "").split())
     is_fresh = abs(time.time() - int(stored.get("issued", 0))) < RENEW_S
-    if is_fresh and names <= before:
+    if is_fresh and names & set(settings.get("needed_names") or names) <= before:
         return {}
     # Nodes that are down now keep their place in it.
     every = sorted(names | before if is_fresh else names)
@@ -80,6 +84,7 @@ def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
         kubectl("replace" if found else "create", "-f", "-", stdin=json.dumps(secret))
     digest = hashlib.sha256(json.dumps([data, PROGRAM], sort_keys=True).encode()).hexdigest()[:16]
     values = {"PREFIX": prefix, "HERE": HERE, "PORT": settings["port"], "DIGEST": digest}
+    values["NAMES"] = " ".join(sorted(names_of(settings)))
     values["UIDS"] = sorted(uid for uid in settings["users"].values() if uid >= 1000)
     apply(
         re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml.in").read_text())

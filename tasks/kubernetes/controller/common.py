@@ -16,7 +16,8 @@ TOOL = Path(__file__).resolve().parent.parent
 PODS = "10.42.0.0/16"
 API_PORT, KUBELET_PORT = 6443, 10250
 # On every node it leads to a server that works.
-LOCAL_API = "https://127.0.0.1:6445"
+LOCAL_PORT = 6445
+LOCAL_API = f"https://127.0.0.1:{LOCAL_PORT}"
 
 
 class Settings(TypedDict):
@@ -29,6 +30,7 @@ class Settings(TypedDict):
     reserved_mb: int
     worker_access: str
     dns_forward: bool
+    mutating: bool
     artifact_folder: str
     artifacts: dict[str, str]
     k3s: dict[str, Any]

@@ -56,6 +56,11 @@ def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -
         kubelet.append(f"kube-reserved=memory={max(0, min(SERVER_MB, spare_mb))}Mi")
         config["agent-token-file"] = f"{STATE}/agent-token"
         config["disable"] = ["traefik", "servicelb", "local-storage", "metrics-server"]
+        if settings.get("mutating"):
+            config["kube-apiserver-arg"] = [
+                "feature-gates=MutatingAdmissionPolicy=true",
+                "runtime-config=admissionregistration.k8s.io/v1beta1=true",
+            ]
     start = {"server": f"https://{via.ipv4}:{API_PORT}"} if via else {"cluster-init": True}
     return config | start
 

@@ -8,14 +8,17 @@ from dataclasses import asdict
 from typing import Any
 
 from cluster_os.controller import Controller
+from cluster_os.kubernetes import ApiFailure
 from cluster_os.system import Failure, Waiting, log, write_file
 from cluster_os.view import Node, Values, View, read_view
 
 from . import join, operations, pki
-from .api import Api, ApiFailure, is_ready
+from .api import CREDENTIALS, Api, is_ready
 from .chores import Chores
 from .common import (
     API_PORT,
+    KUBECONFIG,
+    LOCAL_PORT,
     RECOVERY_LOCK,
     ROLE,
     STATE,
@@ -92,6 +95,7 @@ class Service(Controller):
             # The unit starts it again, for the other distribution.
             raise SystemExit(f"changing to {wanted}")
         version = self.distribution.install(view, settings)
+        version += " mutating" * settings.get("mutating", False)
         digest = hashlib.sha256(version.encode()).hexdigest()[:8]
         self.stamp = f"{digest} {settings['reserved_cpus']} {settings['reserved_mb']}"
         if plan is None or plan.distribution != self.name:
@@ -300,6 +304,10 @@ class Service(Controller):
             "local_values": {
                 "acts_for": serving if is_actor else "",
                 "issue": [f"{TOOL}/cluster-os-kubernetes", "issue"],
+                "api": {"address": "127.0.0.1", "port": LOCAL_PORT, **CREDENTIALS}
+                if member.cluster
+                else None,
+                "kubeconfig": str(KUBECONFIG),
             },
             # Nodes of earlier releases read these six during an upgrade.
             "able": not left_out,

@@ -32,6 +32,7 @@ kube-apiserver:
     --service-account-issuer https://kubernetes.default.svc.cluster.local
     --service-account-key-file server/accounts.key --service-account-signing-key-file server/accounts.key
     --service-cluster-ip-range 10.43.0.0/16
+  mutating: ' --feature-gates MutatingAdmissionPolicy=true --runtime-config admissionregistration.k8s.io/v1beta1=true'
 kube-controller-manager:
   about: Kubernetes controller manager
   start: >-

@@ -1,0 +1,41 @@
+"""Applies the playbook's manifests: the storage classes, Traefik, and the rules for users."""
+
+import json
+import os
+import re
+
+from cluster_os.system import read_text, run
+from common import STATE, Object, annotation
+
+# A Service with it gets the TLS connections that no Ingress takes. It lists the Service's names.
+DEFAULT_FOR = "cluster-os/default-tls-for"
+# Users cannot write there.
+TRUSTED = "jupyter"
+
+
+def render(services: list[Object], prefix: str) -> str:
+    default = [
+        each
+        for each in services
+        if each["metadata"]["namespace"] == TRUSTED and annotation(each, DEFAULT_FOR)
+    ]
+    routes, names = {}, []
+    for service in default[:1]:
+        address = f"{service['spec']['clusterIP']}:{service['spec']['ports'][0]['port']}"
+        router = {
+            "entryPoints": ["websecure"],
+            "rule": "HostSNI(`*`)",
+            "service": "default",
+            "tls": {"passthrough": True},
+        }
+        servers = {"loadBalancer": {"servers": [{"address": address}]}}
+        routes["tcp"] = {"routers": {"default": router}, "services": {"default": servers}}
+        names = re.findall(r"[a-z0-9*][a-z0-9._-]*", annotation(service, DEFAULT_FOR).lower())
+    values = {"PREFIX": prefix, "ROUTES": json.dumps(routes), "NAMES": str(names or [""])}
+    return re.sub(r"@([A-Z]+)@", lambda name: values[name[1]], read_text(STATE / "manifests.yaml"))
+
+
+def apply(manifests: str, kubeconfig: str) -> None:
+    kubectl = ["/usr/local/bin/kubectl", "--request-timeout=60s", "apply", "--server-side"]
+    env = {"HOME": "/run/cluster-os-apps", "PATH": os.defpath, "KUBECONFIG": kubeconfig}
+    run(*kubectl, "--force-conflicts", "-f", "-", stdin=manifests, env=env, timeout=300)

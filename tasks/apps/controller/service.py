@@ -1,0 +1,131 @@
+"""The controller. Each node offers its ports and makes its own volumes; the acting server of
+Kubernetes does the rest."""
+
+import json
+import os
+import re
+import signal
+import threading
+import time
+from pathlib import Path
+
+import balancers
+import manifests
+import volumes
+from cluster_os.controller import Controller
+from cluster_os.kubernetes import Client
+from cluster_os.system import Failure, Waiting, read_json, write_file
+from cluster_os.view import Node, Values, View
+from common import API_FILE, NAMESPACE, PROGRAMS, STATE, Object
+from namespaces import Namespaces, User
+
+SERVICES = "/api/v1/services"
+APPLY_S = 3600
+
+
+class Apps(Controller):
+    # Kubernetes may still be restarting its API servers, or starting the ingress.
+    grace_s = 600
+    max_retry_s = 5
+
+    def __init__(self) -> None:
+        self.namespaces = Namespaces()
+        self.watches: dict[str, threading.Thread] = {}
+        self.applied: tuple[object, float] = (None, 0.0)
+        self.published: Values = {}
+        self.problems: list[str] = []
+
+    def reconcile(self, view: View) -> None:
+        settings, kubernetes = read_json(STATE / "settings.json"), view.local.get("kubernetes", {})
+        about = view.local.get("environments", {}).get("apps", {})
+        if "prefix" not in about:
+            message = f"its environment: {about.get('note', 'waiting')}"
+            raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
+        link(PROGRAMS, about["prefix"])
+        if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
+            return
+        if not kubernetes.get("api"):
+            raise Waiting("waiting for Kubernetes")
+        write_file(API_FILE, json.dumps(kubernetes["api"]))
+        link(STATE / "root.conf", kubernetes["kubeconfig"])
+        api, self.problems = Client(**kubernetes["api"]), []
+        services = self.listed(api, SERVICES)
+        is_acting = bool(kubernetes.get("acts_for")) and not view.paused
+        if is_acting:
+            self.apply(manifests.render(services, about["prefix"]), kubernetes)
+        found = volumes.ours(self.listed(api, volumes.VOLUMES))
+        wanted = balancers.balancers_in(services)
+        self.published = {
+            "address": settings["address"],
+            "ports": balancers.probe_ports(wanted, settings["address"]),
+            "released": volumes.sync_local(found, view.me.name),
+        }
+        if is_acting:
+            self.act(api, view, settings, wanted, found)
+        check_ingress(api)
+
+    def listed(self, api: Client, path: str) -> list[Object]:
+        self.watch(api, path)
+        return api.items(path)
+
+    def watch(self, api: Client, path: str) -> None:
+        """A change starts a pass, and so does the end of the watch, which that pass renews."""
+
+        def follow() -> None:
+            api.watch(path, wake)
+            del self.watches[path]
+            wake()
+
+        if path not in self.watches:
+            self.watches[path] = threading.Thread(target=follow, daemon=True)
+            self.watches[path].start()
+
+    def apply(self, text: str, kubernetes: Values) -> None:
+        inputs = (text, kubernetes["acts_for"])
+        if inputs != self.applied[0] or time.monotonic() - self.applied[1] > APPLY_S:
+            manifests.apply(text, kubernetes["kubeconfig"])
+            self.applied, self.namespaces = (inputs, time.monotonic()), Namespaces()
+
+    def act(
+        self, api: Client, view: View, settings: Object, wanted: list[Object], found: list[Object]
+    ) -> None:
+        nodes = list(view.nodes.values())
+        offers = [offer for node in nodes if node.is_up and (offer := offer_of(node))]
+        balancers.assign(api, wanted, offers, settings["lan_address"])
+        self.watch(api, "/api/v1/persistentvolumeclaims")
+        volumes.provision(api, found)
+        lists = {node.name: node.values.get("released") for node in nodes}
+        volumes.reclaim(api, found, {k: v if isinstance(v, list) else [] for k, v in lists.items()})
+        users = [User(**each) for each in settings["users"]]
+        is_pending, self.problems = self.namespaces.sync(api, users, settings["quota"])
+        if is_pending:
+            raise Waiting("setting up the users' namespaces")
+
+    def values(self, view: View) -> Values:
+        return {**self.published, "status": "; ".join(self.problems[:2])[:400]}
+
+
+def wake() -> None:
+    os.kill(os.getpid(), signal.SIGHUP)
+
+
+def link(path: Path, target: str) -> None:
+    if not path.is_symlink() or path.readlink() != Path(target):
+        draft = path.with_name(f".{path.name}.new")
+        draft.unlink(missing_ok=True)
+        draft.symlink_to(target)
+        draft.replace(path)
+
+
+def offer_of(node: Node) -> balancers.Offer | None:
+    address, ports = node.values.get("address"), node.values.get("ports")
+    if isinstance(ports, dict) and re.fullmatch(r"\d{1,3}(\.\d{1,3}){3}", str(address)):
+        return balancers.Offer(node.name, str(address), ports)
+    return None
+
+
+def check_ingress(api: Client) -> None:
+    """Any node's Traefik will do: that of a node in maintenance is evicted."""
+    found = api.call("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/daemonsets/traefik") or {}
+    if not found.get("status", {}).get("numberReady"):
+        raise Failure(f"the ingress is not running yet: kubectl -n {NAMESPACE} describe pods")

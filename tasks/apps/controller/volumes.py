@@ -1,0 +1,136 @@
+"""The storage classes `shared` and `local`. A volume is a folder, which only root can reach."""
+
+import os
+import re
+import time
+from pathlib import Path
+
+from cluster_os.kubernetes import Client
+from cluster_os.system import Failure, log, run
+from common import SHARED, STATE, Object, annotation, warn
+
+PROVISIONER = "cluster-os/folder"
+FOLDERS = {"shared": SHARED / "volumes", "local": STATE / "volumes"}
+MADE_BY = "pv.kubernetes.io/provisioned-by"
+NODE = "cluster-os/node"
+KEPT_S = 7 * 86400
+VOLUMES = "/api/v1/persistentvolumes"
+
+
+def ours(volumes: list[Object]) -> list[Object]:
+    return [
+        each
+        for each in volumes
+        if annotation(each, MADE_BY) == PROVISIONER
+        and re.fullmatch(r"pvc-[0-9a-f-]{36}", each["metadata"]["name"])
+    ]
+
+
+def is_deleted(volume: Object) -> bool:
+    policy = volume["spec"]["persistentVolumeReclaimPolicy"]
+    return bool(volume["status"].get("phase") == "Released" and policy == "Delete")
+
+
+def require_shared() -> None:
+    if not os.path.ismount(SHARED.parent):
+        raise Failure(f"{SHARED.parent} is not mounted")
+    SHARED.mkdir(mode=0o755, exist_ok=True)
+
+
+def create(folder: Path) -> None:
+    """A pod may run as any user."""
+    folder.parent.mkdir(mode=0o700, exist_ok=True)
+    if not folder.exists():
+        draft = folder.with_name(".new")
+        draft.mkdir(exist_ok=True)
+        draft.chmod(0o777)
+        draft.rename(folder)
+
+
+def set_aside(folder: Path, claim: Object) -> None:
+    if folder.exists():
+        name = f"{int(time.time())}_{claim['namespace']}_{claim['name'][:100]}_{folder.name}"
+        (folder.parent / "deleted").mkdir(exist_ok=True)
+        log(f"the volume is kept for a week as {folder.rename(folder.parent / 'deleted' / name)}")
+
+
+def delete_expired(parent: Path, now: float) -> None:
+    for old in parent.glob("deleted/*_*"):
+        since = old.name.partition("_")[0]
+        if since.isdigit() and now - int(since) > KEPT_S:
+            run("rm", "-rf", "--one-file-system", old, timeout=None)
+
+
+def sync_local(volumes: list[Object], node: str) -> list[str]:
+    """Returns the names of this node's volumes that it has set aside."""
+    released = []
+    for volume in (each for each in volumes if annotation(each, NODE) == node):
+        folder = FOLDERS["local"] / volume["metadata"]["name"]
+        if is_deleted(volume):
+            set_aside(folder, volume["spec"]["claimRef"])
+            released.append(folder.name)
+        else:
+            create(folder)
+    delete_expired(FOLDERS["local"], time.time())
+    return released[:50]
+
+
+def volume_for(claim: Object, node: str) -> Object:
+    about, spec = claim["metadata"], claim["spec"]
+    name, kind = f"pvc-{about['uid']}", spec["storageClassName"]
+    path = str(FOLDERS[kind] / name)
+    term = {
+        "matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]
+    }
+    # `Directory` keeps a pod waiting while /shared is not mounted.
+    source = (
+        {"local": {"path": path}, "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}
+        if node
+        else {"hostPath": {"path": path, "type": "Directory"}}
+    )
+    return {
+        "metadata": {"name": name, "annotations": {MADE_BY: PROVISIONER, NODE: node}},
+        "spec": {
+            "storageClassName": kind,
+            "accessModes": spec["accessModes"],
+            "capacity": {"storage": spec["resources"]["requests"]["storage"]},
+            "persistentVolumeReclaimPolicy": "Delete",
+            "claimRef": {key: about[key] for key in ("name", "namespace", "uid")},
+            **source,
+        },
+    }
+
+
+def provision(api: Client, volumes: list[Object]) -> None:
+    existing = {each["metadata"]["name"] for each in volumes}
+    for claim in api.items("/api/v1/persistentvolumeclaims"):
+        spec, name = claim["spec"], f"pvc-{claim['metadata']['uid']}"
+        kind = spec.get("storageClassName")
+        is_ours = annotation(claim, "volume.kubernetes.io/storage-provisioner") == PROVISIONER
+        if not is_ours or kind not in FOLDERS or spec.get("volumeName") or name in existing:
+            continue
+        node = annotation(claim, "volume.kubernetes.io/selected-node") if kind == "local" else ""
+        if (
+            spec.get("volumeMode") == "Block"
+            or {"dataSource", "dataSourceRef", "selector"} & spec.keys()
+        ):
+            message = "a volume is an empty folder: no block device, data source or selector"
+            warn(api, "PersistentVolumeClaim", claim, "ProvisioningFailed", message)
+        elif kind == "shared":
+            require_shared()
+            create(FOLDERS[kind] / name)
+            api.call("POST", VOLUMES, volume_for(claim, ""))
+        elif node:
+            api.call("POST", VOLUMES, volume_for(claim, node))
+
+
+def reclaim(api: Client, volumes: list[Object], released: dict[str, list[str]]) -> None:
+    """`released`: by member, the local volumes that it has set aside."""
+    for volume in filter(is_deleted, volumes):
+        name, node = volume["metadata"]["name"], annotation(volume, NODE)
+        if not node:
+            require_shared()
+            set_aside(FOLDERS["shared"] / name, volume["spec"]["claimRef"])
+        if node not in released or name in released[node]:
+            api.call("DELETE", f"{VOLUMES}/{name}")
+    delete_expired(FOLDERS["shared"], time.time())

@@ -1,0 +1,7 @@
+# The programs of the role apps. zeroconf answers for the cluster's name.
+channels: [conda-forge]
+dependencies:
+  - traefik=3.7
+  - kubernetes-helm=4
+  - python=3.12
+  - zeroconf

@@ -1,0 +1,11 @@
+name: apps
+version: 1.0.0
+opt_in: true
+selftest: {rows: [Kubernetes volume, ingress]}
+remove: remove.yml
+after: [users, shared, environments, kubernetes]
+users: true
+controller: run
+
+leader_units: [cluster-os-lan-address.service]
+failover_after: 10s

@@ -1,0 +1,52 @@
+# Volumes, load balancers, ingress and users' namespaces for Kubernetes: docs/cluster/apps.md.
+- name: Applications in Kubernetes
+  hosts: all
+  become: true
+  gather_facts: false
+  vars_files: [vars.yml]
+  tasks:
+    - name: Check that the roles which it needs are on
+      assert:
+        that: "['users', 'shared', 'environments', 'kubernetes'] is subset(cluster_os_roles)"
+        fail_msg: apps needs the roles users, shared, environments and kubernetes; give it the group of kubernetes, if that has one
+        quiet: true
+
+    - name: Check the settings
+      assert:
+        that:
+          - apps_user_group is match('([a-z_][a-z0-9_.-]*)?\Z')
+          - apps_settings.lan_address | string is match('((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](?!\Z)|\Z)){4}\Z|\Z')
+          - apps_settings.lan_address not in groups.all | map('extract', hostvars, 'ansible_host')
+          - apps_settings.lan_name | string is match('([a-z0-9][a-z0-9-]{0,62}[.]local)?\Z')
+        fail_msg: >-
+          apps_group is the name of a group of users; lan_address is a free IPv4 address of the nodes' network;
+          lan_name is a name such as cluster.local
+        quiet: true
+
+    - name: Create the folders
+      file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
+      loop: ["{{ apps_state }}", /var/lib/cluster-os-environments/roles]
+
+    - name: Request the environment role.apps
+      template: {src: environment.json.j2, dest: /var/lib/cluster-os-environments/roles/apps.json, mode: '0644'}
+      notify: Wake the role environments
+
+    - name: Write the manifests and the settings of shells
+      template: {src: "{{ item }}.j2", dest: "{{ apps_files[item] }}", mode: '0644'}
+      loop: [manifests.yaml, profile.sh]
+
+    - name: Install the unit that holds the cluster's address
+      template: {src: lan-address.service.j2, dest: "{{ apps_files['lan-address.service'] }}", mode: '0644'}
+      notify: Restart that unit
+
+    - name: Install helm
+      copy: {src: helm, dest: /usr/local/bin/helm, mode: '0755'}
+
+    - name: Write the controller's settings
+      copy: {content: "{{ apps_settings | to_json }}\n", dest: "{{ apps_state }}/settings.json", mode: '0644'}
+  handlers:
+    - name: Wake the role environments
+      command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module
+
+    - name: Restart that unit
+      shell: systemctl daemon-reload && systemctl try-restart cluster-os-lan-address.service # noqa command-instead-of-module

@@ -1,0 +1,33 @@
+# The configuration's vars may set apps_group and apps_quota, and for all roles lan_address and
+# lan_name: docs/cluster/apps.md.
+apps_tool: "{{ playbook_dir }}"
+apps_state: /var/lib/cluster-os-apps
+apps_user_group: "{{ apps_group | default('') }}"
+apps_default_quota:
+  pods: 20
+  requests.cpu: 4
+  limits.memory: 8Gi
+  persistentvolumeclaims: 10
+  requests.storage: 50Gi
+  services: 20
+  services.loadbalancers: 2
+  services.nodeports: 10
+  secrets: 200
+  configmaps: 200
+apps_settings:
+  address: "{{ ansible_host }}"
+  lan_address: "{{ lan_address | default('') }}"
+  lan_name: "{{ lan_name | default('') }}"
+  quota: "{{ apps_default_quota | combine(apps_quota | default({})) }}"
+  users: >-
+    {%- set chosen = [] -%}
+    {%- for user in cluster_os_users if apps_user_group in user.groups | map(attribute='name') -%}
+    {%- set _ = chosen.append({'name': user.name, 'uid': user.uid, 'expires': user.expires | default('')}) -%}
+    {%- endfor -%}
+    {{ chosen }}
+
+# By template.
+apps_files:
+  manifests.yaml: "{{ apps_state }}/manifests.yaml"
+  profile.sh: /etc/profile.d/cluster-os-apps.sh
+  lan-address.service: /etc/systemd/system/cluster-os-lan-address.service

@@ -1,0 +1,267 @@
+// (Campaign.) Charts, volumes, load balancers and ingress, as a user and from outside the cluster.
+import assert from 'node:assert/strict'
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
+import { packParts } from '../../images/pack.ts'
+import { $ } from '../../lab/command.ts'
+import { labSuite } from '../harness.ts'
+import { untilThere } from './agents.ts'
+import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { buildHere, Environments } from './environments.ts'
+import { converge, podNodes, runCell } from './kubernetes.ts'
+import type { TestNode } from './nodes.ts'
+
+const test = labSuite('lab/apps', { costSeconds: 0, timeoutMs: 1_700_000, campaign: true })
+
+const PACKED = '/var/lib/cluster-os-image/packed'
+const DATABASE = '0123456789'
+
+let cluster: Cluster
+let operator: Environments
+let address: string
+
+const asUser = (user: string, script: string, node = cluster.first) =>
+  node.sh(`runuser -l ${user} -c ${quoteWord(`set -e\n${script}`)}`)
+
+async function demo(script: string, node = cluster.first): Promise<string> {
+  const { exitCode, stdout, stderr } = await asUser('demo', script, node)
+  assert.equal(exitCode, 0, `${script}\n${stdout}\n${stderr}`)
+  return stdout.trim()
+}
+
+const apply = (manifest: object): string =>
+  `kubectl apply -f - <<'END'\n${JSON.stringify(manifest)}\nEND`
+const object = (apiVersion: string, kind: string, name: string, spec: object) => ({
+  apiVersion,
+  kind,
+  metadata: { name },
+  spec,
+})
+const claim = (name: string, more = {}) =>
+  object('v1', 'PersistentVolumeClaim', name, {
+    accessModes: ['ReadWriteOnce'],
+    resources: { requests: { storage: '1Gi' } },
+    ...more,
+  })
+const container = (script: string, more = {}) => ({
+  name: 'main',
+  image: 'localhost/base:1',
+  command: ['sh', '-c', script],
+  ...more,
+})
+const workload = (kind: string, app: string, pod: object, more = {}) =>
+  object('apps/v1', kind, app, {
+    selector: { matchLabels: { app } },
+    template: { metadata: { labels: { app } }, spec: { terminationGracePeriodSeconds: 1, ...pod } },
+    ...more,
+  })
+const balancer = (name: string, port: number, more = {}) =>
+  object('v1', 'Service', name, {
+    type: 'LoadBalancer',
+    selector: { app: 'db' },
+    ports: [{ port }],
+    ...more,
+  })
+
+/** From this machine, which is on the nodes' LAN. */
+async function untilOutside(script: string, pattern: RegExp): Promise<void> {
+  const ask = async () => (await $({ nothrow: true })`bash -c ${script}`).stdout
+  await untilSlowly(`${script} gives ${pattern}`, async () => pattern.test(await ask()), ask)
+}
+const curl = (words: string): string => `curl --noproxy '*' -sm 5 ${words}`
+
+test.before(async () => {
+  const files = (await packParts('upstream'))
+    .flatMap((part) => part.files)
+    .filter((file) => !/vscode|tools/.test(file))
+  const recipe = 'channels: [conda-forge]\ndependencies: [redis-server]\n'
+  files.push(await buildHere(mkdtempSync(join(tmpdir(), 'apps-')), 'db', recipe, DATABASE))
+  cluster = await Cluster.start(3, 'users,shared,environments,kubernetes,jupyterhub,apps')
+  for (const node of cluster.started.nodes) {
+    await node.read(`mkdir -p ${PACKED}; systemctl -q mask cluster-os-environments-build.service`)
+    for (const file of files)
+      await $`docker cp ${file} ${node.container}:${PACKED}/${basename(file)}`
+  }
+  await cluster.join(...cluster.started.nodes)
+  operator = await Environments.on(cluster.first, cluster)
+  await cluster.ready('mesh')
+  address = cluster.first.ipv4.replace(/\d+$/, '240')
+  const file = await operator.write(`vars: {lan_address: ${address}, lan_name: room.local}
+roles: {apps: {vars: {apps_group: class}}, jupyterhub: {vars: {jupyterhub_vscode: false}}}
+users: {demo: {groups: [class]}, other: {groups: [class]}}\n`)
+  assert.equal((await operator.operate(`config apply ${file}`)).exitCode, 0)
+  await untilThere(
+    cluster.first,
+    3 * CONVERGED_MS,
+    'test -s /shared/kubernetes/access/other || ! sleep 3',
+  )
+  await converge(cluster.first)
+})
+test.after(() => cluster.started.remove())
+
+test("demo installs helm's own chart, and it answers through the ingress", async () => {
+  await demo(`helm create web
+    sed -i 's|^\\( *\\)imagePullPolicy:.*|&\\n\\1command: [sh, -c, "id -u >/tmp/index.html; exec httpd -f -h /tmp"]|' web/templates/deployment.yaml
+    helm install web ./web --wait --set image.repository=localhost/base --set-string image.tag=1 --set ingress.enabled=true`)
+  const uid = new RegExp(`^${await demo('id -u')}$`, 'm')
+  for (const node of cluster.up)
+    await untilOutside(curl(`-H 'Host: chart-example.local' ${node.ipv4}`), uid)
+  await untilOutside(
+    curl(`-k --resolve chart-example.local:443:${address} https://chart-example.local`),
+    uid,
+  )
+})
+
+test('demo has no privileges, and nothing of another user', async () => {
+  assert.equal((await asUser('other', apply(claim('mine')))).exitCode, 0)
+  const bound = 'kubectl -n user-other get pvc mine -o jsonpath={.spec.volumeName}'
+  await untilThere(cluster.first, CONVERGED_MS, `${bound} | grep pvc`)
+  const volumeName = await cluster.first.read(bound)
+  const pod = (spec: object) =>
+    apply(object('v1', 'Pod', 'bad', { containers: [container('true')], ...spec }))
+  const privileged = { securityContext: { privileged: true, allowPrivilegeEscalation: true } }
+  const refusals: [string, RegExp][] = [
+    [pod({ containers: [container('true', privileged)] }), /PodSecurity.*privileged/],
+    [pod({ volumes: [{ name: 'root', hostPath: { path: '/' } }] }), /PodSecurity.*hostPath/],
+    [apply(claim('theirs', { volumeName })), /a claim names no volume/],
+    ['kubectl -n user-other get pods', /Forbidden/],
+    ['kubectl get namespaces', /Forbidden/],
+    ['cat /shared/kubernetes/access/other', /Permission denied/],
+    [`ls /shared/kubernetes/volumes/${volumeName}`, /Permission denied/],
+    [apply(balancer('low', 22)), /ports from 1024 on/],
+    [apply(balancer('any', 2000, { externalIPs: [address] })), /no externalIPs/],
+    ["kubectl create ingress hub --rule 'room.local/*=web:80'", /a host of its own/],
+  ]
+  for (const [script, message] of refusals)
+    assert.match((await asUser('demo', script)).stderr, message, script)
+})
+
+test('a database on a local volume answers through a load balancer, and keeps its data', async () => {
+  const prefix = `/opt/cluster-os/envs/db/${DATABASE}`
+  const volumeMounts = [
+    { name: 'data', mountPath: '/data' },
+    { name: 'env', mountPath: prefix },
+  ]
+  const script = `exec ${prefix}/bin/redis-server --dir /data --protected-mode no --appendonly yes --appendfsync always`
+  const pod = {
+    securityContext: { runAsUser: 5000 },
+    containers: [container(script, { volumeMounts })],
+    volumes: [{ name: 'env', hostPath: { path: prefix } }],
+  }
+  const volumeClaimTemplates = [claim('data', { storageClassName: 'local' })]
+  const server = cluster.first
+  await server.read(apply(workload('StatefulSet', 'db', pod, { volumeClaimTemplates })))
+  await server.read(apply(balancer('db', 6379)))
+  const ask = (host: string, words: string) =>
+    `timeout 5 bash -c 'exec 3<>/dev/tcp/${host}/6379; printf "${words}\\r\\nQUIT\\r\\n" >&3; cat <&3'`
+  await untilOutside(ask(server.ipv4, 'SET answer 42'), /^\+OK/)
+  await server.read('kubectl delete pod db-0')
+  for (const host of [address, ...cluster.up.map(({ ipv4 }) => ipv4)])
+    await untilOutside(ask(host, 'GET answer'), /^42/m)
+})
+
+test('a port that is taken gives an event, and SSH still answers', async () => {
+  const server = cluster.first
+  await server.read(apply(balancer('second', 6379)))
+  await server.read(apply(balancer('ssh', 22)))
+  await untilThere(
+    server,
+    CONVERGED_MS,
+    "kubectl describe service second | grep 'taken by another Service'",
+  )
+  await untilThere(
+    server,
+    CONVERGED_MS,
+    "kubectl describe service ssh | grep 'port 22/TCP is taken on node1, node2, node3'",
+  )
+  await untilOutside(`timeout 5 bash -c 'head -n 1 </dev/tcp/${server.ipv4}/22'`, /^SSH-2/)
+})
+
+test('the data of a deleted claim is set aside', async () => {
+  const [name] = await podNodes(cluster.first, 'app=db')
+  await cluster.first.read('kubectl delete statefulset db; kubectl delete pvc data-db-0')
+  const holder = cluster.up.find((node) => node.name === name) as TestNode
+  await untilThere(
+    holder,
+    CONVERGED_MS,
+    'ls /var/lib/cluster-os-apps/volumes/deleted/*_default_data-db-0_*/appendonlydir',
+  )
+  await asUser('other', 'kubectl delete pvc mine')
+  await untilThere(
+    holder,
+    CONVERGED_MS,
+    'ls -d /shared/kubernetes/volumes/deleted/*_user-other_mine_*',
+  )
+  await untilThere(cluster.first, CONVERGED_MS, 'test -z "$(kubectl get pv -o name 2>&1)"')
+})
+
+test('selftest has its rows, and kubectl works in a notebook', async () => {
+  const { stdout } = await cluster.first.sh('cluster-os selftest')
+  assert.match(stdout, /^ok +Kubernetes volume .*class shared/m)
+  assert.match(stdout, /^ok +ingress /m)
+  const cell = "import subprocess; print(subprocess.getoutput('helm list -q'))"
+  assert.equal(await runCell(cluster.first, 'kubernetes', cell, false), 'web')
+})
+
+test('a user who leaves the group loses the access', async () => {
+  await cluster.first.read('cp /shared/kubernetes/access/other /root/kept')
+  await cluster.first.read('kubectl --kubeconfig /root/kept get pods')
+  assert.equal((await operator.operate("config set users.other.groups '[]'")).exitCode, 0)
+  await untilThere(
+    cluster.first,
+    CONVERGED_MS,
+    "kubectl --kubeconfig /root/kept get pods 2>&1 | grep -E 'Unauthorized|logged in'",
+  )
+})
+
+test("the holder of the address is killed: the hub's URL works, and a pod has its data elsewhere", async () => {
+  const holder = await cluster.leaderOf('apps')
+  const [node] = cluster.up.filter((each) => each !== holder) as [TestNode]
+  const authority = join(mkdtempSync(join(tmpdir(), 'apps-')), 'ca.crt')
+  await $`docker cp ${node.container}:/var/lib/cluster-os-kubernetes/server-ca.crt ${authority}`
+  const hub = async (): Promise<void> => {
+    const named = `--resolve room.local:443:${address} https://room.local`
+    for (const url of [`https://${address}`, `https://${address}:30443`, named]) {
+      await untilOutside(curl(`--cacert ${authority} ${url}/hub/login`), /JupyterHub/)
+    }
+    const query = `from zeroconf import *; z = Zeroconf(interfaces=["${node.ipv4}"]); r = AddressResolverIPv4("room.local."); r.request(z, 3000); print(r.parsed_addresses())`
+    await untilThere(
+      node,
+      CONVERGED_MS,
+      `/opt/cluster-os/apps/bin/python -c '${query}' | grep -F ${address}`,
+    )
+  }
+  await hub()
+  const preference = {
+    matchFields: [{ key: 'metadata.name', operator: 'In', values: [holder.name] }],
+  }
+  const pod = {
+    affinity: {
+      nodeAffinity: {
+        preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }],
+      },
+    },
+    containers: [
+      container('hostname >>/data/pods; sync /data/pods; sleep inf', {
+        volumeMounts: [{ name: 'data', mountPath: '/data' }],
+      }),
+    ],
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+  }
+  await demo(`${apply(claim('data'))}\n${apply(workload('Deployment', 'writer', pod))}`)
+  const untilLines = (count: number) =>
+    untilSlowly(`${count} pods have written`, async () => {
+      const read =
+        'kubectl --request-timeout=10s exec "$(kubectl get pod -l app=writer --sort-by .metadata.creationTimestamp -o name | tail -n 1)" -- cat /data/pods'
+      return (await asUser('demo', read, node)).stdout.match(/^writer-/gm)?.length === count
+    })
+  await untilLines(1)
+  assert.deepEqual(await podNodes(node, 'app=writer'), [holder.name])
+  await cluster.kill(holder)
+  await untilLines(2)
+  await hub()
+})
+
+test.run()
