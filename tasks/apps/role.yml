@@ -8,4 +8,5 @@ users: true
 controller: run
 
 leader_units: [cluster-os-lan-address.service]
+leader_ready: leader-ready
 failover_after: 10s

@@ -12,6 +12,7 @@ apps_default_quota:
   services: 20
   services.loadbalancers: 2
   services.nodeports: 10
+  count/ingresses.networking.k8s.io: 10
   secrets: 200
   configmaps: 200
 apps_settings:

@@ -134,6 +134,13 @@ test('demo has no privileges, and nothing of another user', async () => {
     [apply(balancer('any', 2000, { externalIPs: [address] })), /no externalIPs/],
     ["kubectl create ingress hub --rule 'room.local/*=web:80'", /a host of its own/],
   ]
+  const stolen = await asUser(
+    'other',
+    "kubectl create ingress web --rule 'chart-example.local/*=web:80'",
+  )
+  assert.match(stolen.stderr, /no other namespace uses/)
+  await demo(apply(balancer('moved', 2000)))
+  refusals.push([apply(balancer('moved', 2001)), /stay as they are/])
   for (const [script, message] of refusals)
     assert.match((await asUser('demo', script)).stderr, message, script)
 })
@@ -226,7 +233,7 @@ test("the holder of the address is killed: the hub's URL works, and a pod has it
     for (const url of [`https://${address}`, `https://${address}:30443`, named]) {
       await untilOutside(curl(`--cacert ${authority} ${url}/hub/login`), /JupyterHub/)
     }
-    const query = `from zeroconf import *; z = Zeroconf(interfaces=["${node.ipv4}"]); r = AddressResolverIPv4("room.local."); r.request(z, 3000); print(r.parsed_addresses())`
+    const query = `from zeroconf import Zeroconf, AddressResolverIPv4; z = Zeroconf(interfaces=["${node.ipv4}"]); r = AddressResolverIPv4("room.local."); r.request(z, 3000); print(r.parsed_addresses())`
     await untilThere(
       node,
       CONVERGED_MS,
@@ -262,6 +269,16 @@ test("the holder of the address is killed: the hub's URL works, and a pod has it
   await cluster.kill(holder)
   await untilLines(2)
   await hub()
+  await cluster.restart(holder)
+})
+
+test('switched off, it ends the ingress and the access, and keeps the volumes', async () => {
+  await cluster.first.read('cp /shared/kubernetes/access/demo /root/kept')
+  await operator.operated('config set roles.apps.state off')
+  const refused = "kubectl --kubeconfig /root/kept get pods 2>&1 | grep -E 'Unauthorized|logged in'"
+  await untilThere(cluster.first, CONVERGED_MS, refused)
+  await untilOutside(`${curl(cluster.first.ipv4)}; echo $?`, /^7$/m)
+  await cluster.first.read('test -s /shared/kubernetes/volumes/pvc-*/pods')
 })
 
 test.run()

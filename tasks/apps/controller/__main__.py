@@ -2,25 +2,24 @@
 
 import os
 import sys
-from contextlib import suppress
 
 import balancers
 import lan
-from cluster_os.kubernetes import ApiFailure, Client
+from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, read_json
-from common import API_FILE, NAMESPACE
+from common import API_FILE, FAILURES, NAMESPACE
 from namespaces import Namespaces
 from service import SERVICES, Apps
 
 
 def remove() -> None:
-    """A worker is not allowed to, and Kubernetes may be off too."""
-    with suppress(ApiFailure, FileNotFoundError):
-        api = Client(**read_json(API_FILE))
-        api.call("DELETE", f"/api/v1/namespaces/{NAMESPACE}")
-        balancers.assign(api, balancers.balancers_in(api.items(SERVICES)), [], "")
-        with suppress(Failure):
-            Namespaces().sync(api, [], {})
+    """A failure is retried, as the API may be restarting."""
+    api = Client(**read_json(API_FILE))
+    api.call("DELETE", f"/api/v1/namespaces/{NAMESPACE}")
+    balancers.assign(api, balancers.balancers_in(api.items(SERVICES)), [], "")
+    Namespaces().sync(api, [], {})
+    if FAILURES:
+        raise Failure(FAILURES[0])
 
 
 os.umask(0o022)

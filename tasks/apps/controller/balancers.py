@@ -5,7 +5,7 @@ import socket
 from dataclasses import dataclass
 
 from cluster_os.kubernetes import Client
-from common import NAMESPACE, Object, warn
+from common import NAMESPACE, Object, for_one, warn
 
 # They must fit into a node's published values.
 MAX_PORTS = 400
@@ -88,11 +88,12 @@ def decide(balancers: list[Object], offers: list[Offer]) -> list[tuple[Object, l
 
 def assign(api: Client, balancers: list[Object], offers: list[Offer], lan_address: str) -> None:
     for service, addresses, problem in decide(balancers, offers):
-        addresses = [lan_address, *addresses] if lan_address and addresses else addresses
-        if addresses != addresses_of(service):
-            about = service["metadata"]
-            path = f"/api/v1/namespaces/{about['namespace']}/services/{about['name']}/status"
-            status = {"loadBalancer": {"ingress": [{"ip": each} for each in addresses]}}
-            api.call("PATCH", path, {"status": status}, "merge-patch+json")
-        if problem:
-            warn(api, "Service", service, "PortTaken", problem)
+        with for_one(service):
+            addresses = [lan_address, *addresses] if lan_address and addresses else addresses
+            if addresses != addresses_of(service):
+                about = service["metadata"]
+                path = f"/api/v1/namespaces/{about['namespace']}/services/{about['name']}/status"
+                status = {"loadBalancer": {"ingress": [{"ip": each} for each in addresses]}}
+                api.call("PATCH", path, {"status": status}, "merge-patch+json")
+            if problem:
+                warn(api, "Service", service, "PortTaken", problem)

@@ -2,23 +2,39 @@
 
 import hashlib
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 from cluster_os.kubernetes import Client
+from cluster_os.system import Failure
 
 STATE = Path("/var/lib/cluster-os-apps")
 # How to reach the API, for the role's removal.
 API_FILE = STATE / "api.json"
+# This node is not in Kubernetes, so it must not hold the cluster's address.
+LEFT_OUT = STATE / "left-out"
 PROGRAMS = Path("/opt/cluster-os/apps")
 SHARED = Path("/shared/kubernetes")
 NAMESPACE = "cluster-os-apps"
 
 Object = dict[str, Any]
+# Of the current pass, for the status.
+FAILURES: list[str] = []
 
 
 def annotation(item: Object, name: str) -> str:
     return str(item["metadata"].get("annotations", {}).get(name, ""))
+
+
+@contextmanager
+def for_one(item: Object) -> Iterator[None]:
+    """One user's object must not stop the work on the others. The next pass tries it again."""
+    try:
+        yield
+    except (Failure, OSError) as error:
+        FAILURES.append(f"{item['metadata']['name']}: {error}")
 
 
 def warn(api: Client, kind: str, item: Object, reason: str, message: str) -> None:

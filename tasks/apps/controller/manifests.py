@@ -13,7 +13,18 @@ DEFAULT_FOR = "cluster-os/default-tls-for"
 TRUSTED = "jupyter"
 
 
-def render(services: list[Object], prefix: str) -> str:
+def owners_of(ingresses: list[Object]) -> dict[str, str]:
+    """By host, the namespace of the oldest Ingress that has it. CEL needs one entry for the type."""
+    newest_first = sorted(ingresses, key=lambda e: e["metadata"]["creationTimestamp"], reverse=True)
+    return {"": ""} | {
+        rule["host"]: each["metadata"]["namespace"]
+        for each in newest_first
+        for rule in each["spec"].get("rules", [])
+        if re.fullmatch(r"[a-z0-9.-]+", rule.get("host", ""))
+    }
+
+
+def render(services: list[Object], ingresses: list[Object], prefix: str) -> str:
     default = [
         each
         for each in services
@@ -32,6 +43,7 @@ def render(services: list[Object], prefix: str) -> str:
         routes["tcp"] = {"routers": {"default": router}, "services": {"default": servers}}
         names = re.findall(r"[a-z0-9*][a-z0-9._-]*", annotation(service, DEFAULT_FOR).lower())
     values = {"PREFIX": prefix, "ROUTES": json.dumps(routes), "NAMES": str(names or [""])}
+    values["OWNERS"] = str(owners_of(ingresses))
     return re.sub(r"@([A-Z]+)@", lambda name: values[name[1]], read_text(STATE / "manifests.yaml"))
 
 

@@ -6,10 +6,11 @@ import os
 import re
 import time
 from dataclasses import dataclass
+from urllib.parse import quote
 
-from cluster_os.kubernetes import ApiFailure, Client
-from cluster_os.system import log, write_file
-from common import SHARED, Object, annotation
+from cluster_os.kubernetes import Client
+from cluster_os.system import Failure, log, write_file
+from common import SHARED, Object, annotation, for_one
 from volumes import require_shared
 
 ACCESS = SHARED / "access"
@@ -108,10 +109,18 @@ def kubeconfig(namespace: str, data: dict[str, str]) -> str:
 
 
 def suspend(api: Client, namespace: Object) -> None:
-    """Ends all access and all pods. The objects and the volumes stay, in case it was a mistake."""
+    """Ends all access, pods and load balancers. The rest stays, in case it was a mistake."""
     name = namespace["metadata"]["name"]
     log(f"suspending the namespace {name}")
-    api.call("DELETE", f"/apis/{RBAC}/v1/namespaces/{name}/rolebindings")
+    bindings = f"/apis/{RBAC}/v1/namespaces/{name}/rolebindings"
+    api.call("DELETE", bindings)
+    # One with a finalizer would stay in force.
+    for each in api.items(bindings):
+        path = f"{bindings}/{quote(each['metadata']['name'], safe='')}"
+        api.call("PATCH", path, {"metadata": {"finalizers": None}}, "merge-patch+json")
+    for each in api.items(f"/api/v1/namespaces/{name}/services"):
+        if each["spec"]["type"] == "LoadBalancer":
+            api.call("DELETE", f"/api/v1/namespaces/{name}/services/{each['metadata']['name']}")
     api.call("DELETE", f"/api/v1/namespaces/{name}/serviceaccounts/{NAME}")
     apply(api, name, "ResourceQuota", {"spec": {"hard": {"pods": "0"}}})
     api.call("DELETE", f"/api/v1/namespaces/{name}/pods")
@@ -123,31 +132,32 @@ class Namespaces:
         # By user: the quota that was applied, and when.
         self._granted: dict[User, tuple[Object, float]] = {}
 
-    def sync(self, api: Client, users: list[User], quota: Object) -> tuple[bool, list[str]]:
-        """Whether some are still being set up, and what has failed for single users."""
+    def sync(self, api: Client, users: list[User], quota: Object) -> bool:
+        """True while some are still being set up."""
         wanted = {user.namespace: user for user in users if user.is_current}
         found = {each["metadata"]["name"]: each for each in api.items("/api/v1/namespaces")}
         for name, each in found.items():
             uid = each["metadata"].get("labels", {}).get(UID)
             is_owned = name in wanted and str(wanted[name].uid) == uid
             if uid and not is_owned and is_active(each) and not annotation(each, SUSPENDED):
-                suspend(api, each)
+                with for_one(each):
+                    suspend(api, each)
+        if not wanted and not ACCESS.exists():
+            return False
         require_shared()
         ACCESS.mkdir(mode=0o711, exist_ok=True)
         for file in ACCESS.iterdir():
             if all(file.name != user.name for user in wanted.values()):
                 file.unlink()
-        is_pending, problems = False, []
+        is_pending = False
         for name, user in wanted.items():
-            try:
+            with for_one({"metadata": {"name": name}}):
                 is_pending |= not self._sync_user(api, user, found.get(name), quota)
-            except ApiFailure as error:
-                problems.append(f"{name}: {error}")
-        return is_pending, problems
+        return is_pending
 
     def _sync_user(self, api: Client, user: User, found: Object | None, quota: Object) -> bool:
         if found and found["metadata"].get("labels", {}).get(UID) != str(user.uid):
-            raise ApiFailure("it is not this user's namespace; delete it")
+            raise Failure("it is not this user's namespace; delete it")
         if found and not is_active(found):
             return False
         applied, at = self._granted.get(user, (None, 0.0))

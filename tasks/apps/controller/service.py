@@ -16,7 +16,7 @@ from cluster_os.controller import Controller
 from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, Waiting, read_json, write_file
 from cluster_os.view import Node, Values, View
-from common import API_FILE, NAMESPACE, PROGRAMS, STATE, Object
+from common import API_FILE, FAILURES, LEFT_OUT, NAMESPACE, PROGRAMS, STATE, Object
 from namespaces import Namespaces, User
 
 SERVICES = "/api/v1/services"
@@ -33,7 +33,6 @@ class Apps(Controller):
         self.watches: dict[str, threading.Thread] = {}
         self.applied: tuple[object, float] = (None, 0.0)
         self.published: Values = {}
-        self.problems: list[str] = []
 
     def reconcile(self, view: View) -> None:
         settings, kubernetes = read_json(STATE / "settings.json"), view.local.get("kubernetes", {})
@@ -43,25 +42,32 @@ class Apps(Controller):
             raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
         link(PROGRAMS, about["prefix"])
         if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
-            return
+            return LEFT_OUT.touch()
+        LEFT_OUT.unlink(missing_ok=True)
         if not kubernetes.get("api"):
             raise Waiting("waiting for Kubernetes")
         write_file(API_FILE, json.dumps(kubernetes["api"]))
         link(STATE / "root.conf", kubernetes["kubeconfig"])
-        api, self.problems = Client(**kubernetes["api"]), []
+        api = Client(**kubernetes["api"])
+        FAILURES.clear()
         services = self.listed(api, SERVICES)
         is_acting = bool(kubernetes.get("acts_for")) and not view.paused
         if is_acting:
-            self.apply(manifests.render(services, about["prefix"]), kubernetes)
+            ingresses = self.listed(api, "/apis/networking.k8s.io/v1/ingresses")
+            self.apply(manifests.render(services, ingresses, about["prefix"]), kubernetes)
         found = volumes.ours(self.listed(api, volumes.VOLUMES))
         wanted = balancers.balancers_in(services)
         self.published = {
             "address": settings["address"],
             "ports": balancers.probe_ports(wanted, settings["address"]),
-            "released": volumes.sync_local(found, view.me.name),
+            "released": volumes.sync_local(found, view.me.id),
         }
         if is_acting:
             self.act(api, view, settings, wanted, found)
+        else:
+            # Another server may change them meanwhile.
+            self.namespaces = Namespaces()
+        self.interval_s = 10 if FAILURES else 60
         check_ingress(api)
 
     def listed(self, api: Client, path: str) -> list[Object]:
@@ -84,7 +90,7 @@ class Apps(Controller):
         inputs = (text, kubernetes["acts_for"])
         if inputs != self.applied[0] or time.monotonic() - self.applied[1] > APPLY_S:
             manifests.apply(text, kubernetes["kubeconfig"])
-            self.applied, self.namespaces = (inputs, time.monotonic()), Namespaces()
+            self.applied = (inputs, time.monotonic())
 
     def act(
         self, api: Client, view: View, settings: Object, wanted: list[Object], found: list[Object]
@@ -93,16 +99,15 @@ class Apps(Controller):
         offers = [offer for node in nodes if node.is_up and (offer := offer_of(node))]
         balancers.assign(api, wanted, offers, settings["lan_address"])
         self.watch(api, "/api/v1/persistentvolumeclaims")
-        volumes.provision(api, found)
-        lists = {node.name: node.values.get("released") for node in nodes}
+        volumes.provision(api, found, {node.name: node.id for node in nodes})
+        lists = {node.id: node.values.get("released") for node in nodes}
         volumes.reclaim(api, found, {k: v if isinstance(v, list) else [] for k, v in lists.items()})
         users = [User(**each) for each in settings["users"]]
-        is_pending, self.problems = self.namespaces.sync(api, users, settings["quota"])
-        if is_pending:
+        if self.namespaces.sync(api, users, settings["quota"]):
             raise Waiting("setting up the users' namespaces")
 
     def values(self, view: View) -> Values:
-        return {**self.published, "status": "; ".join(self.problems[:2])[:400]}
+        return {**self.published, "status": "; ".join(FAILURES[:2])[:400]}
 
 
 def wake() -> None:

@@ -3,15 +3,18 @@
 import os
 import re
 import time
+from contextlib import suppress
 from pathlib import Path
 
 from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, log, run
-from common import SHARED, STATE, Object, annotation, warn
+from common import SHARED, STATE, Object, annotation, for_one, warn
 
 PROVISIONER = "cluster-os/folder"
 FOLDERS = {"shared": SHARED / "volumes", "local": STATE / "volumes"}
 MADE_BY = "pv.kubernetes.io/provisioned-by"
+# The id of a local volume's node. A machine that is installed again has another, and does not
+# make an empty folder in place of the lost one.
 NODE = "cluster-os/node"
 KEPT_S = 7 * 86400
 VOLUMES = "/api/v1/persistentvolumes"
@@ -54,28 +57,34 @@ def set_aside(folder: Path, claim: Object) -> None:
         log(f"the volume is kept for a week as {folder.rename(folder.parent / 'deleted' / name)}")
 
 
-def delete_expired(parent: Path, now: float) -> None:
-    for old in parent.glob("deleted/*_*"):
-        since = old.name.partition("_")[0]
-        if since.isdigit() and now - int(since) > KEPT_S:
-            run("rm", "-rf", "--one-file-system", old, timeout=None)
+def expired(parent: Path, now: float) -> list[Path]:
+    times = {old: old.name.partition("_")[0] for old in parent.glob("deleted/*_*")}
+    return [old for old, at in times.items() if at.isdigit() and now - int(at) > KEPT_S]
 
 
-def sync_local(volumes: list[Object], node: str) -> list[str]:
+def delete_expired(parent: Path) -> None:
+    for old in expired(parent, time.time()):
+        # It can take hours. A unit of this name that is still at work refuses a second.
+        unit = f"--unit=cluster-os-apps-delete-{old.name[-36:]}"
+        with suppress(Failure):
+            run("systemd-run", "--quiet", "--collect", unit, "rm", "-rf", "--one-file-system", old)
+
+
+def sync_local(volumes: list[Object], node_id: str) -> list[str]:
     """Returns the names of this node's volumes that it has set aside."""
     released = []
-    for volume in (each for each in volumes if annotation(each, NODE) == node):
+    for volume in (each for each in volumes if annotation(each, NODE) == node_id):
         folder = FOLDERS["local"] / volume["metadata"]["name"]
         if is_deleted(volume):
             set_aside(folder, volume["spec"]["claimRef"])
             released.append(folder.name)
         else:
             create(folder)
-    delete_expired(FOLDERS["local"], time.time())
+    delete_expired(FOLDERS["local"])
     return released[:50]
 
 
-def volume_for(claim: Object, node: str) -> Object:
+def volume_for(claim: Object, node: str = "", node_id: str = "") -> Object:
     about, spec = claim["metadata"], claim["spec"]
     name, kind = f"pvc-{about['uid']}", spec["storageClassName"]
     path = str(FOLDERS[kind] / name)
@@ -89,7 +98,7 @@ def volume_for(claim: Object, node: str) -> Object:
         else {"hostPath": {"path": path, "type": "Directory"}}
     )
     return {
-        "metadata": {"name": name, "annotations": {MADE_BY: PROVISIONER, NODE: node}},
+        "metadata": {"name": name, "annotations": {MADE_BY: PROVISIONER, NODE: node_id}},
         "spec": {
             "storageClassName": kind,
             "accessModes": spec["accessModes"],
@@ -101,36 +110,41 @@ def volume_for(claim: Object, node: str) -> Object:
     }
 
 
-def provision(api: Client, volumes: list[Object]) -> None:
+def provision(api: Client, volumes: list[Object], ids: dict[str, str]) -> None:
+    """`ids`: of the members, by name."""
     existing = {each["metadata"]["name"] for each in volumes}
     for claim in api.items("/api/v1/persistentvolumeclaims"):
-        spec, name = claim["spec"], f"pvc-{claim['metadata']['uid']}"
-        kind = spec.get("storageClassName")
-        is_ours = annotation(claim, "volume.kubernetes.io/storage-provisioner") == PROVISIONER
-        if not is_ours or kind not in FOLDERS or spec.get("volumeName") or name in existing:
-            continue
-        node = annotation(claim, "volume.kubernetes.io/selected-node") if kind == "local" else ""
-        if (
-            spec.get("volumeMode") == "Block"
-            or {"dataSource", "dataSourceRef", "selector"} & spec.keys()
-        ):
-            message = "a volume is an empty folder: no block device, data source or selector"
-            warn(api, "PersistentVolumeClaim", claim, "ProvisioningFailed", message)
-        elif kind == "shared":
-            require_shared()
-            create(FOLDERS[kind] / name)
-            api.call("POST", VOLUMES, volume_for(claim, ""))
-        elif node:
-            api.call("POST", VOLUMES, volume_for(claim, node))
+        with for_one(claim):
+            spec, name = claim["spec"], f"pvc-{claim['metadata']['uid']}"
+            kind = spec.get("storageClassName")
+            is_ours = annotation(claim, "volume.kubernetes.io/storage-provisioner") == PROVISIONER
+            if not is_ours or kind not in FOLDERS or spec.get("volumeName") or name in existing:
+                continue
+            node = (
+                annotation(claim, "volume.kubernetes.io/selected-node") if kind == "local" else ""
+            )
+            if (
+                spec.get("volumeMode") == "Block"
+                or {"dataSource", "dataSourceRef", "selector"} & spec.keys()
+            ):
+                message = "a volume is an empty folder: no block device, data source or selector"
+                warn(api, "PersistentVolumeClaim", claim, "ProvisioningFailed", message)
+            elif kind == "shared":
+                require_shared()
+                create(FOLDERS[kind] / name)
+                api.call("POST", VOLUMES, volume_for(claim))
+            elif node in ids:
+                api.call("POST", VOLUMES, volume_for(claim, node, ids[node]))
 
 
 def reclaim(api: Client, volumes: list[Object], released: dict[str, list[str]]) -> None:
-    """`released`: by member, the local volumes that it has set aside."""
+    """`released`: by the id of each member, the local volumes that it has set aside."""
     for volume in filter(is_deleted, volumes):
-        name, node = volume["metadata"]["name"], annotation(volume, NODE)
-        if not node:
-            require_shared()
-            set_aside(FOLDERS["shared"] / name, volume["spec"]["claimRef"])
-        if node not in released or name in released[node]:
-            api.call("DELETE", f"{VOLUMES}/{name}")
-    delete_expired(FOLDERS["shared"], time.time())
+        with for_one(volume):
+            name, node = volume["metadata"]["name"], annotation(volume, NODE)
+            if not node:
+                require_shared()
+                set_aside(FOLDERS["shared"] / name, volume["spec"]["claimRef"])
+            if node not in released or name in released[node]:
+                api.call("DELETE", f"{VOLUMES}/{name}")
+    delete_expired(FOLDERS["shared"])

@@ -57,7 +57,5 @@ def test_a_deleted_volume_is_kept_for_a_week(tmp_path):
     volumes.set_aside(tmp_path / "pvc-1", {"namespace": "n", "name": "c"})
     [kept] = (tmp_path / "deleted").iterdir()
     since = int(kept.name.partition("_")[0])
-    volumes.delete_expired(tmp_path, since + 6 * 86400)
-    assert kept.exists()
-    volumes.delete_expired(tmp_path, since + 8 * 86400)
-    assert not kept.exists()
+    assert volumes.expired(tmp_path, since + 6 * 86400) == []
+    assert volumes.expired(tmp_path, since + 8 * 86400) == [kept]
