@@ -72,6 +72,9 @@ async function untilOutside(script: string, pattern: RegExp): Promise<void> {
 }
 const curl = (words: string): string => `curl --noproxy '*' -sm 5 ${words}`
 
+const redis = (host: string, words: string) =>
+  `timeout 5 bash -c 'exec 3<>/dev/tcp/${host}/6379; printf "${words}\\r\\nQUIT\\r\\n" >&3; cat <&3'`
+
 test.before(async () => {
   const files = (await packParts('upstream'))
     .flatMap((part) => part.files)
@@ -161,12 +164,10 @@ test('a database on a local volume answers through a load balancer, and keeps it
   const server = cluster.first
   await server.read(apply(workload('StatefulSet', 'db', pod, { volumeClaimTemplates })))
   await server.read(apply(balancer('db', 6379)))
-  const ask = (host: string, words: string) =>
-    `timeout 5 bash -c 'exec 3<>/dev/tcp/${host}/6379; printf "${words}\\r\\nQUIT\\r\\n" >&3; cat <&3'`
-  await untilOutside(ask(server.ipv4, 'SET answer 42'), /^\+OK/)
+  await untilOutside(redis(server.ipv4, 'SET answer 42'), /^\+OK/)
   await server.read('kubectl delete pod db-0')
   for (const host of [address, ...cluster.up.map(({ ipv4 }) => ipv4)])
-    await untilOutside(ask(host, 'GET answer'), /^42/m)
+    await untilOutside(redis(host, 'GET answer'), /^42/m)
 })
 
 test('a port that is taken gives an event, and SSH still answers', async () => {
