@@ -33,7 +33,8 @@ export async function roleChecks({ status, members, flags, context }: Subject): 
   return inOrder([...builtIn.keys(), ...site.keys()], RELEASED.selftestOrder).flatMap((role) => {
     const own = site.get(role)?.selftest
     const spec = own ?? builtIn.get(role)?.role.service?.selftest
-    if (spec === undefined) return []
+    const isUnused = builtIn.get(role)?.role.service?.isOptIn === true && !roles.includes(role)
+    if (spec === undefined || isUnused) return []
     const run = async (row: string): Promise<Outcome> => {
       if (own === undefined && !request.built_in.includes(role)) {
         const kind = RELEASED.skippedAsBuiltIn.includes(role) ? 'built-in role' : 'role'
