@@ -205,6 +205,26 @@ test('the data of a deleted claim is set aside', async () => {
   await untilThere(cluster.first, CONVERGED_MS, 'test -z "$(kubectl get pv -o name 2>&1)"')
 })
 
+test('deploy keeps manifests and a chart applied, and uninstalls them', async () => {
+  const node = cluster.first
+  const value = 'kubectl -n notes get configmap notes -o jsonpath={.data.text}'
+  await node.read(`cd /root; mkdir notes; helm create shop; sed -i 's/^replicaCount.*/replicaCount: 0/' shop/values.yaml
+    kubectl create configmap notes --from-literal 'text={{ first }}' --dry-run=client -o yaml >notes/map.yaml`)
+  for (const name of ['notes', 'shop']) await operator.operated(`deploy /root/${name}`)
+  assert.equal(await node.read(value), '{{ first }}')
+  await node.read('kubectl -n shop get deployment shop; kubectl -n notes delete configmap notes')
+  await untilThere(node, 2 * CONVERGED_MS, `${value} || ! sleep 3`)
+  assert.equal(
+    await node.read(
+      'helm -n shop history shop | grep -c deployed; helm -n shop history shop | wc -l',
+    ),
+    '1\n2',
+  )
+  await operator.operated('config set roles.notes.state off')
+  await operator.operated('config set roles.shop.state off')
+  assert.equal(await node.read('helm list -Aq'), 'web')
+})
+
 test('selftest has its rows, and kubectl works in a notebook', async () => {
   const { stdout } = await cluster.first.sh('cluster-os selftest')
   assert.match(stdout, /^ok +Kubernetes volume .*class shared/m)

@@ -1,5 +1,5 @@
 // Turns the folder that `deploy` is given into that of a bundle: a role with role.yml, a folder with
-// only a playbook, or a plain Ansible role. The user's folder is never changed.
+// only a playbook, a plain Ansible role, or what a service has a `deploy` folder for. The user's folder is never changed.
 import { basename, dirname, join, resolve } from 'node:path'
 import { checkBounds } from '../../cluster/bundles/archive.ts'
 import { ROLE_FILE } from '../../cluster/bundles/manifest.ts'
@@ -7,9 +7,16 @@ import { withValue } from '../../cluster/config/edit.ts'
 import { isRole } from '../../cluster/protocol/encoding/text.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { entriesBelow, type TreeFile } from '../../shared/sys/directory-tree.ts'
-import { fileKind, readFile, readText, readTextIfThere } from '../../shared/sys/files.ts'
+import {
+  fileKind,
+  listFolder,
+  readFile,
+  readText,
+  readTextIfThere,
+} from '../../shared/sys/files.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
+import { installationFolder } from '../common/installed-program.ts'
 
 export interface RoleSource {
   readonly name: string
@@ -24,16 +31,21 @@ export interface RoleSource {
 /** What Ansible reads of a role; its tests, CI files and documentation stay behind. */
 const ROLE_PARTS = /^(?:tasks|handlers|defaults|vars|files|templates|meta)(?:\/|$)/
 
+const MAX_SEARCHED = 1000
+const MAX_SEARCHED_BYTES = 5 * 2 ** 20
+
 export function readRoleSource(given: string, wantedName?: string): RoleSource {
   const folder = resolve(given)
   const has = (path: string): boolean => fileKind(join(folder, path)) === 'file'
   const isPlain = !has(ROLE_FILE) && !has('site.yml')
-  if (isPlain && !has('tasks/main.yml') && !has('tasks/main.yaml')) {
+  const isOther = isPlain && !has('tasks/main.yml') && !has('tasks/main.yaml')
+  const wrapper = isOther ? wrapperFor(folder) : undefined
+  if (isOther && wrapper === undefined) {
     throw new ClusterError('BUNDLE', `${given} is not the folder of a role`, {
-      hint: 'it needs tasks/main.yml as an Ansible role has, or a playbook site.yml',
+      hint: 'it needs tasks/main.yml as an Ansible role has, a playbook site.yml, or a chart or manifests',
     })
   }
-  const manifest = has(ROLE_FILE) ? readText(join(folder, ROLE_FILE)) : ''
+  const manifest = readTextIfThere(join(wrapper ?? folder, ROLE_FILE)) ?? ''
   const [root] = parseYaml(manifest, join(folder, ROLE_FILE))
   const name = wantedName ?? textAt(root, 'name') ?? nameOf(basename(folder))
   if (!isRole(name)) {
@@ -41,19 +53,45 @@ export function readRoleSource(given: string, wantedName?: string): RoleSource {
       hint: 'give one of lowercase letters, digits and dashes, at most 32: --name NAME',
     })
   }
-  const roles = isPlain ? [...withDependencies(folder, new Set())] : []
+  const roles = isPlain && !isOther ? [...withDependencies(folder, new Set())] : []
   const origins = roles.map((path) => [`roles/${basename(path)}`, path] as const)
   const play = `- hosts: all\n  roles: [${JSON.stringify(basename(folder))}]\n`
-  const own = isPlain
-    ? [textFile('site.yml', play), ...origins.flatMap(([to, from]) => filesOf(from, to))]
-    : filesOf(folder, '').filter(({ path }) => path !== ROLE_FILE)
+  const content = (): TreeFile[] =>
+    filesOf(folder, '').map((file) => ({ ...file, path: join('content', file.path) }))
+  const own =
+    isPlain && !isOther
+      ? [textFile('site.yml', play), ...origins.flatMap(([to, from]) => filesOf(from, to))]
+      : [
+          ...filesOf(wrapper ?? folder, '').filter(({ path }) => path !== ROLE_FILE),
+          ...(isOther ? content() : []),
+        ]
   const named = textAt(root, 'name') === name ? manifest : withValue(manifest, ['name'], name)
   return {
     name,
     version: textAt(root, 'version'),
     files: (version) => [textFile(ROLE_FILE, withValue(named, ['version'], version)), ...own],
-    origins: [...origins, ['', folder]],
+    origins: [...origins, [isOther ? 'content' : '', folder]],
   }
+}
+
+/** A service's folder `deploy`, if its pattern `match` is found in one of the folder's YAML files. */
+function wrapperFor(folder: string): string | undefined {
+  const isMeant = (path: string): boolean => path !== '.git'
+  const files = fileKind(folder) === 'folder' ? entriesBelow(folder, isMeant) : []
+  const services = join(installationFolder(), 'tasks')
+  const wrappers = listFolder(services).map((name) => join(services, name, 'deploy'))
+  let count = 0
+  for (const { path, kind, bytes } of files) {
+    if (++count > MAX_SEARCHED) break
+    if (kind === 'other' || !/\.ya?ml$/.test(path) || bytes > MAX_SEARCHED_BYTES) continue
+    const text = readText(join(folder, path))
+    const found = wrappers.find((each) => {
+      const pattern = readTextIfThere(join(each, 'match'))?.trim()
+      return pattern !== undefined && new RegExp(pattern, 'm').test(text)
+    })
+    if (found !== undefined) return found
+  }
+  return undefined
 }
 
 /** `geerlingguy.nginx`, `ansible-role-nginx` and `nginx` are the same role. */

@@ -1,0 +1,10 @@
+- name: Uninstall a release of Helm
+  hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Uninstall it, from one server
+      command:
+        argv: ["{{ playbook_dir }}/release", remove, "{{ (lookup('file', 'role.yml') | from_yaml).name }}"]
+        removes: /usr/local/bin/helm
+      when: inventory_hostname == groups.k8s_server | default(['']) | sort | first

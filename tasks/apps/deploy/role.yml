@@ -1,0 +1,3 @@
+# `cluster-os deploy` makes a role of this folder, with the user's chart or manifests in content/.
+after: [apps]
+remove: remove.yml

@@ -1,0 +1,4 @@
+{{- range $path, $_ := .Files.Glob "content/**.{yaml,yml}" }}
+---
+{{ $.Files.Get $path }}
+{{- end }}
