@@ -213,7 +213,9 @@ test('deploy keeps manifests and a chart applied, and uninstalls them', async ()
   for (const name of ['notes', 'shop']) await operator.operated(`deploy /root/${name}`)
   assert.equal(await node.read(value), '{{ first }}')
   await node.read('kubectl -n shop get deployment shop; kubectl -n notes delete configmap notes')
-  await untilThere(node, 2 * CONVERGED_MS, `${value} || ! sleep 3`)
+  // A round with the same files, as the 15-minute check makes one.
+  for (const name of ['notes', 'shop']) await operator.operated(`deploy /root/${name} --force`)
+  assert.equal(await node.read(value), '{{ first }}')
   assert.equal(
     await node.read(
       'helm -n shop history shop | grep -c deployed; helm -n shop history shop | wc -l',
