@@ -9,7 +9,6 @@
       command:
         argv: ["{{ apps_tool }}/run", remove]
         removes: "{{ apps_state }}/api.json"
-      when: "'kubernetes' in cluster_os_roles and 'k8s_server' in group_names"
 
     - name: Remove the files
       file: {path: "{{ item }}", state: absent}

@@ -148,7 +148,7 @@ class Namespaces:
         ACCESS.mkdir(mode=0o711, exist_ok=True)
         for file in ACCESS.iterdir():
             if all(file.name != user.name for user in wanted.values()):
-                file.unlink()
+                file.unlink(missing_ok=True)
         is_pending = False
         for name, user in wanted.items():
             with for_one({"metadata": {"name": name}}):

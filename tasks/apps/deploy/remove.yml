@@ -3,8 +3,7 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Uninstall it, from one server
+    - name: Uninstall it, on the servers
       command:
         argv: ["{{ playbook_dir }}/release", remove, "{{ (lookup('file', 'role.yml') | from_yaml).name }}"]
         removes: /usr/local/bin/helm
-      when: inventory_hostname == groups.k8s_server | default(['']) | sort | first
