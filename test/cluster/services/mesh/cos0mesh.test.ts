@@ -41,7 +41,7 @@ setInterface('lo', 65_536)
 program(
   'wg',
   `case "$*" in
-  *latest-handshakes) echo "A $(date +%s)"; tail -n +2 ${at('dump')} 2>&- | cut -f 1,5;;
+  *latest-handshakes) echo "A $(($(date +%s) + 1))"; tail -n +2 ${at('dump')} 2>&- | cut -f 1,5;;
   *dump) cat ${at('dump')};;
   *allowed-ips) printf 'A\\t10.77.0.1/32\\nB\\t10.77.0.2/32\\n';;
   *listen-port) echo 51820;;
