@@ -75,6 +75,11 @@ const curl = (words: string): string => `curl --noproxy '*' -sm 5 ${words}`
 const redis = (host: string, words: string) =>
   `timeout 5 bash -c 'exec 3<>/dev/tcp/${host}/6379; printf "${words}\\r\\nQUIT\\r\\n" >&3; cat <&3'`
 
+async function deploy(words: string): Promise<void> {
+  const { exitCode, stdout, stderr } = await operator.operate(`deploy /root/${words}`)
+  assert.equal(exitCode, 0, stdout + stderr)
+}
+
 test.before(async () => {
   const files = (await packParts('upstream'))
     .flatMap((part) => part.files)
@@ -210,11 +215,11 @@ test('deploy keeps manifests and a chart applied, and uninstalls them', async ()
   const value = 'kubectl -n notes get configmap notes -o jsonpath={.data.text}'
   await node.read(`cd /root; mkdir notes; helm create shop; sed -i 's/^replicaCount.*/replicaCount: 0/' shop/values.yaml
     kubectl create configmap notes --from-literal 'text={{ first }}' --dry-run=client -o yaml >notes/map.yaml`)
-  for (const name of ['notes', 'shop']) await operator.operated(`deploy /root/${name}`)
+  for (const name of ['notes', 'shop']) await deploy(name)
   assert.equal(await node.read(value), '{{ first }}')
   await node.read('kubectl -n shop get deployment shop; kubectl -n notes delete configmap notes')
   // A round with the same files, as the 15-minute check makes one.
-  for (const name of ['notes', 'shop']) await operator.operated(`deploy /root/${name} --force`)
+  for (const name of ['notes', 'shop']) await deploy(`${name} --force`)
   assert.equal(await node.read(value), '{{ first }}')
   assert.equal(
     await node.read(
@@ -224,7 +229,10 @@ test('deploy keeps manifests and a chart applied, and uninstalls them', async ()
   )
   await operator.operated('config set roles.notes.state off')
   await operator.operated('config set roles.shop.state off')
-  assert.equal(await node.read('helm list -Aq'), 'web')
+  assert.doesNotMatch(
+    await node.read('helm list -Aq; kubectl -n notes get configmaps -o name'),
+    /notes|shop/,
+  )
 })
 
 test('selftest has its rows, and kubectl works in a notebook', async () => {
