@@ -94,7 +94,7 @@ function pack(source: RoleSource, version: string, to: string, context?: Command
   writeTree(to, source.files(version))
   try {
     const bytes = buildBundle(to)
-    if (context === undefined) return bytes
+    if (context === undefined || source.isData) return bytes
     const { role } = readBundle(bytes)
     const playbooks = [role.playbook, role.service?.remove].filter((path) => path !== undefined)
     const findings = lintRole(to, ...playbooks)

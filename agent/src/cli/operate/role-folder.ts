@@ -22,6 +22,8 @@ export interface RoleSource {
   readonly name: string
   /** That of its role.yml; undefined where it names none. */
   readonly version: string | undefined
+  /** The user's files are data for a service's playbook, and are not linted. */
+  readonly isData: boolean
   /** The files of the bundle, with this version in role.yml. */
   files(version: string): TreeFile[]
   /** Folders of the bundle, deepest first, and where their files came from. */
@@ -57,7 +59,7 @@ export function readRoleSource(given: string, wantedName?: string): RoleSource {
   const origins = roles.map((path) => [`roles/${basename(path)}`, path] as const)
   const play = `- hosts: all\n  roles: [${JSON.stringify(basename(folder))}]\n`
   const content = (): TreeFile[] =>
-    filesOf(folder, '').map((file) => ({ ...file, path: join('content', file.path) }))
+    filesOf(folder, '').map((file) => ({ ...file, path: join('files', file.path) }))
   const own =
     isPlain && !isOther
       ? [textFile('site.yml', play), ...origins.flatMap(([to, from]) => filesOf(from, to))]
@@ -69,8 +71,9 @@ export function readRoleSource(given: string, wantedName?: string): RoleSource {
   return {
     name,
     version: textAt(root, 'version'),
+    isData: isOther,
     files: (version) => [textFile(ROLE_FILE, withValue(named, ['version'], version)), ...own],
-    origins: [...origins, [isOther ? 'content' : '', folder]],
+    origins: [...origins, [isOther ? 'files' : '', folder]],
   }
 }
 

@@ -1,4 +1,4 @@
-{{- range $path, $_ := .Files.Glob "content/**.{yaml,yml}" }}
+{{- range $path, $_ := .Files.Glob "files/**.{yaml,yml}" }}
 ---
 {{ $.Files.Get $path }}
 {{- end }}
