@@ -79,8 +79,8 @@ export function readRoleSource(given: string, wantedName?: string): RoleSource {
 
 /** A service's folder `deploy`, if its pattern `match` is found in one of the folder's YAML files. */
 function wrapperFor(folder: string): string | undefined {
-  const isMeant = (path: string): boolean => path !== '.git'
-  const files = fileKind(folder) === 'folder' ? entriesBelow(folder, isMeant) : []
+  if (fileKind(folder) !== 'folder') return undefined
+  const files = entriesBelow(folder, (path) => path !== '.git')
   const services = join(installationFolder(), 'tasks')
   const wrappers = listFolder(services).map((name) => join(services, name, 'deploy'))
   let count = 0
