@@ -50,6 +50,13 @@ export class JinjaParser extends nunjucksParser.Parser {
   }
 
   override parsePrimary(noPostfix = false): Node {
+    // nunjucks reads the names of `from ... import` with this, and expects no more than a name.
+    if (this.openTags.at(-1)?.value === 'from') {
+      const next = this.peekToken()
+      const name = this.expressions.primary()
+      if (name.typename === 'Symbol') return name
+      throw unexpectedToken(next, 'a name', this)
+    }
     const node = this.expressions.primary()
     return noPostfix ? node : this.expressions.postfix(node)
   }
