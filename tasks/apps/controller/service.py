@@ -14,7 +14,7 @@ import manifests
 import volumes
 from cluster_os.controller import Controller
 from cluster_os.kubernetes import Client
-from cluster_os.system import Failure, Waiting, read_json, write_file
+from cluster_os.system import Failure, Waiting, link, read_json, write_file
 from cluster_os.view import Node, Values, View
 from common import API_FILE, FAILURES, LEFT_OUT, NAMESPACE, PROGRAMS, STATE, Object
 from namespaces import Namespaces, User
@@ -40,14 +40,14 @@ class Apps(Controller):
         if "prefix" not in about:
             message = f"its environment: {about.get('note', 'waiting')}"
             raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
-        link(PROGRAMS, about["prefix"])
+        link(PROGRAMS, Path(about["prefix"]))
         if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
             return LEFT_OUT.touch()
         LEFT_OUT.unlink(missing_ok=True)
         if not kubernetes.get("api"):
             raise Waiting("waiting for Kubernetes")
         write_file(API_FILE, json.dumps(kubernetes["api"]))
-        link(STATE / "root.conf", kubernetes["kubeconfig"])
+        link(STATE / "root.conf", Path(kubernetes["kubeconfig"]))
         api = Client(**kubernetes["api"])
         FAILURES.clear()
         services = self.listed(api, SERVICES)
@@ -112,14 +112,6 @@ class Apps(Controller):
 
 def wake() -> None:
     os.kill(os.getpid(), signal.SIGHUP)
-
-
-def link(path: Path, target: str) -> None:
-    if not path.is_symlink() or path.readlink() != Path(target):
-        draft = path.with_name(f".{path.name}.new")
-        draft.unlink(missing_ok=True)
-        draft.symlink_to(target)
-        draft.replace(path)
 
 
 def offer_of(node: Node) -> balancers.Offer | None:

@@ -44,16 +44,6 @@ def read_settings() -> Settings:
     return settings
 
 
-def link(path: Path, target: Path) -> None:
-    if path.is_symlink() and path.readlink() == target:
-        return
-    path.parent.mkdir(parents=True, exist_ok=True)
-    new = path.with_name(f".{path.name}.new")
-    new.unlink(missing_ok=True)
-    new.symlink_to(target)
-    new.replace(path)
-
-
 def systemctl(verb: str, *units: str) -> None:
     run("systemctl", *verb.split(), *units)
 

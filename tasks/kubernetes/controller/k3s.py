@@ -13,10 +13,10 @@ import threading
 import time
 from pathlib import Path
 
-from cluster_os.system import PACKED, Failure, Waiting, read_json, read_text, run, write_file
+from cluster_os.system import PACKED, Failure, Waiting, link, read_json, read_text, run, write_file
 from cluster_os.view import Node, View
 
-from .common import API_PORT, STATE, Settings, link, read_settings, systemctl
+from .common import API_PORT, STATE, Settings, read_settings, systemctl
 from .distribution import Distribution, put_aside
 from .join import Grant
 from .k3s_release import download, file_names, packed_files

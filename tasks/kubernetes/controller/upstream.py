@@ -6,11 +6,11 @@ import time
 from pathlib import Path
 from typing import Any
 
-from cluster_os.system import Failure, Waiting, run, write_file
+from cluster_os.system import Failure, Waiting, link, run, write_file
 from cluster_os.view import Node, View
 
 from . import pki
-from .common import API_PORT, KUBECONFIG, LOCAL_API, PODS, STATE, TOOL, Settings, link, systemctl
+from .common import API_PORT, KUBECONFIG, LOCAL_API, PODS, STATE, TOOL, Settings, systemctl
 from .distribution import SNAPSHOTS_KEPT, Distribution, put_aside
 from .join import Grant
 

@@ -58,6 +58,17 @@ def write_file(path: Path, text: str, mode: int = 0o600) -> bool:
     return True
 
 
+def link(path: Path, target: Path) -> None:
+    """Replaces the symbolic link atomically."""
+    if path.is_symlink() and path.readlink() == target:
+        return
+    path.parent.mkdir(parents=True, exist_ok=True)
+    new = path.with_name(f".{path.name}.new")
+    new.unlink(missing_ok=True)
+    new.symlink_to(target)
+    new.replace(path)
+
+
 def commit(draft: Path, path: Path) -> None:
     """Renames a file into place. After a power cut it is the old file or the whole new one."""
     fsync(draft)

@@ -48,8 +48,8 @@ export async function usbCommand(
   const progress = (line: string): void => context.write(`${escapeLine(line)}\n`)
   const target = placeOf(out)
   const plain = stickOf(resolve(image), seed, flags)
-  const validUntil = checkSeed(seed)
-  const { own, packed, notes } = await packedFor(plain.image, readSeed(seed).services ?? [], flags)
+  const { validUntil, services } = checkSeed(seed)
+  const { own, packed, notes } = await packedFor(plain.image, services, flags)
   const stick = { ...plain, packed }
   notes.forEach(progress)
   checkTools()
@@ -143,10 +143,10 @@ function checkNames(names: readonly string[]): void {
   })
 }
 
-/** Returns the end of its validity. */
-function checkSeed(file: string): string {
-  const { notAfter } = readSeed(file).delegation.body
-  if (notAfter > nowS()) return utcText(notAfter)
+function checkSeed(file: string): { validUntil: string; services: readonly string[] } {
+  const { delegation, services = [] } = readSeed(file)
+  const { notAfter } = delegation.body
+  if (notAfter > nowS()) return { validUntil: utcText(notAfter), services }
   throw new ClusterError('SEED', `the seed ${file} expired on ${utcText(notAfter)}`, {
     hint: 'make a new one with: cluster-os seed create -o FILE',
   })

@@ -1,5 +1,6 @@
 // Turns the folder that `deploy` is given into that of a bundle: a role with role.yml, a folder with
-// only a playbook, a plain Ansible role, or what a service has a `deploy` folder for. The user's folder is never changed.
+// only a playbook, a plain Ansible role, or what a service has a `deploy` folder for. The user's
+// folder is never changed.
 import { basename, dirname, join, resolve } from 'node:path'
 import { checkBounds } from '../../cluster/bundles/archive.ts'
 import { ROLE_FILE } from '../../cluster/bundles/manifest.ts'
@@ -82,17 +83,18 @@ function wrapperFor(folder: string): string | undefined {
   if (fileKind(folder) !== 'folder') return undefined
   const files = entriesBelow(folder, (path) => path !== '.git')
   const services = join(installationFolder(), 'tasks')
-  const wrappers = listFolder(services).map((name) => join(services, name, 'deploy'))
+  const wrappers = listFolder(services).flatMap((name) => {
+    const wrapper = join(services, name, 'deploy')
+    const pattern = readTextIfThere(join(wrapper, 'match'))?.trim()
+    return pattern === undefined ? [] : [{ wrapper, match: new RegExp(pattern, 'm') }]
+  })
   let count = 0
   for (const { path, kind, bytes } of files) {
     if (++count > MAX_SEARCHED) break
     if (kind === 'other' || !/\.ya?ml$/.test(path) || bytes > MAX_SEARCHED_BYTES) continue
     const text = readText(join(folder, path))
-    const found = wrappers.find((each) => {
-      const pattern = readTextIfThere(join(each, 'match'))?.trim()
-      return pattern !== undefined && new RegExp(pattern, 'm').test(text)
-    })
-    if (found !== undefined) return found
+    const found = wrappers.find(({ match }) => match.test(text))
+    if (found !== undefined) return found.wrapper
   }
   return undefined
 }
