@@ -6,6 +6,7 @@ import { fileIdentity, fileKind, isLink, readFile, realPath } from '../../shared
 import type { Unknown } from '../../shared/value/value.ts'
 import type { PlannedFiles } from '../playbook/files/check-mode-files.ts'
 import type { TemplateContext } from '../template/runtime/context.ts'
+import { isVault } from '../vault/envelope.ts'
 
 function isMount(path: string): boolean {
   if (fileKind(path) === undefined || isLink(path)) return false
@@ -26,8 +27,7 @@ const TESTS: Readonly<Record<string, (path: string, other: string) => boolean>> 
   link_exists: (path) => isLink(path) || fileKind(path) !== undefined,
   mount: isMount,
   same_file: isSameFile,
-  vaulted_file: (path) =>
-    fileKind(path) === 'file' && readFile(path).toString('latin1', 0, 15) === '$ANSIBLE_VAULT;',
+  vaulted_file: (path) => fileKind(path) === 'file' && isVault(readFile(path)),
 }
 
 /** As Python's realpath: the part of the path that does not exist stays as it is. */

@@ -8,6 +8,7 @@ import {
   pbkdf2Sync,
   timingSafeEqual,
 } from 'node:crypto'
+import { textLines } from '../../shared/text/encoding.ts'
 
 const VAULT_MARK = '$ANSIBLE_VAULT;'
 
@@ -32,17 +33,40 @@ export interface Envelope {
 /** What is wrong with a text that begins as a vault does. */
 export class BadEnvelope extends Error {}
 
+/** A byte order mark: decoded, or the bytes of UTF-8 or UTF-16 read as Latin-1. */
+const BOM = /^(?:\ufeff|\xef\xbb\xbf|\xff\xfe|\xfe\xff)/
+
+/** The header must begin within this many bytes, so that large files are not scanned. */
+const SNIFFED_BYTES = 1024
+
+/**
+ * The text from its header on, without what an editor put before it. A vault is ASCII, so UTF-16
+ * that was read as Latin-1 only has to lose its NULs.
+ */
+function fromHeader(text: string): string {
+  const bare = text.replace(BOM, '')
+  const isUtf16 = (bare[0] === '\0') !== (bare[1] === '\0')
+  return (isUtf16 ? bare.replaceAll('\0', '') : bare).trimStart()
+}
+
+/** Also true after a BOM or blank lines, and in UTF-16: such a vault must not pass for plain text. */
 export function isVault(text: string | Buffer): boolean {
-  const start = typeof text === 'string' ? text : text.subarray(0, VAULT_MARK.length).toString()
-  return start.startsWith(VAULT_MARK)
+  const start =
+    typeof text === 'string'
+      ? text.slice(0, SNIFFED_BYTES)
+      : text.toString('latin1', 0, SNIFFED_BYTES)
+  return fromHeader(start).startsWith(VAULT_MARK)
 }
 
 /** Reads the envelope. Throws BadEnvelope, whose message says what is wrong. */
 export function readEnvelope(text: string): Envelope {
-  const [header = '', ...lines] = text.trim().split(/\r?\n/)
-  const [, version, cipher, label] = header.trim().split(';')
+  const [header = '', ...lines] = textLines(fromHeader(text))
+  const [, version, cipher, label] = header.split(';').map((field) => field.trim())
   if (version !== '1.1' && version !== '1.2') {
     throw new BadEnvelope(`its format ${JSON.stringify(version)} is neither 1.1 nor 1.2`)
+  }
+  if (/^AES256\s/.test(cipher ?? '') || /\s[\da-f]{80}/i.test(label ?? '')) {
+    throw new BadEnvelope('its lines are joined; in YAML, write "!vault |"')
   }
   if (cipher !== 'AES256')
     throw new BadEnvelope(`its cipher ${JSON.stringify(cipher)} is not AES256`)

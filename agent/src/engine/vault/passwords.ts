@@ -25,6 +25,9 @@ type Readings = readonly [Buffer, ...Buffer[]]
 
 const PROGRAM_LIMIT_MS = 60_000
 
+/** Linux reads this much of a `#!` line (BINPRM_BUF_SIZE). */
+const SHEBANG_BYTES = 256
+
 /** Programs that Ansible calls with the vault id they are asked for. */
 const CLIENT = /-client(?:\.[^.]*)?$/
 
@@ -82,15 +85,40 @@ async function readSource(
       hint: 'check --vault-password-file, --vault-id and the settings of the same names',
     })
   }
-  if (isExecutable(path)) {
-    const printed = encodeText(await runSource(id, path))
-    return [printed, Buffer.from(printed.toString('utf8'), 'utf8')]
-  }
   const bytes = readFile(path)
-  const text = decodeText(bytes, path).trim()
-  if (!isVault(text)) return readingsOf(bytes, path)
-  const where = { file: path, line: 1, column: 1 }
-  return readingsOf(new Keyring(earlier).open(text, where).content, path)
+  if (isExecutable(path)) {
+    refuseNonProgram(bytes, path)
+    const text = await runSource(id, path)
+    const printed = encodeText(text)
+    const withoutBom = encodeText(text.replace(/^\ufeff/, ''))
+    return [printed, Buffer.from(printed.toString('utf8'), 'utf8'), withoutBom]
+  }
+  if (!isVault(bytes)) return readingsOf(bytes, path)
+  const content = new Keyring(earlier).openBytes(bytes, { file: path, line: 1, column: 1 })
+  // Ansible strips only line ends from a password that was itself encrypted.
+  const spaced = content.toString('latin1').replaceAll(/^[\r\n]+|[\r\n]+$/g, '')
+  return [...readingsOf(content, path), Buffer.from(spaced, 'latin1')]
+}
+
+/**
+ * Every file on a Windows drive is executable. Started without `#!`, it would go to a shell, which
+ * runs the password as a command and prints it in its error.
+ */
+function refuseNonProgram(bytes: Buffer, path: string): void {
+  const start = bytes.toString('latin1', 0, SHEBANG_BYTES)
+  if (/^#!\s*\S+(?:(?<=\/env) +\S+)?\r\n/.test(start)) {
+    throw new ClusterError('VAULT', `the vault password program ${path} has CRLF line ends`, {
+      hint: 'save it with LF line ends',
+    })
+  }
+  if (start.startsWith('#!') || start.startsWith('\x7fELF')) return
+  throw new ClusterError(
+    'VAULT',
+    `the vault password file ${path} is executable but not a program`,
+    {
+      hint: 'chmod -x a file that holds the password; a script must begin with #!, without a BOM',
+    },
+  )
 }
 
 /**
