@@ -15,6 +15,7 @@ oracle: setup $(ORACLE)/installed
 	@cd test/engine/playbook/oracle && $(WITH_ORACLE) python3 generate.py $(WORDS)
 	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/template/oracle/generate.py)
 	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/inventory/generate.py)
+	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/lookups/oracle/generate.py)
 	@$(if $(WORDS),:,$(MAKE) --no-print-directory oracle-modules)
 
 # oracle-modules: record the results of modules, on a fresh node

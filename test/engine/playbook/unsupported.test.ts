@@ -82,13 +82,9 @@ test('a key that is given twice is a warning, and the last value counts', async 
   assert.match(tried.stderr, /warning: .*all.yml:2:1: the key "size" is given twice/)
 })
 
-test('an argument that a filter or lookup ignores is a warning', async () => {
-  const msg = "{{ 1 | to_yaml(canonical=true) }}{{ lookup('env', 'HOME', loud=true) }}"
-  const { stderr } = await runTasks([{ debug: { msg } }])
-  assert.match(
-    stderr,
-    /to_yaml ignores its argument 'canonical'\n.*env ignores its argument 'loud'/,
-  )
+test('an argument that a filter ignores is a warning', async () => {
+  const { stderr } = await runTasks([{ debug: { msg: '{{ [1] | zip([2], loud=true) }}' } }])
+  assert.match(stderr, /zip ignores its argument 'loud'/)
 })
 
 test('a play with empty hosts is refused', async () => {

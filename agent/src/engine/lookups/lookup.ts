@@ -9,14 +9,16 @@ import { Template, type Value } from '../../shared/value/value.ts'
 import { type IoLookupName, isIoLookup, unknownLookup } from '../playbook/lookup-names.ts'
 import type { Task } from '../playbook/model.ts'
 import { climbsIn, type HostInfluence, type Sources } from '../playbook/sources.ts'
-import { warnOfOthers } from '../template/filters/arguments.ts'
 import type { TemplateContext } from '../template/runtime/context.ts'
+import { Options } from '../template/runtime/options.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import { hostInfluence } from '../vars/untrusted.ts'
 import { FILE_LOOKUPS, TEMPLATE_OPTIONS } from './files.ts'
-import { password } from './password.ts'
+import { FIRST_FOUND_OPTIONS, firstFound } from './first-found.ts'
+import { PASSWORD_OPTIONS, password } from './password.ts'
 import { PROGRAM_LOOKUPS } from './programs.ts'
 import { CSV_OPTIONS, INI_OPTIONS, TABLE_LOOKUPS } from './tables.ts'
+import { URL_OPTIONS, url } from './url.ts'
 
 /** What of the run a lookup may use. */
 export interface LookupRun {
@@ -34,7 +36,7 @@ export interface LookupCall extends LookupRun {
   /** The action of the task that the call stands in. */
   readonly action: string
   readonly terms: readonly Value[]
-  readonly options: ReadonlyMap<string, Value>
+  readonly options: Options
   readonly at: Position
   readonly scope: () => VariableScope
   /** The folders in which files of a kind are looked for. */
@@ -52,7 +54,9 @@ const LOOKUPS: Readonly<Record<IoLookupName, Lookup>> = {
   ...FILE_LOOKUPS,
   ...TABLE_LOOKUPS,
   ...PROGRAM_LOOKUPS,
+  first_found: firstFound,
   password,
+  url,
   // The terms are one pattern: what one of them excludes is not in the others either.
   inventory_hostnames: ({ terms, hostsOf, at }) => [
     ...hostsOf(
@@ -62,21 +66,21 @@ const LOOKUPS: Readonly<Record<IoLookupName, Lookup>> = {
   ],
 }
 
-/** The keyword arguments that each lookup honours; undefined where it checks them itself. */
-const OPTIONS: Readonly<Record<IoLookupName, string | undefined>> = {
-  env: 'default',
-  file: 'lstrip rstrip',
+/** The options of each lookup. Any other is refused. */
+const OPTIONS: Readonly<Record<IoLookupName, readonly string[]>> = {
+  env: ['default'],
+  file: ['lstrip', 'rstrip'],
   template: TEMPLATE_OPTIONS,
-  fileglob: 'wantlist',
-  first_found: 'files paths skip',
-  unvault: '',
-  csvfile: CSV_OPTIONS.join(' '),
-  ini: INI_OPTIONS.join(' '),
-  pipe: '',
-  lines: '',
-  url: 'validate_certs split_lines username password headers timeout http_agent force force_basic_auth',
-  password: undefined,
-  inventory_hostnames: '',
+  fileglob: [],
+  first_found: FIRST_FOUND_OPTIONS,
+  unvault: [],
+  csvfile: CSV_OPTIONS,
+  ini: INI_OPTIONS,
+  pipe: [],
+  lines: [],
+  url: URL_OPTIONS,
+  password: PASSWORD_OPTIONS,
+  inventory_hostnames: [],
 }
 
 export function makeLookup(
@@ -91,11 +95,10 @@ export function makeLookup(
     folders(kind)
       .map((folder) => resolve(folder, name))
       .find((path) => fileKind(path) === 'file')
-  return (name, terms, options, at, { names, literals } = { names: [], literals: [] }) => {
-    const lookup = isIoLookup(name) ? LOOKUPS[name] : undefined
-    if (lookup === undefined) throw unknownLookup(name, at)
-    const known = OPTIONS[name as IoLookupName]
-    if (known !== undefined) warnOfOthers(`the lookup ${name}`, options, known)
+  return (name, terms, kwargs, at, { names, literals } = { names: [], literals: [] }) => {
+    if (!isIoLookup(name)) throw unknownLookup(name, at)
+    const lookup = LOOKUPS[name]
+    const options = new Options(`the lookup ${name}`, OPTIONS[name], kwargs)
     const need = (file: string, kind: string): string => {
       const found = find(file, kind)
       const { planned } = run.sources

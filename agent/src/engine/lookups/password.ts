@@ -6,118 +6,132 @@ import { makeFolders, readTextIfThere, writeAtomic } from '../../shared/sys/file
 import { str } from '../../shared/value/python.ts'
 import { Unknown, type Value } from '../../shared/value/value.ts'
 import { hashPassword, newSaltFor } from '../template/filters/password.ts'
+import { namedIn, termWords, unnamedIn } from '../template/lookups/terms.ts'
+import type { Options } from '../template/runtime/options.ts'
 import type { LookupCall } from './lookup.ts'
 
+const NO_FILE = '/dev/null'
 const LENGTH = 20
 const LENGTH_MAX = 10_000
 
-/** Names of sets of characters, as Python's module string has them. */
-const SETS: Readonly<Record<string, string>> = {
-  ascii_lowercase: 'abcdefghijklmnopqrstuvwxyz',
-  ascii_uppercase: 'ABCDEFGHIJKLMNOPQRSTUVWXYZ',
-  ascii_letters: 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ',
-  digits: '0123456789',
-  hexdigits: '0123456789abcdefABCDEF',
-  octdigits: '01234567',
-  punctuation: '!"#$%&\'()*+,-./:;<=>?@[\\]^_`{|}~',
-}
+const LOWERCASE = 'abcdefghijklmnopqrstuvwxyz'
+const LETTERS = LOWERCASE + LOWERCASE.toUpperCase()
+const DIGITS = '0123456789'
+const PUNCTUATION = '!"#$%&\'()*+,-./:;<=>?@[\\]^_`{|}~'
+const WHITESPACE = ' \t\n\r\v\f'
 
-const NAMES = ['length', 'chars', 'encrypt', 'ident', 'seed']
+/** Names of sets of characters, as Python's module string has them. */
+const SETS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ascii_lowercase: LOWERCASE,
+    ascii_uppercase: LOWERCASE.toUpperCase(),
+    ascii_letters: LETTERS,
+    digits: DIGITS,
+    hexdigits: `${DIGITS}abcdefABCDEF`,
+    octdigits: '01234567',
+    punctuation: PUNCTUATION,
+    whitespace: WHITESPACE,
+    printable: DIGITS + LETTERS + PUNCTUATION + WHITESPACE,
+  }),
+)
+
+export const PASSWORD_OPTIONS = ['length', 'chars', 'encrypt', 'ident', 'seed']
 
 const DEFAULT_CHARACTERS = ['ascii_letters', 'digits', '.,:-_']
 
-interface Wish {
+interface Request {
   readonly path: string
-  readonly options: ReadonlyMap<string, Value>
+  readonly options: Options
 }
 
-/** `path length=12 chars=digits`: the words at the end that name an option. */
-function readTerm(term: Value, call: LookupCall): Wish {
-  const options = new Map(call.options)
-  const words = str(term).split(' ')
-  for (;;) {
-    const [, name = '', value = ''] = /^(\w+)=(.*)$/s.exec(words.at(-1) ?? '') ?? []
-    if (!NAMES.includes(name)) break
-    options.set(name, value)
-    words.pop()
+/** `path length=12 chars=digits`. The path may have spaces, and `=` in its first word. */
+function readTerm(term: Value, call: LookupCall): Request {
+  const [, path = '', rest = ''] = /^(.*?)(?: +(\w+=.*))?$/s.exec(str(term)) ?? []
+  const words = termWords(rest)
+  const stray = unnamedIn(words)
+  if (stray !== '') {
+    throw new ClusterError('TEMPLATE_REFUSED', `the lookup password cannot read '${stray}'`, {
+      hint: 'write the path first, then name=value; quote a value that has spaces',
+    })
   }
-  for (const name of options.keys()) {
-    if (!NAMES.includes(name)) throw refused(call, `it has no option ${name}`, NAMES.join(', '))
-  }
-  const path = words.join(' ')
+  const options = call.options.with(namedIn(words))
+  options.refuseGiven(['seed'], "Python's random generator cannot be reproduced")
   return { path: isAbsolute(path) ? path : resolve(call.folder, path), options }
 }
 
-function refused(call: LookupCall, why: string, hint: string): ClusterError {
-  return new ClusterError('TEMPLATE_REFUSED', `the lookup password: ${why}`, {
-    where: call.at,
-    hint,
-  })
-}
-
-function characters(given: Value | undefined): string {
+function characters(given: Value | undefined): string[] {
   const parts =
-    given === undefined || given === null
+    given === undefined
       ? DEFAULT_CHARACTERS
       : Array.isArray(given)
         ? given.map((part) => str(part))
         : // A comma that is meant stands doubled.
-          str(given).replaceAll(',,', '\0').split(',')
-  const text = parts.map((part) => SETS[part] ?? part.replaceAll('\0', ',')).join('')
-  return [...new Set(text.replaceAll(/['"]/g, ''))].join('')
+          str(given).replaceAll(',,', '\0').split(/ *, */)
+  const text = parts.map((part) => SETS.get(part) ?? part.replaceAll('\0', ',')).join('')
+  return [...new Set(text.replaceAll(/['"]/g, ''))]
+}
+
+interface Stored {
+  readonly secret: string
+  readonly salt: string | undefined
+  readonly ident: string | undefined
 }
 
 /** A file has the password, then `salt=` and `ident=` where it was hashed before. */
-function readKept(text: string): { secret: string; salt: string | undefined } {
-  const [, secret = '', salt] = /^(.*?)(?: salt=(\S+))?(?: ident=\S+)?$/s.exec(text.trimEnd()) ?? []
-  return { secret, salt }
+function readStored(text: string): Stored {
+  const [, secret = '', salt, ident] =
+    /^(.*?)(?: salt=(\S+))?(?: ident=(\S+))?$/s.exec(text.trimEnd()) ?? []
+  return { secret, salt, ident }
 }
 
-function randomSecret(call: LookupCall, { options }: Wish): string {
-  const length = Number(str(options.get('length') ?? LENGTH))
-  if (!Number.isInteger(length) || length < 1 || length > LENGTH_MAX) {
-    throw refused(call, `length cannot be ${str(options.get('length') ?? '')}`, 'a number above 0')
-  }
-  const from = characters(options.get('chars'))
-  if (from === '') throw refused(call, 'chars selects no characters', 'for instance chars=digits')
+function randomSecret(call: LookupCall, options: Options): string {
+  const length = options.integer('length') ?? LENGTH
+  if (length < 1 || length > LENGTH_MAX) throw options.refusal('length', `use 1 to ${LENGTH_MAX}`)
+  const from = characters(options.value('chars'))
+  if (from.length === 0) throw options.refusal('chars', 'it selects no characters')
   return Array.from({ length }, () => from[Math.floor(call.random() * from.length)]).join('')
+}
+
+/** The version of bcrypt; undefined for other hashes. A stored one keeps the hash stable. */
+function identOf(options: Options, stored: Stored | undefined): string | undefined {
+  if (!['bcrypt', 'blowfish'].includes(options.text('encrypt') ?? '')) {
+    options.refuseGiven(['ident'], 'ident needs encrypt=bcrypt')
+    return undefined
+  }
+  const ident = options.choice('ident', ['2a', '2b', '2y']) ?? stored?.ident ?? '2b'
+  if (ident === (stored?.ident ?? ident)) return ident
+  throw options.refusal('ident', `the password is stored with ident=${stored?.ident}`)
 }
 
 export function password(call: LookupCall): Value {
   return call.terms.map((term) => {
-    const wish = readTerm(term, call)
-    if (wish.options.has('seed')) {
-      throw refused(call, 'seed is not supported', "Python's random generator cannot be reproduced")
+    const request = readTerm(term, call)
+    const { path } = request
+    const text = path === NO_FILE ? undefined : readTextIfThere(path)
+    if (text === undefined && call.isCheck && path !== NO_FILE) {
+      call.sources.planned?.plan(path, undefined)
+      return new Unknown('the password is not made yet', `lookup password ${path}`)
     }
-    const isKept = wish.path !== '/dev/null'
-    const text = isKept ? readTextIfThere(wish.path) : undefined
-    if (text === undefined && call.isCheck && isKept) {
-      call.sources.planned?.plan(wish.path, undefined)
-      return new Unknown('the password is not made yet', `lookup password ${wish.path}`)
-    }
-    const kept =
-      text === undefined ? undefined : readKept(call.sources.keyring.openText(text, call.at))
-    return settled(call, wish, kept, isKept)
+    const stored =
+      text === undefined ? undefined : readStored(call.sources.keyring.openText(text, call.at))
+    return storeAndHash(call, request, stored)
   })
 }
 
-function settled(
+function storeAndHash(
   call: LookupCall,
-  wish: Wish,
-  kept: ReturnType<typeof readKept> | undefined,
-  isKept: boolean,
+  { path, options }: Request,
+  stored: Stored | undefined,
 ): string {
-  const secret = kept?.secret ?? randomSecret(call, wish)
-  const encrypt = wish.options.get('encrypt')
-  const type = encrypt === undefined || encrypt === null ? undefined : str(encrypt)
-  const salt = kept?.salt ?? (type === undefined ? undefined : newSaltFor(type, call.random))
-  const isNew = kept === undefined || salt !== kept.salt
-  if (isNew && isKept && !call.isCheck) {
-    makeFolders(dirname(wish.path))
-    const line = salt === undefined ? `${secret}\n` : `${secret} salt=${salt}\n`
-    writeAtomic(wish.path, Buffer.from(line, 'utf8'), 0o600)
+  const secret = stored?.secret ?? randomSecret(call, options)
+  const type = options.text('encrypt') ?? ''
+  const ident = identOf(options, stored)
+  const salt = stored?.salt ?? (type === '' ? undefined : newSaltFor(type, call.random))
+  const isNew = stored === undefined || salt !== stored.salt
+  if (isNew && path !== NO_FILE && !call.isCheck) {
+    makeFolders(dirname(path))
+    const fields = [salt && ` salt=${salt}`, ident && ` ident=${ident}`].join('')
+    writeAtomic(path, Buffer.from(`${secret}${fields}\n`, 'utf8'), 0o600)
   }
-  if (type === undefined) return secret
-  const ident = wish.options.get('ident')
-  return hashPassword(secret, type, { salt, ident: ident ? str(ident) : undefined }, call.random)
+  return type === '' ? secret : hashPassword(secret, type, { salt, ident }, call.random)
 }

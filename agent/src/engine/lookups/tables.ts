@@ -8,25 +8,20 @@ import { boundText, spend } from '../../shared/value/budget.ts'
 import { str, typeError } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { warn } from '../../shared/warnings.ts'
+import { namedIn, termWords, unnamedIn } from '../template/lookups/terms.ts'
+import type { Options } from '../template/runtime/options.ts'
+import { compileRegex, matchAll } from '../template/runtime/regex.ts'
 import type { Lookup, LookupCall } from './lookup.ts'
 
-/** `key file=a.csv col=2`: words of a term that name an option win over those of the call. */
-function readTerm(term: Value, call: LookupCall, names: readonly string[]) {
-  const options = new Map(call.options)
-  const words: string[] = []
-  for (const word of str(term).split(/\s+/)) {
-    const [, name = '', value = ''] = /^(\w+)=(.*)$/s.exec(word) ?? []
-    if (names.includes(name)) options.set(name, value)
-    else if (word !== '') words.push(word)
-  }
-  const text = (name: string, otherwise: string): string => {
-    const value = options.get(name)
-    return value === undefined || value === null ? otherwise : str(value)
-  }
-  return { key: words.join(' '), options, text }
+/** A default that is a list gives its items. */
+function defaultOf(options: Options, otherwise: Value[]): Value[] {
+  const value = options.value('default')
+  if (value === undefined) return otherwise
+  return Array.isArray(value) ? value : [value]
 }
 
-function read(call: LookupCall, name: string, encoding: string): string {
+function read(call: LookupCall, name: string, options: Options): string {
+  const encoding = options.text('encoding') ?? 'utf-8'
   const path = call.guarded(name, call.need(name, 'files'))
   if (/^utf-?8$/i.test(encoding)) return call.sources.readText(path)
   return decodeAs(call.sources.readBytes(path), encoding)
@@ -62,26 +57,40 @@ function readCsv(text: string, separator: string): string[][] {
 
 export const CSV_OPTIONS = ['file', 'delimiter', 'col', 'keycol', 'default', 'encoding']
 
+/** `key file=a.csv col=2`: options in a term override those of the call, for later terms too. */
 function csvfile(call: LookupCall): Value {
+  let { options } = call
   return call.terms.flatMap((term): Value[] => {
-    const { key, text, options } = readTerm(term, call, CSV_OPTIONS)
-    if (key === '') throw typeError('csvfile needs the value of the first column')
-    const given = text('delimiter', 'TAB')
-    const separator = ['TAB', 't', '\\t'].includes(given) ? '\t' : given
-    const file = text('file', 'ansible.csv')
-    const rows = readCsv(read(call, file, text('encoding', 'utf-8')), separator)
-    if (
-      rows.length > 0 &&
-      rows.every((cells) => cells.length === 1 && /[,;\t]/.test(cells[0] ?? ''))
-    ) {
-      warn(`no line of ${file} has the delimiter ${JSON.stringify(separator)}`, call.at)
-    }
-    const row = rows.find((cells) => cells.at(Number(text('keycol', '0'))) === key)
-    const found = row?.at(Number(text('col', '1')))
-    refuseRawBytes(found ?? '', () => call.at)
-    const value = found ?? options.get('default')
-    return value === undefined ? [] : [value]
+    const words = termWords(str(term))
+    options = options.with(namedIn(words))
+    return csvValue(call, unnamedIn(words), options)
   })
+}
+
+function csvValue(call: LookupCall, key: string, options: Options): Value[] {
+  if (key === '') throw typeError('csvfile needs the value of the first column')
+  const given = options.text('delimiter') ?? 'TAB'
+  const separator = ['TAB', '\\t'].includes(given) ? '\t' : given
+  if (separator.length !== 1) throw options.refusal('delimiter', 'use one character, or TAB')
+  const [keyColumn, column] = [options.integer('keycol') ?? 0, options.integer('col') ?? 1]
+  const file = options.text('file') ?? 'ansible.csv'
+  const rows = readCsv(read(call, file, options), separator)
+  if (
+    rows.length > 0 &&
+    rows.every((cells) => cells.length === 1 && /[,;\t]/.test(cells[0] ?? ''))
+  ) {
+    warn(`no line of ${file} has the delimiter ${JSON.stringify(separator)}`, call.at)
+  }
+  const cell = (cells: readonly string[], index: number): string => {
+    const found = cells.at(index)
+    if (found === undefined) throw typeError(`a line of ${file} has no column ${index}`)
+    return found
+  }
+  const row = rows.find((cells) => cell(cells, keyColumn) === key)
+  if (row === undefined) return defaultOf(options, [])
+  const found = cell(row, column)
+  refuseRawBytes(found, () => call.at)
+  return [found]
 }
 
 export const INI_OPTIONS =
@@ -89,30 +98,42 @@ export const INI_OPTIONS =
     ' ',
   )
 
+/** `key section=my part file=a.ini`: a value runs up to the next `name=`, and keeps its quotes. */
 function ini(call: LookupCall): Value {
+  let { options } = call
   return call.terms.flatMap((term): Value[] => {
-    const { key, text, options } = readTerm(term, call, INI_OPTIONS)
-    const isOn = (option: string, otherwise = 'false'): boolean =>
-      /^(?:true|yes|1|on)$/i.test(text(option, otherwise))
-    const isCaseKept = isOn('case_sensitive')
-    const isProperties = text('type', 'ini') === 'properties'
-    const file = text('file', 'ansible.ini')
-    const content = read(call, file, text('encoding', 'utf-8'))
-    const name = isProperties ? 'java_properties' : text('section', 'global')
-    const sections = parseConfig(content, file, {
-      firstSection: isProperties ? name : '',
-      isCaseKept,
-    })
-    if (!isOn('allow_no_value') && !isOn('allow_none')) refuseBare(sections, call.at)
-    const section = sections.get(name)
-    const otherwise: Value = options.get('default') ?? ''
-    const written = new Map([...(section ?? [])].map(([entry, { value }]) => [entry, value]))
-    const all = isOn('interpolation', 'true') ? interpolated(written, isCaseKept) : written
-    if (isOn('re')) return matching(all, key)
-    if (section === undefined) return [otherwise]
-    const found = all.get(isCaseKept ? key : key.toLowerCase())
-    return [found === undefined ? otherwise : found]
+    const [key = '', ...pairs] = ` ${str(term).trim()}`.split(/\s+(?=\w+=)/)
+    if (key === '') throw typeError('ini needs a key, before its options')
+    options = options.with(
+      pairs.map((pair) => {
+        const cut = pair.indexOf('=')
+        return [pair.slice(0, cut), pair.slice(cut + 1)] as const
+      }),
+    )
+    return iniValues(call, key.trim(), options)
   })
+}
+
+function iniValues(call: LookupCall, key: string, options: Options): Value[] {
+  const isCaseKept = options.flag('case_sensitive', false)
+  const isProperties = options.choice('type', ['ini', 'properties']) === 'properties'
+  const file = options.text('file') ?? 'ansible.ini'
+  const name = isProperties ? 'java_properties' : (options.text('section') ?? 'global')
+  const sections = parseConfig(read(call, file, options), file, {
+    firstSection: isProperties ? name : '',
+    isCaseKept,
+  })
+  if (!options.flag('allow_no_value', options.flag('allow_none', false))) {
+    refuseBare(sections, call.at)
+  }
+  const section = sections.get(name)
+  if (section === undefined) throw typeError(`${file} has no section '${name}'`)
+  const written = new Map([...section].map(([entry, { value }]) => [entry, value]))
+  const all = options.flag('interpolation', true) ? interpolated(written, isCaseKept) : written
+  if (options.flag('re', false)) return matching(all, key)
+  const found = all.get(isCaseKept ? key : key.toLowerCase())
+  if (found === undefined) return defaultOf(options, [''])
+  return found === null ? [] : [found]
 }
 
 type IniSection = ReadonlyMap<string, string | null>
@@ -146,13 +167,9 @@ function refuseBare(sections: ConfigSections, where: Position): void {
 }
 
 function matching(section: IniSection, key: string): Value[] {
-  let pattern: RegExp
-  try {
-    pattern = new RegExp(`^(?:${key})`)
-  } catch (cause) {
-    throw new ClusterError('TEMPLATE_TYPE', `'${key}' is not a valid regular expression`, { cause })
-  }
-  return [...section].flatMap(([name, value]) => (pattern.test(name) ? [value] : []))
+  const pattern = compileRegex(key)
+  const isMatch = (name: string): boolean => matchAll(pattern, name, 1)[0]?.index === 0
+  return [...section].flatMap(([name, value]) => (isMatch(name) ? [value] : []))
 }
 
 export const TABLE_LOOKUPS = { csvfile, ini } satisfies Record<string, Lookup>

@@ -10,7 +10,7 @@ import { writtenText } from '../../../shared/value/written-text.ts'
 import type { Change } from '../../host/change.ts'
 import type { Content } from '../../host/file-changes.ts'
 import type { FileState, Host } from '../../host/host.ts'
-import { toJson } from '../../template/filters/data.ts'
+import { toJson } from '../../template/filters/json.ts'
 import { attributeParams, modeText } from '../common/file-attributes.ts'
 import {
   type ContentWish,

@@ -8,7 +8,7 @@ import { Unknown, type Value } from '../../../shared/value/value.ts'
 import { writtenText } from '../../../shared/value/written-text.ts'
 import { quoteWord } from '../../connection/quote.ts'
 import type { ExecRequest, ExecResult } from '../../host/host.ts'
-import { fromJson, toJson } from '../../template/filters/data.ts'
+import { fromJson, toJson } from '../../template/filters/json.ts'
 import { attributeParams } from '../common/file-attributes.ts'
 import { contentOutcome, planContent } from '../common/file-content.ts'
 import {

@@ -3,9 +3,9 @@
 import type { Filter } from '../runtime/plugin.ts'
 import { ADDRESSES } from './address.ts'
 import { CHOOSING } from './choose.ts'
-import { DATA } from './data.ts'
 import { DICTIONARIES } from './dictionary.ts'
 import { ENCODINGS_AND_TIMES } from './encoding.ts'
+import { JSON_FILTERS } from './json.ts'
 import { LOGIC } from './logic.ts'
 import { NUMBERS } from './number.ts'
 import { PASSWORDS } from './password.ts'
@@ -15,6 +15,7 @@ import { REGEX } from './regex.ts'
 import { SETS } from './sets.ts'
 import { TEXT } from './text.ts'
 import { URLIZE } from './urlize.ts'
+import { YAML_FILTERS } from './yaml.ts'
 
 const FAMILIES = [
   LOGIC,
@@ -23,7 +24,8 @@ const FAMILIES = [
   CHOOSING,
   SETS,
   DICTIONARIES,
-  DATA,
+  JSON_FILTERS,
+  YAML_FILTERS,
   REGEX,
   ENCODINGS_AND_TIMES,
   PATHS,

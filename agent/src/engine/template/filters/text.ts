@@ -1,7 +1,7 @@
 // Filters on text.
 
 import { boundText, checkTextLength } from '../../../shared/value/budget.ts'
-import { str, typeError } from '../../../shared/value/python.ts'
+import { repr, str, typeError } from '../../../shared/value/python.ts'
 import { Tuple, type Value } from '../../../shared/value/value.ts'
 import { capitalize, justify, replace, split, splitLines, strip } from '../methods/text.ts'
 import { formatPercent } from '../runtime/format.ts'
@@ -109,6 +109,7 @@ function comment(text: string, args: Arg[], kwargs: Map<string, Value>): string 
 const plain = (run: (text: string) => Value) => ({ run: (input: Value) => run(str(input)) })
 
 export const TEXT: Filters = {
+  pprint: { run: (input) => repr(input) },
   lower: plain((text) => text.toLowerCase()),
   upper: plain((text) => text.toUpperCase()),
   capitalize: plain(capitalize),

@@ -14,14 +14,15 @@ import {
 import { Undefined, type Value } from '../../../shared/value/value.ts'
 import { warn } from '../../../shared/warnings.ts'
 import type { Runtime } from '../compile/runtime.ts'
-import { asList, boolOr, warnOfOthers } from '../filters/arguments.ts'
+import { asList, boolOr } from '../filters/arguments.ts'
 import { product, subelements } from '../filters/sets.ts'
 import { tuple } from '../runtime/operators.ts'
+import { Options } from '../runtime/options.ts'
 import { compileRegex, matchAll } from '../runtime/regex.ts'
 import { deepUnknown } from '../runtime/unknown.ts'
-import { sequence } from './sequence.ts'
+import { SEQUENCE_OPTIONS, sequence } from './sequence.ts'
 
-type Plugin = (terms: Value[], kwargs: Map<string, Value>, runtime: Runtime) => Value[]
+type Plugin = (terms: Value[], options: Options, runtime: Runtime) => Value[]
 
 /** Lists among the terms give their items, one level deep. */
 function spread(terms: Value[]): Value[] {
@@ -34,8 +35,8 @@ function flat(terms: Value[]): Value[] {
   return items
 }
 
-function variables(terms: Value[], kwargs: Map<string, Value>, runtime: Runtime): Value[] {
-  const otherwise = kwargs.get('default')
+function variables(terms: Value[], options: Options, runtime: Runtime): Value[] {
+  const otherwise = options.raw('default')
   return spread(terms).map((term) => {
     if (typeof term !== 'string') throw typeError(`invalid variable name '${str(term)}'`)
     const found = runtime.resolve(term, runtime.spot)
@@ -70,10 +71,14 @@ function nested(terms: Value[]): Value[] {
   return product(lists).map((row) => [...(row as Value[])])
 }
 
-function subelementPairs(terms: Value[]): Value[] {
-  const [list = [], path = '', flags] = terms
-  const dict = flags === undefined ? undefined : asDict(flags)
-  const skip = boolOr(dict?.get('skip_missing'), false)
+function subelementPairs(terms: Value[], options: Options): Value[] {
+  const [list = [], path = '', flags = new Map<Value, Value>(), ...more] = terms
+  const dict = asDict(flags)
+  if (dict === undefined || more.length > 0) {
+    throw typeError('subelements takes a list, a key and optionally a dict with skip_missing')
+  }
+  const own = options.with([...dict].map(([name, value]) => [str(name), value] as const))
+  const skip = own.flag('skip_missing', false)
   const keys = str(path).split('.')
   return subelements(list, path, skip).map((pair) => {
     const [item = null, element = null] = pair as Value[]
@@ -91,7 +96,7 @@ function without(item: Value, [key = '', ...rest]: readonly string[]): Value {
   )
 }
 
-function varnames(terms: Value[], _kwargs: Map<string, Value>, runtime: Runtime): Value[] {
+function varnames(terms: Value[], _options: Options, runtime: Runtime): Value[] {
   const names = [...(runtime.context.scope.names?.() ?? [])]
   return spread(terms).flatMap((term) =>
     names.filter((name) => matchAll(compileRegex(str(term)), name, 1).length > 0),
@@ -111,7 +116,7 @@ const PLUGINS: Readonly<Record<string, Plugin>> = {
   subelements: subelementPairs,
   sequence,
   varnames,
-  random_choice: (terms, _kwargs, runtime) => {
+  random_choice: (terms, _options, runtime) => {
     const { random } = runtime.context
     if (random === undefined) {
       throw new ClusterError('TEMPLATE_REFUSED', 'randomness is refused here')
@@ -121,10 +126,14 @@ const PLUGINS: Readonly<Record<string, Plugin>> = {
   },
 }
 
-const OPTIONS: Readonly<Record<string, string>> = {
-  vars: 'default',
-  sequence: 'start end count stride format',
+const OPTIONS: Readonly<Record<string, readonly string[]>> = {
+  vars: ['default'],
+  sequence: SEQUENCE_OPTIONS,
+  subelements: ['skip_missing'],
 }
+
+/** Options of every lookup. As in ansible-core 2.19, `allow_unsafe` changes no result. */
+const COMMON_OPTIONS = ['wantlist', 'errors', 'allow_unsafe']
 
 /** Names of the lookups that need nothing from outside. */
 export const LOOKUP_PLUGINS: ReadonlySet<string> = new Set(Object.keys(PLUGINS))
@@ -145,11 +154,11 @@ export function runLookup(
 ): Value {
   if (typeof named !== 'string') throw typeError('lookup needs the name of a plugin')
   const name = shortLookup(named)
-  const kwargs = new Map(given)
-  const wantsList = isQuery || boolOr(kwargs.get('wantlist'), false)
-  kwargs.delete('wantlist')
-  const errors = kwargs.get('errors') ?? 'strict'
-  kwargs.delete('errors')
+  const kwargs = new Map([...given].filter(([option]) => !COMMON_OPTIONS.includes(option)))
+  const common = [...given].filter(([option]) => !kwargs.has(option))
+  const options = new Options(`the lookup ${name}`, COMMON_OPTIONS, common)
+  const wantsList = isQuery || boolOr(options.raw('wantlist'), false)
+  const errors = options.choice('errors', ['strict', 'warn', 'ignore']) ?? 'strict'
   const terms = name === 'first_found' ? (definedPart(written) as Value[]) : written
   for (const [option, value] of name === 'first_found' ? kwargs : []) {
     kwargs.set(option, definedPart(value) ?? null)
@@ -174,8 +183,7 @@ export function runLookup(
 function find(runtime: Runtime, name: string, terms: Value[], kwargs: Map<string, Value>): Value {
   const plugin = Object.hasOwn(PLUGINS, name) ? PLUGINS[name] : undefined
   if (plugin !== undefined) {
-    warnOfOthers(`the lookup ${name}`, kwargs, OPTIONS[name] ?? '')
-    return plugin(terms, kwargs, runtime)
+    return plugin(terms, new Options(`the lookup ${name}`, OPTIONS[name] ?? [], kwargs), runtime)
   }
   const { lookup } = runtime.context
   if (lookup !== undefined) {
