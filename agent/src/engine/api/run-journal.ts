@@ -56,7 +56,7 @@ export function beginJournal(begun: Begun, context: CommandContext): Journal | u
       playbooks: begun.files,
       flags: JSON.parse(JSON.stringify(flags)) as Record<string, Plain>,
       extraVars: (extraVars ?? []).map(asExtraVar),
-      inventory: inventoryMarks(begun.inventory, begun.playbooks),
+      inventory: inventoryMarks(begun.inventory, playFolders(begun.playbooks)),
       files: fileMarks(begun.playbooks),
     })
     for (const playbook of begun.playbooks) watchSources(journal, playbook)
@@ -132,9 +132,13 @@ function movedSince(journal: Journal, { inventory, playbooks }: Now): string[] {
   for (const [path, mark] of Object.entries(begin.files)) {
     if (!wasRead(path) && fileMark(path) !== mark) moved.push(path)
   }
-  const marks = inventoryMarks(inventory, playbooks)
+  const folders = playFolders(playbooks)
+  const marks = inventoryMarks(inventory, folders)
+  const older = firstFolderMarks(inventory, folders)
   for (const name of new Set([...Object.keys(begin.inventory), ...Object.keys(marks)])) {
-    if (begin.inventory[name] !== marks[name]) moved.push(name + OF_INVENTORY)
+    const was = begin.inventory[name]
+    const isSame = was === marks[name] || (was !== undefined && was === older[name])
+    if (!isSame) moved.push(name + OF_INVENTORY)
   }
   return moved
 }
@@ -166,18 +170,18 @@ function filesIn(folder: string): string[] {
   })
 }
 
+function playFolders(playbooks: readonly Playbook[]): string[] {
+  return [...new Set(playbooks.flatMap(({ plays }) => plays.map(({ folder }) => folder)))]
+}
+
 /** A digest for every host, with all that is said of it and its groups. */
-function inventoryMarks(
-  inventory: Inventory,
-  playbooks: readonly Playbook[],
-): Record<string, string> {
+function inventoryMarks(inventory: Inventory, folders: readonly string[]): Record<string, string> {
   const known = new WeakMap<VarLayer['vars'], string>()
   const markOf = ({ name, vars }: VarLayer): string => {
     const mark = known.get(vars) ?? digestOf(JSON.stringify(plainVars(vars)))
     known.set(vars, mark)
     return `${name} ${mark}`
   }
-  const folders = [...new Set(playbooks.flatMap(({ plays }) => plays.map(({ folder }) => folder)))]
   const marks: Record<string, string> = {}
   for (const host of inventory.hosts.keys()) {
     const told = [
@@ -187,6 +191,30 @@ function inventoryMarks(
     marks[`host ${host}`] = digestOf(told.join('\n')).slice(0, 32)
   }
   return marks
+}
+
+/**
+ * The marks of release 309f40c, which read variables only beside the first play. A host that gets
+ * others from the remaining folders has none, because the rest of its run could differ.
+ */
+function firstFolderMarks(
+  inventory: Inventory,
+  folders: readonly string[],
+): Record<string, string> {
+  if (folders.length < 2) return {}
+  const first = folders.slice(0, 1)
+  const marks = inventoryMarks(inventory, first)
+  const contents = (host: string, of: readonly string[]): Set<string> =>
+    new Set(
+      layersOf(inventory, host, of).flatMap(({ vars }) =>
+        vars.size === 0 ? [] : [JSON.stringify(plainVars(vars))],
+      ),
+    )
+  const unchanged = [...inventory.hosts.keys()].filter((host) => {
+    const before = contents(host, first)
+    return [...contents(host, folders)].every((content) => before.has(content))
+  })
+  return Object.fromEntries(unchanged.map((host) => [`host ${host}`, marks[`host ${host}`] ?? '']))
 }
 
 /** A vault that this run need not open is no reason to stop it. */

@@ -26,6 +26,19 @@ export function inventoryBasis(
   playFolders: readonly string[],
   hide: (text: string) => string,
 ): Plan['inventory'] {
+  const names = [...hosts]
+  const basis = basisOf(inventory, names, playFolders, hide)
+  if (new Set(playFolders).size < 2) return basis
+  const first = basisOf(inventory, names, playFolders.slice(0, 1), hide)
+  return { ...basis, firstFolderDigest: first.digest }
+}
+
+function basisOf(
+  inventory: Inventory,
+  hosts: Iterable<string>,
+  playFolders: readonly string[],
+  hide: (text: string) => string,
+): Plan['inventory'] {
   const told: Plan['inventory']['hosts'] = {}
   const whole: Record<string, unknown> = {}
   for (const host of new Set(hosts)) {

@@ -81,6 +81,8 @@ const plan = z.strictObject({
   sources: texts,
   inventory: z.strictObject({
     digest: z.string(),
+    /** With plays in several folders: `digest` as release 309f40c made it, from the first alone. */
+    firstFolderDigest: z.string().optional(),
     hosts: z.record(z.string(), z.strictObject({ groups: z.array(z.string()), variables: texts })),
   }),
   hosts: z.record(z.string(), z.array(step)),

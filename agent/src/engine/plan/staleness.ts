@@ -62,6 +62,8 @@ function groupWords(groups: readonly string[]): string {
 }
 
 function movedInventory(before: Plan['inventory'], now: Plan['inventory']): Moved[] {
+  // A plan of release 309f40c. Variables of its other folders are checked through the steps.
+  if (before.firstFolderDigest === undefined && before.digest === now.firstFolderDigest) return []
   const moved: Moved[] = []
   for (const host of keysOf(before.hosts, now.hosts)) {
     const [was, is] = [before.hosts[host], now.hosts[host]]
