@@ -1,6 +1,6 @@
 // Runs the removal playbook of each role that was applied on this node and is now switched off.
 // Such a role has no coordinator, so every node does it by itself, also one that was away at the
-// time.
+// time. Roles are removed in the reverse of their `after` order.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { runProgram } from '../../shared/sys/process.ts'
 import { RetryLoop } from '../node/retry-loop.ts'
@@ -11,6 +11,8 @@ export interface RemovalPort {
   readonly log: (line: string) => void
   /** A name of the removal that is due for the role; undefined where none is. */
   readonly due: (role: string) => string | undefined
+  /** The `after` of a role that is off and has a removal playbook; empty for any other. */
+  readonly after?: (role: string) => readonly string[]
   readonly run: (role: string) => Promise<boolean>
 }
 
@@ -19,14 +21,18 @@ const LIMIT_MS = 24 * 3_600_000
 export class Removals {
   readonly #port: RemovalPort
   readonly #loops = new Map<string, RetryLoop>()
+  #roles: readonly string[] = []
 
   constructor(port: RemovalPort) {
     this.#port = port
   }
 
-  /** `roles`: those that may be due. */
+  /** `roles`: those that may be due. Call it again when one of them has been removed. */
   look(roles: readonly string[]): void {
-    const { clock, log, due, run } = this.#port
+    const { clock, log, run } = this.#port
+    const due = (role: string): string | undefined =>
+      this.#isNeeded(role) ? undefined : this.#port.due(role)
+    this.#roles = roles
     for (const [role, loop] of this.#loops) {
       if (due(role) !== undefined || loop.isRunning) continue
       loop.close()
@@ -47,6 +53,20 @@ export class Removals {
       this.#loops.set(role, loop)
       loop.look()
     }
+  }
+
+  /** A role that comes after this one has yet to be removed. Roles in a cycle do not wait. */
+  #isNeeded(role: string): boolean {
+    const earlier = this.#earlier(role)
+    return this.#roles.some((other) => !earlier.has(other) && this.#earlier(other).has(role))
+  }
+
+  /** The roles that `role` comes after, directly or not. */
+  #earlier(role: string): Set<string> {
+    const { after = () => [] } = this.#port
+    const found = new Set(after(role))
+    for (const name of found) for (const next of after(name)) found.add(next)
+    return found
   }
 
   close(): void {
