@@ -4,6 +4,7 @@ opt_in: true
 controller: run
 rerun_on_roles: false
 remove: remove.yml
+hooks: {sleep: hooks/sleep}
 secrets:
   peers: {rotate: on-revoke}
 

@@ -15,7 +15,7 @@ groups:
   - name: alerts
     rules:
       - alert: NodeDown
-        expr: max by (node) (cluster_os_node_up) == 0 unless on (node) cluster_os_node_in_maintenance == 1
+        expr: max by (node) (cluster_os_node_up) == 0 unless on (node) cluster_os_node_in_maintenance == 1 unless on (node) cluster_os_node_asleep == 1
         for: 2m
         annotations: {summary: "{{ $labels.node }} is down"}
       # The text may change while the problem lasts, so it is an annotation and not a label.

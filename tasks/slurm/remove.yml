@@ -5,14 +5,14 @@
   gather_facts: false
   tasks:
     - name: Find the installed units
-      shell: systemctl list-unit-files --no-legend slurmd.service slurmctld.service munge.service || true
+      shell: systemctl list-unit-files --no-legend slurmd.service slurmctld.service munge.service 'cluster-os-slurm-wake.*' || true
       register: slurm_units
       check_mode: false
       changed_when: false
 
     - name: Stop and disable the daemons
       systemd: {name: "{{ item }}", state: stopped, enabled: false}
-      loop: [slurmd.service, slurmctld.service, munge.service]
+      loop: [slurmd.service, slurmctld.service, munge.service, cluster-os-slurm-wake.socket, cluster-os-slurm-wake.service]
       when: item in slurm_units.stdout
 
     - import_tasks: ssh-access.yml

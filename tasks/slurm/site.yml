@@ -10,6 +10,7 @@
     - vars.yml
   tasks:
     - import_tasks: install.yml
+    - import_tasks: sleep.yml
     - import_tasks: configure.yml
     - import_tasks: ssh-access.yml
     - import_tasks: start.yml

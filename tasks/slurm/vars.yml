@@ -12,6 +12,8 @@
 #   slurm_mail_domain     added to a recipient that has none, such as the user's name
 #   slurm_mail_user       the login at the relay; its password is the role's secret mail_password
 #   slurm_compute_group   on nodes of this group, SSH admits only users who have a job there
+#   slurm_sleep_after     a node that is idle for this time powers off, such as 30m (default: never)
+#   slurm_wake_timeout    the time that a node has to wake and catch up (default: 10m)
 #
 # By hand also:
 #
@@ -27,9 +29,17 @@ slurm_address: >-
   {{ cluster_os_address if slurm_is_cluster else slurm_controller_address
      | default(hostvars[slurm_controller].ansible_host | default(slurm_controller)) }}
 
+slurm_sleep_times: ["{{ slurm_sleep_after | default('off') or 'off' }}", "{{ slurm_wake_timeout | default('10m') }}"]
+slurm_sleeps: "{{ slurm_is_cluster and slurm_sleep_times[0] != 'off' }}"
+slurm_seconds:
+  - "{{ slurm_sleep_times[0][:-1] | int * slurm_units_s[slurm_sleep_times[0][-1]] }}"
+  - "{{ slurm_sleep_times[1][:-1] | int * slurm_units_s[slurm_sleep_times[1][-1]] }}"
+slurm_units_s: {s: 1, m: 60, h: 3600, f: 0}
+
 slurm_packages: >-
   {{ ['munge', 'slurmctld', 'slurmd', 'slurm-client', 'openmpi-bin', 'python3-mpi4py']
      + (['chrony'] if slurm_chrony | default(true) | bool else [])
+     + (['ethtool'] if slurm_sleeps and not slurm_host.container else [])
      + (['libpam-slurm-adopt'] if slurm_is_compute_node else []) }}
 slurm_is_compute_node: "{{ slurm_compute_group | default('') in group_names + ['all'] }}"
 slurm_tmp: "{{ slurm_tmp_disk | default('/var/lib/slurm') }}/job-tmp"
@@ -79,9 +89,21 @@ slurm_checks:
   - {name: slurm_mail_from, value: "{{ slurm_mail.sender }}", pattern: "{{ '[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+$' if slurm_mail.relay else '' }}"}
   - {name: slurm_mail_domain, value: "{{ slurm_mail.domain }}", pattern: '[A-Za-z0-9.-]{0,253}\Z'}
   - {name: slurm_compute_group, value: "{{ slurm_compute_group | default('all') }}", pattern: "({{ (groups | list + slurm_groups) | map('regex_escape') | join('|') }})$"}
+  - {name: slurm_sleep_after, value: "{{ slurm_sleep_times[0] }}", pattern: '(off|[1-9][0-9]{0,3}[smh])\Z'}
+  - {name: slurm_wake_timeout, value: "{{ slurm_sleep_times[1] }}", pattern: '([1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m)\Z'}
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
-slurm_conf: "{{ slurm_defaults | combine(slurm_settings | default({})) }}"
+slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, slurm_settings | default({})) }}"
+# A node decides itself when it sleeps, as SLURM sees no logins and no pods. Any SuspendTime switches
+# power saving on; this one is ten years.
+slurm_power_saving:
+  SlurmctldParameters: enable_configless,idle_on_node_suspend
+  SuspendTime: 315360000
+  SuspendProgram: /usr/bin/true
+  SuspendTimeout: 10
+  SuspendRate: 0
+  ResumeProgram: /etc/slurm/wake-nodes
+  ResumeTimeout: "{{ slurm_seconds[1] }}"
 slurm_defaults:
   ClusterName: cluster
   SlurmUser: slurm

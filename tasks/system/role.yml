@@ -3,6 +3,7 @@ version: 1.0.0
 controller: run
 rerun_on_roles: false
 remove: remove.yml
+hooks: {sleep: hooks/sleep}
 secrets:
   peers: {rotate: on-revoke}
 

@@ -55,6 +55,13 @@ export class Cluster {
     this.up.push(...nodes)
   }
 
+  /** With a seed that lets them neither vote nor lead. */
+  async joinAsWorkers(...nodes: readonly TestNode[]): Promise<void> {
+    const seed = this.desired.operator.seed('workers', ['--no-coordinate'])
+    await Promise.all(nodes.map((node) => installAgent(node.container, this.#deb, seed, true)))
+    this.up.push(...nodes)
+  }
+
   async kill(node: TestNode): Promise<void> {
     await node.kill()
     this.lose(node)

@@ -78,6 +78,14 @@ const MAINTENANCE: readonly Option[] = [
   ...SIGNING,
 ]
 
+const WAKE: readonly Option[] = [
+  ['--no-wait', 'return when the neighbours have been asked'],
+  ['--timeout <time>', 'a node that is not up after this counts as down (10m)'],
+  SOCKET,
+]
+
+const SLEEP: readonly Option[] = [['-C, --check', 'only say what keeps it awake'], SOCKET]
+
 export function addOperateRows(
   add: Add,
   flagsOf: (values: Values) => Flags,
@@ -105,6 +113,12 @@ export function addOperateRows(
         flagsOf(values),
         context,
       ),
+  )
+  add('wake [...nodes]', 'Wake sleeping nodes, or all of them', WAKE, async (words, values) =>
+    (await import('./operate/wake.ts')).wakeCommand(words, flagsOf(values), context),
+  )
+  add('sleep', 'Power this node off until it is woken', SLEEP, async (_words, values) =>
+    (await import('./node/sleep.ts')).sleepCommand(flagsOf(values), context),
   )
   add(
     'hook [...words]',

@@ -59,6 +59,16 @@ def target_of(view: View) -> Target:
     return Target(address, view.secrets)
 
 
+def reason_to_stay(view: View) -> str | None:
+    address = view.vars.get("backup_target")
+    if not isinstance(address, str):
+        return None
+    target = Target(address, {})
+    if target.kind == "folder":
+        return "the backups are on it" if address.startswith(f"{view.me.name}:") else None
+    return "it makes the backups" if target.node(view).id == view.me.id else None
+
+
 def hours_of(variables: Values) -> list[int]:
     given = variables.get("backup_hours", 2)
     hours = given if isinstance(given, list) else [given]

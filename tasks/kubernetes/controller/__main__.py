@@ -23,6 +23,8 @@ def main(words: list[str]) -> int:
             return hooks.backup(verb, Path(folder))
         case ["maintenance", step, scope]:
             hooks.maintenance(step, scope)
+        case ["sleep"]:
+            hooks.sleep()
         case ["stop"]:
             operations.stop()
         case ["leave"]:

@@ -1,4 +1,4 @@
-"""The hooks `backup` and `maintenance`: docs/cluster/hooks.md."""
+"""The hooks `backup`, `maintenance` and `sleep`: docs/cluster/hooks.md."""
 
 import json
 import shutil
@@ -53,6 +53,24 @@ def maintenance(step: str, scope: str) -> None:
         raise Failure("Kubernetes would lose the majority of its servers")
     if step == "finish" and serving:
         await_eviction(Api(serving[0].ipv4), view.me.name)
+
+
+def sleep() -> None:
+    """A DaemonSet's pods are on every node, and do not count."""
+    if not (plan := stored_plan()) or not Member.load().cluster:
+        return
+    view = read_view(ROLE)
+    if not (serving := plan.serving(view)):
+        raise Failure("no server says which pods are here")
+    here = f"spec.nodeName={view.me.name},status.phase!=Succeeded,status.phase!=Failed"
+    found = Api(serving[0].ipv4).call("GET", f"/api/v1/pods?fieldSelector={here}")["items"]
+    names = [
+        pod["name"]
+        for pod in (each["metadata"] for each in found)
+        if all(owner["kind"] != "DaemonSet" for owner in pod.get("ownerReferences", []))
+    ]
+    if names:
+        raise Failure(f"it has the pods {', '.join(names[:5])}")
 
 
 def await_eviction(api: Api, node: str) -> None:

@@ -21,6 +21,8 @@ class Node:
     state: str = "up"
     # Its published values for this role. Check them before use.
     values: Values = field(default_factory=dict)
+    # It is down to save power.
+    asleep: bool = False
 
     @property
     def is_up(self) -> bool:

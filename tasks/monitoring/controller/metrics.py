@@ -27,6 +27,7 @@ def of_nodes(view: View) -> list[str]:
         for node in view.nodes.values()
         for line in (
             sample("node_up", int(node.is_up), node=node.name),
+            sample("node_asleep", int(node.asleep), node=node.name),
             sample("node_in_maintenance", int(node.id in view.maintenance), node=node.name),
         )
     ]

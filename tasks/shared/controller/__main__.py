@@ -37,6 +37,8 @@ def main(words: list[str]) -> None:
             hooks.drain()
         case ["maintenance", step, scope]:
             hooks.maintenance(step, scope)
+        case ["sleep"]:
+            hooks.sleep()
         case ["backup", verb, _]:
             hooks.backup(verb)
         case ["disk", verb]:

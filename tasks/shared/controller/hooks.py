@@ -1,4 +1,4 @@
-"""`drain`, and the hooks `backup`, `disk` and `maintenance`: docs/cluster/hooks.md."""
+"""`drain`, and the hooks `backup`, `disk`, `maintenance` and `sleep`: docs/cluster/hooks.md."""
 
 import json
 import time
@@ -60,6 +60,11 @@ def maintenance(step: str, scope: str) -> None:
         raise Failure(f"{MOUNT} would stop without this node")
     if step == "flush":
         await_healed()
+
+
+def sleep() -> None:
+    if SETTINGS.exists() and read_state(current_view()).is_server:
+        raise Failure(f"it is a server of {MOUNT}")
 
 
 def backup(verb: str) -> None:

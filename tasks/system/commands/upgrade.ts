@@ -125,7 +125,7 @@ function lastRequest(text: string, { services = [] }: ConfigView): Request | und
 async function askNodes(flags: Flags, context: CommandContext): Promise<NodeUpdate[]> {
   const members = (await askMembers(flags, context)).filter(
     (each) =>
-      (isPresent(each) || each.state === 'dead') &&
+      (isPresent(each) || each.state === 'dead' || each.state === 'asleep') &&
       each.details?.cluster?.roles?.[ROLE] !== undefined,
   )
   return members.map((member) => {

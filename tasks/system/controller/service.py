@@ -6,15 +6,16 @@ import threading
 import time
 import traceback
 from collections.abc import Callable
+from contextlib import suppress
 
 import apt
 import disks
 from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting
+from cluster_os.system import Failure, Waiting, run
 from cluster_os.view import Values, View
 from proxy import PORT, Proxy
 from record import Record
-from schedule import DAY_S, HOUR_S, Run, due_run
+from schedule import DAY_S, HOUR_S, Run, due_run, number, others
 from update import Update, has_fallen_back, needs_reboot
 
 PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in")
@@ -50,6 +51,7 @@ class System(Controller):
         if record.phase in ("rebooting", "starting"):
             self.start(lambda: self.update.carry_out(None))
         elif due and is_due(due, record) and not view.paused:
+            wake_outdated(view, due)
             self.start(lambda: self.update.carry_out(due))
         elif record.phase == "installing":
             self.update.enter("failed", "the installation was interrupted")
@@ -100,10 +102,17 @@ class System(Controller):
         }
 
 
-def is_due(run: Run, record: Record) -> bool:
+def wake_outdated(view: View, due: Run) -> None:
+    """One that does not wake is reported by the agents."""
+    if names := [n.name for n in others(view) if n.asleep and number(n, "at") < due.at]:
+        with suppress(Failure):
+            run("cluster-os", "wake", "--no-wait", *names)
+
+
+def is_due(due: Run, record: Record) -> bool:
     if record.phase == "failed":
-        return run.at > record.at and not run.is_weekly
-    return run.at > record.at or (run.at == record.at and record.phase != "done")
+        return due.at > record.at and not due.is_weekly
+    return due.at > record.at or (due.at == record.at and record.phase != "done")
 
 
 def status_of(record: Record, is_reboot_due: bool) -> str:

@@ -4,6 +4,7 @@
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { isPresent, isUpgrading, type MemberView } from '../../cluster/node/member-view.ts'
 import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
+import { DID_NOT_WAKE } from '../../cluster/sleep/sleepers.ts'
 import { firstNames } from '../common/format.ts'
 
 export interface Problem {
@@ -47,6 +48,8 @@ const has =
   (member: MemberView): boolean =>
     isPresent(member) && member.health.includes(word)
 
+const isOverslept = ({ health }: MemberView): boolean => health.includes(DID_NOT_WAKE)
+
 function nodeProblems(
   members: readonly MemberView[],
   services: readonly ServiceStatus[],
@@ -56,9 +59,14 @@ function nodeProblems(
   )
   const isFull = (member: MemberView): boolean => full.includes(memberName(member))
   const rules: [applies: (member: MemberView) => boolean, what: string, fix: string][] = [
-    [({ state }) => state === 'dead', 'down', 'switch it on, or: cluster-os remove NODE'],
+    [isOverslept, DID_NOT_WAKE, 'switch it on, and enable wake-on-LAN in its firmware'],
     [
-      ({ state }) => !['alive', 'suspect', 'dead', 'left'].includes(state),
+      (member) => member.state === 'dead' && !isOverslept(member),
+      'down',
+      'switch it on, or: cluster-os remove NODE',
+    ],
+    [
+      ({ state }) => !['alive', 'suspect', 'dead', 'left', 'asleep'].includes(state),
       'shut out',
       'cluster-os member NODE, and cluster-os doctor on that node',
     ],

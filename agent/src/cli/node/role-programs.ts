@@ -17,6 +17,18 @@ async function servicesHere(flags: AskFlags, context: CommandContext) {
   return found
 }
 
+/** Each role that has the hook here, with its program. */
+export async function hooksHere(
+  name: string,
+  flags: AskFlags,
+  context: CommandContext,
+): Promise<[role: string, program: string][]> {
+  return [...(await servicesHere(flags, context))].flatMap(([role, { hooks = {} }]) => {
+    const program = Object.hasOwn(hooks, name) ? hooks[name] : undefined
+    return program === undefined ? [] : [[role, program] as [string, string]]
+  })
+}
+
 /** Runs the hook of each role, also after one has failed. Returns the exit code. */
 export async function hookCommand(
   [name = '', ...words]: readonly string[],
@@ -24,9 +36,7 @@ export async function hookCommand(
   context: CommandContext,
 ): Promise<number> {
   let code = 0
-  for (const [role, { hooks = {} }] of await servicesHere(flags, context)) {
-    const program = Object.hasOwn(hooks, name) ? hooks[name] : undefined
-    if (program === undefined) continue
+  for (const [role, program] of await hooksHere(name, flags, context)) {
     if ((await runOnTerminal(['env', `CLUSTER_OS_ROLE=${role}`, program, ...words])) !== 0) code = 2
   }
   return code

@@ -116,7 +116,7 @@ function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContex
   const sections = [
     `${paint(COLOURS[health], health)}: ${headline(screen)}`,
     nodesText(nodes, isVerbose),
-    table([...services.flatMap(serviceRows), ...copyRows(screen)]),
+    table([...services.flatMap(serviceRows), ...copyRows(screen), ...sleepRows(screen)]),
     table(isVerbose ? detailRows(screen) : []),
     table([...warnings.map((text) => ['warning', text]), ...next.map((text) => ['next', text])]),
   ]
@@ -135,15 +135,20 @@ function copyRows({ lastGood = [] }: Screen): string[][] {
   ])
 }
 
+const sleepRows = ({ sleptS }: Screen): string[][] =>
+  sleptS === undefined ? [] : [['sleep', `${(sleptS / 3600).toFixed(1)} node-hours saved`]]
+
 function headline({ nodes, services }: Screen): string {
   const staying = nodes.filter(({ state }) => state !== 'left')
   const up = staying.filter(({ state }) => state === 'alive' || state === 'suspect')
   const sum = (of: (node: NodeRow) => number | null): number =>
     up.reduce((all, node) => all + (of(node) ?? 0), 0)
+  const asleep = nodes.filter(({ state }) => state === 'asleep').length
   const gpus = sum((node) => node.gpus.length)
   const ready = services?.filter(({ health }) => health === 'ok').length
   return [
     `${up.length} of ${staying.length} nodes up`,
+    ...(asleep === 0 ? [] : [`${asleep} asleep`]),
     ...(services === undefined ? [] : [`${ready} of ${services.length} services ready`]),
     `${sum((node) => node.cpus)} CPUs`,
     gibibytes(sum((node) => node.memoryBytes)),
@@ -154,7 +159,8 @@ function headline({ nodes, services }: Screen): string {
 function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
   const isAll = isVerbose || nodes.length <= NODES_SHOWN
   const shown = nodes.filter(
-    ({ state, notes }) => isAll || state !== 'alive' || notes.some((note) => note !== 'loaded'),
+    ({ state, notes }) =>
+      isAll || !['alive', 'asleep'].includes(state) || notes.some((note) => note !== 'loaded'),
   )
   const rows = shown.map(({ name, state, address, cpus, memoryBytes, gpus, notes }) => [
     name,
@@ -167,7 +173,7 @@ function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
     notes.map((note) => (note === 'loaded' ? 'high CPU load' : note)).join(', '),
   ])
   const head = ['NODE', 'STATE', 'ADDRESS', 'CPUS', 'MEMORY', 'GPUS', 'NOTES']
-  const rest = `${nodes.length - shown.length} nodes are up with nothing to report; -v lists them`
+  const rest = `${nodes.length - shown.length} nodes have nothing to report; -v lists them`
   return [...(rows.length > 0 ? [table([head, ...rows])] : []), ...(isAll ? [] : [rest])].join('\n')
 }
 

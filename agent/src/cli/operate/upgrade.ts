@@ -17,6 +17,7 @@ import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 import type { RootShell } from '../remote/root-shell.ts'
 import { NodePackages } from './node-package.ts'
+import { wake } from './wake.ts'
 
 const DEB = '/var/cache/cluster-os-upgrade.deb'
 const LOG = '/var/log/cluster-os-upgrade.log'
@@ -48,6 +49,8 @@ interface Upgrading {
   readonly packageFor: (architecture: string) => Promise<string>
 }
 
+const WAKE_MS = 300_000
+
 /** Exit code 2 where a node has failed, 4 where one is down or the time is up. */
 export async function upgradeCommand(
   files: readonly string[],
@@ -57,6 +60,11 @@ export async function upgradeCommand(
   const waiting = { ...flags, wait: true, timeout: flags.timeout ?? '10m' }
   const limitMs = waitLimitMs(waiting)
   const packages = new NodePackages(files, context)
+  // With the old package, a node that woke later would stop all rounds.
+  const asleep = (await askMembers(flags, context)).filter(({ state }) => state === 'asleep')
+  if (flags.check !== true) await wake(asleep, WAKE_MS, waiting, context)
+  else if (asleep.length > 0)
+    context.write(`would wake ${escapeLine(asleep.map(memberName).join(', '))}\n`)
   const members = await askMembers(flags, context)
   const order = upgradeOrder(members, await askOnce<Status>({ ask: 'status' }, flags, context))
   const down = members.filter(({ state }) => state === 'dead').map(memberName)

@@ -19,9 +19,9 @@ const VIA: readonly Option[] = [
 const LOCAL =
   /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complete|completion|usb|first-boot|banner|hook)$/
 /** Commands that run on the member. */
-const THERE = /^(?:selftest|doctor|id|leave|reload|bundle list)(?: |$)/
+const THERE = /^(?:selftest|doctor|id|leave|reload|sleep|bundle list)(?: |$)/
 /** Commands about one machine: a remembered contact could be any. */
-const NAMED_ONLY = ['id', 'leave', 'reload']
+const NAMED_ONLY = ['id', 'leave', 'reload', 'sleep']
 
 /** The options of a command, with those of remote operation. */
 export function withViaOptions(command: string, options: readonly Option[]): readonly Option[] {

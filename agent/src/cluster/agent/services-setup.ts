@@ -13,11 +13,12 @@ import type { ElectionEvent, Role } from '../election/types.ts'
 import type { Gate } from '../gate/gate.ts'
 import { acceptedAt } from '../gate/members.ts'
 import { Leaders } from '../leader/leaders.ts'
-import { isPresent, isUpgrading, type MemberView, memberViews } from '../node/member-view.ts'
-import { briefOf, type Published, type RoleReport, type Targets } from '../node/published.ts'
+import { isUpgrading, type MemberView, memberViews } from '../node/member-view.ts'
+import type { Published, RoleReport, Targets } from '../node/published.ts'
+import { rolesView } from '../node/role-view.ts'
 import type { AgentSettings } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
-import { type PlacedMember, type Placement, place, reportOf } from '../placement/placement.ts'
+import { type Placement, place } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type {
   Able,
@@ -34,8 +35,10 @@ import { type Preview, previewOf } from '../rollout/preview.ts'
 import { NodeProgress } from '../rollout/progress.ts'
 import { probeByUnit } from '../rollout/readiness.ts'
 import { Removals, removeByUnit } from '../rollout/removal.ts'
+import { roundInputs } from '../rollout/round-inputs.ts'
 import * as summary from '../rollout/summary.ts'
 import { SHARED_FOLDER } from '../services/builtin-roles.ts'
+import { Sleep } from '../sleep/sleep.ts'
 import type { Network } from './gate-setup.ts'
 import { RoleInputs } from './role-inputs.ts'
 
@@ -64,6 +67,7 @@ const CHOICES_AGAIN_MS = 2000
 
 export class Services {
   readonly progress: NodeProgress
+  readonly sleep: Sleep
   readonly #port: ServicesPort
   readonly #self: NodeId
   readonly #directory: Directory
@@ -89,7 +93,9 @@ export class Services {
     const sinceS = Math.floor(
       (fileStamp(join(settings.identity, 'cluster'))?.modifiedMs ?? 0) / 1000,
     )
-    this.#directory = new Directory({ clock, folder: settings.state, sinceS, isRevoked })
+    this.sleep = this.#makeSleep(isRevoked)
+    const isAsleep = (id: NodeId): boolean => this.sleep.sleepers.isAsleep(id)
+    this.#directory = new Directory({ clock, folder: settings.state, sinceS, isRevoked, isAsleep })
     const file = join(settings.state, 'progress.json')
     const onRun = (role: string): void => {
       this.#inputs.values.refresh(role)
@@ -131,7 +137,8 @@ export class Services {
       const isDue = this.progress.of(role) !== undefined && this.#leaders.of(role) === undefined
       return isDue && !this.#controllers.isRunning(role) ? this.removal(role)?.playbook : undefined
     }
-    this.#removals = new Removals({ clock, log, due, run: removeByUnit })
+    const after = (role: string): readonly string[] => this.removal(role)?.after ?? []
+    this.#removals = new Removals({ clock, log, due, after, run: removeByUnit })
   }
 
   #makeControllers(isRevoked: (id: NodeId) => boolean): Controllers {
@@ -146,6 +153,32 @@ export class Services {
       view: () => this.#view(),
       isOn: (role) => this.#isOn(role),
       onChange: () => this.changed(),
+    })
+  }
+
+  #makeSleep(isRevoked: (id: NodeId) => boolean): Sleep {
+    const { settings, elections, network, token } = this.#port
+    return new Sleep({
+      ...this.#port,
+      folder: settings.state,
+      isRevoked,
+      members: () => this.placement.members,
+      situation: () => {
+        const [works, core] = [this.works(), elections()?.core]
+        const { voters = [] } = core ? rolesView(core, network.gossip, () => undefined) : {}
+        const coordinated = works.map(({ role }) => role).filter((role) => token(role))
+        return {
+          works,
+          coordinated,
+          services: this.summaries(),
+          voters: voters.map(({ id }) => id),
+        }
+      },
+      onChange: () => this.changed(),
+      onCaughtUp: () => {
+        for (const role of this.progress.roles()) this.progress.refresh(role)
+        this.changed()
+      },
     })
   }
 
@@ -169,13 +202,14 @@ export class Services {
   /** As they are at this moment; not every change of a record is an event. */
   members(): MemberView[] {
     this.#placement = undefined
-    return [...this.placement.members]
+    const { members } = this.placement
+    return [...members, ...this.sleep.sleepers.forgotten(members)]
   }
 
   #place({ desired, works, choices } = this.#active()): Placement {
     const { gossip, book, network } = this.#port.network
     return place({
-      members: memberViews(gossip, book, network),
+      members: this.sleep.sleepers.mark(memberViews(gossip, book, network)),
       works,
       groups: desired.groups ?? {},
       choices,
@@ -220,27 +254,7 @@ export class Services {
   }
 
   roundInputs(work: RoleWork): unknown {
-    const { role, service } = work
-    const { members, leaders } = this.placement
-    const seen = members.filter(isPresent).flatMap((each) => reportOf(each, role)?.inputs ?? [])
-    // The end of an upgrade starts a round: nodes of the first release recorded no progress.
-    if (isUpgrading(members)) seen.push('upgrading')
-    if (service === undefined && this.#port.desired().groups === undefined) return seen
-    // A coordinator that is about to hand the role back to its leader begins no round.
-    const leader = leaders.get(role)?.member.id ?? this.#self
-    if (leader !== this.#self) return undefined
-    const waiting = members.filter((each) => {
-      const { state, version } = reportOf(each, role) ?? {}
-      return (
-        isPresent(each) && (state === 'waiting' || (state === 'failed' && version === work.version))
-      )
-    })
-    const hasOrder = (service?.after.length ?? 0) > 0
-    const isWaiting = (each: PlacedMember): boolean => reportOf(each, role)?.state === 'waiting'
-    // Every member would refuse the round.
-    if (hasOrder && members.filter(isPresent).every(isWaiting)) return undefined
-    const ids = hasOrder ? waiting.map(({ id }) => id) : []
-    return [inputs.nodeData(work, this.#view()), this.#port.secrets.of(role).without, ids, seen]
+    return roundInputs(work, this.#view())
   }
 
   /** What the mesh takes from services: where their addresses are, and the names. */
@@ -258,16 +272,9 @@ export class Services {
 
   /** From a round: the members that the role's playbook is for. */
   setTargets(role: string, version: string, nodes: readonly string[]): void {
-    const present = this.placement.members.filter(isPresent).map(({ id }) => id)
-    const outside = present.filter((id) => !nodes.includes(id))
-    const isInside = nodes.length < outside.length
-    if (outside.length === 0) this.#targets.delete(role)
-    else
-      this.#targets.set(role, {
-        version,
-        isInside,
-        nodes: (isInside ? nodes : outside).map(briefOf),
-      })
+    const targets = summary.targetsOf(version, nodes, this.placement.members)
+    if (targets === undefined) this.#targets.delete(role)
+    else this.#targets.set(role, targets)
     this.changed()
   }
 
@@ -283,18 +290,10 @@ export class Services {
   }
 
   summaries(): summary.ServiceStatus[] {
-    const { members } = (this.#placement = this.#place())
-    const works = this.works()
-    const reported = members.flatMap(({ details }) => Object.keys(details?.cluster?.roles ?? {}))
-    return [...new Set([...this.#port.desired().roles.keys(), ...reported])].flatMap((role) => {
-      const work = works.find((each) => each.role === role)
-      const coordinator = this.#port.elections()?.core.mandates.of(role)?.body.coordinator
-      if (work !== undefined) return summary.summarize(work, this.placement, coordinator)
-      if (!this.#isOn(role)) return summary.summarizeRemoval(role, members) ?? []
-      const isBundled = this.#port.desired().roles.get(role)?.bundle !== undefined
-      const { name = '' } = members.find(({ isSelf }) => isSelf) ?? {}
-      return isBundled ? summary.summarizeMissing(role, name, "waiting for the role's files") : []
-    })
+    this.#placement = undefined
+    const coordinatorOf = (role: string): NodeId | undefined =>
+      this.#port.elections()?.core.mandates.of(role)?.body.coordinator
+    return summary.summarizeAll(this.works(), this.#port.desired(), this.placement, coordinatorOf)
   }
 
   /** Resolves once this node runs no service as a leader; undefined where it runs none. */
@@ -307,6 +306,7 @@ export class Services {
     this.#cancel?.()
     this.#cancelChoices()
     this.#removals.close()
+    this.sleep.close()
     this.#controllers.close()
     this.progress.close()
     this.#inputs.close()
@@ -369,6 +369,7 @@ export class Services {
     this.#controllers.update(works, this.#program ?? '')
     this.#removals.look(this.progress.roles())
     this.#publish(works)
+    this.sleep.look()
     onChange()
   }
 
@@ -387,6 +388,7 @@ export class Services {
     const all = {
       ...this.#directory.published(this.placement.members),
       ...this.#inputs.artifacts.published(),
+      ...(this.sleep.own.report && { sleep: this.sleep.own.report }),
       ...(roles.length === 0 ? {} : { roles: Object.fromEntries(roles) }),
     }
     const text = JSON.stringify(all)

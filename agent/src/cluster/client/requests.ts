@@ -1,4 +1,5 @@
 // The requests of the agent's control socket, shared by its server and its clients.
+import type { Card } from '../node/published.ts'
 
 /** What is asked about one role. */
 export const ROLE_QUESTIONS = ['work', 'turn', 'drifted', 'resume', 'removal', 'refresh'] as const
@@ -13,7 +14,23 @@ export interface Progress {
   readonly isLeader?: boolean
 }
 
+export interface SleepRequest {
+  readonly ask: 'sleep'
+  readonly step: 'check' | 'begin' | 'cancel'
+  readonly cards: readonly Card[]
+}
+
+export interface WakeRequest {
+  readonly ask: 'wake'
+  /** Their ids. */
+  readonly nodes: readonly string[]
+  /** One that is not up after this time counts as down. */
+  readonly limitS: number
+}
+
 export type Request =
+  | SleepRequest
+  | WakeRequest
   | { readonly ask: 'status' | 'members' | 'metrics' | 'events' | 'leave' | 'doctor' | 'reload' }
   | { readonly ask: 'roles' | 'config' }
   | { readonly ask: 'progress'; readonly role: string; readonly progress: Progress }

@@ -88,7 +88,13 @@ export class Controllers {
       paused: pausedUntilMs !== undefined,
       vars,
       secrets: secretsOf(work, cluster).values,
-      nodes: nodes.map(({ id, name, ipv4 = '', state }) => ({ id, name, ipv4, state })),
+      nodes: nodes.map(({ id, name, ipv4 = '', state, asleep }) => ({
+        id,
+        name,
+        ipv4,
+        state,
+        asleep,
+      })),
       maintenance: inMaintenance.map(({ id }) => id),
       groups: Object.fromEntries(
         groups.map(([name, members]) => [name, members.map(({ id }) => id).toSorted()]),

@@ -46,7 +46,7 @@ interface LiveRoles {
 const VOTERS = 'voters'
 /** States in which a member can be worked on. */
 const PRESENT = ['alive', 'suspect']
-const PEERS = [...PRESENT, 'dead']
+const PEERS = [...PRESENT, 'dead', 'asleep']
 /** The group of the machine that runs the playbook. */
 const THIS_NODE = 'this_node'
 /** Groups that are there in every cluster. */

@@ -17,7 +17,7 @@ export interface MemberView {
   readonly id: NodeId
   readonly short: string
   readonly isSelf: boolean
-  readonly state: MemberState
+  readonly state: MemberState | 'asleep'
   readonly hostname: string
   /** Unique in the cluster: the hostname, with a suffix where an older member has the same. */
   readonly name?: string
@@ -84,6 +84,7 @@ function memberView(
     health: [
       ...words.map(([, word]) => word),
       ...(details?.maintenance === true ? ['in maintenance'] : []),
+      ...(details?.cluster?.sleep?.isWaking === true ? ['catching up'] : []),
       ...(isUnderstood(body) ? [] : ['other protocol version']),
     ],
     ...(owners.get(overlayIpv4) === member.id ? { overlayIpv4 } : {}),

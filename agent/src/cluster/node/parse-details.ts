@@ -2,12 +2,14 @@
 // is taken, so that nobody who shows or writes them on meets anything else. Not here: making one's
 // own (details.ts).
 import type {
+  Card,
   Choices,
   LeaderClaim,
   Protection,
   Published,
   RoleReport,
   ServerSet,
+  SleepReport,
   Targets,
   Warning,
 } from './published.ts'
@@ -34,9 +36,17 @@ export const VALUES_MOST_BYTES = 8192
 type Raw = Readonly<Record<string, unknown>>
 type Take<T> = (value: unknown) => T | undefined
 
+/** Every change of one member has the details of all read again. */
+const PARSED = new WeakMap<Uint8Array, Details | undefined>()
+
 /** Undefined for what is no JSON object. */
 export function readDetails(bytes: Uint8Array | undefined): Details | undefined {
   if (bytes === undefined) return undefined
+  if (!PARSED.has(bytes)) PARSED.set(bytes, parse(bytes))
+  return PARSED.get(bytes)
+}
+
+function parse(bytes: Uint8Array): Details | undefined {
   let value: unknown
   try {
     value = JSON.parse(Buffer.from(bytes).toString('utf8'))
@@ -151,7 +161,18 @@ const ROLE_REPORT = fields<RoleReport>({
   ),
 })
 
+export const readCards = listOf(
+  having(
+    ['mac', 'ipv4'],
+    fields<Card>({
+      mac: (value) => text(value)?.match(/^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/)?.[0],
+      ipv4: (value) => text(value)?.match(/^(?:\d{1,3}\.){3}\d{1,3}$/)?.[0],
+    }),
+  ),
+)
+
 const PUBLISHED = fields<Published>({
+  sleep: fields<SleepReport>({ sleptS: count, sinceS: count, cards: readCards, isWaking: flag }),
   name: text,
   sinceS: number,
   roles: namesOf(ROLE_REPORT),

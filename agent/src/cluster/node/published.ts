@@ -86,7 +86,24 @@ export interface Choices {
   readonly groups: Readonly<Record<string, readonly string[]>>
 }
 
+/** A network card that can wake its machine. */
+export interface Card {
+  readonly mac: string
+  readonly ipv4: string
+}
+
+export interface SleepReport {
+  /** Seconds that the node has slept in all, without the present sleep. */
+  readonly sleptS?: number
+  /** It is asleep since then, in seconds since 1970. */
+  readonly sinceS?: number
+  readonly cards?: readonly Card[]
+  /** It has woken, and has not caught up yet. */
+  readonly isWaking?: boolean
+}
+
 export interface Published {
+  readonly sleep?: SleepReport
   /** The node's name, where that is not its hostname. */
   readonly name?: string
   /** When it joined, in seconds since 1970. Sent only while another node has the same name. */

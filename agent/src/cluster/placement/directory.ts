@@ -15,6 +15,8 @@ export interface KnownNode extends Selectable {
   readonly id: NodeId
   readonly ipv4?: string | undefined
   readonly state: 'up' | 'down' | 'left' | 'revoked'
+  /** It is down to save power. */
+  readonly asleep?: true
 }
 
 export interface DirectoryPort {
@@ -23,6 +25,7 @@ export interface DirectoryPort {
   /** When this node joined, in seconds since 1970. */
   readonly sinceS: number
   readonly isRevoked: (id: NodeId) => boolean
+  readonly isAsleep?: (id: NodeId) => boolean
 }
 
 /** The coordinator of the voters makes the choices. */
@@ -73,9 +76,11 @@ export class Directory {
     const gone = [...before.values()]
       .filter(({ name }) => !names.has(name))
       .map((node): KnownNode => ({ ...node, state: node.state === 'up' ? 'down' : node.state }))
-    return [...current, ...gone.slice(0, GONE_MOST)].map((node) =>
-      this.#port.isRevoked(node.id) ? { ...node, state: 'revoked' } : node,
-    )
+    return [...current, ...gone.slice(0, GONE_MOST)].map((each) => {
+      const { asleep: _, ...node } = each
+      if (this.#port.isRevoked(node.id)) return { ...node, state: 'revoked' }
+      return this.#port.isAsleep?.(node.id) ? { ...node, asleep: true } : node
+    })
   }
 
   /** For `all` and each group of the configuration: its members that are up or down. */

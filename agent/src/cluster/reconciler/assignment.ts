@@ -75,6 +75,8 @@ export type Work = RoleSpec & PlaybookView & RoleStatus
 export interface RoleWork extends RoleSpec, Pick<PlaybookView, 'data'> {
   readonly isStateful: boolean
   readonly hasSecret?: true
+  /** Of a removal: the role's `after`. Those roles are removed later. */
+  readonly after?: readonly string[]
 }
 
 export interface Able {
@@ -120,7 +122,7 @@ export function removalWork(
   if (service?.remove === undefined) return undefined
   const vars = { ...desired.vars, ...entry.vars }
   const own = { playbook: service.remove, scope: 'node', isStateful: false } as const
-  return { ...files, ...own, role: entry.name, config: 0, vars }
+  return { ...files, ...own, role: entry.name, config: 0, vars, after: service.after }
 }
 
 type Files = Pick<

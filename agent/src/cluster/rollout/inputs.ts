@@ -61,7 +61,13 @@ export interface LocalView {
   readonly open: Open
 }
 
-const entryOf = ({ id, name, ipv4 = '', state }: KnownNode) => ({ name, node: id, ipv4, state })
+const entryOf = ({ id, name, ipv4 = '', state, asleep }: KnownNode) => ({
+  name,
+  node: id,
+  ipv4,
+  state,
+  ...(asleep && { asleep }),
+})
 const byName = (a: { name: string }, b: { name: string }): number => (a.name < b.name ? -1 : 1)
 
 /** The lines of /etc/hosts: every member that has not departed, and every role's address. */

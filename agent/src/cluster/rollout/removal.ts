@@ -12,7 +12,7 @@ export interface RemovalPort {
   /** A name of the removal that is due for the role; undefined where none is. */
   readonly due: (role: string) => string | undefined
   /** The `after` of a role that is off and has a removal playbook; empty for any other. */
-  readonly after?: (role: string) => readonly string[]
+  readonly after: (role: string) => readonly string[]
   readonly run: (role: string) => Promise<boolean>
 }
 
@@ -63,7 +63,7 @@ export class Removals {
 
   /** The roles that `role` comes after, directly or not. */
   #earlier(role: string): Set<string> {
-    const { after = () => [] } = this.#port
+    const { after } = this.#port
     const found = new Set(after(role))
     for (const name of found) for (const next of after(name)) found.add(next)
     return found

@@ -1,7 +1,8 @@
 // How far the cluster has come with each role, from what its members publish. `status`, `doctor`
 // and `config apply --wait` all read this, so they agree.
+import type { Desired } from '../config/document.ts'
 import { isPresent, type MemberView } from '../node/member-view.ts'
-import { briefOf, type RoleReport } from '../node/published.ts'
+import { briefOf, type RoleReport, type Targets } from '../node/published.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
 import type { RoleSpec } from '../reconciler/assignment.ts'
@@ -46,6 +47,18 @@ export interface ServiceStatus {
 
 /** In `pending` and `failed`, for what is about no single node. */
 export const CLUSTER = 'cluster'
+
+/** What a coordinator publishes for a playbook that is for `nodes`; undefined if those are all. */
+export function targetsOf(
+  version: string,
+  nodes: readonly string[],
+  members: readonly MemberView[],
+): Targets | undefined {
+  const outside = members.filter((each) => isPresent(each) && !nodes.includes(each.id))
+  if (outside.length === 0) return undefined
+  const isInside = nodes.length < outside.length
+  return { version, isInside, nodes: (isInside ? nodes : outside.map(({ id }) => id)).map(briefOf) }
+}
 
 /** Whether the role's playbook is for a member, as far as its coordinator has published. */
 export function isTarget(
@@ -159,6 +172,25 @@ export function summarize(
     ...(copies === undefined ? {} : { copies }),
     ...(notes.length === 0 ? {} : { notes }),
   }
+}
+
+/** Of every role that the configuration names, or that a member reports. */
+export function summarizeAll(
+  works: readonly RoleSpec[],
+  { roles }: Desired,
+  placement: Placement,
+  coordinatorOf: (role: string) => string | undefined,
+): ServiceStatus[] {
+  const { members } = placement
+  const reported = members.flatMap(({ details }) => Object.keys(details?.cluster?.roles ?? {}))
+  return [...new Set([...roles.keys(), ...reported])].flatMap((role) => {
+    const work = works.find((each) => each.role === role)
+    if (work !== undefined) return summarize(work, placement, coordinatorOf(role))
+    const { isOff = true, bundle } = roles.get(role) ?? {}
+    if (isOff) return summarizeRemoval(role, members) ?? []
+    const { name = '' } = members.find(({ isSelf }) => isSelf) ?? {}
+    return bundle === undefined ? [] : summarizeMissing(role, name, "waiting for the role's files")
+  })
 }
 
 function healthOf(

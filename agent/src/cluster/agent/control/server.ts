@@ -7,11 +7,13 @@ import { type Progress, type Request, ROLE_QUESTIONS } from '../../client/reques
 import type { ConfigView } from '../../config/active-config.ts'
 import type { GossipEvent } from '../../gossip/state/types.ts'
 import type { MemberView } from '../../node/member-view.ts'
+import { readCards } from '../../node/parse-details.ts'
 import type { RolesView, RoleView } from '../../node/role-view.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { Work } from '../../reconciler/assignment.ts'
 import type { Preview } from '../../rollout/preview.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
+import { parseWake, type Sleep } from '../../sleep/sleep.ts'
 import type { Diagnosis } from './doctor.ts'
 import type { LastGood, Risk } from './protection.ts'
 
@@ -35,6 +37,8 @@ export interface Status {
   /** Of the whole cluster. Agents of earlier releases have neither. */
   readonly risks?: readonly Risk[]
   readonly lastGood?: readonly LastGood[]
+  /** How long the nodes have slept in all. */
+  readonly sleptS?: number
 }
 
 export interface ControlPort {
@@ -58,6 +62,7 @@ export interface ControlPort {
     tell(kind: 'resume', role: string): Promise<string | undefined>
   }
   readonly services: {
+    readonly sleep: Pick<Sleep, 'answer' | 'wake'>
     readonly progress: {
       take(role: string, progress: Progress): void
       /** Runs the role's `ready` and `publish` now. */
@@ -163,6 +168,13 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
     case 'doctor':
       answer.write({ found: await port.overview.doctor() })
       break
+    case 'sleep':
+      answer.write({ reasons: port.services.sleep.answer(request) })
+      break
+    case 'wake':
+      await port.services.sleep.wake(request)
+      answer.write({ told: true })
+      break
     case 'add':
       answer.write({ taken: port.add(request.statements) })
       break
@@ -239,6 +251,8 @@ function parse(line: string): Request | undefined {
   try {
     const value = JSON.parse(line) as Readonly<Record<string, unknown>>
     const { ask, role, to, statements, document } = value
+    if (ask === 'wake') return parseWake(value)
+    if (ask === 'sleep') return parseSleep(value)
     if (typeof ask !== 'string' || !WORDS.includes(ask)) return undefined
     const question = ROLE_QUESTIONS.find((each) => each === ask)
     if (question !== undefined) {
@@ -266,4 +280,10 @@ function parse(line: string): Request | undefined {
   } catch {
     return undefined
   }
+}
+
+function parseSleep(value: Readonly<Record<string, unknown>>): Request | undefined {
+  const step = (['check', 'begin', 'cancel'] as const).find((each) => each === value['step'])
+  const cards = readCards(value['cards'])
+  return step && cards && { ask: 'sleep', step, cards }
 }

@@ -12,13 +12,14 @@ import type { Gossip } from '../../gossip/core.ts'
 import type { Membership, Store } from '../../identity/files/node-store.ts'
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { seedFailure } from '../../node/join.ts'
-import { heardMembers, isCutOff, type MemberView, memberCounts } from '../../node/member-view.ts'
+import { heardMembers, isCutOff, type MemberView } from '../../node/member-view.ts'
 import type { PeerCache } from '../../node/peer-cache.ts'
 import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
 import { type AgentSettings, triedFolder } from '../../node/settings.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
+import { sleptSeconds } from '../../sleep/sleepers.ts'
 import { certificateSymptoms, type Diagnosis, diagnose } from './doctor.ts'
 import { metricsText } from './metrics.ts'
 import { peerClockTimes } from './peer-clocks.ts'
@@ -57,6 +58,11 @@ export interface StatusSources {
   }
 }
 
+const countsOf = (members: readonly MemberView[]): Record<string, number> =>
+  Object.fromEntries(
+    [...Map.groupBy(members, ({ state }) => state)].map(([state, own]) => [state, own.length]),
+  )
+
 export class Overview {
   readonly #parts: StatusSources
   readonly #startedMs: number
@@ -81,12 +87,13 @@ export class Overview {
     const { clock, gossip, membership, settings, stage, store } = this.#parts
     const { nodeId, addresses } = gossip.record.body
     const members = this.members()
+    const sleptS = sleptSeconds(members, Math.floor(clock.wall() / 1000))
     return {
       id: nodeId,
       cluster: nodeIdOf(membership.clusterId),
       stage: stage(),
       sinceMs: Math.round(clock.wall() - this.#uptimeMs()),
-      members: memberCounts(this.#parts.gossip),
+      members: countsOf(members),
       view: gossip.view.toString(16).padStart(16, '0'),
       port: settings().port,
       addresses: addresses.map(addressKey),
@@ -97,6 +104,7 @@ export class Overview {
       warnings: this.#warnings(),
       risks: this.#risks(members),
       lastGood: lastGoodOf(members),
+      ...(sleptS > 0 && { sleptS }),
     }
   }
 
@@ -129,7 +137,7 @@ export class Overview {
       risks: [...this.#risks(members), ...lowSpace(members)],
       lastGood: lastGoodOf(members),
       nowS: Math.floor(this.#parts.clock.wall() / 1000),
-      members: memberCounts(this.#parts.gossip),
+      members: countsOf(members),
       ignored: gossip.traffic.ignored,
       failures,
       messages: gossip.traffic.sentMessages,
