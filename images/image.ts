@@ -29,6 +29,8 @@ export interface ImageFiles {
   readonly name: string
   readonly image: string
   readonly installer: string
+  /** The installer's files for a boot from the network. */
+  readonly netboot: string
   readonly manifest: string
   /** The package that is installed in the image. */
   readonly deb: string
@@ -65,6 +67,7 @@ export function imageFiles(base: Base, folder = join(DIST, 'image', base)): Imag
     name,
     image: join(folder, `${name}.img.zst`),
     installer: join(folder, `${name}-installer.img`),
+    netboot: join(folder, `${name}-netboot.tar`),
     manifest: join(folder, `${name}.manifest.json`),
     deb: join(folder, `cluster-os_${VERSION}_amd64.deb`),
     licences: join(folder, `${name}-licences.tar.gz`),
@@ -173,7 +176,13 @@ async function pack(disk: string, root: string, files: ImageFiles): Promise<void
     `IMAGE_BLAKE2=${await digestOf(files.image, 'blake2b512')}`,
   ]
   writeFileSync(environment, `${values.join('\n')}\n`)
-  await run([join(import.meta.dirname, 'installer/assemble'), root, environment, files.installer])
+  await run([
+    join(import.meta.dirname, 'installer/assemble'),
+    root,
+    environment,
+    files.installer,
+    files.netboot,
+  ])
   const texts = filesIn(join(root, 'usr/share'), ['doc/*/copyright', 'common-licenses/*'])
   await run(['tar', '-czf', files.licences, '-C', join(root, 'usr/share'), ...texts])
   await writeSums(files.folder)

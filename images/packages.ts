@@ -15,7 +15,7 @@ const SYSTEM = [
   'logrotate',
 ]
 /** For settings that are off by default. */
-const OPTIONAL = ['libpam-slurm-adopt', 'restic']
+const OPTIONAL = ['libpam-slurm-adopt', 'restic', 'ethtool', 'dnsmasq-base']
 const MICROCODE = ['intel-microcode', 'amd64-microcode']
 /** The installer is assembled from the image's own kernel, loaders and programs. */
 const INSTALLER = [
@@ -25,6 +25,9 @@ const INSTALLER = [
   'grub-pc-bin',
   'grub-efi-amd64-signed',
   'shim-signed',
+  'pxelinux',
+  'syslinux-common',
+  'openssl',
 ]
 
 /** The kernel, and firmware for common wired and wireless adapters. */

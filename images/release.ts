@@ -29,9 +29,18 @@ await main(async () => {
   await run([process.execPath, 'agent/package.ts', 'arm64'])
   say('packing the command line for npm')
   await run(['npm', 'pack', '--pack-destination', part])
-  const { image, installer, manifest, licences, deb } = files
+  const { image, installer, netboot, manifest, licences, deb } = files
   const arm = join(DIST, `cluster-os_${VERSION}_arm64.deb`)
-  for (const file of [image, installer, manifest, licences, deb, arm, join(ROOT, 'LICENSE')]) {
+  for (const file of [
+    image,
+    installer,
+    netboot,
+    manifest,
+    licences,
+    deb,
+    arm,
+    join(ROOT, 'LICENSE'),
+  ]) {
     copyFileSync(file, join(part, basename(file)))
   }
   for (const name of packedNames(image)) copyFileSync(join(files.folder, name), join(part, name))

@@ -60,6 +60,15 @@ export const device = {
     '-device',
     `virtio-net-pci,netdev=cable,mac=${mac},romfile=`,
   ],
+  /** Boots before the disks. BIOS uses the card's ROM, and UEFI its own driver. */
+  bootCable: (tap: string, mac: string, firmware: Firmware, capture: string): string[] => [
+    '-netdev',
+    `tap,id=cable,ifname=${tap},script=no,downscript=no`,
+    '-device',
+    `virtio-net-pci,netdev=cable,mac=${mac},bootindex=0${firmware === 'bios' ? '' : ',romfile='}`,
+    '-object',
+    `filter-dump,id=capture,netdev=cable,file=${capture}`,
+  ],
   /** A port whose hub leads nowhere. */
   deadPort: (): string[] => [
     '-netdev',

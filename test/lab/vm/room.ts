@@ -38,6 +38,13 @@ export class Room {
     return room
   }
 
+  /** The flags that send an operator's command through the first member. */
+  get via(): string[] {
+    const { folder } = this.#lab.lab
+    const ssh = `-i ${folder}/id_ed25519 -o UserKnownHostsFile=${folder}/known_hosts`
+    return ['--via', `root@${this.member.ipv4}`, `--via-options=${ssh}`]
+  }
+
   /** In a namespace of its own, where it can answer nobody else. */
   async #serveDhcp(leases: string): Promise<void> {
     const { stdout } = await $`docker network inspect --format ${'{{.Id}}'} ${this.#lab.lab.name}`
@@ -70,11 +77,15 @@ export class Room {
 
   /** The QEMU options of a NIC in this room. */
   async cable(): Promise<string[]> {
+    return device.cable(...(await this.socket()))
+  }
+
+  async socket(): Promise<[tap: string, mac: string]> {
     const number = this.#links.length
     const tap = `${NAME}t${number}`
     await $`ip tuntap add ${tap} mode tap`
     await this.#plug(tap)
-    return device.cable(tap, `52:54:00:00:00:${String(number).padStart(2, '0')}`)
+    return [tap, `52:54:00:00:00:${String(number).padStart(2, '0')}`]
   }
 
   async close(): Promise<void> {

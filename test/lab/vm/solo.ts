@@ -53,7 +53,12 @@ export class Solo {
     await this.machine.expect(/login:/)
     // QEMU translates a library again for each new address, which doubles a program's start time.
     const fixed = 'echo kernel.randomize_va_space=0 | tee /etc/sysctl.d/emulated.conf | sysctl -p-'
-    await this.until(accelerator() === 'tcg' ? fixed : 'true')
+    // The roles' routine checks fill both emulated cores, and Kubernetes' handshakes would time out.
+    const weights = `for unit in kube- kubelet containerd; do
+      mkdir -p /etc/systemd/system/$unit.service.d
+      printf '[Service]\\nCPUWeight=2000\\n' >/etc/systemd/system/$unit.service.d/emulated.conf
+    done`
+    await this.until(accelerator() === 'tcg' ? `${weights} && ${fixed}` : 'true')
   }
 
   get #ssh(): string[] {

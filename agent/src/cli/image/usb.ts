@@ -1,22 +1,16 @@
 // cluster-os usb: checks a node image, a seed and a target, and makes the installer stick of them.
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
 import { readSeed } from '../../cluster/identity/files/seed-file.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import {
-  fileKind,
-  readText,
-  readTextIfThere,
-  removeFile,
-  writeAtomic,
-} from '../../shared/sys/files.ts'
-import { fileBytes, LargeFile, renameFile } from '../../shared/sys/large-files.ts'
+import { fileKind, readText, removeFile, writeAtomic } from '../../shared/sys/files.ts'
+import { renameFile } from '../../shared/sys/large-files.ts'
 import { nowS, placeOf } from '../common/operator-keys.ts'
 import { checkDevice, confirmErase, readDevice } from './device.ts'
-import { choosePacked, indexFileOf, readIndex, siteFiles } from './packed.ts'
+import { checkedSerials, checkSource, packedFor, verify } from './sources.ts'
 import { type Stick, stickBytes, writeStick } from './stick.ts'
 import { checkTools, runTool } from './tools.ts'
 
@@ -31,7 +25,6 @@ export interface UsbFlags {
 }
 
 const USAGE = 'cluster-os usb cluster-os-VERSION-BASE-amd64.img.zst --seed seed.yml -o /dev/sdX'
-const FAT_MOST_BYTES = 2 ** 32 - 1
 const ERASE_HEAD = `# The installer uses a machine's only blank disk, and asks in every other case.
 # A disk whose serial number is listed below is ERASED without a question. One number a line.
 `
@@ -49,7 +42,7 @@ export async function usbCommand(
   const target = placeOf(out)
   const plain = stickOf(resolve(image), seed, flags)
   const { validUntil, services } = checkSeed(seed)
-  const { own, packed, notes } = await packedFor(plain.image, services, flags)
+  const { own, packed, notes } = await packedFor(plain.image, services, flags.env)
   const stick = { ...plain, packed }
   notes.forEach(progress)
   checkTools()
@@ -78,59 +71,13 @@ function stickOf(image: string, seed: string, flags: UsbFlags): Omit<Stick, 'pac
   const artifacts = (flags.artifact ?? []).map((file) => resolve(file))
   for (const file of [image, installer, ...artifacts]) checkSource(file)
   checkNames(artifacts.map((file) => basename(file)))
-  const serials = flags.eraseDisk ?? []
-  const bad = serials.find((serial) => !/^[!-"$-~][ -~]*$/.test(serial))
-  if (bad !== undefined) {
-    throw new ClusterError('USAGE', `--erase-disk ${bad} is not a serial number`, {
-      hint: 'the installer lists them, and so does: lsblk -d -o PATH,SERIAL',
-    })
-  }
+  const serials = checkedSerials(flags.eraseDisk)
   const texts = {
     'seed.yml': forWindows(readText(seed)),
     'erase-disks.txt': forWindows(ERASE_HEAD + serials.map((serial) => `${serial}\n`).join('')),
     ...(flags.userData !== undefined && { 'user-data': readText(flags.userData) }),
   }
   return { installer, image, artifacts, texts }
-}
-
-/** `own`: the files that came with the image. `notes`: what will need internet. */
-async function packedFor(
-  image: string,
-  services: readonly string[],
-  { env = [] }: UsbFlags,
-): Promise<{ own: string[]; packed: Stick['packed']; notes: string[] }> {
-  const index = readIndex(image)
-  if (index === undefined) {
-    const lack = `there is no ${basename(indexFileOf(image))} beside the image`
-    if (env.length > 0) {
-      const hint = 'copy the whole folder, or build the image again with make image'
-      throw new ClusterError('USAGE', `--env cannot be used, as ${lack}`, { hint })
-    }
-    return { own: [], packed: new Map(), notes: [`services may need internet: ${lack}`] }
-  }
-  const { files: own, missing } = choosePacked(image, index, services)
-  for (const file of [...own, ...env]) checkSource(file)
-  const named = own.map((file) => [basename(file), file] as const)
-  const notes = missing.map(
-    ({ service, title }) => `${service} will need internet: the stick lacks ${title}`,
-  )
-  return {
-    own,
-    packed: new Map([...named, ...(await siteFiles(env.map((file) => resolve(file))))]),
-    notes: notes.length > 0 ? notes : ["the cluster's services need no internet"],
-  }
-}
-
-function checkSource(file: string): void {
-  if (fileKind(file) !== 'file') {
-    throw new ClusterError('FILE_UNREADABLE', `there is no file ${file}`, {
-      hint: 'check the name; an image needs the other files of its folder beside it',
-    })
-  }
-  if (fileBytes(file) <= FAT_MOST_BYTES) return
-  throw new ClusterError('USAGE', `${file} has 4 GiB or more, which FAT cannot hold`, {
-    hint: 'copy it to one node later; the others fetch it from there',
-  })
 }
 
 /** FAT ignores case, and mtools reads brackets and asterisks as patterns. */
@@ -160,18 +107,6 @@ function checkFile(target: string, { force }: UsbFlags): void {
     })
   }
   refuseOverwrite([target], force === true)
-}
-
-function verify(file: string): void {
-  const sums = join(dirname(file), 'SHA256SUMS')
-  const listed = (readTextIfThere(sums) ?? '')
-    .split(/\r?\n/)
-    .find((line) => line.slice(66) === basename(file))
-  if (listed?.slice(0, 64) === new LargeFile(file).digest('sha256')) return
-  const what = listed === undefined ? 'is not listed in' : 'is damaged: it does not match'
-  throw new ClusterError('FILE_UNREADABLE', `${file} ${what} ${sums}`, {
-    hint: 'copy the image, its installer and SHA256SUMS again, or build them with make image',
-  })
 }
 
 /** The file gets its name only when it is complete. */

@@ -124,23 +124,37 @@ async function create(
       hint: `choose another name: cluster-os seed create ${name}-2 -o FILE`,
     })
   }
-  const bounds = boundsOf(flags, cluster)
-  const hints = hintsOf(flags)
-  const forImage = { wifi: wifiOf(flags), sshKeys: sshKeysOf(flags) }
+  const terms = seedTerms(flags, cluster)
   refuseOverwrite([file], flags.force === true)
   const hand = await operatorHand(folder, cluster, flags, context)
+  putPrivate(file, Buffer.from(issueSeed(name, terms, folder, hand)))
+  context.write(
+    `seed ${name}: ${escapeLine(file)}, valid until ${utcText(terms.bounds.notAfter)}\n` +
+      'Any machine with this file can join: protect it like a password. Copy it to\n' +
+      '/etc/cluster-os/seed.yml on each new node.\n',
+  )
+}
+
+/** What the flags of `seed create` ask for, checked. */
+export function seedTerms(flags: SeedFlags, cluster: Cluster) {
+  const bounds = boundsOf(flags, cluster)
+  return { bounds, hints: hintsOf(flags), wifi: wifiOf(flags), sshKeys: sshKeysOf(flags) }
+}
+
+/** Returns the text of the seed's file. */
+export function issueSeed(
+  name: string,
+  { bounds, ...rest }: ReturnType<typeof seedTerms>,
+  folder: OperatorFolder,
+  hand: Parameters<typeof makeDelegation>[0],
+): string {
+  const cluster = folder.cluster()
   const admissionSecret = newSecret()
   const admissionKey = publicKeyOf(admissionSecret)
   const delegation = makeDelegation(hand, cluster.operator, { ...bounds, name, admissionKey })
   // It is listed before it is anywhere: what was handed out can always be taken back.
   putPrivate(folder.seedFile(name), delegation.bytes)
-  const seed = { ...cluster, admissionSecret, delegation, hints, ...forImage }
-  putPrivate(file, Buffer.from(seedText(seed)))
-  context.write(
-    `seed ${name}: ${escapeLine(file)}, valid until ${utcText(delegation.body.notAfter)}\n` +
-      'Any machine with this file can join: protect it like a password. Copy it to\n' +
-      '/etc/cluster-os/seed.yml on each new node.\n',
-  )
+  return seedText({ ...cluster, admissionSecret, delegation, ...rest })
 }
 
 function freeName(folder: OperatorFolder): string {

@@ -1,0 +1,52 @@
+// cluster-os netboot: works in the operator's shell on the node that serves, whose part is server/.
+import { operatorFolder, operatorHand } from '../../../agent/src/cli/common/operator-keys.ts'
+import { memberName } from '../../../agent/src/cli/node/health.ts'
+import { askMembers, memberNamed } from '../../../agent/src/cli/node/members.ts'
+import { withMemberShell } from '../../../agent/src/cli/remote/member-shell.ts'
+import { isPresent } from '../../../agent/src/cluster/node/member-view.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { accept, list } from './machines.ts'
+import { call, type Flags, type Server } from './server.ts'
+import { start } from './start.ts'
+
+async function stop(server: Server): Promise<void> {
+  await call(server, 'stop')
+  server.context.write(
+    `${escapeLine(memberName(server.node))} does not serve the installer any more\n`,
+  )
+}
+
+export async function command(
+  [action, ...words]: readonly string[],
+  flags: Flags,
+  context: CommandContext,
+): Promise<number> {
+  const isWellFormed = {
+    start: words.length === 1,
+    accept: words.length > 0 !== (flags.all === true),
+  }[action ?? '']
+  if (!(isWellFormed ?? words.length === 0)) {
+    const takes = { start: 'one image', accept: 'fingerprints, or --all' }[action ?? '']
+    throw new ClusterError('USAGE', `netboot ${action} takes ${takes ?? 'no more words'}`, {
+      hint: 'see: cluster-os netboot --help',
+    })
+  }
+  const node =
+    flags.node === undefined
+      ? (await askMembers(flags, context)).find(({ isSelf }) => isSelf)
+      : await memberNamed(flags.node, flags, context)
+  if (node === undefined || !isPresent(node)) {
+    throw new ClusterError('UNREACHABLE', `${flags.node} is not up`, { hint: 'switch it on first' })
+  }
+  const folder = operatorFolder(flags, context)
+  const hand = await operatorHand(folder, folder.cluster(), flags, context)
+  await withMemberShell(node, { secret: hand.secret, flags }, context, (shell) => {
+    const server = { node, shell, folder, hand, flags, context }
+    if (action === 'start') return start(words[0] ?? '', server)
+    if (action === 'accept') return accept(words, server)
+    return action === 'list' ? list(server) : stop(server)
+  })
+  return 0
+}

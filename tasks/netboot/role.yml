@@ -1,0 +1,29 @@
+name: netboot
+version: 1.0.0
+opt_in: true
+rerun_on_roles: false
+
+commands:
+  netboot:
+    about: "Install machines over the network: start, list, accept, stop"
+    bundled: operator
+    usage: "[action] [...what]"
+    actions:
+      start IMAGE: serve the installer from one node
+      list: list the machines that have booted it
+      accept FINGERPRINT...: let these machines install and join
+      stop: stop serving now
+    options:
+      --node <name>: the node that serves (the one that this command works through)
+      --for <time>: "start: how long to serve, up to 24h (2h)"
+      --address <ipv4>: "start: the node's address in the machines' network, if it has several"
+      --env <file>: "start: a packed environment for all nodes; may be repeated"
+      --all: "accept: every machine that waits and has a blank disk"
+      --erase-disk <serial>: "accept: install on this disk even if it has data; may be repeated"
+      --force: "accept: also a machine without a blank disk, which then asks at its console"
+      --ssh-key <file>: "accept: public SSH keys that may log in as root"
+      --no-coordinate: "accept: the machines never vote or lead"
+      --json: "list: print JSON"
+    examples:
+      - start cluster-os-0.1.0-debian13-amd64.img.zst --for 1h
+      - accept 3fa9-1c07-b2e4-88d0

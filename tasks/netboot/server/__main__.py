@@ -1,0 +1,30 @@
+"""The serving node's part of `cluster-os netboot`."""
+
+import json
+import os
+import sys
+
+import files
+import machines
+import serve
+from cluster_os.system import Failure
+
+os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
+try:
+    match sys.argv[1:]:
+        case ["missing", wanted]:
+            print(json.dumps(files.missing(json.loads(wanted))))
+        case ["start", address, seconds]:
+            serve.start(address, int(seconds))
+        case ["serve", address, seconds]:
+            serve.serve(address, int(seconds))
+        case ["stop"]:
+            serve.stop()
+        case ["list"]:
+            print(json.dumps(machines.Room(serve.running_folder()).listed()))
+        case ["accept", fingerprint, sealed]:
+            machines.Room(serve.running_folder()).accept(fingerprint, sealed)
+        case _:
+            sys.exit("usage: run missing|start|serve|stop|list|accept")
+except (Failure, OSError) as failure:
+    sys.exit(str(failure))

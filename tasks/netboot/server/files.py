@@ -1,0 +1,62 @@
+"""The files that are served. Only those of the last image are kept."""
+
+import hashlib
+import shutil
+from pathlib import Path
+from typing import Any
+
+from cluster_os.system import Failure, run, write_file
+
+FILES = Path("/var/lib/cluster-os-netboot")
+SPARE_BYTES = 2**30
+
+
+def sha256_of(path: Path) -> str:
+    digest = hashlib.sha256()
+    with path.open("rb") as file:
+        while chunk := file.read(2**20):
+            digest.update(chunk)
+    return digest.hexdigest()
+
+
+def missing(wanted: dict[str, Any], folder: Path = FILES) -> list[str]:
+    """`wanted`: `sha256` and `bytes` by name. Deletes every other file."""
+    (folder / "packed").mkdir(parents=True, exist_ok=True)
+    for path in [folder, *folder.rglob("*")]:
+        expected = wanted.get(str(path.relative_to(folder)), {}).get("sha256")
+        if path.is_dir():
+            path.chmod(0o755)
+        elif expected and sha256_of(path) == expected:
+            path.chmod(0o644)
+        else:
+            path.unlink()
+    names = [name for name in wanted if not (folder / name).exists()]
+    needed = sum(wanted[name]["bytes"] for name in names) + SPARE_BYTES
+    if names and shutil.disk_usage(folder).free < needed:
+        raise Failure(f"{folder} needs {needed >> 20} MiB of free space")
+    return names
+
+
+def write_boot_folder(folder: Path, server: str) -> None:
+    """The loaders, the installer and their settings, for TFTP."""
+    folder.mkdir()
+    run("tar", "-xf", FILES / "netboot.tar", "-C", folder)
+    options = (
+        f"boot=cluster-os-install cluster_os_server={server} ip=dhcp"
+        " console=ttyS0,115200 console=tty0 quiet"
+    )
+    grub = f"""echo 'Starting the Cluster-OS installer'
+linux /vmlinuz {options} BOOTIF=01-$net_default_mac
+initrd /initrd.img /installer.cpio
+boot
+"""
+    # IPAPPEND 2 adds BOOTIF.
+    pxelinux = f"""DEFAULT install
+LABEL install
+KERNEL vmlinuz
+INITRD initrd.img,installer.cpio
+APPEND {options}
+IPAPPEND 2
+"""
+    write_file(folder / "grub/grub.cfg", grub, 0o644)
+    write_file(folder / "pxelinux.cfg/default", pxelinux, 0o644)
