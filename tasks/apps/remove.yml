@@ -14,7 +14,7 @@
       file: {path: "{{ item }}", state: absent}
       loop: >-
         {{ apps_files.values() | list + [apps_state ~ '/api.json', '/usr/local/bin/helm', '/opt/cluster-os/apps',
-                                         '/var/lib/cluster-os-environments/roles/apps.json'] }}
+                                         '/usr/local/bin/kubectl-image', '/var/lib/cluster-os-environments/roles/apps.json'] }}
       notify: Reload systemd
   handlers:
     - name: Reload systemd

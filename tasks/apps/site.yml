@@ -39,8 +39,9 @@
       template: {src: lan-address.service.j2, dest: "{{ apps_files['lan-address.service'] }}", mode: '0644'}
       notify: Restart that unit
 
-    - name: Install helm
-      copy: {src: helm, dest: /usr/local/bin/helm, mode: '0755'}
+    - name: Install helm, and the plugin for users' images
+      copy: {src: "{{ item }}", dest: "/usr/local/bin/{{ item }}", mode: '0755'}
+      loop: [helm, kubectl-image]
 
     - name: Write the controller's settings
       copy: {content: "{{ apps_settings | to_json }}\n", dest: "{{ apps_state }}/settings.json", mode: '0644'}

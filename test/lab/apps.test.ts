@@ -1,11 +1,12 @@
 // (Campaign.) Charts, volumes, load balancers and ingress, as a user and from outside the cluster.
 import assert from 'node:assert/strict'
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { packParts } from '../../images/pack.ts'
 import { $ } from '../../lab/command.ts'
+import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
@@ -241,6 +242,52 @@ test('selftest has its rows, and kubectl works in a notebook', async () => {
   assert.match(stdout, /^ok +ingress /m)
   const cell = "import subprocess; print(subprocess.getoutput('helm list -q'))"
   assert.equal(await runCell(cluster.first, 'kubernetes', cell, false), 'web')
+})
+
+test('demo loads an image of their own, which cannot take the name of another', async () => {
+  await demo(`mkdir -p image/root; cd image; cp /bin/busybox root/; echo mine >root/note; tar -cf layer.tar -C root .
+    printf '{"os": "linux", "architecture": "%s", "rootfs": {"type": "layers", "diff_ids": ["sha256:%s"]}}' \\
+      $(dpkg --print-architecture) $(sha256sum <layer.tar | cut -c 1-64) >config.json
+    echo '[{"Config": "config.json", "RepoTags": ["localhost/base:1"], "Layers": ["layer.tar"]}]' >manifest.json
+    tar -czf '../my app.tgz' layer.tar *.json`)
+  assert.match(
+    (await asUser('demo', 'kubectl image load image/config.json app:1')).stderr,
+    /not an OCI/,
+  )
+  assert.match(
+    await demo("kubectl image load 'my app.tgz' app:1"),
+    /node1 has.*node2 has.*node3 has/s,
+  )
+  const read = async (name: string, image: string, words: string): Promise<string> => {
+    await demo(`kubectl run ${name} --restart Never --image ${image} --command -- ${words}
+      kubectl wait --timeout 5m --for jsonpath={.status.phase}=Succeeded pod/${name}`)
+    return demo(`kubectl logs ${name}`)
+  }
+  assert.equal(await read('own', 'localhost/user-demo/app:1', '/busybox cat /note'), 'mine')
+  assert.equal(await read('base', 'localhost/base:1', 'echo base'), 'base')
+  assert.match(await demo('kubectl image list'), /^localhost\/user-demo\/app:1 .*my app.tgz$/)
+  await demo('kubectl delete pod own base; kubectl image remove app:1')
+  await untilThere(cluster.first, CONVERGED_MS, 'test "$(ls /shared/kubernetes/images)" = nodes')
+})
+
+test("kubectl works on the operator's machine with the kubeconfig alone", async () => {
+  const { folder } = cluster.started.lab
+  const [kubectl, config] = [join(folder, 'kubectl'), join(folder, 'kubeconfig')]
+  const path = await cluster.first.read('realpath /opt/cluster-os/kubernetes/bin/kubectl')
+  await $`docker exec ${cluster.first.container} cat ${path} >${kubectl}; chmod +x ${kubectl}`
+  const outside = $({ env: { ...process.env, HOME: join(folder, 'operator'), KUBECONFIG: config } })
+  const ssh = `-i ${folder}/id_ed25519 -o UserKnownHostsFile=${folder}/known_hosts`
+  const via = ['--via', `root@${cluster.first.ipv4}`, `--via-options=${ssh}`]
+  await outside`${process.execPath} ${join(ROOT, 'agent/src/bin/cli.ts')} kubeconfig ${via} >${config}`
+  const [, port] = /--tunnel=(\d+)/.exec(readFileSync(config, 'utf8')) ?? []
+  try {
+    assert.equal((await outside`${kubectl} get nodes -o name`).lines().length, 3)
+    const inside = await outside`${kubectl} -n user-demo exec deployment/web -- echo inside`
+    assert.equal(inside.stdout, 'inside\n')
+  } finally {
+    const [, pid] = /pid=(\d+)/.exec((await $`ss -Hltnp sport ${port}`).stdout) ?? []
+    if (pid !== undefined) process.kill(Number(pid))
+  }
 })
 
 test('a user who leaves the group loses the access', async () => {

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import balancers
 import manifests
+import user_images
 import volumes
 from cluster_os.controller import Controller
 from cluster_os.kubernetes import Client
@@ -30,6 +31,7 @@ class Apps(Controller):
 
     def __init__(self) -> None:
         self.namespaces = Namespaces()
+        self.images = user_images.Images(wake)
         self.watches: dict[str, threading.Thread] = {}
         self.applied: tuple[object, float] = (None, 0.0)
         self.published: Values = {}
@@ -67,6 +69,13 @@ class Apps(Controller):
         else:
             # Another server may change them meanwhile.
             self.namespaces = Namespaces()
+        users = [User(**each) for each in settings["users"]]
+        requests = user_images.requests_in(
+            self.listed(api, user_images.REQUESTS) if users else [], users
+        )
+        # During an upgrade, Kubernetes' controller may still be the old one.
+        if "ctr" in kubernetes:
+            self.images.sync(requests, kubernetes["ctr"], view.me.name)
         self.interval_s = 10 if FAILURES else 60
         check_ingress(api)
 
@@ -103,6 +112,9 @@ class Apps(Controller):
         lists = {node.id: node.values.get("released") for node in nodes}
         volumes.reclaim(api, found, {k: v if isinstance(v, list) else [] for k, v in lists.items()})
         users = [User(**each) for each in settings["users"]]
+        if users:
+            volumes.require_shared()
+            write_file(user_images.RESULTS / "nodes", "".join(f"{e.name}\n" for e in offers), 0o644)
         if self.namespaces.sync(api, users, settings["quota"]):
             raise Waiting("setting up the users' namespaces")
 

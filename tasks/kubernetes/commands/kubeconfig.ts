@@ -1,15 +1,38 @@
-// cluster-os kubeconfig: prints this node's access to Kubernetes.
+// cluster-os kubeconfig: prints a node's access to Kubernetes, there or for the operator's machine.
+import { SshContact } from '../../../agent/src/cli/remote/ssh-contact.ts'
+import { currentContact } from '../../../agent/src/cluster/client/contact.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeJson, escapeText } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { readTextIfThere } from '../../../agent/src/shared/sys/files.ts'
+import { type Kubeconfig, openTunnel, serveTunnel, type TunnelFlags, withTunnel } from './tunnel.ts'
 
 const STATE = '/var/lib/cluster-os-kubernetes'
 
 export async function command(
   _words: readonly string[],
-  { server }: { readonly server?: string },
+  flags: TunnelFlags & { readonly server?: string },
   context: CommandContext,
 ): Promise<number> {
+  const { server, tunnel, stay } = flags
+  if (tunnel !== undefined) return (stay === true ? serveTunnel : openTunnel)(flags, context)
+  const contact = await currentContact()
+  if (!(contact instanceof SshContact)) return printOwn(server, context)
+  let text = ''
+  const words = ['cluster-os', 'kubeconfig', ...(server === undefined ? [] : ['--server', server])]
+  const code = await (await contact.shell()).show(words, {
+    signal: context.signal,
+    write: (part) => (text += part),
+    writeError: (part) => context.writeError(escapeText(part)),
+  })
+  if (code !== 0) return code ?? 4
+  const config = JSON.parse(text) as Kubeconfig
+  const shown = server === undefined ? withTunnel(config, flags) : config
+  context.write(`${escapeJson(JSON.stringify(shown, null, 2))}\n`)
+  return 0
+}
+
+function printOwn(server: string | undefined, context: CommandContext): number {
   const text = readTextIfThere(`${STATE}/kubectl.conf`)
   if (text === undefined) {
     throw new ClusterError('USAGE', 'this machine has not joined Kubernetes', {

@@ -56,7 +56,9 @@ def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -
         kubelet.append(f"kube-reserved=memory={max(0, min(SERVER_MB, spare_mb))}Mi")
         config["agent-token-file"] = f"{STATE}/agent-token"
         config["disable"] = ["traefik", "servicelb", "local-storage", "metrics-server"]
+        # The role apps is on.
         if settings.get("mutating"):
+            config["disable"] = ["traefik", "servicelb", "local-storage"]
             config["kube-apiserver-arg"] = [
                 "feature-gates=MutatingAdmissionPolicy=true",
                 "runtime-config=admissionregistration.k8s.io/v1beta1=true",

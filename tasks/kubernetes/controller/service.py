@@ -308,6 +308,7 @@ class Service(Controller):
                 if member.cluster
                 else None,
                 "kubeconfig": str(KUBECONFIG),
+                "ctr": self.distribution.ctr,
             },
             # Nodes of earlier releases read these six during an upgrade.
             "able": not left_out,

@@ -38,6 +38,8 @@ def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it(monkey
     assert config(True, None) == server | {"cluster-init": True}
     assert config(True, other) == server | joining
     assert config(False, other) == node | {"token-file": f"{STATE}/agent-token"} | joining
+    with_apps = config_of(me, True, None, settings | {"mutating": True})
+    assert with_apps["disable"] == ["traefik", "servicelb", "local-storage"]
     monkeypatch.setattr("controller.k3s.memory_mb", lambda: 13536)
     assert config(True, None)["kubelet-arg"][1] == "kube-reserved=memory=0Mi"
 

@@ -64,7 +64,8 @@ class Client:
         """Follows a collection for some minutes, or until the connection fails."""
         with closing(self._connect(WATCH_S + 30)) as connection:
             with suppress(OSError, http.client.HTTPException):
-                connection.request("GET", f"{path}?watch=1&timeoutSeconds={WATCH_S}")
+                joiner = "&" if "?" in path else "?"
+                connection.request("GET", f"{path}{joiner}watch=1&timeoutSeconds={WATCH_S}")
                 answer = connection.getresponse()
                 while answer.status == 200 and answer.readline():
                     on_change()

@@ -24,7 +24,8 @@ const READY = 'ready\n'
 
 const CONNECT = `socket(S, 1, 1, 0) && connect(S, pack 'Sa*', 1, shift) or exit 69;`
 const ASK = `${CONNECT} select S; $| = 1; print scalar <STDIN>; print STDOUT while <S>`
-const RELAY = `${CONNECT}
+const CONNECT_PORT = `socket(S, 2, 1, 0) && connect(S, pack 'SnC4x8', 2, shift, 127, 0, 0, 1) or exit 69;`
+const RELAY = `
 sub copy { ($from, $to) = @_; select $to; $| = 1; print while sysread $from, $_, 65536 }
 if ($child = fork) { copy(S, STDOUT); kill 'TERM', $child } else { copy(STDIN, S); shutdown S, 1 }`
 
@@ -61,9 +62,14 @@ export class RootShell {
     })
   }
 
-  /** A connection to a Unix socket. */
-  connect(socket: string): Promise<RemoteProgram> {
-    return this.start(['perl', '-e', RELAY, socket])
+  /** A connection to a Unix socket, or to a TCP port of that machine's loopback address. */
+  connect(to: string | number): Promise<RemoteProgram> {
+    return this.start([
+      'perl',
+      '-e',
+      (typeof to === 'number' ? CONNECT_PORT : CONNECT) + RELAY,
+      String(to),
+    ])
   }
 
   async start(argv: readonly string[]): Promise<RemoteProgram> {

@@ -1,6 +1,6 @@
-// Outgoing TCP, the only way to it. TCP_NODELAY is on: without it every small exchange over SSH
+// TCP, the only way to it. TCP_NODELAY is on: without it every small exchange over SSH
 // waits for a delayed acknowledgement (about 40 ms).
-import { connect, type Socket } from 'node:net'
+import { connect, createServer, type Server, type Socket } from 'node:net'
 
 export interface TcpTarget {
   readonly address: string
@@ -40,4 +40,12 @@ function writingTogether(socket: Socket): Socket {
     return write(...parts)
   }
   return socket
+}
+
+/** Listens on the loopback address. */
+export function serveLoopback(port: number, onSocket: (socket: Socket) => void): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer(onSocket).once('error', reject)
+    server.listen(port, '127.0.0.1', () => resolve(server))
+  })
 }

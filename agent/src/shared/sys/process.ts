@@ -188,3 +188,15 @@ export function processStamp(pid = process.pid): string | undefined {
 export function isAlive(stamp: string): boolean {
   return processStamp(Number(stamp.split(' ')[1] ?? '0')) === stamp
 }
+
+/** The words that start this program again. */
+export const ownCommand = (): [string, string] => [process.execPath, process.argv[1] ?? '']
+
+/** Starts a program that outlives this one. Resolves if it ends first. */
+export function startDetached([program, ...words]: readonly [string, ...string[]]): Promise<void> {
+  const child = spawn(program, words, { detached: true, stdio: 'ignore' })
+  child.unref()
+  return new Promise((resolve) =>
+    child.once('error', () => resolve()).once('exit', () => resolve()),
+  )
+}
