@@ -151,7 +151,7 @@ class Upstream(Distribution):
                 etcdctl("member", "remove", f"{member['ID']:x}")
 
     def install_addons(self, settings: Settings) -> None:
-        forward = "forward . /etc/resolv.conf" if settings["dns_forward"] else ""
+        forward = "import /tmp/forward" if settings["dns_forward"] else ""
         manifest = (TOOL / "upstream/coredns.yaml").read_text().replace("#FORWARD", forward)
         kubectl = [f"{PROGRAMS}/bin/kubectl", f"--kubeconfig={KUBECONFIG}"]
         run(*kubectl, "apply", "--server-side", "--force-conflicts", "-f", "-", stdin=manifest)

@@ -41,7 +41,14 @@ items:
             - name: coredns
               image: localhost/base:1
               imagePullPolicy: Never
-              command: [/coredns, -conf, /etc/coredns/Corefile]
+              # `forward` refuses to start on a node that has no name server.
+              command:
+                - sh
+                - -c
+                - |
+                  echo '# No name server.' >/tmp/forward
+                  ! grep -q '^nameserver' /etc/resolv.conf || echo 'forward . /etc/resolv.conf' >/tmp/forward
+                  exec /coredns -conf /etc/coredns/Corefile
               env:
                 - {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "5"}
                 - {name: HTTP2_PING_TIMEOUT_SECONDS, value: "5"}
