@@ -53,12 +53,7 @@ export class Solo {
     await this.machine.expect(/login:/)
     // QEMU translates a library again for each new address, which doubles a program's start time.
     const fixed = 'echo kernel.randomize_va_space=0 | tee /etc/sysctl.d/emulated.conf | sysctl -p-'
-    // The roles' routine checks fill both emulated cores, and Kubernetes' handshakes would time out.
-    const weights = `for unit in kube- kubelet containerd; do
-      mkdir -p /etc/systemd/system/$unit.service.d
-      printf '[Service]\\nCPUWeight=2000\\n' >/etc/systemd/system/$unit.service.d/emulated.conf
-    done`
-    await this.until(accelerator() === 'tcg' ? `${weights} && ${fixed}` : 'true')
+    await this.until(accelerator() === 'tcg' ? fixed : 'true')
   }
 
   get #ssh(): string[] {
@@ -71,9 +66,9 @@ export class Solo {
       '-o',
       hosts,
       '-o',
-      'ConnectTimeout=120',
+      'ConnectTimeout=600',
       '-o',
-      'ServerAliveInterval=120',
+      'ServerAliveInterval=600',
     ]
   }
 
@@ -132,7 +127,7 @@ export class Solo {
       const found = await services()
       return found.length > 0 && found.every(({ health }) => health === 'ok')
     }
-    await until('all services', 2 * VM_LIMIT_MS, isReady, async () =>
+    await until('all services', 3 * VM_LIMIT_MS, isReady, async () =>
       JSON.stringify(await services()),
     )
   }

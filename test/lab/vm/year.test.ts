@@ -1,13 +1,14 @@
 // The README's commands give one virtual machine all default services without internet. Then its
 // clock moves 13 months ahead, which a container's cannot.
 import assert from 'node:assert/strict'
+import { accelerator } from '../../../images/packer.ts'
 import { labSuite } from '../../harness.ts'
 import { packedFile } from '../environments.ts'
 import { VM_LIMIT_MS } from './machine.ts'
 import { Solo } from './solo.ts'
 import { Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/year', { costSeconds: 0, timeoutMs: 2 * VM_LIMIT_MS })
+const test = labSuite('lab/vm/year', { costSeconds: 0, timeoutMs: 4 * VM_LIMIT_MS })
 
 /** The ports of Kubernetes' API and of the hub. */
 const PORTS = '6445 30443'
@@ -39,13 +40,16 @@ async function advance(days: number): Promise<void> {
 test.before(async () => {
   shop = await Workshop.open('all')
   solo = await Solo.install(shop, 'uefi', ['--env', await packedFile('demo')])
-  await solo.boot(['-m', '10G'])
+  // Emulated in real time, the idle services fill two cores, and every deadline in the guest passes.
+  // So its clock counts instructions.
+  await solo.boot(['-m', '8G'], accelerator() === 'tcg' ? ['-icount', 'shift=0'] : [])
 })
 test.after(() => shop.close())
 
 test('without internet, every row of selftest passes, and the console names the hub', async () => {
   assert.equal(await solo.read('ip route show default | grep -v kube-route; :'), '')
   await solo.untilReady()
+  await solo.read(`date -s @${Math.floor(Date.now() / 1000)}`)
   await solo.operated('user', 'add', 'demo')
   await solo.until('test -d /shared/home/demo')
   await selftest()
