@@ -39,7 +39,9 @@ const member = (name: string, cluster: Published = {}, more = {}): PlacedMember 
     details: { cluster },
     ...more,
   }) as unknown as PlacedMember
-const applied = (version: string): Published => ({ roles: { web: { version, state: 'ok' } } })
+const applied = (version: string): Published => ({
+  roles: { web: { version, state: 'ok', isReady: true } },
+})
 const service = (more: object): ServiceStatus[] => [
   { role: 'web', pending: [], failed: [], ...more } as unknown as ServiceStatus,
 ]
@@ -88,6 +90,7 @@ test("a node has caught up when it is ready with the others' versions", () => {
   const added = { roles: { ...own.roles, fresh: { version: '1' } } }
   assert.ok(isCaughtUp(situation(own), false))
   assert.ok(!isCaughtUp(situation({}), false))
+  assert.ok(!isCaughtUp(situation(applied('0')), false))
   assert.ok(!isCaughtUp(situation(own, {}, applied('2')), false))
   assert.ok(!isCaughtUp(situation(own, {}, added), false))
   assert.ok(!isCaughtUp(situation(own, {}, { ...own, sleep: { isWaking: true } }), false))

@@ -1,6 +1,7 @@
 // When a node may sleep, and when one that has woken has caught up: docs/cluster/sleep.md.
 import { isPresent, isUpgrading } from '../node/member-view.ts'
 import { briefOf, type Card } from '../node/published.ts'
+import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, reportOf } from '../placement/placement.ts'
 import type { RoleSpec } from '../reconciler/assignment.ts'
 import { type NodeReason, REMOVAL, type ServiceStatus } from '../rollout/summary.ts'
@@ -81,5 +82,12 @@ export function isCaughtUp(now: Situation, ignoresFailures: boolean): boolean {
     ...pending,
     ...(ignoresFailures ? [] : failed),
   ])
-  return reports.length > 0 && reports.every(([role]) => isKnown(role)) && open.length === 0
+  // A round that began before this node was back may list it as none of the role's hosts.
+  const isBehind = works.some(({ role, version, group, pausedUntilMs }) => {
+    const own = reportOf(self, role)
+    const isDue = own?.state !== undefined && pausedUntilMs === undefined && isInGroup(self, group)
+    return isDue && (own.version !== version || own.isReady !== true)
+  })
+  if (open.length > 0 || (isBehind && !ignoresFailures)) return false
+  return reports.length > 0 && reports.every(([role]) => isKnown(role))
 }
