@@ -11,7 +11,10 @@ import type { TestNode } from '../../lab/nodes.ts'
 import { isChosen, type Pair, type Row, runRows, timed } from '../ratios.ts'
 import { founding } from './founding.ts'
 
-const SERVICES = ['users', 'slurm', 'shared', 'environments', 'kubernetes', 'jupyterhub']
+const SERVICES =
+  'users slurm accounting shared environments tools kubernetes jupyterhub monitoring system'.split(
+    ' ',
+  )
 const BIN = '$(echo /opt/cluster-os/envs/role.jupyter/*/bin)'
 const IDLE_S = 120
 const MOVED_MS = 900_000
@@ -70,18 +73,22 @@ async function revive(): Promise<void> {
   await cluster.ready('kubernetes')
 }
 
-/** Of the agent's own process: milliseconds of CPU a second, and resident MiB. */
+/** Of the agent and the controllers, with the programs that they ran: CPU in ms/s, and MiB. */
 async function idle(): Promise<Pair> {
-  const pid = '$(systemctl show -P MainPID cluster-os)'
-  const used = async () =>
-    Number(await last.read(`awk '{ print 10 * ($14 + $15) }' /proc/${pid}/stat`))
+  const units = "cluster-os 'cluster-os-controller-*' cluster-os-kubernetes cluster-os-environments"
+  const sum = async (file: string, term: string): Promise<number> =>
+    Number(
+      await last.read(`cat $(systemctl show -P MainPID ${units} | sed -n 's,^[1-9].*,/proc/&/${file},p') |
+        awk '${term} END { print sum }'`),
+    )
+  const used = (): Promise<number> => sum('stat', '{ sum += 10 * ($14 + $15 + $16 + $17) }')
   await last.read('systemctl restart cluster-os')
   await converge(last)
   await sleep(60_000)
   const before = await used()
   await sleep(IDLE_S * 1000)
-  const resident = await last.read(`awk '/^VmRSS/ { print $2 / 1024 }' /proc/${pid}/status`)
-  return [((await used()) - before) / IDLE_S, Number(resident)]
+  const resident = await sum('smaps_rollup', '/^Pss:/ { sum += $2 / 1024 }')
+  return [((await used()) - before) / IDLE_S, resident]
 }
 
 let idled: Promise<readonly [Pair, Pair]> | undefined
@@ -98,7 +105,7 @@ function idleBoth(): Promise<readonly [Pair, Pair]> {
   return idled
 }
 
-const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 3 } as const
+const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 2 } as const
 const ALONE = { peer: 'the mesh alone', prepare: async () => void (await idleBoth()) } as const
 
 const ROWS: readonly Row[] = [
@@ -122,12 +129,12 @@ const ROWS: readonly Row[] = [
     title: 'a server dies, until its pod runs elsewhere',
     peer: "Kubernetes' defaults",
     unit: 's',
-    target: 0.2,
+    target: 0.12,
     measure: death,
   },
   {
     id: 'cpu',
-    title: "the idle agent's CPU, all services on",
+    title: 'CPU of the idle agent and controllers, all services on',
     unit: 'ms/s',
     target: 2,
     measure: () => idleBoth().then(([[on], [off]]) => [on, off]),
@@ -135,7 +142,7 @@ const ROWS: readonly Row[] = [
   },
   {
     id: 'rss',
-    title: 'its memory',
+    title: 'their memory',
     unit: 'MiB',
     target: 1.3,
     measure: () => idleBoth().then(([[, on], [, off]]) => [on, off]),
@@ -155,7 +162,7 @@ try {
       await operator.operate(`config set roles.${role}.state on --no-wait`)
     }
   }
-  await operator.addPacked('role.jupyter', 'role.vscode')
+  await operator.addPacked('role.jupyter', 'role.vscode', 'role.tools')
   await operator.operate('user add demo')
   await converge(last)
   await runRows('## Kubernetes and notebooks', ROWS)

@@ -131,7 +131,7 @@ const ROWS: readonly Row[] = [
     title: "the controller's machine dies, until a new job has run",
     peer: 'backup controller, shared folder, `SlurmctldTimeout=10`',
     unit: 's',
-    target: 1,
+    target: 0.6,
     measure: failover,
   },
 ]

@@ -31,6 +31,7 @@ import { failingDisks } from './smart.ts'
 const LOOK_EVERY_MS = 60_000
 /** Whoever answers is started for it each time, and that makes lines in the machine's log. */
 const CLOCK_EVERY_MS = 30 * 60_000
+const SMART_EVERY_LOOKS = 15
 /** Measures that must agree before they are published. */
 const STEADY = 3
 const PROGRAM_MS = 5000
@@ -57,6 +58,7 @@ export class HealthMonitor {
   #isClockOff = false
   #clockMs = Number.NEGATIVE_INFINITY
   #lookMs: number
+  #looks = 0
 
   constructor(clock: Clock, labels: Readonly<Record<string, string>>, hardware = hardwareHere) {
     this.#clock = clock
@@ -98,7 +100,7 @@ export class HealthMonitor {
       this.#lookMs = this.#clock.now() + LOOK_EVERY_MS
       this.#details = this.#look()
       void this.#askSystemd()
-      void this.#askSmart()
+      if (this.#looks++ % SMART_EVERY_LOOKS === 0) void this.#askSmart()
       if (this.#gpuMemory === undefined && hasNvidia()) void this.#askNvidia()
     }
     if (this.#maintenance !== isInMaintenance()) {
