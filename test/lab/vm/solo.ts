@@ -66,9 +66,9 @@ export class Solo {
       '-o',
       hosts,
       '-o',
-      'ConnectTimeout=600',
+      'ConnectTimeout=120',
       '-o',
-      'ServerAliveInterval=600',
+      'ServerAliveInterval=120',
     ]
   }
 
@@ -127,7 +127,7 @@ export class Solo {
       const found = await services()
       return found.length > 0 && found.every(({ health }) => health === 'ok')
     }
-    await until('all services', 3 * VM_LIMIT_MS, isReady, async () =>
+    await until('all services', 2 * VM_LIMIT_MS, isReady, async () =>
       JSON.stringify(await services()),
     )
   }
