@@ -19,6 +19,7 @@ export const RELEASED = {
     vars: { kubernetes_distribution: 'upstream' },
   },
   helpGroups: {
+    'Network boot': ['netboot'],
     'Backups and alerts': ['backup', 'monitoring'],
     Kubernetes: ['kubeconfig', 'kubernetes'],
   },
