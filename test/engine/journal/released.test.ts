@@ -1,5 +1,5 @@
-// Plans and journals of earlier releases open when the playbook imports one from another folder.
-// They hold absolute paths, so each release is taken from git and makes them here.
+// (Campaign.) Earlier releases' plans and journals open when the playbook imports one from another
+// folder. They hold absolute paths, so each release is taken from git and makes them here.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync, symlinkSync, watch, writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path'
 import { suite } from '../../harness.ts'
 import { call, lines, type Place, placesOf, RUN, start } from './run.ts'
 
-const test = suite('engine/journal/released')
+const test = suite('engine/journal/released', { campaign: true })
 const placeWith = placesOf(test)
 
 const ROOT = resolve(import.meta.dirname, '../../..')
