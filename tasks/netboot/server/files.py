@@ -1,6 +1,5 @@
 """The files that are served. Only those of the last image are kept."""
 
-import hashlib
 import shutil
 from pathlib import Path
 from typing import Any
@@ -11,14 +10,6 @@ FILES = Path("/var/lib/cluster-os-netboot")
 SPARE_BYTES = 2**30
 
 
-def sha256_of(path: Path) -> str:
-    digest = hashlib.sha256()
-    with path.open("rb") as file:
-        while chunk := file.read(2**20):
-            digest.update(chunk)
-    return digest.hexdigest()
-
-
 def missing(wanted: dict[str, Any], folder: Path = FILES) -> list[str]:
     """`wanted`: `sha256` and `bytes` by name. Deletes every other file."""
     (folder / "packed").mkdir(parents=True, exist_ok=True)
@@ -26,7 +17,7 @@ def missing(wanted: dict[str, Any], folder: Path = FILES) -> list[str]:
         expected = wanted.get(str(path.relative_to(folder)), {}).get("sha256")
         if path.is_dir():
             path.chmod(0o755)
-        elif expected and sha256_of(path) == expected:
+        elif expected and run("sha256sum", path, timeout=None)[:64] == expected:
             path.chmod(0o644)
         else:
             path.unlink()

@@ -114,16 +114,6 @@ export function memberViews(gossip: Gossip, book: TrustStore, network: MeshNetwo
 export const isPresent = ({ state }: Pick<MemberView, 'state'>): boolean =>
   state === 'alive' || state === 'suspect'
 
-/** How many are in each state. */
-export function memberCounts(gossip: Gossip): Readonly<Record<string, number>> {
-  const states: Record<string, number> = {}
-  for (const member of gossip.roster.all()) {
-    const state = gossip.stateOf(member)
-    states[state] = (states[state] ?? 0) + 1
-  }
-  return states
-}
-
 /** Without this node. Who hears nobody any more suspects all others, and then holds them dead. */
 export function heardMembers(gossip: Gossip): NodeId[] {
   const heard = gossip.roster.living().filter((member) => gossip.stateOf(member) === 'alive')
@@ -132,8 +122,8 @@ export function heardMembers(gossip: Gossip): NodeId[] {
 
 /** There are others, who have not left, and none is heard. */
 export function isCutOff(gossip: Gossip): boolean {
-  const { suspect = 0, dead = 0 } = memberCounts(gossip)
-  return suspect + dead > 0 && heardMembers(gossip).length === 0
+  const states = new Set([...gossip.roster.all()].map((member) => gossip.stateOf(member)))
+  return (states.has('suspect') || states.has('dead')) && heardMembers(gossip).length === 0
 }
 
 function compare(a: string, b: string): number {
