@@ -103,7 +103,8 @@ test('srun gives three names on any node, and an allreduce is right under srun a
   for (const node of cluster.up)
     assert.equal(await asDemo(node, 'srun -N3 hostname | sort | xargs'), 'node1 node2 node3')
   const program = 'python3 /usr/local/share/allreduce.py'
-  assert.equal(await asDemo(keeper, `srun -N3 -n6 ${program} 2>&1`), '6 21 node1 node2 node3')
+  // -Q: srun says that it waits if the job before is still completing. Errors are still printed.
+  assert.equal(await asDemo(keeper, `srun -Q -N3 -n6 ${program} 2>&1`), '6 21 node1 node2 node3')
   const id = await submit(keeper, `mpirun ${program}`, '-N3 --ntasks-per-node 1')
   await untilState(keeper, id, 'COMPLETED')
   const outputs = await Promise.all(cluster.up.map((node) => node.sh(`cat /tmp/job-${id}.out`)))
