@@ -11,6 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from changes import connections
 from cluster_os.system import Failure, read_text, run, write_file
 from home_files import is_skeleton
 from system import NAME, STATE, succeeds, wait_until
@@ -172,6 +173,14 @@ def health() -> Health | None:
     healing = sum(map(int, re.findall(r"possibly healing: (\d+)", text)))
     connected = re.findall(r"^Brick ([0-9.]+):.*\nStatus: Connected", text, re.MULTILINE)
     return Health(tuple(connected), pending + healing, split)
+
+
+def health_stamp() -> object:
+    """Changes when a connection to a brick does, or this brick notes a file for healing."""
+    local = read_local()
+    bricks = local.bricks.values() if local else ()
+    indices = [Path(brick, ".glusterfs/indices/xattrop") for brick in bricks]
+    return connections(PORT), [each.stat().st_mtime_ns for each in indices if each.exists()]
 
 
 def is_healed(volume: Volume) -> bool:

@@ -5,6 +5,7 @@ import time
 import gluster
 import report
 import units
+from changes import UNCHANGED_MAX_S
 from cluster_os.controller import Controller
 from cluster_os.system import Failure, log
 from cluster_os.view import Values
@@ -27,14 +28,16 @@ class Shared(Controller):
     def __init__(self) -> None:
         self.cluster: AgentView | None = None
         self.protection = Protection()
-        self.changed_at = self.healed_until = 0.0
+        self.changed_at = 0.0
+        # When all copies were last found whole, with the stamp from before that.
+        self.healed: tuple[float, object] | None = None
         # By step: when it may run, the last delay, and why it waits. The loop's own backoff is not
         # enough: a failed change can raise the volume's version, which starts the next pass at once.
         self.delayed: dict[str, tuple[float, float, str]] = {}
 
     def reconcile(self, cluster: AgentView) -> None:
         if cluster != self.cluster:
-            self.cluster, self.changed_at, self.healed_until = cluster, time.monotonic(), 0
+            self.cluster, self.changed_at, self.healed = cluster, time.monotonic(), None
         # Copies and mounts follow a change without any event.
         is_eventful = time.monotonic() - self.changed_at < 30 or self.protection.space.is_low
         self.interval_s = 5 if is_eventful else 30
@@ -73,13 +76,15 @@ class Shared(Controller):
         return {} if reason else report.published(view, self.health, self.protection)
 
     def health(self, volume: Volume) -> gluster.Health | None:
-        """For the status only. Asking is costly, so a good answer lasts a minute or until a change."""
-        healed = gluster.Health(volume.servers, 0, 0)
-        if volume.filling or time.monotonic() >= self.healed_until:
-            if (found := gluster.health()) != healed:
-                return found
-            self.healed_until = time.monotonic() + 55
-        return healed
+        """For the status only. Asking is costly, so a good answer lasts until a change."""
+        whole, stamp = gluster.Health(volume.servers, 0, 0), gluster.health_stamp()
+        if self.healed and not volume.filling:
+            found_at, seen = self.healed
+            if time.monotonic() - found_at < (UNCHANGED_MAX_S if stamp == seen else 55):
+                return whole
+        found = gluster.health()
+        self.healed = (time.monotonic(), stamp) if found == whole else None
+        return found
 
 
 def load(cluster: AgentView) -> tuple[View, str]:

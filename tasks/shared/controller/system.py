@@ -7,6 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from changes import invocation
 from cluster_os.system import Failure, read_json, read_text, run, write_file
 
 PROGRAM = Path(__file__).resolve().parent.parent / "run"
@@ -29,6 +30,8 @@ def succeeds(*argv: str, timeout: float = 60) -> bool:
 
 def is_active(unit: str) -> bool:
     """True also while systemd starts or restarts it."""
+    if invocation(unit):
+        return True
     return run("systemctl", "show", "-P", "ActiveState", unit).strip() in ("active", "activating")
 
 

@@ -4,7 +4,9 @@ import re
 from pathlib import Path
 
 import gluster
+from changes import connections, firewall_generation, invocation, run_if_changed
 from cluster_os.system import Failure, read_text, run
+from lister import Lister
 from system import MOUNT, NAME, RUN, STATE, succeeds
 from view import View, Volume
 
@@ -16,6 +18,7 @@ MOUNT_SETTINGS = STATE / "mount.env"
 MOUNTED = RUN / "mounted"
 # slurmd waits for this file: the folder has been mounted, and the homes that can move have moved.
 SET_UP = STATE / "set-up"
+LISTER = Lister(MOUNT)
 
 
 def are_installed() -> bool:
@@ -24,7 +27,8 @@ def are_installed() -> bool:
 
 def is_guarded() -> bool:
     try:
-        return "skuid" in run("nft", "list", "table", "inet", f"cluster_os_{NAME}")
+        listing = ("nft", "list", "table", "inet", f"cluster_os_{NAME}")
+        return "skuid" in run_if_changed(firewall_generation(), *listing)
     except Failure:
         return False
 
@@ -57,13 +61,17 @@ def mounted_source() -> str:
 
 def followed_servers() -> list[str]:
     """The addresses of the glusterd that the mount is connected to."""
-    pid = run("systemctl", "show", "--value", "--property=MainPID", MOUNT_UNIT).strip()
-    sockets = run("ss", "-Htnp", "state", "established", "dport", str(gluster.PORT))
+    started = invocation(MOUNT_UNIT)
+    stamp = started and (started, connections(gluster.PORT))
+    pid = run_if_changed(stamp, "systemctl", "show", "-P", "MainPID", MOUNT_UNIT).strip()
+    sockets = run_if_changed(
+        stamp, "ss", "-Htnp", "state", "established", "dport", str(gluster.PORT)
+    )
     return sorted(set(re.findall(rf"([0-9.]+):{gluster.PORT} .*pid={pid},", sockets)))
 
 
 def answers() -> bool:
-    return is_mounted() and succeeds("ls", str(MOUNT), timeout=15)
+    return is_mounted() and LISTER.answers(15)
 
 
 def mount() -> None:
