@@ -2,5 +2,6 @@ name: nvidia
 version: 1.0.0
 opt_in: true
 publish: publish
+recheck_on: [/proc/driver/nvidia/gpus]
 rerun_on_publish: false
 rerun_on_roles: false

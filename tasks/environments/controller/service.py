@@ -23,7 +23,7 @@ from .own_builder import USERS, remove_tree
 WANTED = STATE / "wanted.json"
 BUSY_S, IDLE_S = 1, 15
 # While nothing has changed, the files and mounts are checked this often.
-CHECK_S = 300
+CHECK_S = 900
 # After a change to a user's environment, the node follows its peers closely for this long.
 ATTENTIVE_S = 120
 # A node that lacks the values of some others waits this long before it builds.

@@ -15,6 +15,7 @@ import type { RoleSpec } from '../reconciler/assignment.ts'
 import type { Obstacle } from '../rollout/obstacle.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import { publishByUnit, type Readiness } from '../rollout/readiness.ts'
+import type { Stamp } from '../rollout/recheck.ts'
 import { isTarget } from '../rollout/summary.ts'
 import { PublishedValues } from '../rollout/values.ts'
 
@@ -24,6 +25,7 @@ export interface RoleInputsPort {
   readonly folder: string
   readonly gate: Pick<Gate, 'calls' | 'peers'>
   readonly progress: Pick<NodeProgress, 'of' | 'isConverging'>
+  readonly stamp: Stamp
   readonly desired: () => Desired
   readonly members: () => readonly PlacedMember[]
   readonly nodes: () => KnownNode[]

@@ -1,7 +1,6 @@
 // Puts together what roles need to carry services: placement, leaders, this node's progress and
 // removals. It publishes this node's part, and gives the reconciler each role's inputs.
 import { dirname, join } from 'node:path'
-import type { Clock } from '../../shared/sys/clock.ts'
 import { fileStamp } from '../../shared/sys/files.ts'
 import type { Desired } from '../config/document.ts'
 import { openValue } from '../config/sealed.ts'
@@ -10,56 +9,29 @@ import { SYSTEMD } from '../controllers/unit.ts'
 import type { Elections } from '../election/driver/driver.ts'
 import { VOTERS } from '../election/reconfiguration.ts'
 import type { ElectionEvent, Role } from '../election/types.ts'
-import type { Gate } from '../gate/gate.ts'
 import { acceptedAt } from '../gate/members.ts'
 import { Leaders } from '../leader/leaders.ts'
 import { isUpgrading, type MemberView, memberViews } from '../node/member-view.ts'
-import type { Published, RoleReport, Targets } from '../node/published.ts'
+import type { RoleReport, Targets } from '../node/published.ts'
 import { rolesView } from '../node/role-view.ts'
-import type { AgentSettings } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
 import { type Placement, place } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type {
-  Able,
-  PlaybookView,
-  RoleStatus,
-  RoleWork,
-  TokenView,
-} from '../reconciler/assignment.ts'
+import type { Able, PlaybookView, RoleStatus, RoleWork } from '../reconciler/assignment.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
-import type { RoleSecrets } from '../reconciler/role-secrets.ts'
 import * as inputs from '../rollout/inputs.ts'
 import { type Obstacle, obstacleOf } from '../rollout/obstacle.ts'
 import { type Preview, previewOf } from '../rollout/preview.ts'
 import { NodeProgress } from '../rollout/progress.ts'
 import { probeByUnit } from '../rollout/readiness.ts'
+import { type Stamp, stampOf } from '../rollout/recheck.ts'
 import { Removals, removeByUnit } from '../rollout/removal.ts'
 import { roundInputs } from '../rollout/round-inputs.ts'
 import * as summary from '../rollout/summary.ts'
 import { SHARED_FOLDER } from '../services/builtin-roles.ts'
 import { Sleep } from '../sleep/sleep.ts'
-import type { Network } from './gate-setup.ts'
 import { RoleInputs } from './role-inputs.ts'
-
-export interface ServicesPort {
-  readonly clock: Clock
-  readonly settings: Pick<AgentSettings, 'state' | 'socket' | 'identity'>
-  readonly network: Network
-  readonly gate: Pick<Gate, 'calls' | 'peers'>
-  readonly secrets: RoleSecrets
-  readonly log: (line: string) => void
-  readonly elections: () => Pick<Elections, 'core' | 'input'> | undefined
-  readonly token: (role: string) => TokenView | undefined
-  readonly desired: () => Desired
-  /** The roles that are on and that this node can run. */
-  readonly works: () => readonly RoleWork[]
-  /** Null while it is not known yet whether the role has a removal playbook. */
-  readonly removalOf: (role: string) => RoleWork | undefined | null
-  readonly publish: (published: Published | undefined) => void
-  /** Something that rounds, elections or the mesh rest on may have changed. */
-  readonly onChange: () => void
-}
+import type { ServicesPort } from './services-port.ts'
 
 const TOGETHER_MS = 50
 /** While a node that was chosen by count is down. */
@@ -101,12 +73,14 @@ export class Services {
       this.#inputs.values.refresh(role)
       this.#controllers.refresh(role)
     }
-    this.progress = new NodeProgress({ clock, file, probe: probeByUnit, onChange, onRun })
+    const stamp: Stamp = (work) => stampOf(work, this.#published)
+    this.progress = new NodeProgress({ clock, file, probe: probeByUnit, stamp, onChange, onRun })
     this.#inputs = new RoleInputs({
       ...port,
       self: this.#self,
       folder: settings.state,
       progress: this.progress,
+      stamp,
       members: () => this.placement.members,
       nodes: () => this.#directory.nodes(this.placement.members),
       onChange,

@@ -44,6 +44,7 @@ export const SERVICE_KEYS = [
   'secrets',
   'ready',
   'publish',
+  'recheck_on',
   'rerun_on_publish',
   'rerun_on_roles',
   'drain',
@@ -85,6 +86,10 @@ const folder = matching(
   /^(?!\/(?:var|usr)\/[\w.-]+$)(?:\/\w[\w.-]*){2,}$/,
   'absolute paths of folders that belong to the service alone, such as /var/lib/NAME',
 )
+const serviceOrPath = matching(
+  /^(?:\w[\w:.@-]{0,200}\.service|\/\P{Cc}{1,400})$/u,
+  'absolute paths, and names of units such as NAME.service',
+)
 
 const failover: FieldReader<number> = (node, fail) => {
   const ms = failoverAfterMs(plainText(node, fail))
@@ -112,6 +117,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     ...some('selftest', fields.maybe('selftest', selftestOf(kind))),
     ...some('ready', fields.maybe('ready', path)),
     ...some('publish', fields.maybe('publish', path)),
+    ...some('recheckOn', fields.maybe('recheck_on', listOf(MAX_ITEMS, serviceOrPath))),
     ...some('isRerunOnRoles', fields.maybe('rerun_on_roles', yesOrNo)),
     ...some('isRerunOnPublish', fields.maybe('rerun_on_publish', yesOrNo)),
     ...some('drain', fields.maybe('drain', path)),
@@ -132,7 +138,7 @@ function readController(fields: Fields, kind: FileKind): Partial<ServiceSpec> {
     if (stray === undefined) return {}
     throw fields.fail(stray, `${stray} needs controller`)
   }
-  const clash = firstOf('ready', 'publish', 'strict_serial')
+  const clash = firstOf('ready', 'publish', 'recheck_on', 'strict_serial')
   if (clash !== undefined) {
     throw fields.fail(clash, `${clash} cannot be combined with controller`, {
       hint: 'the controller reports readiness and values, and servers orders restarts',

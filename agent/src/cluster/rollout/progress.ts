@@ -6,6 +6,7 @@ import { brief, type RoleReport } from '../node/published.ts'
 import { Stored } from '../placement/stored.ts'
 import type { RoleSpec } from '../reconciler/assignment.ts'
 import { Probe, type RunProbe } from './readiness.ts'
+import type { Stamp } from './recheck.ts'
 import { REMOVAL } from './summary.ts'
 
 interface Entry extends Progress {
@@ -17,6 +18,7 @@ export interface ProgressPort {
   readonly clock: Clock
   readonly file: string
   readonly probe: RunProbe
+  readonly stamp?: Stamp
   readonly onChange: () => void
   /** A run of the role has ended, or its readiness has changed. */
   readonly onRun: (role: string) => void
@@ -108,7 +110,7 @@ export class NodeProgress {
    * role is probed at any version: an upgrade applies it only when all nodes have the package.
    */
   watch(works: readonly RoleSpec[]): void {
-    const { clock, probe: run, onChange, onRun } = this.#port
+    const { clock, probe: run, stamp, onChange, onRun } = this.#port
     const applied = works.flatMap((work) => {
       const { state, version } = this.of(work.role) ?? {}
       const isCurrent = version === work.version || work.bundle === undefined
@@ -119,7 +121,8 @@ export class NodeProgress {
       probe.stop()
       this.#probes.delete(role)
     }
-    for (const { role, version = '', service: { ready } = {} } of applied) {
+    for (const work of applied) {
+      const { role, version = '', service: { ready } = {} } = work
       if (ready === undefined || this.#probes.has(role)) continue
       let wasReady: boolean | undefined
       const onResult = (): void => {
@@ -127,7 +130,12 @@ export class NodeProgress {
         wasReady = probe.readiness.isReady
         onChange()
       }
-      const probe = new Probe(clock, () => run(role, ready), onResult)
+      const probe = new Probe(
+        clock,
+        () => run(role, ready),
+        onResult,
+        () => stamp?.(work),
+      )
       this.#probes.set(role, { version, probe })
       probe.start()
     }

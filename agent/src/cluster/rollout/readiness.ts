@@ -1,8 +1,9 @@
-// Runs a role's `ready` program on this node: often until it succeeds, then once a minute.
+// Runs a role's `ready` program on this node: often until it succeeds, then by recheck.ts.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { runProgram } from '../../shared/sys/process.ts'
 import { brief, type RoleReport } from '../node/published.ts'
 import { newUnitName, QUIET } from '../node/transient-unit.ts'
+import { Recheck } from './recheck.ts'
 
 export type Readiness = Pick<RoleReport, 'isReady' | 'isOverdue' | 'message'>
 
@@ -13,7 +14,6 @@ export type RunProbe = (role: string, program: string) => Promise<Answer>
 
 const FIRST_MS = 1000
 const FAILING_MOST_MS = 10_000
-const READY_MS = 60_000
 /** A service may take this long to start, or to follow a new leader. */
 export const OVERDUE_MS = 90_000
 const LIMIT_S = 20
@@ -25,13 +25,20 @@ export class Probe {
   readonly #clock: Clock
   readonly #run: () => Promise<Answer>
   readonly #onChange: () => void
+  readonly #recheck: Recheck
   #readiness: Readiness = {}
   #failingSinceMs: number | undefined
   #delayMs = FIRST_MS
   #turn = 0
   #cancel: () => void = () => undefined
 
-  constructor(clock: Clock, run: () => Promise<Answer>, onChange: () => void) {
+  constructor(
+    clock: Clock,
+    run: () => Promise<Answer>,
+    onChange: () => void,
+    stamp: () => string | undefined = () => undefined,
+  ) {
+    this.#recheck = new Recheck(clock, stamp)
     this.#clock = clock
     this.#run = run
     this.#onChange = onChange
@@ -57,6 +64,7 @@ export class Probe {
   }
 
   async #probe(turn: number): Promise<void> {
+    this.#recheck.begin()
     const answer = await this.#run().catch((error: unknown) => String(error))
     if (turn !== this.#turn) return
     const nowMs = this.#clock.now()
@@ -68,9 +76,11 @@ export class Probe {
       failure === undefined
         ? { isReady: true }
         : { isReady: false, message: brief(failure), ...(isOverdue ? { isOverdue } : {}) }
-    const delayMs = failure === undefined ? READY_MS : this.#delayMs
+    const again = (): void => void this.#probe(turn)
+    const delayMs = this.#delayMs
     this.#delayMs = failure === undefined ? FIRST_MS : Math.min(1.5 * delayMs, FAILING_MOST_MS)
-    this.#cancel = this.#clock.after(delayMs, () => void this.#probe(turn))
+    this.#cancel =
+      failure === undefined ? this.#recheck.whenDue(again) : this.#clock.after(delayMs, again)
     this.#onChange()
   }
 }

@@ -8,6 +8,7 @@ import type { KnownNode } from '../placement/directory.ts'
 import { type PlacedMember, reportOf } from '../placement/placement.ts'
 import { Stored } from '../placement/stored.ts'
 import type { RoleSpec } from '../reconciler/assignment.ts'
+import { Recheck, type Stamp } from './recheck.ts'
 
 export type Values = Readonly<Record<string, unknown>>
 /** By role, then by node id: the JSON of its values. */
@@ -19,6 +20,7 @@ export interface ValuesPort {
   readonly self: string
   /** Resolves to what the program has printed, and rejects where it fails. */
   readonly run: (role: string, program: string) => Promise<string>
+  readonly stamp?: Stamp
   /** The role is on its way to being ready, so its values are read often. */
   readonly isConverging: (role: string) => boolean
   readonly onChange: () => void
@@ -26,6 +28,7 @@ export interface ValuesPort {
 
 interface Reader {
   readonly program: string
+  readonly recheck: Recheck
   cancel: () => void
   isRunning: boolean
   isDue: boolean
@@ -45,7 +48,6 @@ interface Extras {
 const MAX_WARNINGS = 4
 const CONVERGING_MS = 2000
 const CONVERGING_MOST_MS = 15_000
-const SETTLED_MS = 60_000
 
 /** Undefined for anything but a JSON object. */
 export function parseValues(text: string | undefined): Values | undefined {
@@ -78,10 +80,12 @@ export class PublishedValues {
       this.#readers.delete(role)
       this.#extras.delete(role)
     }
-    for (const [role, program] of programs) {
+    for (const work of works) {
+      const { role, service: { publish: program } = {} } = work
       if (program === undefined || this.#readers.has(role)) continue
       this.#readers.set(role, {
         program,
+        recheck: new Recheck(this.#port.clock, () => this.#port.stamp?.(work)),
         cancel: () => undefined,
         isRunning: false,
         isDue: false,
@@ -105,16 +109,21 @@ export class PublishedValues {
     const seen = (): string => JSON.stringify([this.report(role), this.#extras.get(role)])
     const before = seen()
     try {
+      reader.recheck.begin()
       this.take(role, await run(role, reader.program))
     } catch (error) {
+      reader.recheck.forget()
       this.#fail(role, error)
     }
     reader.isRunning = false
     if (this.#readers.get(role) !== reader) return
     const isNew = seen() !== before
     reader.delayMs = isNew ? CONVERGING_MS : Math.min(1.5 * reader.delayMs, CONVERGING_MOST_MS)
-    const delayMs = reader.isDue ? 0 : isConverging(role) ? reader.delayMs : SETTLED_MS
-    reader.cancel = clock.after(delayMs, () => this.refresh(role))
+    const again = (): void => this.refresh(role)
+    const isSettled = !reader.isDue && !isConverging(role)
+    reader.cancel = isSettled
+      ? reader.recheck.whenDue(again)
+      : clock.after(reader.isDue ? 0 : reader.delayMs, again)
     if (isNew) onChange()
   }
 

@@ -70,6 +70,8 @@ export interface ServiceSpec {
   readonly ready?: string
   /** A program that prints this node's published values. */
   readonly publish?: string
+  /** Services and paths: `ready` and `publish` have the same answer while these are unchanged. */
+  readonly recheckOn?: readonly string[]
   /** False: a change of published values starts no round. */
   readonly isRerunOnPublish?: boolean
   /** False: the playbook reads no group that a node's roles or a leader make. */

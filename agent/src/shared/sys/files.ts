@@ -272,6 +272,12 @@ export function fileMark(path: string): string | undefined {
   return stats?.isFile() === true ? `${stats.size} ${stats.mtimeMs}` : undefined
 }
 
+/** The same for anything in a folder. A link is not followed. */
+export function entryMark(path: string): string | undefined {
+  const stats = lstatSync(path, { throwIfNoEntry: false })
+  return stats && `${stats.ino} ${stats.ctimeMs}`
+}
+
 export function removeFile(path: string): void {
   rmSync(path, { force: true })
 }
