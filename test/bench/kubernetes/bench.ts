@@ -9,6 +9,8 @@ import { Environments } from '../../lab/environments.ts'
 import { converge, podNodes } from '../../lab/kubernetes.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { isChosen, type Pair, type Row, runRows, timed } from '../ratios.ts'
+import { median } from '../report.ts'
+import { failover } from '../slurm/failover.ts'
 import { founding } from './founding.ts'
 
 const SERVICES =
@@ -91,22 +93,38 @@ async function idle(): Promise<Pair> {
   return [((await used()) - before) / IDLE_S, resident]
 }
 
-let idled: Promise<readonly [Pair, Pair]> | undefined
+async function keepOnly(...kept: readonly string[]): Promise<void> {
+  const off = SERVICES.filter((role) => !kept.includes(role)).map((role) => `${role}: {state: off}`)
+  await operator.operated(`config apply ${await operator.write(`roles: {${off.join(', ')}}\n`)}`)
+}
 
-/** Once, and last: it switches the services off. */
-function idleBoth(): Promise<readonly [Pair, Pair]> {
-  const off = `roles: {${SERVICES.map((role) => `${role}: {state: off}`).join(', ')}}\n`
-  idled ??= (async () => {
+async function slurmDeaths(): Promise<number> {
+  const times: number[] = []
+  for (const _ of isChosen('failover') ? [1, 2, 3] : []) {
+    times.push(...(await failover(cluster, 'env')))
+    await converge(last)
+  }
+  return median(times)
+}
+
+let compared: Promise<Record<'failover' | 'cpu' | 'rss', Pair>> | undefined
+
+/** With all services and without. Once, and last: it switches them off. */
+function compare(): NonNullable<typeof compared> {
+  compared ??= (async () => {
     await revive()
-    const on = await idle()
-    await operator.operated(`config apply ${await operator.write(off)}`)
-    return [on, await idle()] as const
+    const [cpu, rss] = await idle()
+    const withAll = await slurmDeaths()
+    await keepOnly('users', 'slurm')
+    const alone = await slurmDeaths()
+    await keepOnly()
+    const [meshCpu, meshRss] = await idle()
+    return { failover: [withAll, alone], cpu: [cpu, meshCpu], rss: [rss, meshRss] } as const
   })()
-  return idled
+  return compared
 }
 
 const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 2 } as const
-const ALONE = { peer: 'the mesh alone', prepare: async () => void (await idleBoth()) } as const
 
 const ROWS: readonly Row[] = [
   {
@@ -133,20 +151,28 @@ const ROWS: readonly Row[] = [
     measure: death,
   },
   {
+    id: 'failover',
+    title: "SLURM's leader dies with all services on, until a new job has run",
+    peer: 'the same with SLURM alone',
+    unit: 's',
+    target: 1.3,
+    measure: async () => (await compare()).failover,
+  },
+  {
     id: 'cpu',
     title: 'CPU of the idle agent and controllers, all services on',
     unit: 'ms/s',
     target: 2,
-    measure: () => idleBoth().then(([[on], [off]]) => [on, off]),
-    ...ALONE,
+    peer: 'the mesh alone',
+    measure: async () => (await compare()).cpu,
   },
   {
     id: 'rss',
     title: 'their memory',
     unit: 'MiB',
     target: 1.3,
-    measure: () => idleBoth().then(([[, on], [, off]]) => [on, off]),
-    ...ALONE,
+    peer: 'the mesh alone',
+    measure: async () => (await compare()).rss,
   },
 ]
 

@@ -5,10 +5,11 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { overlayOf, untilThere } from '../../lab/agents.ts'
-import { Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
+import { overlayOf } from '../../lab/agents.ts'
+import { Cluster } from '../../lab/cluster.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { type Pair, type Row, runRows, timed } from '../ratios.ts'
+import { failover, inOrder } from './failover.ts'
 import { PEER, startPeer } from './peer.ts'
 
 const HEADING = '## SLURM and MPI'
@@ -21,30 +22,10 @@ async function both(script: (slurm: string) => string, times = 1): Promise<Pair>
   return [ours / times, (await timed(cluster.first, script(`env ${PEER}`))) / times]
 }
 
-/** The leader first. */
-async function inOrder(): Promise<[TestNode, TestNode, TestNode]> {
-  const leader = await cluster.leaderOf('slurm')
-  return [leader, ...cluster.up.filter((node) => node !== leader)] as [TestNode, TestNode, TestNode]
-}
-
 /** One death for both: the node is our leader and the peer's controller. */
-async function failover(): Promise<Pair> {
-  await cluster.ready('slurm', ({ copies }) => copies === 3)
-  const nodes = await inOrder()
-  const [leader, , survivor] = nodes
-  await startPeer(nodes)
-  await survivor.read('sleep 6')
-  await cluster.kill(leader)
-  // New attempts each half second, so that no client's own back-off is measured.
-  const job = (slurm: string, done: string): string =>
-    `rm -f ${done}; until test -e ${done}; do { ${slurm} timeout 5 srun -w ${survivor.name} --overlap touch ${done} & } 2>/dev/null; sleep 0.5; done`
-  const pair = await Promise.all([
-    timed(survivor, job('env', 'ours')),
-    timed(survivor, job(`env ${PEER}`, 'peer')),
-  ])
-  await cluster.restart(leader)
-  await untilThere(survivor, CONVERGED_MS, 'test "$(sinfo -h -t idle -o %D)" = 3')
-  return pair
+async function death(): Promise<Pair> {
+  await startPeer(await inOrder(cluster))
+  return (await failover(cluster, 'env', `env ${PEER}`)) as [number, number]
 }
 
 const STREAM = `
@@ -132,14 +113,14 @@ const ROWS: readonly Row[] = [
     peer: 'backup controller, shared folder, `SlurmctldTimeout=10`',
     unit: 's',
     target: 0.6,
-    measure: failover,
+    measure: death,
   },
 ]
 
 try {
   await cluster.join(...cluster.started.nodes)
   await cluster.ready('accounting')
-  await startPeer(await inOrder())
+  await startPeer(await inOrder(cluster))
   await both((slurm) => `${slurm} srun -N3 hostname`)
   await runRows(HEADING, ROWS)
 } finally {

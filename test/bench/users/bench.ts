@@ -20,7 +20,7 @@ async function imported(count: number): Promise<number> {
   await put(cluster.first, Buffer.from(`Username\n${names.join('\n')}\n`), '/root/class.csv')
   const all = (listing: string): string => `test "$(${listing} | grep -c ^${prefix})" = ${count}`
   const time = await seconds(async () => {
-    const { exitCode, stderr } = await operator.operate('user import /root/class.csv')
+    const { exitCode, stderr } = await operator.operate('user import /root/class.csv --no-invite')
     assert.equal(exitCode, 0, stderr)
     for (const node of cluster.up) {
       await untilThere(

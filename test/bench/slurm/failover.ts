@@ -1,0 +1,28 @@
+// The death of SLURM's leader, for the suites that time it.
+import { untilThere } from '../../lab/agents.ts'
+import { type Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
+import type { TestNode } from '../../lab/nodes.ts'
+import { timed } from '../ratios.ts'
+
+/** The leader first. */
+export async function inOrder(cluster: Cluster): Promise<[TestNode, TestNode, TestNode]> {
+  await cluster.ready('slurm', ({ copies }) => copies === 3)
+  const leader = await cluster.leaderOf('slurm')
+  return [leader, ...cluster.up.filter((node) => node !== leader)] as [TestNode, TestNode, TestNode]
+}
+
+/** Seconds until a new job has run, for each of `slurms`: the words before its commands. */
+export async function failover(cluster: Cluster, ...slurms: readonly string[]): Promise<number[]> {
+  const [leader, , survivor] = await inOrder(cluster)
+  await survivor.read('sleep 6')
+  await cluster.kill(leader)
+  // New attempts each half second, so that no client's own back-off is measured.
+  const job = (slurm: string, done: string): string =>
+    `rm -f ${done}; until test -e ${done}; do { ${slurm} timeout 5 srun -w ${survivor.name} --overlap touch ${done} & } 2>/dev/null; sleep 0.5; done`
+  const times = await Promise.all(
+    slurms.map((slurm, at) => timed(survivor, job(slurm, `ran${at}`))),
+  )
+  await cluster.restart(leader)
+  await untilThere(survivor, CONVERGED_MS, 'test "$(sinfo -h -t idle -o %D)" = 3')
+  return times
+}
