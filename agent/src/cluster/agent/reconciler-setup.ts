@@ -227,9 +227,8 @@ export class Reconciler {
   /** This one, or something about ourselves. */
   membersChanged(id?: NodeId): void {
     if (id !== undefined) this.#cutOff.look([id])
+    // That takes changes together, and then has the mesh and the rounds look.
     this.services.changed()
-    this.#mesh.lookIfChanged()
-    this.coordinating.membersChanged()
   }
 
   /** This machine is not as the role has left it; false where nobody could be told. */

@@ -3,7 +3,6 @@
 import { dirname, join } from 'node:path'
 import { fileStamp } from '../../shared/sys/files.ts'
 import type { Desired } from '../config/document.ts'
-import { openValue } from '../config/sealed.ts'
 import { Controllers } from '../controllers/controllers.ts'
 import { SYSTEMD } from '../controllers/unit.ts'
 import type { Elections } from '../election/driver/driver.ts'
@@ -33,7 +32,8 @@ import { Sleep } from '../sleep/sleep.ts'
 import { RoleInputs } from './role-inputs.ts'
 import type { ServicesPort } from './services-port.ts'
 
-const TOGETHER_MS = 50
+/** Each member's change costs a pass over all members, so a larger cluster takes more together. */
+const togetherMs = (members: number): number => Math.min(Math.max(5 * members, 50), 1000)
 /** While a node that was chosen by count is down. */
 const CHOICES_AGAIN_MS = 2000
 
@@ -52,6 +52,7 @@ export class Services {
   #program: string | undefined
   #placement: Placement | undefined
   #published = ''
+  #togetherMs = togetherMs(1)
   #cancel: (() => void) | undefined
   #cancelChoices: () => void = () => undefined
   #isClosed = false
@@ -160,7 +161,7 @@ export class Services {
   changed(): void {
     this.#placement = undefined
     if (this.#isClosed) return
-    this.#cancel ??= this.#port.clock.after(TOGETHER_MS, () => this.#look())
+    this.#cancel ??= this.#port.clock.after(this.#togetherMs, () => this.#look())
   }
 
   event(event: ElectionEvent): void {
@@ -311,7 +312,7 @@ export class Services {
       groups: this.#directory.groups(members, desired.groups ?? {}, choices),
       hasServices: works.some(({ service }) => service !== undefined),
       secrets: this.#port.secrets,
-      open: (sealed) => openValue(sealed, this.#port.network.network.discoverySecret),
+      open: inputs.opener(desired, this.#port.network.network.discoverySecret),
     }
   }
 
@@ -343,6 +344,7 @@ export class Services {
     this.#controllers.update(works, this.#program ?? '')
     this.#removals.look(this.progress.roles())
     this.#publish(works)
+    this.#togetherMs = togetherMs(this.placement.members.length)
     this.sleep.look()
     onChange()
   }

@@ -2,6 +2,7 @@
 // are data, so nothing that a user or another node has written is rendered as a template.
 import { createHash } from 'node:crypto'
 import type { Desired } from '../config/document.ts'
+import { openValue } from '../config/sealed.ts'
 import { gidFor } from '../config/users.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { isInGroup } from '../placement/groups.ts'
@@ -12,6 +13,18 @@ import { MESH } from '../services/builtin-roles.ts'
 
 /** Opens a sealed value; undefined where it was not sealed for this cluster. */
 export type Open = (sealed: string) => string | undefined
+
+const opened = new WeakMap<object, Map<string, string | undefined>>()
+
+/** Opens each value of a configuration once: every look at the roles checks all passwords. */
+export function opener({ users = [] }: Desired, secret: Uint8Array): Open {
+  const known = opened.get(users) ?? new Map<string, string | undefined>()
+  opened.set(users, known)
+  return (sealed) => {
+    if (!known.has(sealed)) known.set(sealed, openValue(sealed, secret))
+    return known.get(sealed)
+  }
+}
 
 /** `program`: digest of the package's playbooks, for a built-in role. */
 export function versionOf(work: RoleSpec, desired: Desired, program: string): string {

@@ -78,6 +78,8 @@ export class RoundScheduler {
   /** Roles whose next round is to pass over nobody. */
   readonly #pressing = new Set<string>()
   readonly #planning: DryRuns
+  /** During a look at all roles, which then share one listing. */
+  #members: readonly MemberView[] | undefined
   #audits = 0
   #roles = ''
   #cancelAudit: () => void = () => undefined
@@ -147,6 +149,15 @@ export class RoundScheduler {
   }
 
   membersChanged(): void {
+    this.#members = this.#port.members()
+    try {
+      this.#lookAtRoles()
+    } finally {
+      this.#members = undefined
+    }
+  }
+
+  #lookAtRoles(): void {
     for (const round of this.#rounds.values()) round.lookIfChanged()
     for (const { role, scope } of this.#port.work()) {
       if (scope !== 'node' || role === MESH) continue
@@ -323,7 +334,7 @@ export class RoundScheduler {
     if (inputs === undefined) return undefined
     const ignoresRoles = role === MESH || work.service?.isRerunOnRoles === false
     const isRolesRead = !ignoresRoles || work.group !== undefined
-    const members = this.#port.members().map((member) => {
+    const members = (this.#members ?? this.#port.members()).map((member) => {
       const { id, state, hostname, addresses, roles, wireguardKey, overlayIpv4, details } = member
       const { gpus, labels } = details ?? {}
       const own = [member.name, labels, isRolesRead ? [roles, member.groups] : []]
