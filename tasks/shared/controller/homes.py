@@ -3,6 +3,7 @@ runs as a unit of its own, because a copy can take hours and a user may stay log
 
 import os
 import pwd
+import random
 import time
 from collections.abc import Callable
 from functools import partial
@@ -207,6 +208,8 @@ def work(node: str) -> None:
             prepare(view, source)
         if not has_groups:
             group_folders.make(view, source)
+        # So that the nodes share the work, and seldom make the same home at once.
+        random.shuffle(names)
         for name in [each for each in names if retry_at.get(each, 0) <= time.monotonic()]:
             account = account_of(name)
             try:
