@@ -32,7 +32,7 @@ import {
 import { answerSecrets, RoleSecrets, revokedName } from '../reconciler/role-secrets.ts'
 import { answerApplyRequests, SYSTEMD_UNITS } from '../reconciler/scheduler/apply-handler.ts'
 import { Watches } from '../reconciler/scheduler/drift-watches.ts'
-import { InSyncPlays } from '../reconciler/scheduler/in-sync.ts'
+import { InSyncPlays, inputsOf } from '../reconciler/scheduler/in-sync.ts'
 import { RoundScheduler, type RoundSchedulerPort } from '../reconciler/scheduler/rounds.ts'
 import { SystemdRoles } from '../reconciler/scheduler/units.ts'
 import type { Preview } from '../rollout/preview.ts'
@@ -127,6 +127,10 @@ export class Reconciler {
       ...SYSTEMD_UNITS,
       secrets,
       settled: this.#settled,
+      stateOf: (role) => ({
+        inputs: inputsOf(this.coordinating.work(role)),
+        isReady: this.services.isReady(role),
+      }),
       folder: triedFolder(settings),
       onLate: (role) => void this.#tellLate(role),
     })

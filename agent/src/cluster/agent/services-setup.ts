@@ -228,6 +228,12 @@ export class Services {
     return previewOf(this.#view(), this.#view(next, this.#place(next)), port)
   }
 
+  /** On this node. */
+  isReady(role: string): boolean {
+    const work = this.works().find((each) => each.role === role)
+    return this.#controllers.report(role, this.progress.report(role, work)).isReady === true
+  }
+
   roundInputs(work: RoleWork): unknown {
     return roundInputs(work, this.#view())
   }

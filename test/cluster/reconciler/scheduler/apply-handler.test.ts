@@ -41,12 +41,14 @@ let done: string[]
 let quiet: boolean[]
 let clock: HandClock
 let stop: UnitPort['stop']
+let state: { inputs: string | undefined; isReady: boolean }
 
 test.before(async () => {
   room = await openRoom(71, 72, 73)
   gate = await room.gate(71, { judge: () => undefined })
   answerApplyRequests(gate.gate.calls, {
     settled,
+    stateOf: () => state,
     folder,
     clock: {
       now: () => clock.now(),
@@ -79,6 +81,7 @@ test.after(async () => {
 test.before.each(() => {
   script = 'echo "$0 $*"'
   done = []
+  state = { inputs: undefined, isReady: true }
   quiet = []
   clock = handClock()
   stop = (unit) => {
@@ -104,6 +107,35 @@ async function until(isSo: () => boolean): Promise<void> {
 }
 
 const UNIT = 'cluster-os-act-web'
+
+test('a visit soon after one that changed nothing starts no unit, unless anything differs', async () => {
+  const end = { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 3 }
+  const starts = async (ask: Head = {}, said = end): Promise<boolean> => {
+    script = `echo '${JSON.stringify(said)}'`
+    done = []
+    assert.deepEqual(JSON.parse(await read(act(ask))), said)
+    return done.includes(`start ${UNIT}`)
+  }
+  state.inputs = 'first'
+  assert.deepEqual([await starts(), await starts()], [true, false])
+  const changes = [
+    () => Object.assign(state, { inputs: 'second' }),
+    () => settled.forget('web'),
+    () => clock.pass(300_000),
+    () => starts({ pressing: true }, { ...end, changed: 1 }),
+    () => starts({ basis: 'b'.repeat(64) }),
+  ]
+  for (const change of changes) {
+    await change()
+    assert.deepEqual([await starts(), await starts()], [true, false], String(change))
+  }
+  for (const ask of [{ check: true }, { more: true }, { play: 1 }, { play: 1 }]) {
+    assert.ok(await starts(ask), JSON.stringify(ask))
+  }
+  state.isReady = false
+  assert.ok(await starts())
+  settled.forget('web')
+})
 
 test('a coordinator hears what the unit says, which has been told the play and its basis', async () => {
   assert.equal(

@@ -11,7 +11,7 @@ import { GateRefusal, type GateStream, isLeft } from '../../gate/stream.ts'
 import { asUnit, QUIET, stopUnit } from '../../node/transient-unit.ts'
 import { unreportedFile } from '../backoff.ts'
 import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
-import type { InSyncPlays } from './in-sync.ts'
+import type { InSyncPlays, Repeat } from './in-sync.ts'
 
 /** What a task is doing is ended first; see shared/sys/pipe.ts for programs. */
 const STOP_MS = 30_000
@@ -45,6 +45,8 @@ export interface UnitPort {
 export interface ApplyHandlerPort extends UnitPort {
   readonly secrets: Pick<RoleSecrets, 'take' | 'giveBack'>
   readonly settled: InSyncPlays
+  /** The digest of this node's inputs to a role, and whether the role is ready here. */
+  readonly stateOf?: (role: string) => { inputs: string | undefined; isReady: boolean }
   /** Where each role has a folder for what is remembered of it. */
   readonly folder: string
   /** What its coordinator had not waited for, or was cut off from, has come to its end. */
@@ -103,7 +105,8 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void>
   if (ask['more'] === true) flags.push('--more')
   const look = isCheck
     ? undefined
-    : port.settled.begin(token.role, Number(play), `${token.term} ${basis}`)
+    : port.settled.begin(token.role, Number(play), `${token.term} ${basis}`, repeatOf(call, port))
+  if (look?.answer !== undefined) return void lane.write(look.answer)
   const words = ['act', token.role, ...flags]
   const answering = answerByUnit(lane, unit, words, port, {
     signal: fenced,
@@ -113,6 +116,15 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void>
   const end = await answering.finally(() => port.secrets.giveBack(token.role))
   if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
   if (hasUntold(call, port) && (await isHeard(lane, port.clock))) removeFile(untoldOf(call, port))
+}
+
+/** A role with several plays always runs, as one may read what another has done elsewhere. */
+function repeatOf(call: CoordinatorCall, port: ApplyHandlerPort): Repeat {
+  const { play, more, pressing } = call.ask
+  const { inputs, isReady = false } = port.stateOf?.(call.token.role) ?? {}
+  const isOnlyPlay = play === 0 && more !== true
+  const isAllowed = isReady && isOnlyPlay && pressing !== true && !hasUntold(call, port)
+  return { inputs, isAllowed, nowMs: port.clock.now() }
 }
 
 const untoldOf = ({ token, ask }: CoordinatorCall, { folder }: ApplyHandlerPort): string =>
