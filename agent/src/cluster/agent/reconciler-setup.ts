@@ -127,10 +127,11 @@ export class Reconciler {
       ...SYSTEMD_UNITS,
       secrets,
       settled: this.#settled,
-      stateOf: (role) => ({
-        inputs: inputsOf(this.coordinating.work(role)),
-        isReady: this.services.isReady(role),
-      }),
+      stateOf: (role) => {
+        const work = this.coordinating.work(role)
+        const waiting = work?.pausedUntilMs === undefined ? work?.waiting : undefined
+        return { inputs: inputsOf(work), isReady: this.services.isReady(role), waiting }
+      },
       folder: triedFolder(settings),
       onLate: (role) => void this.#tellLate(role),
     })

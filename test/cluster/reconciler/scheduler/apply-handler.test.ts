@@ -13,6 +13,7 @@ import { unreportedFile } from '../../../../agent/src/cluster/reconciler/backoff
 import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import {
   answerApplyRequests,
+  type RoleState,
   type UnitPort,
 } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
 import { InSyncPlays } from '../../../../agent/src/cluster/reconciler/scheduler/in-sync.ts'
@@ -41,7 +42,7 @@ let done: string[]
 let quiet: boolean[]
 let clock: HandClock
 let stop: UnitPort['stop']
-let state: { inputs: string | undefined; isReady: boolean }
+let state: RoleState
 
 test.before(async () => {
   room = await openRoom(71, 72, 73)
@@ -108,6 +109,13 @@ async function until(isSo: () => boolean): Promise<void> {
 
 const UNIT = 'cluster-os-act-web'
 
+test('a role that waits for another is refused without a unit', async () => {
+  state = { ...state, waiting: 'waiting for the role users' }
+  const refusal = { event: 'refused', reason: 'waiting', message: state.waiting }
+  assert.deepEqual(JSON.parse(await read(act())), refusal)
+  assert.deepEqual(done, [`stop ${UNIT}`])
+})
+
 test('a visit soon after one that changed nothing starts no unit, unless anything differs', async () => {
   const end = { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 3 }
   const starts = async (ask: Head = {}, said = end): Promise<boolean> => {
@@ -116,7 +124,7 @@ test('a visit soon after one that changed nothing starts no unit, unless anythin
     assert.deepEqual(JSON.parse(await read(act(ask))), said)
     return done.includes(`start ${UNIT}`)
   }
-  state.inputs = 'first'
+  state = { ...state, inputs: 'first' }
   assert.deepEqual([await starts(), await starts()], [true, false])
   const changes = [
     () => Object.assign(state, { inputs: 'second' }),
@@ -132,7 +140,7 @@ test('a visit soon after one that changed nothing starts no unit, unless anythin
   for (const ask of [{ check: true }, { more: true }, { play: 1 }, { play: 1 }]) {
     assert.ok(await starts(ask), JSON.stringify(ask))
   }
-  state.isReady = false
+  state = { ...state, isReady: false }
   assert.ok(await starts())
   settled.forget('web')
 })

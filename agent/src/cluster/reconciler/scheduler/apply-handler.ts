@@ -10,6 +10,7 @@ import type { Calls, CoordinatorCall } from '../../gate/handlers.ts'
 import { GateRefusal, type GateStream, isLeft } from '../../gate/stream.ts'
 import { asUnit, QUIET, stopUnit } from '../../node/transient-unit.ts'
 import { unreportedFile } from '../backoff.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
 import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
 import type { InSyncPlays, Repeat } from './in-sync.ts'
 
@@ -42,11 +43,19 @@ export interface UnitPort {
   readonly stop: (unit: string) => Promise<void>
 }
 
+/** Of a role on this node. */
+export interface RoleState {
+  /** The digest of what the node gives the playbook. */
+  readonly inputs: string | undefined
+  readonly isReady: boolean
+  /** Why it is not applied yet. */
+  readonly waiting?: string | undefined
+}
+
 export interface ApplyHandlerPort extends UnitPort {
   readonly secrets: Pick<RoleSecrets, 'take' | 'giveBack'>
   readonly settled: InSyncPlays
-  /** The digest of this node's inputs to a role, and whether the role is ready here. */
-  readonly stateOf?: (role: string) => { inputs: string | undefined; isReady: boolean }
+  readonly stateOf?: (role: string) => RoleState
   /** Where each role has a folder for what is remembered of it. */
   readonly folder: string
   /** What its coordinator had not waited for, or was cut off from, has come to its end. */
@@ -99,13 +108,25 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void>
   if (secret !== undefined) port.secrets.take(token.role, secret, bringing)
   for (const [name, each] of named) port.secrets.take(secretKey(token.role, name), each, bringing)
   lane.begin({ term: token.term })
+  const state = port.stateOf?.(token.role)
+  // A unit would only say the same.
+  if (state?.waiting !== undefined) {
+    port.secrets.giveBack(token.role)
+    const refusal: ApplyEvent = { event: 'refused', reason: 'waiting', message: state.waiting }
+    return void lane.write(`${JSON.stringify(refusal)}\n`)
+  }
   const flags = ['--play', String(play), '--basis', basis]
   if (isCheck) flags.push('--check')
   if (ask['pressing'] === true) flags.push('--pressing')
   if (ask['more'] === true) flags.push('--more')
   const look = isCheck
     ? undefined
-    : port.settled.begin(token.role, Number(play), `${token.term} ${basis}`, repeatOf(call, port))
+    : port.settled.begin(
+        token.role,
+        Number(play),
+        `${token.term} ${basis}`,
+        repeatOf(call, port, state),
+      )
   if (look?.answer !== undefined) return void lane.write(look.answer)
   const words = ['act', token.role, ...flags]
   const answering = answerByUnit(lane, unit, words, port, {
@@ -119,9 +140,9 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void>
 }
 
 /** A role with several plays always runs, as one may read what another has done elsewhere. */
-function repeatOf(call: CoordinatorCall, port: ApplyHandlerPort): Repeat {
+function repeatOf(call: CoordinatorCall, port: ApplyHandlerPort, state?: RoleState): Repeat {
   const { play, more, pressing } = call.ask
-  const { inputs, isReady = false } = port.stateOf?.(call.token.role) ?? {}
+  const { inputs, isReady = false } = state ?? {}
   const isOnlyPlay = play === 0 && more !== true
   const isAllowed = isReady && isOnlyPlay && pressing !== true && !hasUntold(call, port)
   return { inputs, isAllowed, nowMs: port.clock.now() }
