@@ -1,8 +1,9 @@
 // `make bench SUITE=room`: one lab grows from 3 to 30 nodes. ROWS='3 10' chooses the sizes.
 //
 //   node test/bench/room/bench.ts ROUNDS SIZES [--write]
-import { readFileSync } from 'node:fs'
-import { totalmem } from 'node:os'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir, totalmem } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../../lab/agents.ts'
 import { Cluster, statusOn } from '../../lab/cluster.ts'
@@ -10,11 +11,12 @@ import { Environments } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { seconds, timed } from '../ratios.ts'
 import { machine, median, pageWith, writeSection } from '../report.ts'
+import { takeTurns } from './turns.ts'
 import { usageOf } from './usage.ts'
 
 const HEADING = '## From 3 to 30 nodes'
 const NODE_BYTES = 2 ** 29
-const IDLE_S = 120
+const IDLE_S = 100
 const LIMIT_MS = 3_600_000
 /** All roles stay ready for this long, and the CPU of that time counts. */
 const CALM_MS = 15_000
@@ -37,7 +39,10 @@ const sizes = (process.argv[3] || '3 10 20 30')
   .split(' ')
   .map(Number)
   .filter((size) => size * NODE_BYTES < totalmem())
-const cluster = await Cluster.start(Math.max(...sizes) + 1, 'users,shared,slurm,accounting')
+const shared = mkdtempSync(join(tmpdir(), 'cluster-os-bench-'))
+const cluster = await Cluster.start(Math.max(...sizes) + 1, 'users,shared,slurm,accounting', {
+  shared,
+})
 const { nodes } = cluster.started
 
 async function isReady(): Promise<boolean> {
@@ -57,7 +62,7 @@ async function cost(
   const before = await usageOf(members)
   let calmMs = 0
   const isCalm = async (): Promise<boolean> => {
-    await sleep(1000)
+    await sleep(2500)
     calmMs = (await isReady()) ? calmMs || performance.now() : 0
     return calmMs > 0 && performance.now() - calmMs >= CALM_MS
   }
@@ -84,7 +89,7 @@ async function started(): Promise<number> {
 const shown = (value: number, unit: string): string => `${Number(value.toPrecision(3))} ${unit}`
 
 async function idle(size: number): Promise<string[]> {
-  await sleep(60_000)
+  await sleep(30_000)
   const [processes, before] = [await started(), await usageOf(cluster.up)]
   await sleep(IDLE_S * 1000)
   const after = await usageOf(cluster.up)
@@ -119,6 +124,7 @@ async function measure(size: number): Promise<string> {
 }
 
 try {
+  for (const [index, node] of nodes.entries()) await takeTurns(node, index)
   const lines = [`| ${COLUMNS.join(' | ')} |`, `${'|---'.repeat(COLUMNS.length)}|`]
   console.log(lines[0])
   for (const size of sizes) {
@@ -133,4 +139,5 @@ try {
   }
 } finally {
   await cluster.started.remove()
+  rmSync(shared, { recursive: true, force: true })
 }
