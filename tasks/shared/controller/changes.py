@@ -47,10 +47,15 @@ def firewall_generation() -> bytes:
 
 
 def connections(port: int) -> set[tuple[str, str]]:
-    """Both ends of those to `port`, and of those from a privileged port, as to a brick."""
+    """Both ends of those to `port`, and of those with a privileged port, as all of a brick."""
     rows = [line.split()[1:4] for line in read_text(Path("/proc/net/tcp")).splitlines()[1:]]
     return {
         (local, remote)
         for local, remote, state in rows
-        if state == ESTABLISHED and (int(remote[-4:], 16) == port or int(local[-4:], 16) < 1024)
+        if state == ESTABLISHED
+        and (port_of(remote) == port or min(map(port_of, (local, remote))) < 1024)
     }
+
+
+def port_of(address: str) -> int:
+    return int(address[-4:], 16)
