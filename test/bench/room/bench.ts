@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { $ } from '../../../lab/command.ts'
 import { until } from '../../lab/agents.ts'
 import { Cluster, statusOn } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
@@ -16,6 +17,8 @@ import { usageOf } from './usage.ts'
 
 const HEADING = '## From 3 to 30 nodes'
 const NODE_BYTES = 2 ** 29
+/** Only these vote and lead, and they get the cores first: a lease lasts 3 s. */
+const VOTERS = 3
 const IDLE_S = 100
 const LIMIT_MS = 3_600_000
 /** All roles stay ready for this long, and the CPU of that time counts. */
@@ -75,7 +78,11 @@ async function cost(
 
 function grow(size: number): Promise<[number, number]> {
   const joining = nodes.slice(cluster.up.length, size)
-  return cost(() => cluster.join(...joining), joining)
+  const isFirst = cluster.up.length === 0
+  return cost(async () => {
+    await cluster.join(...joining.slice(0, isFirst ? VOTERS : 0))
+    await cluster.joinAsWorkers(...joining.slice(isFirst ? VOTERS : 0))
+  }, joining)
 }
 
 /** The last process id rises by one for each process and thread. */
@@ -125,6 +132,7 @@ async function measure(size: number): Promise<string> {
 
 try {
   for (const [index, node] of nodes.entries()) await takeTurns(node, index)
+  await $`docker update --cpu-shares 32768 ${nodes.slice(0, VOTERS).map((node) => node.container)}`
   const lines = [`| ${COLUMNS.join(' | ')} |`, `${'|---'.repeat(COLUMNS.length)}|`]
   console.log(lines[0])
   for (const size of sizes) {
