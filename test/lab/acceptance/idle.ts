@@ -22,16 +22,18 @@ const COUNTERS = `for unit in ${UNITS.join(' ')}; do
   echo $unit $(cut -d ' ' -f 11 /proc/$pid/stat) $(grep ^write_bytes /proc/$pid/io) && test -e /proc/$pid || exit
 done`
 
+const countersOf = async ({ nodes }: ServicesLab): Promise<string> =>
+  (await Promise.all(nodes.map((node) => node.read(COUNTERS)))).join('\n')
+
 export function idleTests(test: Suite, lab: ServicesLab): void {
   test.campaign(
     'the agent and the controllers of an idle node start no program and write nothing to disk',
     async () => {
-      const read = () => Promise.all(lab.nodes.map((node) => node.read(COUNTERS)))
       let seen = ''
       const isQuiet = async (): Promise<boolean> => {
-        const before = (await read()).join('\n')
+        const before = await countersOf(lab)
         await sleep(QUIET_MS)
-        const after = (await read()).join('\n')
+        const after = await countersOf(lab)
         seen = `${before}\n\nand then\n\n${after}`
         return before === after
       }

@@ -126,7 +126,7 @@ test('a visit soon after one that changed nothing starts no unit, unless anythin
   }
   state = { ...state, inputs: 'first' }
   assert.deepEqual([await starts(), await starts()], [true, false])
-  const changes = [
+  const changes: (() => unknown)[] = [
     () => Object.assign(state, { inputs: 'second' }),
     () => settled.forget('web'),
     () => clock.pass(300_000),
