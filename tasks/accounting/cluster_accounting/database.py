@@ -4,6 +4,7 @@ A leader that loads the dump writes a new random token to its database's folder 
 While the two are equal, no other node has led since, so the database is at least as new as the dump.
 """
 
+import filecmp
 import gzip
 import secrets
 import shutil
@@ -91,11 +92,13 @@ def write_dump() -> None:
     command = ["mariadb-dump", OPTIONS, "--single-transaction", "--skip-dump-date", "slurm"]
     try:
         with (
-            gzip.open(draft, "wb", compresslevel=3) as target,
+            gzip.GzipFile(draft, "wb", compresslevel=3, mtime=0) as target,
             piped(command, stdout=subprocess.PIPE) as pipe,
         ):
             shutil.copyfileobj(pipe, target)
-        commit(draft, DUMP)
+        # InnoDB's log also advances without a change of the data. A new file would go to the standbys.
+        if not (DUMP.exists() and filecmp.cmp(draft, DUMP, shallow=False)):
+            commit(draft, DUMP)
     finally:
         draft.unlink(missing_ok=True)
 
