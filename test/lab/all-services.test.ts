@@ -10,7 +10,6 @@ import { crowdTests } from './acceptance/crowd.ts'
 import { dailyWorkTests } from './acceptance/daily-work.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { hubSettingTests } from './acceptance/hub-settings.ts'
-import { idleTests } from './acceptance/idle.ts'
 import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
@@ -33,8 +32,6 @@ test('the whole selftest passes, and status names the hub', async () => {
   assert.match(await lab.node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
   assert.match((await lab.cluster.ready('kubernetes')).leader ?? '', /^node\d$/)
 })
-
-idleTests(test, lab)
 
 environmentTests(test, lab)
 

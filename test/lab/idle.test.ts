@@ -1,0 +1,52 @@
+// What a converged cluster does while nobody uses it.
+import assert from 'node:assert/strict'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { labSuite } from '../harness.ts'
+import { until, untilThere } from './agents.ts'
+import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { converge } from './kubernetes.ts'
+import type { TestNode } from './nodes.ts'
+
+const test = labSuite('lab/idle', { campaign: true, costSeconds: 0, timeoutMs: 1_500_000 })
+
+/** Longer than the minute after which programs and controllers look again. */
+const QUIET_MS = 65_000
+/** A process's count of its children's page faults rises with each child that ends. */
+const COUNTERS = `for unit in cluster-os cluster-os-controller-users cluster-os-controller-shared; do
+  pid=$(systemctl show -P MainPID $unit) && test -e /proc/$pid || exit
+  echo $unit $(cut -d ' ' -f 11 /proc/$pid/stat) $(grep ^write_bytes /proc/$pid/io)
+done`
+
+let cluster: Cluster
+/** It leads nothing, and has a copy of /shared and of the leaders' state. */
+let node: TestNode
+
+test.before(async () => {
+  cluster = await Cluster.start(3, 'users,shared,slurm,accounting')
+  await cluster.join(...cluster.started.nodes)
+  const leaders = [await cluster.leaderOf('slurm'), await cluster.leaderOf('accounting')]
+  node = cluster.up.findLast((each) => !leaders.includes(each)) as TestNode
+  await converge(node)
+})
+test.after(() => cluster.started.remove())
+
+test('the agent and the controllers start no program and write nothing to disk', async () => {
+  let [before, after] = ['', '']
+  const isQuiet = async (): Promise<boolean> => {
+    before = await node.read(COUNTERS)
+    await sleep(QUIET_MS)
+    after = await node.read(COUNTERS)
+    return before === after
+  }
+  await until('a quiet minute', 900_000, isQuiet, async () => `${before}\nand then\n${after}`)
+  assert.match(after, /^cluster-os \d+ write_bytes: \d+$/m)
+})
+
+test('they still notice a lost firewall table, and a new feature for SLURM', async () => {
+  await node.read(`nft flush table inet cluster_os_shared
+    mkdir -p /etc/slurm/features.d; echo new >/etc/slurm/features.d/test`)
+  await untilThere(node, CONVERGED_MS, 'nft list table inet cluster_os_shared | grep -q skuid')
+  await untilThere(node, CONVERGED_MS, `sinfo -h -n ${node.name} -o %f | grep -qw new`)
+})
+
+test.run()
