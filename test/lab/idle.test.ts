@@ -18,14 +18,16 @@ const COUNTERS = `for unit in cluster-os cluster-os-controller-users cluster-os-
 done`
 
 let cluster: Cluster
-/** It leads nothing, and has a copy of /shared and of the leaders' state. */
+/** A worker. A standby would store SLURM's state, which changes every minute. */
 let node: TestNode
 
 test.before(async () => {
-  cluster = await Cluster.start(3, 'users,shared,slurm,accounting')
-  await cluster.join(...cluster.started.nodes)
-  const leaders = [await cluster.leaderOf('slurm'), await cluster.leaderOf('accounting')]
-  node = cluster.up.findLast((each) => !leaders.includes(each)) as TestNode
+  cluster = await Cluster.start(2, 'users,shared,slurm,accounting')
+  const [first, second] = cluster.started.nodes as [TestNode, TestNode]
+  node = second
+  await cluster.join(first)
+  await cluster.joinAsWorkers(node)
+  await cluster.ready('accounting')
   await converge(node)
 })
 test.after(() => cluster.started.remove())
