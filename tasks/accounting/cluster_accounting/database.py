@@ -96,7 +96,7 @@ def write_dump() -> None:
             piped(command, stdout=subprocess.PIPE) as pipe,
         ):
             shutil.copyfileobj(pipe, target)
-        # InnoDB's log also advances without a change of the data. A new file would go to the standbys.
+        # A new file would go to the standbys, even with the same content.
         if not (DUMP.exists() and filecmp.cmp(draft, DUMP, shallow=False)):
             commit(draft, DUMP)
     finally:
