@@ -17,6 +17,7 @@ export class Cluster {
   /** Those with an agent that are up. */
   up: TestNode[] = []
   readonly #deb: string
+  #workerSeed: string | undefined
   readonly #seed: string
 
   private constructor(started: Started, seed: string, deb: string) {
@@ -57,7 +58,7 @@ export class Cluster {
 
   /** With a seed that lets them neither vote nor lead. */
   async joinAsWorkers(...nodes: readonly TestNode[]): Promise<void> {
-    const seed = this.desired.operator.seed('workers', ['--no-coordinate'])
+    const seed = (this.#workerSeed ??= this.desired.operator.seed('workers', ['--no-coordinate']))
     await Promise.all(nodes.map((node) => installAgent(node.container, this.#deb, seed, true)))
     this.up.push(...nodes)
   }
