@@ -237,16 +237,21 @@ export class Reconciler {
   }
 
   /** This machine is not as the role has left it; false where nobody could be told. */
-  async drifted(role: string): Promise<boolean> {
+  drifted(role: string): Promise<boolean> {
     this.#settled.forget(role)
+    return this.#askForRound(role, false)
+  }
+
+  async #askForRound(role: string, isLate: boolean): Promise<boolean> {
     // Where the tunnels are gone nobody else can come to mend them.
     if (role === MESH) this.#mesh.again()
-    return (await this.coordinating.tell('drifted', role)) === undefined
+    return (await this.coordinating.tell('drifted', role, isLate)) === undefined
   }
 
   /** What the coordinator did not wait for is over: it is to look at it. */
   async #tellLate(role: string): Promise<void> {
-    if (!(await this.drifted(role))) this.#after(LATE_AGAIN_MS, () => void this.#tellLate(role))
+    if (await this.#askForRound(role, true)) return
+    this.#after(LATE_AGAIN_MS, () => void this.#tellLate(role))
   }
 
   #after(delayMs: number, action: () => void): void {

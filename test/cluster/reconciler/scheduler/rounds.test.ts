@@ -110,9 +110,9 @@ class Bench {
   }
 
   /** A member says that its machine has moved; gives the reason where nobody wants to hear it. */
-  async cries(from: NodeId, role: unknown): Promise<string> {
+  async cries(from: NodeId, role: unknown, isLate?: true): Promise<string> {
     assert.ok(this.#drifted?.for === 'members')
-    const call = { from, nonce: '', ask: { role }, lane: { begin: () => undefined } }
+    const call = { from, nonce: '', ask: { role, isLate }, lane: { begin: () => undefined } }
     try {
       await this.#drifted.answer(call as unknown as Call)
       await this.clock.pass(500)
@@ -225,6 +225,19 @@ test('a round knows when the next one is due', async () => {
   assert.equal(bench.coordinating.work('web')?.isMoreDue, false)
   await bench.cries(OTHER, 'web')
   assert.equal(bench.coordinating.work('web')?.isMoreDue, true)
+})
+
+test('a member that finishes late gets another round, but does not hurry the running one', async () => {
+  const ending = Promise.withResolvers<RoundEnd>()
+  bench.round = () => ending.promise
+  await bench.elected('web')
+  assert.equal(await bench.cries(OTHER, 'web', true), 'heard')
+  assert.equal(bench.coordinating.work('web')?.isMoreDue, false)
+  ending.resolve('done')
+  await bench.clock.pass(60_000)
+  assert.deepEqual(bench.units, ['web runs', 'web runs'])
+  await bench.cries(THIRD, 'web', true)
+  assert.equal(bench.units.length, 3)
 })
 
 test('of a role whose machines share a secret a round is told it, and of no other', async () => {

@@ -73,6 +73,8 @@ export class RoundScheduler {
   readonly #lonely = new Map<string, RetryLoop>()
   /** Rises with each word that a machine is not as its role has left it. */
   readonly #drifts = new Map<string, number>()
+  /** Roles that get another round once the running one has ended by itself. */
+  readonly #late = new Set<string>()
   /** Of members that say so, or ask for a round. */
   readonly #heard: RateLimit
   /** Roles whose next round is to pass over nobody. */
@@ -182,15 +184,20 @@ export class RoundScheduler {
 
   /**
    * Tells a role's coordinator that this machine is not as the last run has left it, or that a
-   * person wants a round now. Says why not.
+   * person wants a round now. Says why not. `isLate`: it has only finished a play that a round did
+   * not wait for.
    */
-  async tell(kind: 'drifted' | 'resume', role: string): Promise<string | undefined> {
+  async tell(
+    kind: 'drifted' | 'resume',
+    role: string,
+    isLate = false,
+  ): Promise<string | undefined> {
     const { gate, elections } = this.#port
     const coordinator = elections()?.core.mandates.of(role)?.body.coordinator
     if (!this.#port.canElect()) this.#lonely.get(role)?.again()
     if (coordinator === undefined) return `${role} has no coordinator`
     try {
-      const { lane } = await gate.peers.ask(coordinator, { kind, role })
+      const { lane } = await gate.peers.ask(coordinator, { kind, role, isLate })
       // An answer that nobody reads would keep its stream, and a connection has only a few.
       lane.destroy()
       return undefined
@@ -204,9 +211,16 @@ export class RoundScheduler {
     const { role, round } = this.#roundOf(call)
     // It says so again later, where it is still true.
     if (!this.#heard.isDue(call.from, 'drifted', role)) throw new GateRefusal(TOO_SOON)
-    this.#drifts.set(role, (this.#drifts.get(role) ?? 0) + 1)
+    // A round that has another due leaves its slow members, which then finish late too. So two slow
+    // members would keep each other's rounds going for ever.
+    if (call.ask['isLate'] === true && round.isRunning) this.#late.add(role)
+    else this.#countDrift(role)
     round.look()
     call.lane.begin({})
+  }
+
+  #countDrift(role: string): void {
+    this.#drifts.set(role, (this.#drifts.get(role) ?? 0) + 1)
   }
 
   #press(call: Call): void {
@@ -286,6 +300,7 @@ export class RoundScheduler {
           const end = await this.#told(role, units.run(role, this.#pressing.delete(role)))
           return end === 'off' ? undefined : end === 'done'
         } finally {
+          if (this.#late.delete(role)) this.#countDrift(role)
           // The role may have been lost and won again.
           if ((this.#rounds.get(role) ?? round) === round) busy(false)
         }
