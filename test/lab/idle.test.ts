@@ -51,4 +51,15 @@ test('they still notice a lost firewall table, and a new feature for SLURM', asy
   await untilThere(node, CONVERGED_MS, `sinfo -h -n ${node.name} -o %f | grep -qw new`)
 })
 
+test('an accounting dump with the same content does not replace the last one', async () => {
+  const dump =
+    'runuser -u slurm -- /usr/share/cluster-os/tasks/accounting/cluster-os-accounting dump'
+  const written = 'stat -c %y /var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
+  // Without its record of the last dump, the program makes a new one.
+  const record = '/run/cluster-os-accounting/dumped'
+  const isKept = `${dump} && before=$(${written}) && rm ${record} && ${dump} &&
+    test -e ${record} && test "$(${written})" = "$before"`
+  await untilThere(cluster.first, CONVERGED_MS, isKept)
+})
+
 test.run()
