@@ -20,8 +20,9 @@ const NODE_BYTES = 2 ** 29
 /** Only these vote and lead, and they get the cores first: a lease lasts 3 s. */
 const VOTERS = 3
 const IDLE_S = 100
+const IDLE_STEP_S = 10
 const LIMIT_MS = 3_600_000
-/** All roles stay ready for this long, and the CPU of that time counts. */
+/** All roles stay ready, without a round, for this long, and the CPU of that time counts. */
 const CALM_MS = 15_000
 const COLUMNS = [
   'nodes',
@@ -48,7 +49,15 @@ const cluster = await Cluster.start(Math.max(...sizes) + 1, 'users,shared,slurm,
 })
 const { nodes } = cluster.started
 
+/** Asked of Docker, so that it starts no process on a node. */
+async function isRoundRunning(): Promise<boolean> {
+  const voters = nodes.slice(0, VOTERS)
+  const lists = await Promise.all(voters.map((node) => $`docker top ${node.container}`))
+  return lists.some(({ stdout }) => stdout.includes(' coordinate '))
+}
+
 async function isReady(): Promise<boolean> {
+  if (await isRoundRunning()) return false
   const { services = [] } = (await statusOn(cluster.first)) ?? {}
   return (
     services.length > 1 &&
@@ -98,7 +107,11 @@ const shown = (value: number, unit: string): string => `${Number(value.toPrecisi
 async function idle(size: number): Promise<string[]> {
   await sleep(30_000)
   const [processes, before] = [await started(), await usageOf(cluster.up)]
-  await sleep(IDLE_S * 1000)
+  for (let waitedS = 0; waitedS < IDLE_S; waitedS += IDLE_STEP_S) {
+    await sleep(IDLE_STEP_S * 1000)
+    // The check of all members, every 15 minutes.
+    if (await isRoundRunning()) return idle(size)
+  }
   const after = await usageOf(cluster.up)
   const rate = (change: number): number => change / size / IDLE_S
   return [
