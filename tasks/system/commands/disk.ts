@@ -6,7 +6,7 @@ import {
 } from '../../../agent/src/cli/common/operator-keys.ts'
 import { table } from '../../../agent/src/cli/common/table.ts'
 import { memberName } from '../../../agent/src/cli/node/health.ts'
-import { askMembers, memberNamed } from '../../../agent/src/cli/node/members.ts'
+import { askMembers, memberNamed, requireUp } from '../../../agent/src/cli/node/members.ts'
 import { withMemberShell } from '../../../agent/src/cli/remote/member-shell.ts'
 import { sizeText } from '../../../agent/src/cluster/artifacts/store.ts'
 import { isPresent, type MemberView } from '../../../agent/src/cluster/node/member-view.ts'
@@ -56,9 +56,7 @@ export async function command(
     )
   }
   const named = name === undefined ? undefined : await memberNamed(name, flags, context)
-  if (named !== undefined && !isPresent(named)) {
-    throw new ClusterError('UNREACHABLE', `${name} is not up`, { hint: 'switch it on first' })
-  }
+  if (named !== undefined) requireUp(named)
   if (named !== undefined && device !== undefined) return add(named, device, flags, context)
   return list(
     named ? [named] : (await askMembers(flags, context)).filter(isPresent),

@@ -10,6 +10,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { gibibytes } from '../common/format.ts'
 import { table } from '../common/table.ts'
+import { memberName } from './health.ts'
 import { drainHere } from './role-programs.ts'
 
 export interface MembersFlags extends AskFlags {
@@ -86,6 +87,15 @@ export async function memberNamed(
     })
   }
   return member
+}
+
+/** Throws unless the member is up. */
+export function requireUp(member: MemberView): void {
+  if (isPresent(member)) return
+  const name = memberName(member)
+  const hint =
+    member.state === 'asleep' ? `wake it first: cluster-os wake ${name}` : 'switch it on first'
+  throw new ClusterError('UNREACHABLE', `${name} is not up`, { hint })
 }
 
 export async function eventsCommand(flags: MembersFlags, context: CommandContext): Promise<number> {

@@ -14,7 +14,7 @@ import { runOnTerminal } from '../../shared/sys/process.ts'
 import { withEach } from '../../shared/sys/semaphore.ts'
 import { type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { memberName } from '../node/health.ts'
-import { askMembers, memberNamed } from '../node/members.ts'
+import { askMembers, memberNamed, requireUp } from '../node/members.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 
 export interface MaintenanceFlags extends OperatingFlags {
@@ -135,7 +135,9 @@ export async function shutdownCommand(
   const offMs = systemClock.now() + 10_000 + 1000 * nodes.length
   const leftS = (): number => Math.max(Math.round((offMs - systemClock.now()) / 1000), 5)
   const timer = 'systemd-run --quiet --timer-property=AccuracySec=100ms'
-  const powerOff = (): string => `${timer} --on-active=${leftS()} systemctl poweroff`
+  // Since systemd 257, any program's inhibitor lock would make `systemctl poweroff` fail.
+  const off = 'systemctl start --no-block --job-mode=replace-irreversibly poweroff.target'
+  const powerOff = (): string => `${timer} --on-active=${leftS()} ${off}`
   const hint = 'the other nodes power off; switch these off by hand, which also ends their hold'
   await step('switching off', powerOff, operation, hint)
   context.write(`the nodes power off in ${leftS()} s; switch them on again in any order\n`)
@@ -149,9 +151,7 @@ export async function maintenanceCommand(
 ): Promise<number> {
   const node = await chosenNode(word, flags, context)
   const name = namesOf([node])
-  if (!isPresent(node)) {
-    throw new ClusterError('UNREACHABLE', `${name} is not up`, { hint: 'switch it on first' })
-  }
+  requireUp(node)
   const operation = await begin([node], flags, context)
   const hold = `touch ${MAINTENANCE_FILE} && sync ${MAINTENANCE_FILE} && ${hook('hold', 'node')}`
   const release = `rm -f ${MAINTENANCE_FILE} && ${hook('release', 'node')}`
