@@ -37,7 +37,7 @@ test('only the machine with the key opens a sealed seed', () => {
   assert.doesNotMatch(bash('rm $from/seed.yml; unseal; cat $from/seed.yml; :'), /secret/)
 })
 
-const machine = (disk: string, state = 'waiting'): Machine => {
+const machine = (disks: string | string[], state = 'waiting'): Machine => {
   const key = newKey()
   return {
     key,
@@ -46,7 +46,7 @@ const machine = (disk: string, state = 'waiting'): Machine => {
     address: '',
     mac: '',
     model: '',
-    disks: [disk],
+    disks: [disks].flat(),
   }
 }
 
@@ -59,6 +59,21 @@ test('a machine without a blank disk is accepted only with its serial number, or
   assert.throws(() => chosen(all, [used.fingerprint], ['1'], false), /has no blank disk/)
   assert.deepEqual(chosen(all, [used.fingerprint.toUpperCase()], [], true), [used])
   assert.throws(() => chosen(all, [blank.fingerprint.slice(0, 9)], [], false), /no machine waits/)
+})
+
+test('a machine with several blank disks needs a serial number, and a mistyped one is refused', () => {
+  const disks = ['A', 'B', 'unknown'].map((serial) => `/dev/sd: blank (1 MiB, x, serial ${serial})`)
+  const all = [machine(disks)]
+  const words = all.map(({ fingerprint }) => fingerprint)
+  assert.deepEqual(chosen(all, [], [], false), [])
+  assert.throws(() => chosen(all, words, [], false), /has several blank disks/)
+  assert.deepEqual(chosen(all, words, ['b'], false), all)
+  assert.throws(() => chosen(all, words, ['A', 'B'], false), /has several disks to erase/)
+  const again = [machine(['/dev/sda: installed (1 MiB, x, serial C)', ...disks.slice(0, 1)])]
+  assert.deepEqual([chosen(again, [], [], false), chosen(again, [], ['C'], false)], [[], again])
+  for (const serial of ['C', 'unknown']) {
+    assert.throws(() => chosen(all, words, [serial], true), /none of these machines has a disk/)
+  }
 })
 
 test.run()

@@ -39,6 +39,32 @@ export async function list(server: Server): Promise<void> {
   )
 }
 
+/** Stopping the server would leave their disks half written. */
+export async function refuseInterrupting(server: Server): Promise<void> {
+  if (server.flags.force === true) return
+  const busy = JSON.parse(await call(server, 'busy')) as string[]
+  if (busy.length === 0) return
+  throw new ClusterError('HOST_STATE', `these machines are being installed: ${busy.join(', ')}`, {
+    hint: 'wait until `netboot list` shows them as installed, or interrupt them with --force',
+  })
+}
+
+const hasSerial = (disk: string, serial: string): boolean =>
+  !disk.endsWith('serial unknown)') &&
+  disk.toUpperCase().endsWith(`SERIAL ${serial.toUpperCase()})`)
+
+/** Why images/installer/choose-disk would ask at the console; undefined if it would not. */
+function question({ disks }: Machine, serials: readonly string[]): string | undefined {
+  const named = disks.filter((disk) => serials.some((serial) => hasSerial(disk, serial)))
+  if (disks.some((disk) => /^\S+: installed /.test(disk) && !named.includes(disk))) {
+    return 'already has Cluster-OS'
+  }
+  if (named.length > 0) return named.length > 1 ? 'has several disks to erase' : undefined
+  const blank = disks.filter((disk) => /^\S+: blank /.test(disk))
+  if (blank.length === 0) return 'has no blank disk'
+  return blank.length > 1 ? 'has several blank disks' : undefined
+}
+
 /** `words`: fingerprints; none stands for --all. */
 export function chosen(
   machines: readonly Machine[],
@@ -47,11 +73,6 @@ export function chosen(
   isForced: boolean,
 ): Machine[] {
   const waiting = machines.filter(({ state }) => state === 'waiting')
-  const isUsable = (disk: string): boolean =>
-    /^\S+: blank /.test(disk) ||
-    serials.some((serial) => disk.toUpperCase().endsWith(`SERIAL ${serial.toUpperCase()})`))
-  const canInstall = ({ disks }: Machine): boolean => isForced || disks.some(isUsable)
-  if (words.length === 0) return waiting.filter(canInstall)
   const named = words.map((word) => {
     const digits = word.toLowerCase().replaceAll('-', '')
     const found = waiting.find(({ fingerprint }) => fingerprint.replaceAll('-', '') === digits)
@@ -60,12 +81,21 @@ export function chosen(
         hint: 'give all 16 digits, as on its screen; see: cluster-os netboot list',
       })
     }
-    if (canInstall(found)) return found
-    throw new ClusterError('USAGE', `${found.fingerprint} has no blank disk`, {
-      hint: 'name the disk to erase with --erase-disk SERIAL, or choose at its console with --force',
+    const problem = question(found, serials)
+    if (problem === undefined || isForced) return found
+    throw new ClusterError('USAGE', `${found.fingerprint} ${problem}`, {
+      hint: 'name one disk with --erase-disk SERIAL, or choose at its console with --force',
     })
   })
-  return [...new Set(named)]
+  const candidates = words.length === 0 ? waiting : [...new Set(named)]
+  const disks = candidates.flatMap((machine) => machine.disks)
+  const stray = serials.find((serial) => !disks.some((disk) => hasSerial(disk, serial)))
+  if (stray !== undefined) {
+    throw new ClusterError('USAGE', `none of these machines has a disk with the serial ${stray}`, {
+      hint: 'see: cluster-os netboot list',
+    })
+  }
+  return candidates.filter((machine) => isForced || question(machine, serials) === undefined)
 }
 
 export async function accept(words: readonly string[], server: Server): Promise<void> {
@@ -80,15 +110,25 @@ export async function accept(words: readonly string[], server: Server): Promise<
     hint: node.addresses.slice(0, 1),
   }
   const terms = seedTerms(asked, folder.cluster())
-  const machines = chosen(await machinesOf(server), words, serials, flags.force === true)
-  if (machines.length === 0) context.write('no machine with a blank disk is waiting\n')
+  const all = await machinesOf(server)
+  const machines = chosen(all, words, serials, flags.force === true)
+  for (const each of words.length === 0 ? all : []) {
+    if (each.state !== 'waiting' || machines.includes(each)) continue
+    context.write(`${each.fingerprint}: not accepted, as it ${question(each, serials)}\n`)
+  }
+  if (machines.length === 0) context.write('no machine with a blank disk was accepted\n')
   const taken = new Set(folder.seeds().map(({ body }) => body.name))
-  for (const { fingerprint, key } of machines) {
+  for (const machine of machines) {
+    const { fingerprint, key } = machine
     let name = `net-${fingerprint}`
     // After an attempt whose connection was lost.
     for (let count = 2; taken.has(name); count++) name = `net-${fingerprint}-${count}`
     const sealed = seal(issueSeed(name, terms, folder, hand), serials, key)
     await call(server, 'accept', fingerprint, sealed)
-    context.write(`${fingerprint}: accepted; it installs, restarts and joins\n`)
+    const next =
+      question(machine, serials) === undefined
+        ? 'it installs, restarts and joins'
+        : 'choose the disk at its console'
+    context.write(`${fingerprint}: accepted; ${next}\n`)
   }
 }

@@ -1,17 +1,17 @@
 // cluster-os netboot: works in the operator's shell on the node that serves, whose part is server/.
 import { operatorFolder, operatorHand } from '../../../agent/src/cli/common/operator-keys.ts'
 import { memberName } from '../../../agent/src/cli/node/health.ts'
-import { askMembers, memberNamed } from '../../../agent/src/cli/node/members.ts'
+import { askMembers, memberNamed, requireUp } from '../../../agent/src/cli/node/members.ts'
 import { withMemberShell } from '../../../agent/src/cli/remote/member-shell.ts'
-import { isPresent } from '../../../agent/src/cluster/node/member-view.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { accept, list } from './machines.ts'
+import { accept, list, refuseInterrupting } from './machines.ts'
 import { call, type Flags, type Server } from './server.ts'
 import { start } from './start.ts'
 
 async function stop(server: Server): Promise<void> {
+  await refuseInterrupting(server)
   await call(server, 'stop')
   server.context.write(
     `${escapeLine(memberName(server.node))} does not serve the installer any more\n`,
@@ -33,13 +33,17 @@ export async function command(
       hint: 'see: cluster-os netboot --help',
     })
   }
+  if (flags.wait === true || flags.timeout !== undefined) {
+    throw new ClusterError('USAGE', 'netboot does not wait', {
+      hint: 'follow the machines with: cluster-os netboot list',
+    })
+  }
   const node =
     flags.node === undefined
       ? (await askMembers(flags, context)).find(({ isSelf }) => isSelf)
       : await memberNamed(flags.node, flags, context)
-  if (node === undefined || !isPresent(node)) {
-    throw new ClusterError('UNREACHABLE', `${flags.node} is not up`, { hint: 'switch it on first' })
-  }
+  if (node === undefined) throw new Error('a node is among its own members')
+  requireUp(node)
   const folder = operatorFolder(flags, context)
   const hand = await operatorHand(folder, folder.cluster(), flags, context)
   await withMemberShell(node, { secret: hand.secret, flags }, context, (shell) => {

@@ -7,6 +7,7 @@ import { parseDuration } from '../../../agent/src/cluster/identity/dates.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileBytes, LargeFile } from '../../../agent/src/shared/sys/large-files.ts'
+import { refuseInterrupting } from './machines.ts'
 import { call, type Server } from './server.ts'
 
 const FILES = '/var/lib/cluster-os-netboot'
@@ -38,6 +39,8 @@ export async function start(given: string, server: Server): Promise<void> {
     environments,
   )
   notes.forEach(say)
+  await call(server, 'check', address)
+  await refuseInterrupting(server)
   say('verifying the image')
   const files = new Map([
     ['netboot.tar', loaders],

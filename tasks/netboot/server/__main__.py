@@ -14,6 +14,10 @@ try:
     match sys.argv[1:]:
         case ["missing", wanted]:
             print(json.dumps(files.missing(json.loads(wanted))))
+        case ["check", address]:
+            serve.interface_of(address)
+        case ["busy"]:
+            print(json.dumps(machines.Room(serve.RUN).busy()))
         case ["start", address, seconds]:
             serve.start(address, int(seconds))
         case ["serve", address, seconds]:
@@ -25,6 +29,6 @@ try:
         case ["accept", fingerprint, sealed]:
             machines.Room(serve.running_folder()).accept(fingerprint, sealed)
         case _:
-            sys.exit("usage: run missing|start|serve|stop|list|accept")
+            sys.exit("usage: run missing|check|busy|start|serve|stop|list|accept")
 except (Failure, OSError) as failure:
     sys.exit(str(failure))

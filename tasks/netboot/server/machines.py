@@ -76,6 +76,11 @@ class Room:
             found.append(machine)
         return found
 
+    def busy(self) -> list[str]:
+        """The fingerprints of the machines that were accepted and still need the server."""
+        states = ("accepted", "asking", "installing")
+        return [each["fingerprint"] for each in self.listed() if each["state"] in states]
+
     def accept(self, fingerprint: str, sealed: str) -> None:
         if fingerprint not in [path.name for path in self._paths()]:
             raise Failure(f"no machine has the fingerprint {fingerprint}")

@@ -78,7 +78,7 @@ def serve(address: str, seconds: int) -> None:
     with suppress(subprocess.TimeoutExpired):
         raise Failure(f"dnsmasq has ended with {dnsmasq.wait(end - time.monotonic())}")
     dnsmasq.terminate()
-    while any(each["state"] in ("accepted", "installing") for each in room.listed()):
+    while room.busy():
         time.sleep(5)
 
 

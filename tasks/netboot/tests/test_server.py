@@ -27,7 +27,9 @@ def test_a_machine_gets_its_sealed_seed_only_once_it_is_accepted(tmp_path):
     assert [each["state"] for each in room.listed()] == ["accepted"]
     assert room.report(report(), "10.0.0.5") == "sealed"
     assert not room.ignored.exists()
-    room.report(report("installed"), "10.0.0.5")
+    for state, busy in [("asking", [NAME]), ("installing", [NAME]), ("installed", [])]:
+        room.report(report(state), "10.0.0.5")
+        assert room.busy() == busy
     assert (room.ignored / NAME).read_text() == "52:54:00:00:00:01,ignore\n"
 
 
