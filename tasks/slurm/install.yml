@@ -40,7 +40,7 @@
     that: item.value | string is match(item.pattern)
     fail_msg: >-
       {{ inventory_hostname | to_json }} is left out of SLURM: {{ item.name }} cannot be
-      {{ item.value | string | truncate(80) | to_json }}
+      {{ item.value | string | truncate(80) | to_json }}{{ '; it takes ' ~ item.forms if 'forms' in item else '' }}
     quiet: true
   loop: "{{ slurm_checks }}"
   loop_control:

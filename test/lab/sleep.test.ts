@@ -54,7 +54,7 @@ test('a time that is not one is refused', async () => {
     'config set roles.slurm.vars.slurm_sleep_after soon',
   )
   assert.equal(exitCode, 2)
-  assert.match(stderr, /slurm_sleep_after cannot be "soon"/)
+  assert.match(stderr, /slurm_sleep_after cannot be "soon"; it takes off, or one number/)
 })
 
 test('idle workers go to sleep without an alarm; voters and a node with a login stay up', async () => {
@@ -74,6 +74,7 @@ test('idle workers go to sleep without an alarm; voters and a node with a login 
   assert.match(status, /: 3 of 5 nodes up, 2 asleep/m)
   assert.match(status, /^node4 +asleep/m)
   assert.match(status, /^sleep +\d+\.\d node-hours saved/m)
+  assert.match((await operator.operate('maintenance node4')).stderr, /cluster-os wake node4/)
   assert.deepEqual(cards.woken, [])
 })
 
