@@ -246,5 +246,6 @@ class Update:
             boot.try_once(self.record.kernel)
         # Time for the phase to reach the other nodes.
         time.sleep(POLL_S)
-        run("systemctl", "reboot")
+        # Since systemd 257, any program's inhibitor lock would make `systemctl reboot` fail.
+        run("systemctl", "start", "--no-block", "--job-mode=replace-irreversibly", "reboot.target")
         threading.Event().wait()
