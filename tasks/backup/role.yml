@@ -12,6 +12,7 @@ commands:
   backup:
     about: "Back up and restore: setup, now, list, restore, check, recover"
     bundled: operator
+    waits: true
     usage: "[action] [what]"
     actions:
       setup TARGET: back up to NODE:/FOLDER, sftp://USER@HOST/FOLDER or s3:https://HOST/BUCKET

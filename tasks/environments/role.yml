@@ -11,6 +11,7 @@ commands:
   env:
     about: "Conda environments on every node: add, list, show, remove, rollback, build"
     bundled: operator
+    waits: true
     usage: "[action] [name] [file]"
     actions:
       add NAME FILE: add a version from an environment.yml, a lock or a packed file

@@ -3,6 +3,7 @@ import { RELEASED } from '../cluster/services/released.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
 import { ClusterError } from '../shared/errors.ts'
+import { warn } from '../shared/warnings.ts'
 import { SOCKET, WHOSE } from './common/cluster-options.ts'
 import { CONNECTION, INVENTORY, type Option, VAULT } from './common/options.ts'
 import { loadBundled } from './role-commands.ts'
@@ -137,12 +138,13 @@ export function addOperateRows(
 
 async function upgrade(
   words: readonly string[],
-  flags: Flags & { readonly system?: boolean; readonly cancel?: boolean },
+  flags: Flags & { readonly system?: boolean; readonly cancel?: boolean; readonly force?: boolean },
   context: CommandContext,
 ): Promise<number> {
   if (flags.system === true) {
     return (await loadBundled(RELEASED.updatesRole, 'upgrade')).command(words, flags, context)
   }
+  if (flags.force === true) warn('--force has no effect without --system')
   if (flags.cancel === true) {
     throw new ClusterError('USAGE', '--cancel needs --system', {
       hint: 'an upgrade of Cluster-OS stops with Ctrl-C',

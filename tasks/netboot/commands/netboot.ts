@@ -33,11 +33,6 @@ export async function command(
       hint: 'see: cluster-os netboot --help',
     })
   }
-  if (flags.wait === true || flags.timeout !== undefined) {
-    throw new ClusterError('USAGE', 'netboot does not wait', {
-      hint: 'follow the machines with: cluster-os netboot list',
-    })
-  }
   const node =
     flags.node === undefined
       ? (await askMembers(flags, context)).find(({ isSelf }) => isSelf)

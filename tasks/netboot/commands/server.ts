@@ -1,6 +1,5 @@
 // The node that serves, as the actions of `cluster-os netboot` reach it.
 import type { operatorHand } from '../../../agent/src/cli/common/operator-keys.ts'
-import type { WaitFlags } from '../../../agent/src/cli/node/services.ts'
 import type { SeedFlags } from '../../../agent/src/cli/operator/seed.ts'
 import type { RootShell } from '../../../agent/src/cli/remote/root-shell.ts'
 import type { OperatorFolder } from '../../../agent/src/cluster/identity/files/operator-store.ts'
@@ -9,7 +8,7 @@ import { SHARED_FOLDER } from '../../../agent/src/cluster/services/builtin-roles
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { quoteWords } from '../../../agent/src/engine/connection/quote.ts'
 
-export interface Flags extends SeedFlags, WaitFlags {
+export interface Flags extends SeedFlags {
   readonly node?: string
   readonly for?: string
   readonly address?: string

@@ -208,7 +208,7 @@ const hooks: FieldReader<Record<string, string>> = (node, fail) =>
   Object.fromEntries(pairsOf(verb, path)(node, fail))
 
 function commandsOf(kind: FileKind): FieldReader<CommandSpec[]> {
-  const names = ['about', 'program', 'bundled', 'usage', 'actions', 'options', 'examples']
+  const names = ['about', 'program', 'bundled', 'waits', 'usage', 'actions', 'options', 'examples']
   const line = matching(/^\P{Cc}+$/u, 'one line of text')
   const usage = matching(/^(?:\[\w+\] )*\[(?:\.{3})?\w+\]$/, 'words such as "[name] [...files]"')
   const flag = matching(
@@ -227,6 +227,7 @@ function commandsOf(kind: FileKind): FieldReader<CommandSpec[]> {
         ...(bundled
           ? { bundled }
           : { program: fields.maybe('program', path) ?? `commands/${name}` }),
+        ...some('waits', fields.maybe('waits', yesOrNo)),
         usage: fields.maybe('usage', usage) ?? (actions.length > 0 ? '[action] [...words]' : ''),
         actions,
         verbs: actions.map(([form]) => form.replace(/ .*/, '')),

@@ -46,6 +46,8 @@ export interface CommandSpec {
   readonly program?: string
   /** In place of a program: commands/NAME.ts is part of cluster-os, and this is where it runs. */
   readonly bundled?: 'node' | 'operator'
+  /** An operator's command that signs a change, and honours --wait and --timeout. */
+  readonly waits?: boolean
   readonly usage: string
   readonly actions: readonly (readonly [usage: string, about: string])[]
   /** The first word of each action. */
