@@ -14,9 +14,10 @@ import {
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { ensurePrograms } from '../../lab/programs.ts'
+import { chosen } from '../../tasks/netboot/commands/machines.ts'
 import { suite } from '../harness.ts'
 
-const test = suite('images/choose-disk')
+const test = suite('images/choose-disk', { timeoutMs: 120_000 })
 
 const SCRIPT = resolve(import.meta.dirname, '../../images/installer/choose-disk')
 const MIB = 2 ** 20
@@ -114,6 +115,32 @@ for (const [sentence, disks, list, verdict] of CASES) {
 
 test('each disk is listed with its state, size, model and serial number', () => {
   assert.equal(decide([['ext4']])[0], 'a|has data|64 MiB, Disk $(model), serial SN-A')
+})
+
+test('netboot accepts a machine unforced only if the installer then asks nothing', () => {
+  const kinds: Disk[] = [
+    ['blank'],
+    ['raw start'],
+    ['older'],
+    ['blank', 'removable'],
+    ['blank', 'read-only'],
+    ['blank', 'fixed', IMAGE_BYTES],
+    ['blank', 'fixed', DISK_BYTES, 4096],
+  ]
+  const pairs = kinds.flatMap((first) => kinds.slice(0, 2).map((second) => [first, second]))
+  for (const pair of pairs) {
+    // As images/installer/install reports them, before the machine has a list.
+    const disks = decide(pair)
+      .slice(0, -1)
+      .map((line) => line.replace(/^(.*)\|(.*)\|(.*)$/, '$1: $2 ($3)'))
+    const about = { fingerprint: '', key: '', address: '', mac: '', model: '' }
+    for (const serials of [[], ['SN-A'], ['SN-A', 'SN-B']]) {
+      const accepted = chosen([{ ...about, state: 'waiting', disks }], [], serials, false)
+      const result = decide(pair, serials.join('\n')).at(-1) ?? ''
+      const title = JSON.stringify({ disks, serials, result })
+      assert.equal(accepted.length === 1, result.startsWith('chosen|'), title)
+    }
+  }
 })
 
 test.run()

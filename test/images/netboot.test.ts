@@ -1,11 +1,14 @@
 // What `netboot accept` seals, the installer's own script opens; and whom it accepts.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { chosen, type Machine } from '../../tasks/netboot/commands/machines.ts'
+import { packedFor } from '../../agent/src/cli/image/sources.ts'
+import { chosen, hintsFor, type Machine } from '../../tasks/netboot/commands/machines.ts'
 import { fingerprintOf, seal } from '../../tasks/netboot/commands/seal.ts'
+import type { Server } from '../../tasks/netboot/commands/server.ts'
+import { start } from '../../tasks/netboot/commands/start.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('images/netboot')
@@ -74,6 +77,59 @@ test('a machine with several blank disks needs a serial number, and a mistyped o
   for (const serial of ['C', 'unknown']) {
     assert.throws(() => chosen(all, words, [serial], true), /none of these machines has a disk/)
   }
+})
+
+/** What `start` does on a node where a machine is accepted during the copy, and its error. */
+async function stepsOfStart(force: boolean): Promise<string[]> {
+  const called: string[] = []
+  const read = (line: string): Promise<string> => {
+    const verb = /run'? '?(\w+)/.exec(line)?.[1] ?? line
+    const isCopied = called.includes('upload')
+    called.push(verb)
+    if (verb === 'busy') return Promise.resolve(isCopied ? '["3fa9"]' : '[]')
+    return Promise.resolve(isCopied ? '[]' : '["node.img.zst"]')
+  }
+  const server = {
+    node: { name: 'node1', addresses: ['10.0.0.1:4665'] },
+    shell: { read, upload: () => called.push('upload') },
+    folder: { cluster: () => ({}) },
+    flags: { force },
+    context: { write: () => undefined, signal: new AbortController().signal },
+  }
+  await start(join(folder, 'n.img.zst'), server as unknown as Server).catch((error: Error) =>
+    called.push(error.message),
+  )
+  return called
+}
+
+test('a machine that is accepted while the image is copied is not cut off', async () => {
+  bash('cd $from; echo a >n.img.zst; echo b >n-netboot.tar; sha256sum n[.-]* >SHA256SUMS')
+  const unforced = await stepsOfStart(false)
+  assert.equal(unforced.at(-1), 'these machines are being installed: 3fa9')
+  assert.ok(!unforced.includes('start'))
+  assert.equal((await stepsOfStart(true)).at(-1), 'start')
+})
+
+test('a seed names the address at which its machine has reached the node', () => {
+  const addresses = ['10.0.0.1:4700', '10.1.0.1:4700']
+  assert.deepEqual(hintsFor('10.9.0.1', addresses), ['10.9.0.1:4700', '10.0.0.1:4700'])
+  assert.deepEqual(hintsFor('10.9.0.1', ['[fd00::1]:4665']), ['10.9.0.1:4665', '[fd00::1]:4665'])
+  for (const served of ['10.0.0.1', undefined]) {
+    assert.deepEqual(hintsFor(served, addresses), ['10.0.0.1:4700'])
+  }
+})
+
+test("the packed files are chosen without the stick's limits or words", async () => {
+  const parts = [
+    { service: 'jupyterhub', title: 'the hub', files: ['large.env'] },
+    { service: 'nvidia', title: 'the driver', files: [] },
+  ]
+  writeFileSync(join(folder, 'p.packed.json'), JSON.stringify({ format: 1, parts }))
+  writeFileSync(join(folder, 'large.env'), '')
+  truncateSync(join(folder, 'large.env'), 2 ** 32)
+  const { packed, notes } = await packedFor(join(folder, 'p.img.zst'), ['jupyterhub', 'nvidia'])
+  assert.deepEqual([...packed.keys()], ['large.env'])
+  assert.deepEqual(notes, ["nvidia will need internet: the image's folder lacks the driver"])
 })
 
 test.run()

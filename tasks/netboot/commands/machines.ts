@@ -16,6 +16,8 @@ export interface Machine {
   readonly mac: string
   readonly model: string
   readonly disks: readonly string[]
+  /** The address at which the node serves. An earlier release does not report it. */
+  readonly server?: string
 }
 
 /** The fingerprint is computed here, so the serving node cannot swap a key. */
@@ -55,7 +57,8 @@ const hasSerial = (disk: string, serial: string): boolean =>
 
 /** Why images/installer/choose-disk would ask at the console; undefined if it would not. */
 function question({ disks }: Machine, serials: readonly string[]): string | undefined {
-  const named = disks.filter((disk) => serials.some((serial) => hasSerial(disk, serial)))
+  const usable = disks.filter((disk) => /^\S+: (?:blank|has data|installed|removable) /.test(disk))
+  const named = usable.filter((disk) => serials.some((serial) => hasSerial(disk, serial)))
   if (disks.some((disk) => /^\S+: installed /.test(disk) && !named.includes(disk))) {
     return 'already has Cluster-OS'
   }
@@ -98,19 +101,26 @@ export function chosen(
   return candidates.filter((machine) => isForced || question(machine, serials) === undefined)
 }
 
+/** Where a new machine looks for the cluster. `addresses`: those of the node, with their port. */
+export function hintsFor(served: string | undefined, addresses: readonly string[]): string[] {
+  const [first] = addresses
+  if (first === undefined) return []
+  return [...new Set([served ? served + first.slice(first.lastIndexOf(':')) : first, first])]
+}
+
 export async function accept(words: readonly string[], server: Server): Promise<void> {
   const { node, folder, hand, flags, context } = server
   const serials = checkedSerials([flags.eraseDisk ?? []].flat())
+  const all = await machinesOf(server)
   // A machine that boots by cable needs no wifi password.
   const asked = {
     ...flags,
     mostJoins: '1',
     expires: '1d',
     wifi: false,
-    hint: node.addresses.slice(0, 1),
+    hint: hintsFor(all[0]?.server, node.addresses),
   }
   const terms = seedTerms(asked, folder.cluster())
-  const all = await machinesOf(server)
   const machines = chosen(all, words, serials, flags.force === true)
   for (const each of words.length === 0 ? all : []) {
     if (each.state !== 'waiting' || machines.includes(each)) continue

@@ -65,6 +65,8 @@ export async function start(given: string, server: Server): Promise<void> {
   if (lacking.length > 0 && (await missing()).length > 0) {
     throw new ClusterError('HOST_STATE', 'a file has arrived damaged', { hint: 'run this again' })
   }
+  // A machine may have been accepted during the copy.
+  await refuseInterrupting(server)
   await call(server, 'start', address, String(seconds))
   const there = flags.node === undefined ? '' : ` --node ${memberName(node)}`
   say(`${memberName(node)} serves the installer at ${address} for ${time}`)

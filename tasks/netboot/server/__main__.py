@@ -25,7 +25,7 @@ try:
         case ["stop"]:
             serve.stop()
         case ["list"]:
-            print(json.dumps(machines.Room(serve.running_folder()).listed()))
+            print(json.dumps(serve.listed()))
         case ["accept", fingerprint, sealed]:
             machines.Room(serve.running_folder()).accept(fingerprint, sealed)
         case _:

@@ -11,12 +11,13 @@ from ipaddress import IPv4Interface
 from pathlib import Path
 
 import files
-from cluster_os.system import Failure, run
+from cluster_os.system import Failure, read_text, run, write_file
 from machines import Room
 from web import Web
 
 UNIT = "cluster-os-netboot.service"
 RUN = Path("/run/cluster-os-netboot")
+# It holds the address.
 STARTED = RUN / "started"
 PORT = 651
 # After the stated time no machine boots, and those that were accepted have this long to finish.
@@ -70,7 +71,7 @@ def serve(address: str, seconds: int) -> None:
         raise Failure(f"dnsmasq has ended with {dnsmasq.wait(2)}")
     for folder in (room.machines, room.ignored):
         os.chown(folder, user.pw_uid, user.pw_gid)
-    STARTED.touch()
+    write_file(STARTED, address)
     os.setgroups([])
     os.setgid(user.pw_gid)
     os.setuid(user.pw_uid)
@@ -92,6 +93,10 @@ def running_folder() -> Path:
             "this node does not serve the installer; begin with: cluster-os netboot start"
         )
     return RUN
+
+
+def listed() -> list[dict[str, object]]:
+    return [each | {"server": read_text(STARTED)} for each in Room(running_folder()).listed()]
 
 
 def stop() -> None:

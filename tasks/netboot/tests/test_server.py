@@ -7,6 +7,7 @@ from urllib.request import ProxyHandler, build_opener
 
 import files
 import pytest
+import serve
 from cluster_os.system import Failure
 from machines import Room, fingerprint_of
 from web import Web
@@ -50,6 +51,14 @@ def test_a_machine_is_listed_as_plain_text_while_it_reports(tmp_path):
     assert [each["model"] for each in room.listed()] == ["?[2Jpc"]
     os.utime(room.machines / NAME, (0, 0))
     assert room.listed() == []
+
+
+def test_a_machine_is_listed_with_the_address_that_serves_it(tmp_path, monkeypatch):
+    monkeypatch.setattr(serve, "running_folder", lambda: tmp_path)
+    monkeypatch.setattr(serve, "STARTED", tmp_path / "started")
+    serve.STARTED.write_text("10.0.0.1")
+    Room(tmp_path).report(report(), "10.0.0.5")
+    assert [(e["address"], e["server"]) for e in serve.listed()] == [("10.0.0.5", "10.0.0.1")]
 
 
 def test_only_whole_files_of_the_last_image_are_kept(tmp_path):

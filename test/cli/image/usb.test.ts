@@ -64,7 +64,7 @@ test("the stick has the services' and the site's packed files, and usb says what
   writeFileSync(at('mine'), packedFile('science'))
   const said = await done(`${USB} --env HOME/mine`)
   assert.deepEqual(said.match(/.*internet.*/g), [
-    'kubernetes will need internet: the stick lacks k3s',
+    "kubernetes will need internet: the image's folder lacks k3s",
   ])
   assert.equal(
     sh('mdir -b -i stick@@3M ::packed'),
@@ -115,11 +115,15 @@ test('bad arguments are refused, and an existing file is kept', async () => {
   assert.equal(readFileSync(at('stick'), 'utf8'), 'mine')
 })
 
-test('an artifact that FAT cannot hold is refused', async () => {
+test('an artifact or a packed file that FAT cannot hold is refused', async () => {
   writeFileSync(at('huge'), '')
   truncateSync(at('huge'), 2 ** 32)
   await assert.rejects(done(`${USB} --artifact HOME/huge`), /FAT cannot hold/)
   rmSync(at('huge'))
+  withPackedFiles()
+  truncateSync(at('release/role.jupyter.env'), 2 ** 32)
+  await assert.rejects(done(USB), /role.jupyter.env has 4 GiB or more, which FAT cannot hold/)
+  withPackedFiles()
 })
 
 const STICK: Device = {

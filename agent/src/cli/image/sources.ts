@@ -2,11 +2,9 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind, readTextIfThere } from '../../shared/sys/files.ts'
-import { fileBytes, LargeFile } from '../../shared/sys/large-files.ts'
+import { LargeFile } from '../../shared/sys/large-files.ts'
 import { choosePacked, indexFileOf, readIndex, siteFiles } from './packed.ts'
 import type { Stick } from './stick.ts'
-
-const FAT_MOST_BYTES = 2 ** 32 - 1
 
 /** `own`: the files that came with the image. `notes`: what will need internet. */
 export async function packedFor(
@@ -27,7 +25,7 @@ export async function packedFor(
   for (const file of [...own, ...env]) checkSource(file)
   const named = own.map((file) => [basename(file), file] as const)
   const notes = missing.map(
-    ({ service, title }) => `${service} will need internet: the stick lacks ${title}`,
+    ({ service, title }) => `${service} will need internet: the image's folder lacks ${title}`,
   )
   return {
     own,
@@ -42,10 +40,6 @@ export function checkSource(file: string): void {
       hint: 'check the name; an image needs the other files of its folder beside it',
     })
   }
-  if (fileBytes(file) <= FAT_MOST_BYTES) return
-  throw new ClusterError('USAGE', `${file} has 4 GiB or more, which FAT cannot hold`, {
-    hint: 'copy it to one node later; the others fetch it from there',
-  })
 }
 
 /** Returns its SHA-256. */

@@ -7,7 +7,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind, readText, removeFile, writeAtomic } from '../../shared/sys/files.ts'
-import { renameFile } from '../../shared/sys/large-files.ts'
+import { fileBytes, renameFile } from '../../shared/sys/large-files.ts'
 import { nowS, placeOf } from '../common/operator-keys.ts'
 import { checkDevice, confirmErase, readDevice } from './device.ts'
 import { checkedSerials, checkSource, packedFor, verify } from './sources.ts'
@@ -44,6 +44,7 @@ export async function usbCommand(
   const { validUntil, services } = checkSeed(seed)
   const { own, packed, notes } = await packedFor(plain.image, services, flags.env)
   const stick = { ...plain, packed }
+  for (const file of [stick.image, ...stick.artifacts, ...packed.values()]) checkFitsFat(file)
   notes.forEach(progress)
   checkTools()
   const bytes = stickBytes(stick)
@@ -59,6 +60,13 @@ export async function usbCommand(
   }
   progress(`${target} is ready. It admits machines until ${validUntil}: keep it like a password.`)
   return 0
+}
+
+function checkFitsFat(file: string): void {
+  if (fileBytes(file) < 2 ** 32) return
+  throw new ClusterError('USAGE', `${file} has 4 GiB or more, which FAT cannot hold`, {
+    hint: 'copy it to one node later; the others fetch it from there',
+  })
 }
 
 const forWindows = (text: string): string => text.replaceAll(/\r?\n/g, '\r\n')
