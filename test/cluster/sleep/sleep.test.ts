@@ -116,6 +116,8 @@ test('a sleeper is remembered after gossip has forgotten it, and is down if it d
   const [late] = restarted.mark([{ ...sleeper, state: 'dead' }])
   assert.deepEqual([late?.state, late?.health], ['dead', ['did not wake']])
   assert.ok(!restarted.isAsleep(sleeper.id))
+  // As the node itself will count it, once it is switched on.
+  assert.equal(sleptSeconds(restarted.forgotten([]), 4 * 86_400), 100 + 4 * 86_400)
   assert.equal(restarted.mark([member('a', {}, { boot: 2 })])[0]?.state, 'alive')
   assert.deepEqual(restarted.forgotten([]), [])
 })

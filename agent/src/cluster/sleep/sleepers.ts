@@ -111,10 +111,11 @@ export class Sleepers {
   }
 }
 
-/** Of all members together, with the sleep that goes on. */
+/** Of all members together, with the sleep that goes on, also of one that did not wake. */
 export function sleptSeconds(members: readonly MemberView[], nowS: number): number {
   return members.reduce((sum, member) => {
     const { sleptS = 0, sinceS = nowS } = sleepOf(member)
-    return sum + Math.max(sleptS, 0) + (member.state === 'asleep' ? Math.max(nowS - sinceS, 0) : 0)
+    const isOff = member.state === 'asleep' || member.health.includes(DID_NOT_WAKE)
+    return sum + Math.max(sleptS, 0) + (isOff ? Math.max(nowS - sinceS, 0) : 0)
   }, 0)
 }
