@@ -56,6 +56,7 @@ class Service(Controller):
         self.of_stick: dict[str, str] = {}
         self.builder: Builder | None = None
         self.reports = report.Reports()
+        self.driver = cuda.Driver()
         self.in_use: set[str] | None = None
         # What the last step saw and when, if it left nothing to do.
         self.converged: tuple[object, float] | None = None
@@ -96,7 +97,7 @@ class Service(Controller):
             cluster.update(records)
         self.of_stick = stick.add_to(cluster)
         self.in_use = None
-        drivers = [cuda.own_version(), *(peer.values.get("cuda") for peer in cluster.peers)]
+        drivers = [self.driver.version(), *(peer.values.get("cuda") for peer in cluster.peers)]
         write_file(cuda.OF_CLUSTER, cuda.oldest(drivers), 0o644)
         self.collect_build(cluster)
         statuses = {
@@ -317,7 +318,7 @@ class Service(Controller):
         return {
             **values,
             **({"report": self.reports.own} if self.reports.own else {}),
-            **({"cuda": driver} if (driver := cuda.own_version()) else {}),
+            **({"cuda": driver} if (driver := self.driver.version()) else {}),
             "background_artifacts": list(dict.fromkeys(background)),
             "artifact_names": {
                 each.image: key.split("/")[0] for key, each in entries.items() if each.image
