@@ -11,6 +11,7 @@ import shutil
 import socket
 import socketserver
 import threading
+import time
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -23,6 +24,8 @@ from cluster_os.wire import IP_FREEBIND
 
 PORT = 650
 TIMEOUT_S = 25
+# Listing the archives starts apt-get, and an update makes one request for each package.
+HOSTS_S = 60
 
 
 def proxy_url(address: str, secret: str, port: int = PORT) -> str:
@@ -37,8 +40,15 @@ class Proxy(socketserver.ThreadingTCPServer):
         self, address: tuple[str, int], secret: Callable[[], str], hosts: Callable[[], set[str]]
     ) -> None:
         self.secret, self.hosts = secret, hosts
+        self._known: set[str] = set()
+        self._known_until = 0.0
         super().__init__(address, Handler)
         threading.Thread(target=self.serve_forever, args=(3600,), daemon=True).start()
+
+    def is_archive(self, *origins: str) -> bool:
+        if time.monotonic() >= self._known_until or self._known.isdisjoint(origins):
+            self._known, self._known_until = self.hosts(), time.monotonic() + HOSTS_S
+        return not self._known.isdisjoint(origins)
 
     def server_bind(self) -> None:
         # The mesh may come up later.
@@ -59,7 +69,7 @@ class Handler(BaseHTTPRequestHandler):
             self.send_error(407)
             return False
         with suppress(Failure):
-            if self.server.hosts().intersection(origins):
+            if self.server.is_archive(*origins):
                 return True
         self.send_error(403, "not an archive of this node")
         return False

@@ -11,7 +11,7 @@ import apt
 import boot
 import pytest
 from cluster_os.system import Failure
-from proxy import Proxy
+from proxy import HOSTS_S, Proxy
 
 
 def test_security_updates_are_counted_by_their_origin():
@@ -87,3 +87,20 @@ def test_the_proxy_tunnels_to_its_archive_only(ports):
     assert through(ports[1]) == b"signed"
     with socket.create_server(("127.0.0.1", 0)) as other, pytest.raises(OSError, match="403"):
         through(other.getsockname()[1])
+
+
+def test_the_proxy_asks_apt_again_only_for_an_unknown_archive_or_after_a_while(monkeypatch):
+    sources, asked, now = {"http://a"}, [], [1000.0]
+    monkeypatch.setattr("proxy.time.monotonic", lambda: now[0])
+
+    def hosts():
+        asked.append(now[0])
+        return set(sources)
+
+    proxy = Proxy(("127.0.0.1", 0), lambda: "secret", hosts)
+    assert all(proxy.is_archive("http://a") for _ in range(5)) and len(asked) == 1
+    sources.add("http://b")
+    assert proxy.is_archive("http://b")
+    sources.remove("http://a")
+    now[0] += HOSTS_S
+    assert not proxy.is_archive("http://a")
