@@ -158,17 +158,14 @@ class Hub(Controller):
             if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
                 raise Waiting("the hub is being installed")
             return
-        about = view.local.get("environments", {}).get("jupyter", {})
-        if "prefix" not in about:
-            message = f"its environment: {about.get('note', 'waiting')}"
-            raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
-        now, inputs = time.monotonic(), (settings, about["prefix"], kubernetes)
+        prefix = view.environment("jupyter")
+        now, inputs = time.monotonic(), (settings, prefix, kubernetes)
         if inputs != self.inputs:
             self.inputs, self.changed_at, self.deployed_at = inputs, now, 0
         # Daily by the wall clock, to renew the certificate in time.
         is_due = abs(time.time() - self.deployed_at) > DAY_S
         if kubernetes.get("acts_for") and is_due and not is_upgrading(view):
-            deploy(settings, about["prefix"], kubernetes["issue"])
+            deploy(settings, prefix, kubernetes["issue"])
             self.changed_at, self.deployed_at, self.is_rolling = now, time.time(), True
         # The old pod still answers for a moment.
         if self.is_rolling:

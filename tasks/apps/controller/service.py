@@ -37,12 +37,10 @@ class Apps(Controller):
         self.published: Values = {}
 
     def reconcile(self, view: View) -> None:
+        FAILURES.clear()
         settings, kubernetes = read_json(STATE / "settings.json"), view.local.get("kubernetes", {})
-        about = view.local.get("environments", {}).get("apps", {})
-        if "prefix" not in about:
-            message = f"its environment: {about.get('note', 'waiting')}"
-            raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
-        link(PROGRAMS, Path(about["prefix"]))
+        prefix = view.environment("apps")
+        link(PROGRAMS, Path(prefix))
         if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
             return LEFT_OUT.touch()
         LEFT_OUT.unlink(missing_ok=True)
@@ -51,12 +49,11 @@ class Apps(Controller):
         write_file(API_FILE, json.dumps(kubernetes["api"]))
         link(STATE / "root.conf", Path(kubernetes["kubeconfig"]))
         api = Client(**kubernetes["api"])
-        FAILURES.clear()
         services = self.listed(api, SERVICES)
         is_acting = bool(kubernetes.get("acts_for")) and not view.paused
         if is_acting:
             ingresses = self.listed(api, "/apis/networking.k8s.io/v1/ingresses")
-            self.apply(manifests.render(services, ingresses, about["prefix"]), kubernetes)
+            self.apply(manifests.render(services, ingresses, prefix), kubernetes)
         found = volumes.ours(self.listed(api, volumes.VOLUMES))
         wanted = balancers.balancers_in(services)
         self.published = {

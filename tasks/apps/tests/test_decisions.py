@@ -4,7 +4,10 @@ import socket
 
 import balancers
 import volumes
+from cluster_os.view import Node, View
+from common import for_one
 from namespaces import User
+from service import Apps
 
 
 def service(name, port, created, addresses=(), namespace="default"):
@@ -59,3 +62,12 @@ def test_a_deleted_volume_is_kept_for_a_week(tmp_path):
     since = int(kept.name.partition("_")[0])
     assert volumes.expired(tmp_path, since + 6 * 86400) == []
     assert volumes.expired(tmp_path, since + 8 * 86400) == [kept]
+
+
+def test_a_pass_that_only_waits_does_not_report_the_failures_of_the_last():
+    apps, view = Apps(), View(Node("id", "node1", "10.0.0.1"), {})
+    with for_one({"metadata": {"name": "claim"}}):
+        raise OSError("no space")
+    assert apps.values(view)["status"] == "claim: no space"
+    status = apps.status(view)
+    assert (status["state"], status["values"]["status"]) == ("working", "")

@@ -56,12 +56,9 @@ class Upstream(Distribution):
     keys = ("server/ca.crt", "server/ca.key", "server/accounts.key")
 
     def install(self, view: View, settings: Settings) -> str:
-        about = view.local.get("environments", {}).get("kubernetes", {})
-        if "prefix" not in about:
-            kind = Failure if about.get("failed") else Waiting
-            raise kind(f"installing Kubernetes: {about.get('note', 'waiting')}")
-        link(PROGRAMS, Path(about["prefix"]))
-        return str(about["prefix"])
+        prefix = view.environment("kubernetes", "installing Kubernetes")
+        link(PROGRAMS, Path(prefix))
+        return prefix
 
     def found(self, me: Node) -> None:
         for name in ("ca", "etcd", "proxy"):

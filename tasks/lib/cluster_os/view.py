@@ -74,6 +74,14 @@ class View:
     # Changes after each run of the role's playbook on this node.
     revision: int = 0
 
+    def environment(self, name: str, what: str = "its environment") -> str:
+        """The folder of the environment role.NAME. Until it is there, the error starts with `what`."""
+        about = self.local.get("environments", {}).get(name, {})
+        if "prefix" in about:
+            return str(about["prefix"])
+        message = f"{what}: {about.get('note', 'waiting')}"
+        raise Failure(message, is_final=True) if about.get("failed") else Waiting(message)
+
 
 def known_fields(kind: Any, data: Values) -> Values:
     """A later agent may send more."""

@@ -49,3 +49,15 @@ def test_a_written_file_is_private_and_a_failed_write_leaves_it_whole(tmp_path):
 def test_a_failed_program_is_named_with_its_reason(argv, timeout, message):
     with pytest.raises(Failure, match=message):
         run(*argv, timeout=timeout)
+
+
+def test_a_role_waits_for_its_environment_unless_that_has_failed():
+    def view(**about):
+        return View(Node("id", "node1", ""), {}, local={"environments": {"web": about}})
+
+    assert view(prefix="/old", failed=True).environment("web") == "/old"
+    with pytest.raises(Waiting, match="its environment: waiting"):
+        view().environment("other")
+    with pytest.raises(Failure, match="installing: no space") as failure:
+        view(note="no space", failed=True).environment("web", "installing")
+    assert failure.value.is_final
