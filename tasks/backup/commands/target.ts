@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { homeFolder } from '../../../agent/src/shared/sys/env.ts'
-import { readFile } from '../../../agent/src/shared/sys/files.ts'
+import { readText } from '../../../agent/src/shared/sys/files.ts'
 import { fileBytes } from '../../../agent/src/shared/sys/large-files.ts'
 import { runProgram } from '../../../agent/src/shared/sys/process.ts'
 
@@ -35,9 +35,7 @@ const usage = (message: string, hint: string): ClusterError =>
 /** As any editor may have saved it. */
 function readSmall(file: string): string {
   if (fileBytes(file) > MAX_FILE_BYTES) throw usage(`${file} has over 32 KiB`, 'check its name')
-  const bytes = readFile(file)
-  const encoding = { 255: 'utf-16le', 254: 'utf-16be' }[bytes[0] ?? 0]
-  return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, '\n')
+  return readText(file).replaceAll(/\r\n?/g, '\n')
 }
 
 async function sftpSecrets(host: string, port: string, { sshKey, knownHosts }: TargetFlags) {
