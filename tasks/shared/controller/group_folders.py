@@ -42,8 +42,8 @@ def make_folder(path: Path, gid: int, mode: int) -> None:
     path.chmod(mode)
 
 
-def is_ours(path: Path, mode: int) -> bool:
-    """Not a folder that the site has made, which may hold a user's links."""
+def claim(path: Path, mode: int) -> bool:
+    """Creates the folder. False for one that the site has made, which may hold a user's links."""
     path.mkdir(mode=0o700, exist_ok=True)
     about = path.lstat()
     return about.st_uid == 0 and about.st_mode in (stat.S_IFDIR | 0o700, stat.S_IFDIR | mode)
@@ -54,7 +54,7 @@ def make(view: View, source: str) -> None:
     groups = wanted(view)
     for name, (members, teachers) in groups.items():
         try:
-            if not is_ours(GROUPS, 0o755) or not is_ours(GROUPS / name, 0o750):
+            if not claim(GROUPS, 0o755) or not claim(GROUPS / name, 0o750):
                 raise FileExistsError("it exists with another owner or mode")
             make_folder(GROUPS, 0, 0o755)
             make_folder(GROUPS / name, members, 0o750)
