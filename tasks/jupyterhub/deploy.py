@@ -151,6 +151,7 @@ class Hub(Controller):
     changed_at = 0.0
     deployed_at = 0.0
     is_rolling = False
+    has_answered = False
 
     def reconcile(self, view: View) -> None:
         settings, kubernetes = read_json(SETTINGS), view.local.get("kubernetes", {})
@@ -171,10 +172,15 @@ class Hub(Controller):
         if self.is_rolling:
             rollout = kubectl("rollout", "status", "deployment/hub", "--watch=false")
             self.is_rolling = "successfully rolled out" not in rollout
-        if not self.is_rolling and is_answering(settings):
+        answers = is_answering(settings)
+        self.has_answered |= answers
+        if answers and not self.is_rolling:
             return
-        if now - self.changed_at < STARTUP_S:
+        is_starting = now - self.changed_at < STARTUP_S
+        if is_starting and (answers or not self.has_answered):
             raise Waiting("the hub is starting")
+        # A hub that restarts is an outage for its users, but no failure of the role yet.
+        self.grace_s = STARTUP_S if is_starting else Controller.grace_s
         raise Failure("the hub does not answer; see: kubectl -n jupyter describe pods")
 
     def values(self, view: View) -> Values:

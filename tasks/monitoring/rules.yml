@@ -13,6 +13,7 @@ groups:
       - record: cluster:nodes:count
         expr: sum(cluster_os_node_up)
   - name: alerts
+    interval: 10s
     rules:
       - alert: NodeDown
         expr: max by (node) (cluster_os_node_up) == 0 unless on (node) cluster_os_node_in_maintenance == 1 unless on (node) cluster_os_node_asleep == 1

@@ -40,6 +40,7 @@ monitoring_files:
         params: {"collect[]": [cpu, diskstats, filesystem, loadavg, meminfo, netdev]}
         file_sd_configs: [{files: ["{{ monitoring_run }}/nodes.json"]}]
       - job_name: cluster
+        scrape_interval: 10s
         params: {"collect[]": [textfile]}
         static_configs: [{targets: ["{{ cluster_os_ipv4 }}:648"]}]
   alertmanager.yml:

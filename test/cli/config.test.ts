@@ -194,7 +194,10 @@ test('status warns of an operator key that expires soon, until it is renewed', a
   await done(`seed create -o HOME/short.yml ${WITH}`)
   agent = await startAgent({ seed: readSeed(at('short.yml')) })
   const status = () => done(`status --socket ${agent.socket}`)
-  assert.match(await status(), /^next +the key of the operator .* expires on .* operator renew$/m)
+  assert.match(
+    await status(),
+    /^problem +the key of the operator .* expires on .*\n +.* operator renew$/m,
+  )
   assert.match(await done(`operator renew ${WITH} --socket ${agent.socket}`), /^accepted/m)
   assert.doesNotMatch(await status(), /operator renew/)
   await done(`seed create -o HOME/long.yml --expires 100d ${WITH}`)

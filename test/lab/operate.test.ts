@@ -96,7 +96,7 @@ test.campaign('a failing role ends with the task, the node and its stderr', asyn
   assert.match(stdout, /^bad: failed on node2: bad : Break: exit code 3\n +stderr: boom$/m)
   assert.match(
     await desk.read('cluster-os status'),
-    /^degraded: [^]*^next +bad has failed on node2/m,
+    /^degraded: [^]*^problem +bad has failed on node2/m,
   )
   await desk.read(`cluster-os config set roles.bad.state off ${SIGNED}`)
 })

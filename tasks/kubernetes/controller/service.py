@@ -13,7 +13,7 @@ from cluster_os.system import Failure, Waiting, log, write_file
 from cluster_os.view import Node, Values, View, read_view
 
 from . import join, operations, pki
-from .api import CREDENTIALS, Api, is_ready
+from .api import CREDENTIALS, Api, is_ready, refusals_of
 from .chores import Chores
 from .common import (
     API_PORT,
@@ -65,6 +65,8 @@ class Service(Controller):
         # The id of the proposed change, once this node has accepted it.
         self.accepted = ""
         self.snapshot_failure = ""
+        # Why this node takes no new pods although it is Ready.
+        self.refusals: list[Values] = []
 
     def reconcile(self, view: View) -> None:
         self.grace_s = STARTUP_GRACE_S if self.member.cluster else 0
@@ -76,7 +78,7 @@ class Service(Controller):
             raise Failure("waiting for the API server") from None
 
     def step(self, view: View) -> None:
-        self.accepted = ""
+        self.accepted, self.refusals = "", []
         self.settings = settings = read_settings()
         self.plan = current_plan(view, self.plan, settings["distribution"])
         if self.plan:
@@ -242,7 +244,7 @@ class Service(Controller):
             self.member.stamp = ""
         if not is_ready(node):
             raise Failure("the node is not Ready yet: kubectl describe node " + me.name)
-        self.register_at = 0
+        self.register_at, self.refusals = 0, refusals_of(node)
         self.images.ensure_imported(settings)
         self.check_converged(view, plan, settings, is_busy)
 
@@ -267,7 +269,8 @@ class Service(Controller):
         fix = "it is retried; for the cause, see there: journalctl -u cluster-os-kubernetes"
         taken = int(self.distribution.last_snapshot()) if self.member.is_server else 0
         return {
-            "warnings": [{"what": f"{name}: {each}", "fix": fix} for each in problems],
+            "warnings": [{"what": f"{name}: {each}", "fix": fix} for each in problems]
+            + self.refusals,
             "last_good": {"snapshot": taken} if taken else {},
         }
 

@@ -14,6 +14,8 @@ from .view import VERSION, Values, View, parse_view, socket_path
 
 # Views that arrive within this time are handled together.
 DEBOUNCE_S = 0.3
+# A service that has worked counts as out when it has failed for this long, whatever its grace period.
+OUTAGE_S = 15
 
 
 class Controller(ABC):
@@ -25,6 +27,7 @@ class Controller(ABC):
     grace_s: float = 90
 
     _failing_since: float | None = None
+    _has_worked = False
     _message: str | None = None
     _retry_s: float = 1
 
@@ -39,7 +42,7 @@ class Controller(ABC):
     def status(self, view: View) -> Values:
         """One pass of the loop."""
         error: Exception | None = None
-        values = None
+        values, began = None, time.monotonic()
         try:
             self.reconcile(view)
         except (Failure, OSError) as cause:
@@ -48,24 +51,30 @@ class Controller(ABC):
             values = self.values(view)
         except (Failure, OSError) as cause:
             error = error or cause
-        state, message = self._state_after(error), str(error or "")
+        state, message = self._state_after(error, began), str(error or "")
         self._retry_s = min(1.5 * self._retry_s, self.max_retry_s)
         if message != self._message:
             log(message or "ready")
             self._message, self._retry_s = message, 1
         head = {"version": VERSION, "revision": view.revision}
+        if self._has_worked and self._has_failed_for(OUTAGE_S):
+            head["outage"] = True
         return {**head, "state": state, "message": message, "values": values}
 
-    def _state_after(self, error: Exception | None) -> str:
+    def _state_after(self, error: Exception | None, began: float) -> str:
+        self._has_worked |= error is None
         if error is None or isinstance(error, Waiting):
             self._failing_since = None
             return "working" if error else "ready"
-        self._failing_since = self._failing_since or time.monotonic()
+        self._failing_since = self._failing_since or began
         return "failed" if self.is_overdue() or getattr(error, "is_final", False) else "working"
 
     def is_overdue(self) -> bool:
+        return self._has_failed_for(self.grace_s)
+
+    def _has_failed_for(self, seconds: float) -> bool:
         since = self._failing_since
-        return since is not None and time.monotonic() - since >= self.grace_s
+        return since is not None and time.monotonic() - since >= seconds
 
     def run(self, role: str = "") -> None:
         """Never returns. It is idle while the agent is away, and SIGHUP starts a pass."""

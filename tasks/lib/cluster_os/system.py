@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import tempfile
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -82,6 +83,13 @@ def fsync(path: Path) -> None:
         os.fsync(descriptor)
     finally:
         os.close(descriptor)
+
+
+def invocation(unit: str) -> str:
+    """systemd's id for this run of a service; empty while it does not run. Starts no program."""
+    with suppress(OSError):
+        return os.readlink(f"/run/systemd/units/invocation:{unit}")
+    return ""
 
 
 def run(*argv: str | Path, stdin: str = "", timeout: float | None = 120, **options: Any) -> str:

@@ -61,3 +61,18 @@ def test_a_role_waits_for_its_environment_unless_that_has_failed():
     with pytest.raises(Failure, match="installing: no space") as failure:
         view(note="no space", failed=True).environment("web", "installing")
     assert failure.value.is_final
+
+
+def test_a_failure_is_an_outage_only_after_the_service_has_worked(monkeypatch):
+    controller = Raising()
+    for now, error, is_outage in [
+        (1, Failure("x"), False),
+        (50, Failure("x"), False),
+        (51, None, False),
+        (52, Failure("x"), False),
+        (67, Failure("x"), True),
+        (68, Waiting("x"), False),
+    ]:
+        monkeypatch.setattr(time, "monotonic", lambda now=now: now)
+        controller.error = error
+        assert ("outage" in controller.status(View(Node("a", "a", ""), {}))) == is_outage

@@ -75,17 +75,26 @@ def show_history(as_json: bool) -> None:
 
 
 def show_alerts(as_json: bool) -> None:
-    alerts = [
-        {
-            "name": each["labels"]["alertname"],
-            "since": each["activeAt"][:19] + "Z",
-            "summary": each["annotations"].get("summary", "").strip(),
-        }
-        for each in query(read_view(ROLE), "alerts")[0]["alerts"]
-        if each["state"] == "firing"
+    """A pending alert has not lasted for monitoring_alert_after. The JSON has only those that fire."""
+    found = query(read_view(ROLE), "alerts")[0]["alerts"]
+    firing, pending = (
+        [
+            {
+                "name": each["labels"]["alertname"],
+                "since": each["activeAt"][:19] + "Z",
+                "summary": each["annotations"].get("summary", "").strip(),
+            }
+            for each in found
+            if each["state"] == state
+        ]
+        for state in ("firing", "pending")
+    )
+    lines = [
+        f"{each['since']}  {each['name']}  {each['summary']}{end}"
+        for alerts, end in ((firing, ""), (pending, " (pending: sent if it lasts)"))
+        for each in alerts
     ]
-    lines = [f"{each['since']}  {each['name']}  {each['summary']}" for each in alerts]
-    print(json.dumps(alerts) if as_json else "\n".join(lines) or "no alert is firing")
+    print(json.dumps(firing) if as_json else "\n".join(lines) or "no alert is firing")
 
 
 def send_test() -> None:

@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import socket
 from collections import Counter
 from contextlib import suppress
 from typing import Any
@@ -9,6 +10,7 @@ from typing import Any
 from cluster_os.system import Failure, run
 from cluster_os.view import View
 
+AGENT = "/run/cluster-os/agent.sock"
 MAX_PROBLEMS = 50
 
 
@@ -42,11 +44,18 @@ def of_status(status: dict[str, Any]) -> list[str]:
     return [sample("problem", 1, source=role, what=what) for role, what in problems[:MAX_PROBLEMS]]
 
 
-def of_programs() -> list[str]:
-    """A program that fails leaves a gap. If it is SLURM's, `status` has the reason."""
+def of_agent() -> list[str]:
+    """From its socket, which costs far less than starting `cluster-os status`."""
+    with socket.socket(socket.AF_UNIX) as agent:
+        agent.settimeout(20)
+        agent.connect(AGENT)
+        agent.sendall(b'{"ask": "status"}\n')
+        return of_status(json.loads(agent.makefile("rb").readline()))
+
+
+def of_queue() -> list[str]:
+    """A failure leaves a gap, and `status` has the reason."""
     lines = []
-    with suppress(Failure):
-        lines += of_status(json.loads(run("cluster-os", "status", "--json", timeout=20)))
     if shutil.which("squeue"):
         with suppress(Failure):
             states = Counter(run("squeue", "-ahro", "%t", timeout=10).split())

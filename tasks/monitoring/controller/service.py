@@ -3,6 +3,7 @@
 import json
 import math
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import metrics
@@ -15,6 +16,8 @@ RUN = Path("/run/cluster-os-monitoring")
 UNIT = "cluster-os-monitoring-{}.service"
 SERVER_UNITS = [UNIT.format("prometheus"), UNIT.format("alertmanager")]
 COLLECT_S = 55
+# How often a server looks for problems.
+SERVER_INTERVAL_S = 10
 
 
 def is_sender(view: View, was_sender: bool) -> bool:
@@ -33,7 +36,8 @@ class Monitoring(Controller):
         self.is_sender = self.is_undelivered = False
         self.started: object = None
         self.collected: list[str] = []
-        self.collected_at = -math.inf
+        self.problems: list[str] = []
+        self.collected_at = self.asked_at = -math.inf
         self.counts = (0, 0)
 
     def reconcile(self, view: View) -> None:
@@ -41,6 +45,7 @@ class Monitoring(Controller):
         if (servers := view.servers) is None:
             raise Waiting("waiting for the choice of the first server")
         is_server = view.me.id in servers.members
+        self.interval_s = SERVER_INTERVAL_S if is_server else Controller.interval_s
         self.is_sender = is_sender(view, self.is_sender)
         self.write_files(view, is_server)
         started, self.started = self.started, None
@@ -56,14 +61,18 @@ class Monitoring(Controller):
 
     def write_files(self, view: View, is_server: bool) -> None:
         if is_server and time.monotonic() - self.collected_at >= COLLECT_S:
-            self.collected_at, self.collected = time.monotonic(), metrics.of_programs()
+            self.collected_at, self.collected = time.monotonic(), metrics.of_queue()
+        if is_server and time.monotonic() - self.asked_at >= SERVER_INTERVAL_S / 2:
+            # A gap would restart the alerts' waiting time.
+            with suppress(OSError, ValueError):
+                self.asked_at, self.problems = time.monotonic(), metrics.of_agent()
         nodes = [
             {"targets": [f"{node.ipv4}:{EXPORTER}"], "labels": {"node": node.name}}
             for node in view.nodes.values()
             if node.is_up and node.ipv4
         ]
         sender = [{"targets": [f"{view.me.ipv4}:{ALERTMANAGER}"]}] if self.is_sender else []
-        lines = metrics.of_nodes(view) + self.collected if is_server else []
+        lines = metrics.of_nodes(view) + self.problems + self.collected if is_server else []
         write_file(RUN / "nodes.json", json.dumps(nodes), 0o644)
         write_file(RUN / "sender.json", json.dumps(sender), 0o644)
         write_file(RUN / "cluster.prom", metrics.text_of(lines), 0o644)

@@ -1,6 +1,5 @@
 """Tells without starting a program whether one would answer as it did before."""
 
-import os
 import socket
 import struct
 import time
@@ -24,13 +23,6 @@ def run_if_changed(stamp: object, *argv: str) -> str:
         output = run(*argv)
         _answers[argv] = stamp, time.monotonic() + UNCHANGED_MAX_S, output
     return output
-
-
-def invocation(unit: str) -> str:
-    """systemd's id for this run of a service; empty while it does not run."""
-    with suppress(OSError):
-        return os.readlink(f"/run/systemd/units/invocation:{unit}")
-    return ""
 
 
 def firewall_generation() -> bytes:

@@ -7,8 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from changes import invocation
-from cluster_os.system import Failure, read_json, read_text, run, write_file
+from cluster_os.system import Failure, invocation, read_json, read_text, run, write_file
 
 PROGRAM = Path(__file__).resolve().parent.parent / "run"
 # A copy of the role differs only in this name.

@@ -1,11 +1,8 @@
 """What keeps an idle controller from starting programs."""
 
-import os
-import signal
 import socket
 
 import changes
-from lister import Lister
 
 
 def test_a_program_runs_again_after_a_change_or_a_quarter_of_an_hour(monkeypatch):
@@ -27,16 +24,3 @@ def test_a_new_connection_is_a_change():
         port = server.getsockname()[1]
         with socket.create_connection(("127.0.0.1", port)):
             assert f"0100007F:{port:04X}" in {remote for _, remote in changes.connections(port)}
-
-
-def test_one_child_lists_the_folder_until_it_hangs(tmp_path):
-    lister = Lister(tmp_path / "mount")
-    assert not lister.answers(60)
-    child = lister._child
-    (tmp_path / "mount").mkdir()
-    assert lister.answers(60)
-    assert lister._child is child
-    os.kill(child.pid, signal.SIGSTOP)
-    os.waitpid(child.pid, os.WUNTRACED)
-    assert not lister.answers(0.1)
-    assert lister.answers(60)

@@ -148,7 +148,12 @@ test('status names each problem with its fix, and a full disk as a full disk', (
   assert.equal(found.health, 'degraded')
   assert.deepEqual(
     found.problems.map(({ what }) => what),
-    ['b: down', 'a: the disk is full', 'c: the disk is full, or nearly', 'web has failed on a'],
+    [
+      'b: down',
+      'a: the disk is full',
+      'c: the disk is full, or nearly',
+      'web has failed on a: any words',
+    ],
   )
   assert.match(found.problems[0]?.fix ?? '', /cluster-os remove b$/)
 })

@@ -62,4 +62,25 @@ test('a program that fails is tried again without a change', async () => {
   assert.deepEqual(await (await start([], { reports: '', printed: '' }))(3), [1, 4])
 })
 
+test('a `ready` that fails for 15 s is an outage only if it has succeeded before', async () => {
+  const clock = handClock()
+  let failure: string | undefined = 'no answer'
+  const probe = new Probe(
+    clock,
+    async () => failure,
+    () => undefined,
+  )
+  const isOutageAfter = async (seconds: number) => {
+    probe.start()
+    for (let left = seconds; left > 0; left--) await clock.pass(1000)
+    return probe.readiness.isOutage === true
+  }
+  assert.equal(await isOutageAfter(60), false)
+  failure = undefined
+  assert.equal(await isOutageAfter(1), false)
+  failure = 'no answer'
+  assert.equal(await isOutageAfter(10), false)
+  assert.equal(await isOutageAfter(30), true)
+})
+
 test.run()

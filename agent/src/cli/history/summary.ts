@@ -1,7 +1,7 @@
 // A round in a few lines: each change and each failure once, with the nodes that had it.
 
 import type { ReportLine } from '../../cluster/reconciler/reports/parse.ts'
-import { firstNames } from '../common/format.ts'
+import { firstNames } from '../../shared/text/first-names.ts'
 import { isTold, tellEvent } from './format-report.ts'
 
 const NAMES_SHOWN = 8

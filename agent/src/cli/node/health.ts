@@ -5,7 +5,7 @@ import type { Status } from '../../cluster/agent/control/server.ts'
 import { isPresent, isUpgrading, type MemberView } from '../../cluster/node/member-view.ts'
 import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
 import { DID_NOT_WAKE } from '../../cluster/sleep/sleepers.ts'
-import { firstNames } from '../common/format.ts'
+import { firstNames } from '../../shared/text/first-names.ts'
 
 export interface Problem {
   readonly what: string
@@ -89,7 +89,8 @@ function nodeProblems(
 
 function roleProblems({ role, health, failed }: ServiceStatus): Problem[] {
   if (health !== 'failed') return []
-  const what = `${role} has failed on ${listed([...new Set(failed.map(({ node }) => node))])}`
+  const names = listed([...new Set(failed.map(({ node }) => node))])
+  const what = `${role} has failed on ${names}: ${failed[0]?.reason}`
   return [
     { what, fix: `read cluster-os logs ${role}, fix the cause, then: cluster-os resume ${role}` },
   ]

@@ -9,7 +9,7 @@ import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
-import { firstNames } from '../common/format.ts'
+import { firstNames } from '../../shared/text/first-names.ts'
 import { progressBoard } from './progress-board.ts'
 
 export interface WaitFlags extends AskFlags {

@@ -1,5 +1,5 @@
-// cluster-os status: the cluster on one screen. Health in a line, the nodes, the services, and what
-// to do next.
+// cluster-os status: the cluster on one screen. Health in a line, the problems, the nodes and the
+// services.
 
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { currentContact } from '../../cluster/client/contact.ts'
@@ -109,16 +109,23 @@ function nodeRow(member: MemberView): NodeRow {
 
 function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContext): string {
   const { health, nodes, services = [], warnings, problems } = screen
-  const next = problems.map(({ what, fix }) => `${what}; ${fix}`)
-  if (health === 'converging') next.push('follow it: cluster-os status --wait')
+  const troubles = [
+    ...problems.flatMap(({ what, fix }) => [
+      ['problem', what],
+      ['', `  ${fix}`],
+    ]),
+    ...warnings.map((text) => ['warning', text]),
+  ]
+  const next = health === 'converging' ? ['follow it: cluster-os status --wait'] : []
   if (warnings.length > 0) next.push('for the warnings, see also: cluster-os doctor')
   if (screen.availableRoles.length > 0) next.push(suggestion(screen.availableRoles))
   const sections = [
     `${paint(COLOURS[health], health)}: ${headline(screen)}`,
+    table(troubles),
     nodesText(nodes, isVerbose),
     table([...services.flatMap(serviceRows), ...copyRows(screen), ...sleepRows(screen)]),
     table(isVerbose ? detailRows(screen) : []),
-    table([...warnings.map((text) => ['warning', text]), ...next.map((text) => ['next', text])]),
+    table(next.map((text) => ['next', text])),
   ]
   return `${sections.filter((text) => text !== '').join('\n\n')}\n`
 }

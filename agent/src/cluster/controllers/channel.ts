@@ -19,6 +19,7 @@ export interface ControllerStatus {
   readonly revision: number
   readonly state: (typeof STATES)[number]
   readonly message: string
+  readonly isOutage?: true
 }
 
 export interface ChannelPort {
@@ -91,7 +92,8 @@ export class Channel {
   }
 
   #receive(client: Duplex, line: string): void {
-    const { version, revision, state: word, message = '', values = null } = parseValues(line) ?? {}
+    const { version, revision, state: word, message = '', ...rest } = parseValues(line) ?? {}
+    const { values = null, outage } = rest
     const state = version === CONTRACT_VERSION ? STATES.find((each) => each === word) : undefined
     this.#cancel()
     this.#controller = client
@@ -100,7 +102,12 @@ export class Channel {
       const invalid = `the controller's answer is not a status of version ${CONTRACT_VERSION}`
       this.status = { revision: Number.POSITIVE_INFINITY, state: 'failed', message: invalid }
     } else {
-      this.status = { revision, state, message: brief(message) }
+      this.status = {
+        revision,
+        state,
+        message: brief(message),
+        ...(outage === true && { isOutage: true }),
+      }
       if (values !== null) this.#port.onValues(JSON.stringify(values))
     }
     this.#port.onChange()

@@ -65,9 +65,11 @@ export class Controller {
     if (!isCurrent || status === undefined || status.revision < this.#applied.revision) {
       return { isReady: false, message: 'starting' }
     }
-    const { state, message } = status
+    const { state, message, isOutage } = status
     if (state === 'ready') return { isReady: true }
-    return { isReady: false, isOverdue: state === 'failed', message: message || state }
+    const isOverdue = state === 'failed'
+    const outage = isOutage && !isOverdue && { isOutage }
+    return { isReady: false, isOverdue, message: message || state, ...outage }
   }
 
   /** Leaves the unit running. */

@@ -135,6 +135,7 @@ const ROLE_REPORT = fields<RoleReport>({
   state: oneOf('waiting', 'applying', 'ok', 'failed', 'removing'),
   isReady: flag,
   isOverdue: flag,
+  isOutage: flag,
   message: text,
   code: oneOf('waiting-for-role'),
   hasState: flag,

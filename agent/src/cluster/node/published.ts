@@ -57,6 +57,8 @@ export interface RoleReport extends Protection {
   readonly isReady?: boolean
   /** It has not been ready for so long that this is a fault. */
   readonly isOverdue?: boolean
+  /** It was ready, and has been failing for long enough that users notice. */
+  readonly isOutage?: boolean
   readonly message?: string
   /** The kind of `message`, where `state` does not imply it. */
   readonly code?: 'waiting-for-role'

@@ -5,7 +5,7 @@ import { brief, type RoleReport } from '../node/published.ts'
 import { newUnitName, QUIET } from '../node/transient-unit.ts'
 import { Recheck } from './recheck.ts'
 
-export type Readiness = Pick<RoleReport, 'isReady' | 'isOverdue' | 'message'>
+export type Readiness = Pick<RoleReport, 'isReady' | 'isOverdue' | 'isOutage' | 'message'>
 
 /** Undefined when the program succeeds, and else the reason; it may itself say if that is a fault. */
 type Answer = string | { readonly reason: string; readonly isFault: boolean } | undefined
@@ -16,6 +16,8 @@ const FIRST_MS = 1000
 const FAILING_MOST_MS = 10_000
 /** A service may take this long to start, or to follow a new leader. */
 export const OVERDUE_MS = 90_000
+/** As OUTAGE_S of tasks/lib/cluster_os/controller.py. */
+const OUTAGE_MS = 15_000
 const LIMIT_S = 20
 /** Exit codes of sysexits.h: long work is under way; waiting will not help. */
 const WORKING = '75'
@@ -28,6 +30,7 @@ export class Probe {
   readonly #recheck: Recheck
   #readiness: Readiness = {}
   #failingSinceMs: number | undefined
+  #hasWorked = false
   #delayMs = FIRST_MS
   #turn = 0
   #cancel: () => void = () => undefined
@@ -70,12 +73,15 @@ export class Probe {
     const nowMs = this.#clock.now()
     const failure = typeof answer === 'object' ? answer.reason : answer
     this.#failingSinceMs = typeof answer === 'string' ? (this.#failingSinceMs ?? nowMs) : undefined
-    const isLate = nowMs - (this.#failingSinceMs ?? nowMs) >= OVERDUE_MS
-    const isOverdue = typeof answer === 'object' ? answer.isFault : isLate
+    const failingMs = nowMs - (this.#failingSinceMs ?? nowMs)
+    const isOverdue = typeof answer === 'object' ? answer.isFault : failingMs >= OVERDUE_MS
+    const isOutage = this.#hasWorked && failingMs >= OUTAGE_MS
+    const marks = isOverdue ? { isOverdue } : isOutage ? { isOutage } : {}
+    this.#hasWorked ||= failure === undefined
     this.#readiness =
       failure === undefined
         ? { isReady: true }
-        : { isReady: false, message: brief(failure), ...(isOverdue ? { isOverdue } : {}) }
+        : { isReady: false, message: brief(failure), ...marks }
     const again = (): void => void this.#probe(turn)
     const delayMs = this.#delayMs
     this.#delayMs = failure === undefined ? FIRST_MS : Math.min(1.5 * delayMs, FAILING_MOST_MS)

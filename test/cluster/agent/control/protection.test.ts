@@ -44,4 +44,22 @@ test('reports of members that are up are merged, without names that would break 
   assert.deepEqual(lastGoodOf(members), [{ role: 'web', kind: 'dump', atS: 9 }])
 })
 
+test('a warning about a node, and an outage, name all nodes that have it', () => {
+  const warnings = [{ what: 'NODE: takes no jobs', fix: 'resume NODE' }]
+  const outage = { state: 'ok', isOutage: true, message: 'no answer' }
+  const members = [
+    { ...member('alive', { warnings }), name: 'a' },
+    { ...member('alive', { warnings, ...outage }), name: 'b' },
+    { ...member('alive', { ...outage, state: 'waiting', message: 'waiting' }), name: 'c' },
+  ]
+  assert.deepEqual(memberRisks(members), [
+    { source: 'web', what: 'web: a, b: takes no jobs', fix: 'resume a' },
+    {
+      source: 'web',
+      what: 'web: b: no answer',
+      fix: 'it is being retried; see: cluster-os logs web',
+    },
+  ])
+})
+
 test.run()

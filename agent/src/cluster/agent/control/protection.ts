@@ -1,5 +1,6 @@
-// What puts the cluster's data at risk, and how old its copies are. `status`, `doctor` and the
-// metrics all show this.
+// The members' warnings and outages, and how old the copies of the cluster's data are. `status`,
+// `doctor` and the metrics all show this.
+import { firstNames } from '../../../shared/text/first-names.ts'
 import { utcText } from '../../identity/dates.ts'
 import { isPresent, type MemberView } from '../../node/member-view.ts'
 import type { Protection, Warning } from '../../node/published.ts'
@@ -30,19 +31,45 @@ function reportsOf({ details }: MemberView): (Protection & { role: string })[] {
     .flatMap(([role, report]) => [report, report.snapshots].map((each) => ({ ...each, role })))
 }
 
+/** A role's warning that starts with this is about the node that gives it. */
+const OWN_NODE = 'NODE: '
+const NAMES_SHOWN = 5
+
+function outagesOf({ details }: MemberView): (Protection & { role: string })[] {
+  return Object.entries(details?.cluster?.roles ?? {})
+    .filter(([role, { state, isOutage }]) => NAME.test(role) && state === 'ok' && isOutage)
+    .map(([role, { message = 'not ready' }]) => {
+      const fix = `it is being retried; see: cluster-os logs ${role}`
+      return { role, warnings: [{ what: OWN_NODE + message, fix }] }
+    })
+}
+
 /** A warning that several nodes give is listed once. */
 export function memberRisks(members: readonly MemberView[]): Risk[] {
-  const all = members.filter(isPresent).flatMap((member) => [
-    ...reportsOf(member).flatMap(({ role, warnings = [] }) =>
-      warnings.map(({ what, fix }) => ({ source: role, what: `${role}: ${what}`, fix })),
+  const present = members.filter(isPresent)
+  const given = present.flatMap((member) =>
+    [...outagesOf(member), ...reportsOf(member)].flatMap(({ role, warnings = [] }) =>
+      warnings.map((each) => ({ ...each, role, node: member.name ?? member.hostname })),
     ),
-    ...(member.details?.failingDisks ?? []).map((disk) => ({
+  )
+  const ofRoles = [...Map.groupBy(given, ({ role, what }) => `${role}: ${what}`).values()]
+  const ofDisks = present.flatMap(({ name, hostname, details }) =>
+    (details?.failingDisks ?? []).map((disk) => ({
       source: 'disk',
-      what: `${member.name ?? member.hostname}: SMART reports that the disk ${disk} is failing`,
+      what: `${name ?? hostname}: SMART reports that the disk ${disk} is failing`,
       fix: 'make a backup, take the node out with cluster-os remove, and replace the disk',
     })),
-  ])
-  return [...new Map(all.map((risk) => [risk.what, risk])).values()]
+  )
+  return [...ofRoles.flatMap(asOne), ...ofDisks]
+}
+
+function asOne(same: readonly (Warning & { role: string; node: string })[]): Risk[] {
+  return same.slice(0, 1).map(({ role, what, fix, node }) => {
+    if (!what.startsWith(OWN_NODE)) return { source: role, what: `${role}: ${what}`, fix }
+    const names = firstNames([...new Set(same.map((each) => each.node))], NAMES_SHOWN)
+    const own = `${role}: ${names}: ${what.slice(OWN_NODE.length)}`
+    return { source: role, what: own, fix: fix.replaceAll('NODE', () => node) }
+  })
 }
 
 /** `status` derives these from the members itself. */

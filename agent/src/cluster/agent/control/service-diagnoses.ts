@@ -1,5 +1,7 @@
 // What `doctor` says about roles: a fault for each failure that `status` shows, and a note for a
 // role that is still converging.
+import { isPresent, type MemberView } from '../../node/member-view.ts'
+import { nameOf } from '../../node/role-view.ts'
 import { CLUSTER, type ServiceStatus } from '../../rollout/summary.ts'
 import type { Diagnosis } from './doctor.ts'
 
@@ -18,4 +20,15 @@ export function serviceDiagnoses(services: readonly ServiceStatus[]): Diagnosis[
           : `read cluster-os logs ${role}, fix the cause, and retry: cluster-os resume ${role}`,
     }))
   })
+}
+
+export function maintenanceNotes(members: readonly MemberView[]): Diagnosis[] {
+  return members
+    .filter((member) => isPresent(member) && member.health.includes('in maintenance'))
+    .map(nameOf)
+    .map((name) => ({
+      what: `${name} is in maintenance, and takes no jobs or pods`,
+      mend: `when it is done: cluster-os maintenance ${name} --end`,
+      isNote: true,
+    }))
 }

@@ -26,7 +26,7 @@ import { peerClockTimes } from './peer-clocks.ts'
 import { keyRisks, lastGoodOf, lowSpace, memberRisks, type Risk } from './protection.ts'
 import { RecentCounts } from './recent-counts.ts'
 import type { Status } from './server.ts'
-import { serviceDiagnoses } from './service-diagnoses.ts'
+import { maintenanceNotes, serviceDiagnoses } from './service-diagnoses.ts'
 import { failuresOf, versionWarnings, warningsOf } from './warnings.ts'
 
 export interface StatusSources {
@@ -177,6 +177,7 @@ export class Overview {
     })
     return [
       ...found,
+      ...maintenanceNotes(members),
       ...serviceDiagnoses(this.#parts.services.summaries()),
       ...[...this.#risks(members), ...lowSpace(members)].map(({ what, fix }) => ({
         what,
