@@ -24,6 +24,24 @@ shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-s
 shared_groups: "{{ cluster_os_users | map(attribute='groups') | flatten | items2dict(key_name='name', value_name='gid') }}"
 shared_machine: "{{ shared_inspected.stdout | from_json }}"
 
+# They keep the nodes' views of a file the same: docs/development/decisions/0029-coherent-homes.md.
+# They are flags and not options of the volume, so that a running mount does not change under its files.
+shared_mount_flags:
+  # The kernel asks for names and attributes each time, and drops a file's pages when its time changes.
+  - --entry-timeout=0
+  - --attribute-timeout=0
+  - --auto-invalidation=yes
+  # Each lookup goes to the servers, because it asks for ACLs and the cache has none. A cached name
+  # would outlast a rename over its file. The option has to come before --acl, which sets it too.
+  - --xlator-option=*-md-cache.cache-posix-acl=off
+  - --acl
+  # An unlock would overtake the writes before it.
+  - --xlator-option=*-write-behind.pass-through=on
+  # A file would be opened only at its first read, when it may have been replaced.
+  - --xlator-option=*-open-behind.pass-through=on
+  # Small files would be read from a copy of up to a second ago.
+  - --xlator-option=*-quick-read.max-file-size=0
+
 # By template.
 shared_mount_files:
   mount.service: /etc/systemd/system/{{ shared_unit }}.service
@@ -51,5 +69,6 @@ shared_settings:
   home_limit: "{{ shared_home_limit | default('50GB') }}"
   accept_loss: "{{ shared_accept_loss | default('') }}"
   abandon: "{{ shared_abandon | default([]) }}"
+  mount_flags: "{{ [] if shared_is_nfs else shared_mount_flags }}"
   nfs: "{{ shared_nfs | default('') }}"
   nfs_options: "{{ shared_nfs_options | default('hard,nosuid,nodev') }}"

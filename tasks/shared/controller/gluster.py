@@ -39,7 +39,8 @@ OPTIONS = {
     "features.cache-invalidation-timeout": "600",
     "performance.cache-invalidation": "on",
     "performance.stat-prefetch": "on",
-    "performance.md-cache-timeout": "600",
+    # Lookups bypass the cache, so this bounds only the effect of a report that is lost.
+    "performance.md-cache-timeout": "1",
     "network.inode-lru-limit": "200000",
 }
 REPLICA_OPTIONS = {"cluster.heal-timeout": "60"}

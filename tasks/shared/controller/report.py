@@ -16,6 +16,11 @@ from system import MOUNT, NAME, is_active, read_object, wait_until
 from view import COPIES, View, Volume
 
 MAX_NOTES = 2
+OUTDATED = {
+    "what": f"NODE: may read old contents from {MOUNT}, until it is mounted again",
+    "fix": "that happens when no job, login or pod uses it; to empty a node: "
+    "cluster-os maintenance NODE",
+}
 
 
 def safety(view: View, volume: Volume, health: gluster.Health | None) -> str:
@@ -129,6 +134,8 @@ def published(
         if volume.filling or decide.leaving(view, volume):
             values["healed"] = health == gluster.Health(volume.servers, 0, 0)
     values |= protection.values(view, state, health)
+    if units.is_outdated(view):
+        values.setdefault("protection", {"warnings": []})["warnings"].append(OUTDATED)
     notes = [volume_status(view, state, health), *home_notes(view)]
     if large := values.get("large_homes"):
         notes.append(f"homes above {view.home_limit} ({len(large)}): {listed(large)}")

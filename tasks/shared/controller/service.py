@@ -40,8 +40,8 @@ class Shared(Controller):
             self.cluster, self.changed_at, self.healed = cluster, time.monotonic(), None
         # Copies and mounts follow a change without any event.
         is_eventful = time.monotonic() - self.changed_at < 30 or self.protection.space.is_low
-        self.interval_s = 5 if is_eventful else 30
         view, reason = load(cluster)
+        self.interval_s = 5 if is_eventful or units.is_outdated(view) else 30
         write_notices(view)
         # A new group of servers arrives before the playbook has written their new folder.
         folder = str(cluster.vars.get("shared_brick_folder", view.brick_folder))

@@ -9,6 +9,7 @@ import decide
 import gluster
 import group_folders
 import homes
+import occupants
 import units
 from cluster_os.system import read_text, run, write_file
 from node import MOVING, REMEMBERED, NodeState, read_state
@@ -118,6 +119,8 @@ def mount_steps(view: View, volume: Volume | None) -> Iterator[Step]:
     source = volume.id if volume else view.nfs
     if not is_active(units.MOUNT_UNIT) or units.mounted_source() not in ("", source):
         yield f"mount {MOUNT}", units.mount
+    elif units.is_outdated(view) and not occupants.find(MOUNT, view.users.values()):
+        yield f"mount {MOUNT} with its new flags", units.remount
     is_due = not homes.is_prepared(source) or homes.due(view.users, source)
     if (is_due or group_folders.are_due(view, source)) and not is_active(units.HOMES_UNIT):
         yield "move the homes", lambda: run("systemctl", "start", units.HOMES_UNIT)

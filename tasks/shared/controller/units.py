@@ -4,10 +4,10 @@ import re
 from pathlib import Path
 
 import gluster
-from changes import connections, firewall_generation, invocation, run_if_changed
-from cluster_os.system import Failure, read_text, run
-from lister import Lister
-from system import MOUNT, NAME, RUN, STATE, succeeds
+from changes import connections, firewall_generation, run_if_changed
+from cluster_os.lister import Lister
+from cluster_os.system import Failure, invocation, read_text, run
+from system import MOUNT, NAME, RUN, STATE, succeeds, wait_until
 from view import View, Volume
 
 MOUNT_UNIT = f"cluster-os-{NAME}.service"
@@ -59,11 +59,34 @@ def mounted_source() -> str:
     return read_text(MOUNTED).strip() if is_mounted() else ""
 
 
+def mount_stamp() -> object:
+    started = invocation(MOUNT_UNIT)
+    return started and (started, connections(gluster.PORT))
+
+
+def mount_pid(stamp: object) -> str:
+    return run_if_changed(stamp, "systemctl", "show", "-P", "MainPID", MOUNT_UNIT).strip()
+
+
+def is_outdated(view: View) -> bool:
+    """The mount has been running since before its unit got the present flags."""
+    if not view.mount_flags or not is_mounted():
+        return False
+    words = read_text(Path("/proc", mount_pid(mount_stamp()), "cmdline")).split("\0")
+    return str(MOUNT) in words and not set(view.mount_flags) <= set(words)
+
+
+def remount() -> None:
+    """Does nothing while a file is open, or a process is in a folder there."""
+    if succeeds("umount", "--no-canonicalize", str(MOUNT)):
+        mount()
+        wait_until(is_mounted, 15)
+
+
 def followed_servers() -> list[str]:
     """The addresses of the glusterd that the mount is connected to."""
-    started = invocation(MOUNT_UNIT)
-    stamp = started and (started, connections(gluster.PORT))
-    pid = run_if_changed(stamp, "systemctl", "show", "-P", "MainPID", MOUNT_UNIT).strip()
+    stamp = mount_stamp()
+    pid = mount_pid(stamp)
     sockets = run_if_changed(
         stamp, "ss", "-Htnp", "state", "established", "dport", str(gluster.PORT)
     )

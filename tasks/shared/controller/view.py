@@ -78,6 +78,8 @@ class View:
     reserve: str
     home_limit: str
     accept_loss: str
+    # Those of the installed unit.
+    mount_flags: tuple[str, ...] = ()
 
     def node(self, address: str) -> Node:
         return self.nodes.get(address) or Node(address, address, "down", True, None)
@@ -193,6 +195,7 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
             "home_limit", given.get("home_limit", "none"), f"none|{SIZE}", "none, or such as 50GB"
         ),
         accept_loss=str(given.get("accept_loss", "")),
+        mount_flags=tuple(given.get("mount_flags", ())),
         nfs=setting(
             "nfs",
             given["nfs"],

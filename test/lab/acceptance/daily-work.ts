@@ -118,9 +118,7 @@ function moduleTests(test: Suite, lab: ServicesLab): void {
 }
 
 function homeTests(test: Suite, lab: ServicesLab): void {
-  test("daily work: with the metadata cache on, another node follows a job's output", async () => {
-    const timeout = await lab.node.read('gluster volume get shared performance.md-cache-timeout')
-    assert.match(timeout, /md-cache-timeout +600\b/)
+  test("daily work: another node follows a job's output", async () => {
     const [reader, writer] = lab.nodes
     await inFolder(lab, (folder) =>
       followOutput(reader, writer, folder, (script, output) =>

@@ -1,0 +1,68 @@
+// A home is coherent: docs/cluster/shared.md#what-other-nodes-see.
+import assert from 'node:assert/strict'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import type { Suite } from '../../harness.ts'
+import { runCell } from '../kubernetes.ts'
+import { on, type Runner, takeTurns } from '../turns.ts'
+import type { ServicesLab } from './lab.ts'
+
+/** Prints the file as it was when this opened it, and as it is after the replacement. */
+const READ_BOTH = `import os, time
+with open("file") as old:
+    open("opened", "w").close()
+    while not os.path.exists("replaced"): time.sleep(0.05)
+    print(open("file").read(), old.read(), os.fstat(old.fileno()).st_size)`
+const REPLACE = `until test -e opened; do sleep 0.05; done
+printf new > file.new; mv file.new file; touch replaced`
+const MAP = `import mmap, sys
+with open("mapped", "r+b") as file, mmap.mmap(file.fileno(), 0) as mapped:
+    print(mapped[:].decode())
+    mapped[:] = sys.argv[1].encode()`
+
+const python = (program: string): string => `python3 -c ${quoteWord(program)}`
+
+export function homeTests(test: Suite, lab: ServicesLab): void {
+  test('homes: a pod and three nodes take turns at files, and each reads the last write', async () => {
+    const inPod: Runner = async (argv) => {
+      const cell = `import subprocess
+end = subprocess.run(${JSON.stringify(argv)}, capture_output=True, text=True)
+print(end.returncode, end.stderr)`
+      assert.equal((await runCell(lab.node, 'kubernetes', cell)).trim(), '0')
+    }
+    try {
+      // The first runner makes the folder, so the pod runs before the turns begin.
+      await takeTurns([inPod, ...lab.nodes.map(on)])
+    } finally {
+      await runCell(lab.node, 'kubernetes', 'pass', false)
+    }
+  })
+
+  test('homes: a file that is replaced while it is open stays readable, and opens as the new one', async () => {
+    const [writer, reader] = lab.nodes
+    const folder = await lab.as('demo', 'mktemp -d ~/replaced.XXXXXX')
+    await lab.as('demo', `printf old > ${folder}/file`)
+    const [read] = await Promise.all([
+      lab.as('demo', `cd ${folder}; ${python(READ_BOTH)}`, reader),
+      lab.as('demo', `cd ${folder}; ${REPLACE}`, writer),
+    ])
+    assert.equal(read, 'new old 3')
+    await lab.as('demo', `rm -r ${folder}`)
+  })
+
+  test('homes: shared mmap works, and a program runs as another node has last written it', async () => {
+    const folder = await lab.as('demo', 'mktemp -d ~/mapped.XXXXXX')
+    const there = (script: string, node = lab.node) =>
+      lab.as('demo', `cd ${folder}; ${script}`, node)
+    let last = 'start'
+    await there(`printf ${last} > mapped`)
+    for (const node of [...lab.nodes, ...lab.nodes]) {
+      assert.equal(await there(`${python(MAP)} ${node.name}`, node), last)
+      last = node.name
+    }
+    for (const name of ['true', 'false', 'true']) {
+      await there(`cp /usr/bin/${name} program`)
+      assert.equal(await there('./program && echo true || echo false', lab.nodes[1]), name)
+    }
+    await there(`rm -r ${folder}`)
+  })
+}
