@@ -9,7 +9,7 @@
   command: systemctl try-restart chrony.service # noqa command-instead-of-module
 
 - name: Reconfigure SLURM
-  shell: "! systemctl -q is-active slurmctld.service || scontrol reconfigure"
+  command: /usr/local/sbin/cluster-os-slurm reconfigure
   when: slurm_is_controller
 
 # In an upgrade, the controller may name the prolog before this node has it.

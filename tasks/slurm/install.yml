@@ -101,9 +101,17 @@
   notify: [Reload systemd, Restart slurmd]
 
 # Notebooks in pods mount that folder, and would lose a new one.
-- name: Keep munge's folder when it restarts
+- name: Restart munge whenever it ends, and keep its folder
   copy:
-    content: "# Written by the role slurm of Cluster-OS.\n[Service]\nRuntimeDirectoryPreserve=yes\n"
+    content: |
+      # Written by the role slurm of Cluster-OS.
+      [Unit]
+      StartLimitIntervalSec=0
+
+      [Service]
+      Restart=always
+      RestartSec=2
+      RuntimeDirectoryPreserve=yes
     dest: /etc/systemd/system/munge.service.d/cluster-os.conf
     mode: '0644'
   notify: Reload systemd

@@ -90,7 +90,7 @@ slurm_checks:
   - {name: slurm_mail_domain, value: "{{ slurm_mail.domain }}", pattern: '[A-Za-z0-9.-]{0,253}\Z'}
   - {name: slurm_compute_group, value: "{{ slurm_compute_group | default('all') }}", pattern: "({{ (groups | list + slurm_groups) | map('regex_escape') | join('|') }})$"}
   - {name: slurm_sleep_after, value: "{{ slurm_sleep_times[0] }}", pattern: '(off|[1-9][0-9]{0,3}[smh])\Z', forms: 'off, or one number with s, m or h, such as 30m'}
-  - {name: slurm_wake_timeout, value: "{{ slurm_sleep_times[1] }}", pattern: '([1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m|1h)\Z', forms: '10s to 999s, or 1m to 60m'}
+  - {name: slurm_wake_timeout, value: "{{ slurm_sleep_times[1] }}", pattern: '([1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m|1h)\Z', forms: '10s to 999s, 1m to 60m, or 1h'}
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
 slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, slurm_settings | default({})) }}"

@@ -1,0 +1,156 @@
+"""The controller. Each node reports what SLURM thinks of it. Only the leader polls slurmctld: it
+publishes a mark for each node that takes no jobs, and a node asks when its mark changes."""
+
+import math
+import re
+import time
+from contextlib import suppress
+from pathlib import Path
+
+import ends
+import slurm
+import watch
+from cluster_os.controller import Controller
+from cluster_os.lister import Lister
+from cluster_os.system import Failure, Waiting, invocation, read_text, run
+from cluster_os.view import Values, View
+from recovery import BY_SLURM, Recovery, resume_command
+from saver import Saver
+from slurm import NodeState
+
+ETC = Path("/etc/slurm")
+UNITS = ("munge", "slurmd")
+# From a node's sleep until it has caught up, and until slurmd has started again.
+ASLEEP, SLEPT = Path("/var/lib/cluster-os/state/asleep"), Path("/var/lib/slurm/slept")
+# slurmd has been registered since this boot.
+SYNCED = Path("/run/cluster-os-slurm.synced")
+POLL_S = 10
+UNCHANGED_MAX_S, SLEEP_CHECK_S = 900, 55
+# The reasons of cluster-os-slurm, and what helps with each. `status` shows the others by itself.
+OWN = "cluster-os: "
+HOLDS = {
+    "shutdown": ("a shutdown has begun", "to call it off: cluster-os shutdown --cancel"),
+    "left": ("it is being emptied to leave", f"to keep it: {resume_command('NODE')}"),
+    "down": ("it was down", "it returns by itself; to hurry: cluster-os resume slurm"),
+}
+
+
+class Slurm(Controller):
+    interval_s = POLL_S
+    max_retry_s = 5
+
+    def __init__(self) -> None:
+        self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
+        self.saver.start()
+        self.listers: dict[str, Lister] = {}
+        # What the last good check of this node rested on, and how long it holds.
+        self.checked: tuple[object, float] = (None, 0)
+        self.warning: Values | None = None
+        self.polled_at = -math.inf
+        self.marks: dict[str, str] = {}
+        self.queue_warnings: list[Values] = []
+
+    def reconcile(self, view: View) -> None:
+        self.poll(view)
+        if ASLEEP.exists():
+            self.checked, self.warning = (None, 0), None
+            return
+        stamp = self.stamp(view)
+        if stamp == self.checked[0] and time.monotonic() < self.checked[1]:
+            return
+        self.checked, self.warning = (None, 0), None
+        sleeps = re.search("^SLEEP_AFTER=[1-9]", read_text(ETC / "sleep.env"), re.MULTILINE)
+        self.check_daemons()
+        ends.prune()
+        ends.repeat(view.me.name)
+        if sleeps:
+            run(slurm.SLEEP_SCRIPT, "watch")
+        problem = run(slurm.SCRIPT, "node-check").strip()
+        self.evaluate(slurm.read_nodes(view.me.name)[0], problem)
+        self.checked = stamp, time.monotonic() + (SLEEP_CHECK_S if sleeps else UNCHANGED_MAX_S)
+
+    def poll(self, view: View) -> None:
+        """A slurmctld that does not answer is reported by `leader_ready`."""
+        now = time.monotonic()
+        if not slurm.is_leader():
+            self.marks, self.queue_warnings, self.queue = {}, [], watch.QueueWatch()
+        elif now - self.polled_at >= POLL_S / 2:
+            self.polled_at = now
+            with suppress(Failure):
+                nodes, jobs = slurm.read_nodes(), watch.read_jobs()
+                reporting = [view.nodes.get(each) for each in view.published["slurm"]]
+                marks = watch.marks_of(nodes, {n.name for n in reporting if n and n.is_up})
+                if marks != self.marks:
+                    self.marks = marks
+                    self.saver.request()
+                closed = watch.read_closed_partitions()
+                self.queue_warnings = self.queue.warnings(nodes, jobs, closed, now)
+
+    def stamp(self, view: View) -> object:
+        """Changes with what the check of this node reads. It starts no program."""
+        others = [node for node in view.nodes.values() if node.is_up and node.id != view.me.id]
+        lists = [self.marks, *(node.values.get("out") for node in others)]
+        marks = [
+            each.get(name)
+            for each in lists
+            for name in (view.me.name, watch.ALL)
+            if isinstance(each, dict) and name in each
+        ]
+        features = {each: read_text(each) for each in ETC.glob("features.d/*")}
+        started = [invocation(f"{unit}.service") for unit in (*UNITS, "slurmctld")]
+        started += [node.values["started"] for node in others if node.values.get("started")]
+        return view.revision, marks, started, features, self.silent_mounts(), SLEPT.exists()
+
+    def silent_mounts(self) -> list[str]:
+        mounts = filter(None, (read_text(each).strip() for each in ETC.glob("mounts.d/*")))
+        self.listers = {each: self.listers.get(each) or Lister(Path(each)) for each in mounts}
+        table = read_text(Path("/proc/mounts"))
+        return [
+            path
+            for path, lister in self.listers.items()
+            if f" {path} " not in table or not lister.answers(slurm.TIMEOUT_S)
+        ]
+
+    def check_daemons(self) -> None:
+        if SLEPT.exists():
+            run(slurm.SLEEP_SCRIPT, "resume")
+        if not invocation("slurmd.service") and not SYNCED.exists():
+            # The playbook starts slurmd once the controller answers.
+            if run("systemctl", "show", "-P", "ActiveState", "slurmd").strip() == "inactive":
+                raise Waiting("waiting for the controller")
+        for unit in UNITS:
+            if not invocation(f"{unit}.service"):
+                raise Failure(f"{unit} is not running; start it there: systemctl start {unit}")
+
+    def evaluate(self, node: NodeState, mount_problem: str) -> None:
+        """Returns if the node takes jobs, or was taken out on purpose."""
+        if mount_problem:
+            self.warn(mount_problem, "it returns by itself; on NODE, see: findmnt, and dmesg")
+            raise Waiting(f"it takes no jobs while {mount_problem}")
+        if not node.is_taken_out:
+            if not node.takes_jobs:
+                raise Failure(f"SLURM has this node as {node.trouble}")
+            self.recovery.note_in_service()
+        elif node.reason.startswith(OWN):
+            hold = node.reason.removeprefix(OWN)
+            if hold in HOLDS:
+                self.warn(*HOLDS[hold])
+            if hold == "down":
+                raise Waiting("waiting for the leader to resume it")
+        elif BY_SLURM.fullmatch(node.reason):
+            if delay_s := self.recovery.attempt(node):
+                fix = f"it checks itself and returns after {delay_s} s; or now: "
+                self.warn(node.reason, fix + resume_command("NODE"))
+            raise Waiting(f"SLURM has taken it out: {node.reason}")
+        else:
+            self.recovery.note_drained_by_hand(node.reason)
+            self.warn(f"taken out by hand: {node.reason}", resume_command("NODE"))
+
+    def warn(self, why: str, fix: str) -> None:
+        self.warning = {"what": f"NODE: takes no jobs: {why}", "fix": fix}
+
+    def values(self, view: View) -> Values:
+        warnings = [*filter(None, [self.warning]), *self.queue_warnings]
+        # Each node checks itself again when slurmctld has started anywhere.
+        started = invocation("slurmctld.service")[:8]
+        return {"out": self.marks, "started": started, "protection": {"warnings": warnings}}

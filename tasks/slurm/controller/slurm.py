@@ -1,0 +1,70 @@
+"""Asks slurmctld about nodes, and runs the role's scripts."""
+
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+from cluster_os.system import invocation, run
+
+# The role's own copies: during an upgrade the installed ones are older than this program.
+SCRIPT = Path(__file__).resolve().parent.parent / "cluster-os-slurm"
+SLEEP_SCRIPT = SCRIPT.with_name("cluster-os-slurm-sleep")
+TIMEOUT_S = 15
+# A node in one of these states has a reason, and stays out until it is resumed.
+TAKEN_OUT = {"DRAIN", "DOWN", "FAIL"}
+SILENT = {
+    "NOT_RESPONDING",
+    "UNKNOWN",
+    "INVALID_REG",
+    "POWERED_DOWN",
+    "POWERING_DOWN",
+    "POWERING_UP",
+}
+
+
+@dataclass(frozen=True)
+class NodeState:
+    name: str
+    # Such as IDLE and DRAIN.
+    flags: frozenset[str]
+    reason: str
+
+    @property
+    def is_taken_out(self) -> bool:
+        return bool(self.flags & TAKEN_OUT)
+
+    @property
+    def takes_jobs(self) -> bool:
+        return not self.flags & (TAKEN_OUT | SILENT)
+
+    @property
+    def trouble(self) -> str:
+        return "+".join(sorted(self.flags & (TAKEN_OUT | SILENT)))
+
+
+def parse_nodes(text: str) -> list[NodeState]:
+    nodes = []
+    for line in text.splitlines():
+        if head := re.match(r"NodeName=(\S+) .*? State=(\S+)", line):
+            found = re.search(r" Reason=(.*?)(?: \[[^\]@]*@[^\]]*\]|\s*$)", line)
+            # SLURM adds this to the reason of a drained node that stays silent.
+            reason = found[1].removesuffix(" : Not responding") if found else ""
+            nodes.append(NodeState(head[1], frozenset(head[2].split("+")), reason))
+    return nodes
+
+
+def ask(*argv: str) -> str:
+    return run(*argv, timeout=TIMEOUT_S)
+
+
+def read_nodes(*names: str) -> list[NodeState]:
+    return parse_nodes(ask("scontrol", "--all", "--oneliner", "show", "node", *names))
+
+
+def update_node(name: str, state: str, reason: str = "") -> None:
+    because = [f"Reason={reason}"] if reason else []
+    ask("scontrol", "update", f"NodeName={name}", f"State={state}", *because)
+
+
+def is_leader() -> bool:
+    return bool(invocation("slurmctld.service"))
