@@ -8,7 +8,10 @@ import { backupTests } from './acceptance/backups.ts'
 import { classroomTests } from './acceptance/classroom.ts'
 import { crowdTests } from './acceptance/crowd.ts'
 import { dailyWorkTests } from './acceptance/daily-work.ts'
+import { deathTests } from './acceptance/deaths.ts'
 import { environmentTests } from './acceptance/environments.ts'
+import { healthTests } from './acceptance/health.ts'
+import { homeTests } from './acceptance/homes.ts'
 import { hubSettingTests } from './acceptance/hub-settings.ts'
 import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
@@ -44,6 +47,8 @@ dumpTests(test, lab)
 
 dailyWorkTests(test, lab)
 
+homeTests(test, lab)
+
 ownSoftwareTests(test, lab)
 
 ownEnvironmentTests(test, lab)
@@ -55,6 +60,10 @@ notebookTests(test, lab)
 classroomTests(test, lab)
 
 backupTests(test, lab)
+
+healthTests(test, lab)
+
+deathTests(test, lab)
 
 crowdTests(test, lab)
 

@@ -152,10 +152,11 @@ const CAMPAIGNS: readonly Campaign[] = [
     suite: 'history',
     file: 'test/lab/history.test.ts',
     environment: (minutes) => ({ SECONDS: String(60 * (Number(minutes) || 30)) }),
-    row: ({ minutes, kill, freeze, cut, fill, blackout, file, job, object, inWindow }) =>
+    row: ({ minutes, kill, freeze, cut, fill, blackout, file, job, object, inWindow, ...more }) =>
       `${minutes} minutes on three nodes with ${kill} kills, ${freeze} freezes, ${cut} partitions, ` +
       `${fill} full disks and ${blackout} stops of all nodes; acknowledged: ${file} files, ${job} jobs ` +
-      `and ${object} objects; ${inWindow} jobs were lost in the documented window`,
+      `and ${object} objects; ${inWindow} jobs were lost in the documented window; ` +
+      `${more['reads']} reads in turns, and ${more['runs']} jobs that ran`,
   },
   {
     name: 'fuzz of a member',

@@ -1,6 +1,7 @@
 // (Campaign.) The history checker: clients write files, submit jobs and create Kubernetes objects
 // while a seeded schedule breaks the cluster, for SECONDS. All that was acknowledged must be there
-// at the end.
+// at the end, no read of a home is stale, each job runs once, `status` is not wrongly healthy, and
+// every node takes work again. The other tests switch off a protection, and the checker must notice.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
@@ -9,9 +10,16 @@ import { cutLink, healLink } from '../../lab/links.ts'
 import { labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
 import { tellTried } from '../tried.ts'
+import { bringBack } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
+import { untilThere } from './agents.ts'
+import { CONVERGED_MS, untilSlowly } from './cluster.ts'
 import { addDataDisk, DATA_DISK, fill } from './disks.ts'
+import { untilHealthy } from './health.ts'
 import { type Acknowledged, Clients } from './history/clients.ts'
+import { Honesty, idleNodes } from './history/honesty.ts'
+import { type Fault, isInWindow, Runs } from './history/runs.ts'
+import { Turns } from './history/turns.ts'
 import type { TestNode } from './nodes.ts'
 import { untilSafe } from './shared.ts'
 
@@ -19,8 +27,7 @@ const SECONDS = Number(process.env['SECONDS'] ?? 300)
 const timeoutMs = 1000 * SECONDS + 1_800_000
 const test = labSuite('lab/history', { costSeconds: 0, timeoutMs, campaign: true })
 
-/** docs/cluster/jobs.md: before the leader fails, and while one that is cut off still runs. */
-const [BEFORE_MS, AFTER_MS] = [10_000, 10_000]
+const HOME = '/shared/home/demo'
 
 const lab = new ServicesLab()
 const othersOf = (node: TestNode) => lab.nodes.filter((each) => each !== node)
@@ -50,12 +57,35 @@ async function recovered(): Promise<void> {
   })
 }
 
-/** `faultsMs`: when SLURM's leader was lost. */
-const beyondWindow = (lost: Acknowledged[], faultsMs: readonly number[]): Acknowledged[] =>
-  lost.filter(
-    ({ kind, atMs }) =>
-      kind !== 'job' || !faultsMs.some((ms) => atMs > ms - BEFORE_MS && atMs < ms + AFTER_MS),
-  )
+const beyondWindow = (lost: Acknowledged[], faults: readonly Fault[]): Acknowledged[] =>
+  lost.filter(({ kind, atMs }) => kind !== 'job' || !isInWindow(atMs, faults))
+
+/** A stopped controller keeps its connection, so the agent goes on with its last report. */
+const signalController = (node: TestNode, signal: 'STOP' | 'CONT') =>
+  node.read(`systemctl kill --signal ${signal} cluster-os-controller-slurm`)
+
+async function breakAtRandom(untilMs: number, count: (name: string) => void): Promise<Fault[]> {
+  const random = new Prng(seed)
+  const faults: Fault[] = []
+  for (let deck: [string, [Act, Act]][] = []; Date.now() < untilMs; ) {
+    if (deck.length === 0) deck = random.shuffled(Object.entries(FAULTS))
+    const [name, [begin, end]] = deck.pop() as [string, [Act, Act]]
+    const leader = await lab.cluster.leaderOf('slurm')
+    const node = lab.nodes[random.below(4)] ?? leader
+    await sleep(5000 + random.below(15_000))
+    console.log(`${new Date().toISOString()} ${name} ${node.name}; ${leader.name} leads SLURM`)
+    const beginMs = Date.now()
+    await begin(node)
+    await sleep(5000 + random.below(40_000))
+    await end(node)
+    const hit = name === 'blackout' ? lab.nodes : [node]
+    const nodes = hit.map((each) => each.name)
+    faults.push({ nodes, hitsLeader: hit.includes(leader), beginMs, endMs: Date.now() })
+    count(name)
+    await recovered()
+  }
+  return faults
+}
 
 test.before(async () => {
   await lab.start('users,shared,slurm,environments,kubernetes', (node) => addDataDisk(node, 2048))
@@ -64,43 +94,81 @@ test.before(async () => {
 
 test.after(() => lab.cluster.started.remove())
 
-test(`under faults, nothing acknowledged is lost but in SLURM's window (SEED=${seed})`, async () => {
-  const random = new Prng(seed)
-  const clients = new Clients(lab.nodes)
+test(`under faults, every promise holds (SEED=${seed})`, async () => {
   const counts: Record<string, number> = {}
   const count = (name: string) => (counts[name] = (counts[name] ?? 0) + 1)
-  const faultsMs: number[] = []
+  const [clients, turns] = [new Clients(lab.nodes), new Turns(lab.nodes, HOME)]
+  const [runs, honesty] = [new Runs(lab.nodes), new Honesty(lab.nodes)]
+  runs.start()
   const startMs = Date.now()
-  try {
-    for (let deck: [string, [Act, Act]][] = []; Date.now() < startMs + 1000 * SECONDS; ) {
-      if (deck.length === 0) deck = random.shuffled(Object.entries(FAULTS))
-      const [name, [begin, end]] = deck.pop() as [string, [Act, Act]]
-      const leader = await lab.cluster.leaderOf('slurm')
-      const node = lab.nodes[random.below(4)] ?? leader
-      await sleep(5000 + random.below(15_000))
-      console.log(`${new Date().toISOString()} ${name} ${node.name}; ${leader.name} leads SLURM`)
-      if (node === leader || name === 'blackout') faultsMs.push(Date.now())
-      await begin(node)
-      await sleep(5000 + random.below(40_000))
-      await end(node)
-      count(name)
-      await recovered()
-    }
-  } finally {
-    await clients.stop()
-  }
+  const faults = await breakAtRandom(startMs + 1000 * SECONDS, count).finally(() =>
+    Promise.all([clients, turns, runs, honesty].map((each) => each.stop())),
+  )
   const minutes = Math.floor((Date.now() - startMs) / 60_000)
   const lost = await clients.losses(lab.nodes)
-  const failures = beyondWindow(lost, faultsMs)
+  const beyond = beyondWindow(lost, faults)
+  const failures = [
+    ...beyond.map((each) => `lost: ${JSON.stringify(each)}`),
+    ...turns.stale,
+    ...honesty.lies,
+    ...(await runs.violations(faults)),
+    ...(await idleNodes(lab.nodes)).map((name) => `${name} takes no work`),
+  ]
   for (const { kind } of clients.acknowledged) count(kind)
-  tellTried({
-    ...counts,
-    minutes,
-    inWindow: lost.length - failures.length,
-    failures: failures.length,
-  })
+  const tried = { ...counts, minutes, reads: turns.reads, runs: runs.submitted.size }
+  console.log(JSON.stringify({ ...tried, healthy: honesty.healthy }))
+  tellTried({ ...tried, inWindow: lost.length - beyond.length, failures: failures.length })
   assert.deepEqual(failures, [])
   assert.ok(counts['file'] && counts['job'] && counts['object'])
+  assert.ok(tried.reads && tried.runs && honesty.healthy)
+})
+
+test("with GlusterFS' default mount, the checker finds stale reads", async () => {
+  const servers = '$(sed -n s/^SERVERS=//p /var/lib/cluster-os-shared/mount.env)'
+  for (const node of lab.nodes)
+    await node.read(`mkdir -p /mnt/plain; glusterfs --volfile-id shared ${servers} /mnt/plain`)
+  const turns = new Turns(lab.nodes, '/mnt/plain/home/demo')
+  try {
+    await untilSlowly('a stale read', async () => turns.stale.length > 0)
+  } finally {
+    await turns.stop()
+    for (const node of lab.nodes) await node.read('umount /mnt/plain')
+  }
+})
+
+test("with a node's controller stopped, the checker finds the node idle and status wrong", async () => {
+  const [node] = othersOf(await lab.cluster.leaderOf('slurm')) as [TestNode]
+  await untilHealthy(node)
+  await signalController(node, 'STOP')
+  const honesty = new Honesty([node])
+  try {
+    await node.read(`scontrol update NodeName=${node.name} State=DRAIN Reason='Kill task failed'`)
+    assert.deepEqual(await idleNodes(lab.nodes), [node.name])
+    await untilSlowly('a false status', async () => honesty.lies.size > 0)
+    assert.match([...honesty.lies].join(), /a node takes no jobs/)
+  } finally {
+    await honesty.stop()
+    await signalController(node, 'CONT')
+  }
+  await untilThere(node, CONVERGED_MS, `sinfo -h -p all -n ${node.name} -o %t | grep -x idle`)
+})
+
+test("with the leader's controller stopped, the checker finds a job that ran twice", async () => {
+  const leader = await lab.cluster.leaderOf('slurm')
+  const [node] = othersOf(leader) as [TestNode]
+  const runs = new Runs(lab.nodes)
+  await signalController(leader, 'STOP')
+  // slurmctld saves by itself every five minutes, counted from here.
+  await leader.read('scontrol reconfigure')
+  await runs.submit(node, 60, `--begin now+12 -w ${node.name}`)
+  await untilThere(node, CONVERGED_MS, 'squeue -h -n run -t RUNNING | grep . && sleep 12')
+  const beginMs = Date.now()
+  await lab.cluster.kill(leader)
+  await lab.cluster.ready('slurm', (service) => service.leader !== leader.name)
+  await bringBack(lab, leader)
+  const fault = { nodes: [leader.name], hitsLeader: true, beginMs, endMs: Date.now() }
+  await recovered()
+  assert.match((await runs.violations([fault])).join(), /: start node.*, start node/)
 })
 
 test('with snapshots switched off, status warns, and the checker finds the lost jobs', async () => {
@@ -115,11 +183,11 @@ test('with snapshots switched off, status warns, and the checker finds the lost 
     await clients.stop()
   }
   assert.match(await lab.node.read('cluster-os metrics'), /copy="slurm\/snapshot"\} [1-9]/)
-  const killedMs = Date.now()
+  const fault = { nodes: [], hitsLeader: true, beginMs: Date.now(), endMs: Date.now() }
   await lab.cluster.kill(leader)
   await lab.cluster.ready('slurm', (service) => service.leader !== leader.name)
   await lab.cluster.ready('kubernetes')
-  const lost = beyondWindow(await clients.losses(lab.cluster.up), [killedMs])
+  const lost = beyondWindow(await clients.losses(lab.cluster.up), [fault])
   assert.deepEqual(new Set(lost.map(({ kind }) => kind)), new Set(['job']))
 })
 

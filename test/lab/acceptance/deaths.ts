@@ -1,0 +1,93 @@
+// A node dies under all services and returns: no job on another node notices, homes stay coherent,
+// and no operator is needed.
+import assert from 'node:assert/strict'
+import type { Suite } from '../../harness.ts'
+import { untilThere } from '../agents.ts'
+import { CONVERGED_MS } from '../cluster.ts'
+import { untilHealthy } from '../health.ts'
+import { assertStartedOnce, heldBy, release, submit, untilState } from '../jobs.ts'
+import { podNodes } from '../kubernetes.ts'
+import type { TestNode } from '../nodes.ts'
+import { on, takeTurns } from '../turns.ts'
+import type { ServicesLab } from './lab.ts'
+
+/** docs/cluster/jobs.md: a job that has run for this long is never disturbed. */
+const WINDOW_S = 10
+/** It ends while the cluster has no controller. */
+const SHORT = `sleep ${WINDOW_S + 5}`
+
+type Scheduler = 'Main' | 'Backfill'
+
+/** Starts a job on the node. The other scheduler may be faster, and then it is tried again. */
+export async function startBy(scheduler: Scheduler, node: TestNode, script: string) {
+  for (let tries = 0; tries < 10; tries++) {
+    // The main scheduler runs after events, and a start time that has come is none.
+    const begin = scheduler === 'Backfill' ? '--begin now+7' : ''
+    const id = await submit(node, script, `--nodelist ${node.name} ${begin}`)
+    await untilThere(node, CONVERGED_MS, `grep -qsx ${id} /tmp/starts`)
+    if ((await node.read(`scontrol show job ${id}`)).includes(`Scheduler=${scheduler}`)) return id
+    await node.read(`scancel ${id}`)
+    await untilState(node, id, 'CANCELLED')
+  }
+  throw new Error(`the scheduler ${scheduler} has started no job`)
+}
+
+export const othersOf = (lab: ServicesLab, node: TestNode) =>
+  lab.nodes.filter((each) => each !== node) as [TestNode, TestNode]
+
+export async function bringBack(lab: ServicesLab, node: TestNode): Promise<void> {
+  await lab.cluster.restart(node)
+  lab.cluster.up = [...lab.nodes]
+}
+
+/** The node that runs the role's leader, or the hub, or that reports on /shared. */
+export async function leaderOf(lab: ServicesLab, role: string): Promise<TestNode> {
+  const { leader, notes = [] } = await lab.cluster.ready(role)
+  const [pod] = role === 'jupyterhub' ? await podNodes(lab.node, 'app=hub') : []
+  const name = leader ?? pod ?? notes.find(({ reason }) => reason.includes(' copies '))?.node
+  const found = lab.nodes.find((each) => each.name === name)
+  assert.ok(found, `the leader of ${role} is ${name}`)
+  return found
+}
+
+/** `round` decides which scheduler starts the long job, and which the short one. */
+export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0): Promise<void> {
+  const survivors = othersOf(lab, victim)
+  const [first, second] = survivors
+  const name = `death-${Date.now()}`
+  const long = `${heldBy(name)}; srun true`
+  const isBackfillLong = round % 2 === 0
+  const byMain = await startBy('Main', first, isBackfillLong ? `sleep 12; ${SHORT}` : long)
+  const queued = await submit(first, 'true', `--dependency afterok:${byMain} -x ${victim.name}`)
+  // The last event, so that no other makes slurmctld save it.
+  const byBackfill = await startBy('Backfill', second, isBackfillLong ? long : SHORT)
+  await second.read(`sleep ${WINDOW_S}`)
+  await lab.cluster.kill(victim)
+  try {
+    await takeTurns(survivors.map(on))
+    await lab.cluster.ready('slurm', ({ leader }) => leader !== victim.name)
+    await untilState(first, isBackfillLong ? byMain : byBackfill, 'COMPLETED')
+    await untilState(first, isBackfillLong ? byBackfill : byMain, 'RUNNING')
+    await untilThere(first, CONVERGED_MS, `curl -fskm 5 https://${first.ipv4}:30443/hub/health`)
+  } finally {
+    await bringBack(lab, victim)
+    await release(survivors, name)
+  }
+  // Its copy is being healed now.
+  await untilThere(victim, CONVERGED_MS, 'test -d /shared/home/demo')
+  await takeTurns(lab.nodes.map(on))
+  const ids = [byMain, byBackfill, queued]
+  // SLURM forgets a job five minutes after its end.
+  const ended = `sacct -nPXD -j ${ids.join()} -o State | xargs | grep -x 'COMPLETED COMPLETED COMPLETED'`
+  await untilThere(first, CONVERGED_MS, `${ended} || ! sleep 1`)
+  await assertStartedOnce(survivors, ids)
+  await untilHealthy(victim)
+  const { exitCode, stdout } = await victim.sh('cluster-os selftest --wait')
+  assert.equal(exitCode, 0, stdout)
+  assert.match(stdout, /allreduce of 3 ranks/)
+}
+
+export function deathTests(test: Suite, lab: ServicesLab): void {
+  test("SLURM's leader dies and returns: jobs elsewhere go on, and the selftest passes", async () =>
+    surviveDeath(lab, await leaderOf(lab, 'slurm')))
+}

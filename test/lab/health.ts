@@ -1,0 +1,19 @@
+// Waits for what the commands about a cluster's health print.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from './agents.ts'
+import type { TestNode } from './nodes.ts'
+
+/** Only ends a test that hangs; a node's return with all services takes minutes on two cores. */
+const LIMIT_MS = 600_000
+
+export async function untilPrinted(node: TestNode, words: string, text: RegExp): Promise<void> {
+  let printed = ''
+  const holds = async (): Promise<boolean> => {
+    printed = (await node.sh(`cluster-os ${words}`)).stdout
+    return text.test(printed) || sleep(2000, false)
+  }
+  await until(`cluster-os ${words} prints ${text}`, LIMIT_MS, holds, async () => printed)
+}
+
+export const untilHealthy = (node: TestNode): Promise<void> =>
+  untilPrinted(node, 'status', /^healthy/)

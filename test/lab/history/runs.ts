@@ -1,0 +1,113 @@
+// A client that keeps jobs running, and the check that each has run to its end once.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import { until } from '../agents.ts'
+import type { TestNode } from '../nodes.ts'
+import { asUser } from '../shared.ts'
+
+export interface Fault {
+  /** The names of the nodes that it has hit. */
+  readonly nodes: readonly string[]
+  readonly hitsLeader: boolean
+  readonly beginMs: number
+  readonly endMs: number
+}
+
+/** docs/cluster/jobs.md: before the leader fails, and while one that is cut off still runs. */
+const [BEFORE_MS, AFTER_MS] = [10_000, 10_000]
+/** Until SLURM has a node back that has returned, it may requeue that node's jobs. */
+const RETURN_MS = 60_000
+/** On each node's own disk, so that a fault of /shared hides nothing. */
+const LOG = '/var/tmp/history-runs'
+const PAUSE_MS = 7000
+const SECONDS = [2, 25, 6, 14]
+
+export const isInWindow = (atMs: number, faults: readonly Fault[]): boolean =>
+  faults.some(
+    ({ hitsLeader, beginMs }) =>
+      hitsLeader && atMs > beginMs - BEFORE_MS && atMs < beginMs + AFTER_MS,
+  )
+
+let serial = 0
+
+export class Runs {
+  /** When each job was acknowledged, by its name. */
+  readonly submitted = new Map<string, number>()
+  readonly #nodes: readonly TestNode[]
+  readonly #seconds = new Map<string, number>()
+  #loop: Promise<void> | undefined
+  #isStopped = false
+
+  constructor(nodes: readonly TestNode[]) {
+    this.#nodes = nodes
+  }
+
+  async submit(node: TestNode, seconds: number, options = ''): Promise<void> {
+    const name = `run-${++serial}`
+    const note = (event: string) => `echo ${name} ${event} $(date +%s%3N) >> ${LOG}`
+    const script = quoteWord(`${note('start')}; sleep ${seconds} && ${note('end')}`)
+    const sbatch = `timeout 20 sbatch -J run -o /dev/null ${options} --wrap ${script}`
+    const { stdout } = await node.sh(`${asUser('demo', sbatch)} && date +acknowledged=%s%3N`)
+    const atMs = Number(/acknowledged=(\d+)/.exec(stdout)?.[1])
+    if (atMs) this.submitted.set(name, atMs)
+    this.#seconds.set(name, seconds)
+  }
+
+  /** Every other job has a start time, which only the backfill scheduler notices. */
+  start(): void {
+    const run = async (): Promise<void> => {
+      for (let turn = 0; !this.#isStopped; turn++) {
+        const node = this.#nodes[turn % this.#nodes.length] as TestNode
+        const seconds = SECONDS[Math.floor(turn / 2) % SECONDS.length] as number
+        await this.submit(node, seconds, turn % 2 === 0 ? '' : '--begin now+7')
+        await sleep(PAUSE_MS)
+      }
+    }
+    this.#loop = run()
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    await this.#loop
+  }
+
+  /** Waits until the queue is through. Names each job that has not run once, without an excuse. */
+  async violations(faults: readonly Fault[]): Promise<string[]> {
+    const queue = async () => await (this.#nodes[0] as TestNode).read('squeue -h -n run')
+    const isEmpty = async () => (await queue()) === '' || sleep(2000, false)
+    await until('the queue is through', 1_200_000, isEmpty, queue)
+    const events = await this.#events()
+    return [...this.submitted].flatMap(([name, submittedMs]) => {
+      const own = events.filter((each) => each.name === name)
+      const starts = own.filter(({ event }) => event === 'start')
+      const ends = own.length - starts.length
+      const lengthMs = 1000 * (this.#seconds.get(name) ?? 0)
+      const isExcused = ({ node, atMs }: { node: string; atMs: number }): boolean =>
+        isInWindow(atMs, faults) ||
+        faults.some(
+          ({ nodes, beginMs, endMs }) =>
+            nodes.includes(node) &&
+            atMs < endMs + RETURN_MS &&
+            atMs + lengthMs + BEFORE_MS > beginMs,
+        )
+      // One that had to run again must still come to its end.
+      const isRight = ends >= 1 && starts.slice(0, -1).every(isExcused)
+      if (isRight || isInWindow(submittedMs, faults)) return []
+      const told = own.map(({ event, node, atMs }) => `${event} ${node} ${timeOf(atMs)}`)
+      return [`${name}, submitted ${timeOf(submittedMs)}: ${told.join(', ') || 'never ran'}`]
+    })
+  }
+
+  async #events(): Promise<{ name: string; event: string; node: string; atMs: number }[]> {
+    const ofNode = async (node: TestNode) => {
+      const lines = (await node.sh(`cat ${LOG}`)).stdout.split('\n').filter(Boolean)
+      return lines.map((line) => {
+        const [name = '', event = '', at] = line.split(' ')
+        return { name, event, node: node.name, atMs: Number(at) }
+      })
+    }
+    return (await Promise.all(this.#nodes.map(ofNode))).flat().toSorted((a, b) => a.atMs - b.atMs)
+  }
+}
+
+const timeOf = (atMs: number): string => new Date(atMs).toISOString()
