@@ -34,7 +34,7 @@ test: setup
 test-cluster: setup
 	@$(RUNTIME) test/run.ts --lab $(if $(NAME),--name "$$NAME") $(FILE)
 
-# verify: run check, test and test-cluster
+# verify: run check, test and test-cluster, and count the long tests that are due
 verify: setup
 	@$(RUNTIME) test/verify.ts
 

@@ -2,11 +2,15 @@
 # where they look; WRITE=1 writes what they found into docs/development/benchmarks/campaigns.md.
 SEED ?= 7
 
-.PHONY: campaign sim elections
+.PHONY: campaign ledger sim elections
 
-# campaign: run the long tests; SUITE=faults, upgrade, history, engine, sim, members or fuzz, FILE=path, NAME='words of a title', SEED=7, COUNT=all, WRITE=1
+# campaign: run the long tests; FOR=60m the most overdue that fit, or SUITE=faults, upgrade, history, engine, sim, members or fuzz, FILE=path, NAME='words of a title', SEED=7, COUNT=all, WRITE=1
 campaign: setup
-	@SUITE=$(SUITE) FILE='$(FILE)' COUNT=$(or $(COUNT),all) SEED=$(SEED) $(RUNTIME) test/lab/campaign.ts $(if $(WRITE),--write)
+	@FOR='$(FOR)' SUITE=$(SUITE) FILE='$(FILE)' COUNT=$(or $(COUNT),all) SEED=$(SEED) $(RUNTIME) test/campaign.ts $(if $(WRITE),--write)
+
+# ledger: list the long tests that are due, and give new test files a row in test/ledger.md
+ledger: setup
+	@$(RUNTIME) test/ledger/list.ts
 
 # sim: simulate clusters under random faults; SEED=7 the first seed, N=64 seeds, TICKS=2000 of 100 ms
 sim: setup

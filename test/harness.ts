@@ -16,6 +16,11 @@ export interface SuiteOptions {
 export interface WholeSuiteOptions extends SuiteOptions {
   /** Every test of the suite runs only in `make campaign`. */
   campaign?: boolean
+  /**
+   * The folders whose change makes this file due in the ledger; by default the whole product. The
+   * ledger reads the list from the source, so it must hold string literals.
+   */
+  covers?: readonly string[]
 }
 
 export interface Suite {
@@ -64,14 +69,10 @@ export function suite(name: string, options: WholeSuiteOptions = {}): Suite {
   return makeSuite(name, { timeoutMs: DEFAULT_TIMEOUT_MS, ...options }, async () => {})
 }
 
-/**
- * A suite that needs nodes. `costSeconds` is what it takes on two cores, lab start included and
- * `test.campaign` tests excluded. test/tidy/docs.ts has a budget for the sum over all suites that
- * `make test-cluster` runs.
- */
+/** A suite that needs nodes. `costSeconds` is ignored: the ledger measures the time. */
 export function labSuite(
   name: string,
-  options: WholeSuiteOptions & { costSeconds: number },
+  options: WholeSuiteOptions & { costSeconds?: number },
 ): Suite {
   const timeoutMs = options.timeoutMs ?? LAB_TIMEOUT_MS
   return makeSuite(name, { ...options, timeoutMs }, async (test) => {

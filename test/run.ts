@@ -1,6 +1,6 @@
 // Runs test files, one process each, and ends with `N passed, N failed`. A file is red when a test
 // failed, when it ended with a code, without its report's last line or beyond its limit, and when
-// it executed nothing. Not here: what a test is (harness.ts).
+// it executed nothing. A whole run of a lab, VM or campaign file is recorded in the ledger.
 //
 //   node test/run.ts [--lab] [--name TEXT] [--limit SECONDS] [PATH...]
 import { spawn, spawnSync } from 'node:child_process'
@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { basename, join, relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Report } from './harness.ts'
+import { beginRun, isStandard, resultOf } from './ledger/ledger.ts'
 
 const PARALLEL = 2
 /**
@@ -138,6 +139,8 @@ async function inParallel<T, R>(
 async function runFile(file: string, name: string, limitSeconds: number): Promise<Outcome> {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-os-test-'))
   const report = join(folder, 'report')
+  const path = relative(root, file)
+  const record = mayBeWhole(path, name) ? beginRun(root, { file: path, trial: '' }) : undefined
   const started = performance.now()
   const end = await runProcess(file, limitSeconds, { HARNESS_REPORT: report, HARNESS_NAME: name })
   const events = existsSync(report)
@@ -149,16 +152,27 @@ async function runFile(file: string, name: string, limitSeconds: number): Promis
   rmSync(folder, { recursive: true })
   const outcome: Outcome = {
     ...judge(events, end),
-    file: relative(root, file),
+    file: path,
     ms: performance.now() - started,
     output: end.output,
   }
+  const result = resultOf(outcome)
+  if (result !== undefined) record?.(result)
   const word = outcome.failed.length > 0 ? 'FAIL' : 'ok  '
   const ran = outcome.passed + outcome.failed.length
   if (ran > 0)
     console.log(`${word} ${outcome.file} ${outcome.passed}/${ran} ${seconds(outcome.ms)}`)
   if (outcome.failed.length > 0) console.log(end.output)
   return outcome
+}
+
+/** Outside a campaign only a lab can run whole, and not one that then chooses a smaller size. */
+function mayBeWhole(path: string, name: string): boolean {
+  if (name !== '' || !isStandard(process.env)) return false
+  if (process.env['CAMPAIGN'] === '1') return true
+  return (
+    path.startsWith('test/lab/') && !/\bisCampaign\b/.test(readFileSync(join(root, path), 'utf8'))
+  )
 }
 
 interface ProcessEnd {

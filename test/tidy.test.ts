@@ -5,15 +5,9 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { suite } from './harness.ts'
-import {
-  attackCases,
-  errorCodes,
-  failureTests,
-  labCosts,
-  lockFile,
-  modulePages,
-} from './tidy/docs.ts'
+import { attackCases, errorCodes, failureTests, lockFile, modulePages } from './tidy/docs.ts'
 import { cycles, folderCycles, layers, packages, serviceNames, specifiers } from './tidy/imports.ts'
+import { ledgerRows } from './tidy/ledger.ts'
 import { purity, sleeps } from './tidy/purity.ts'
 import {
   defaultExports,
@@ -35,6 +29,8 @@ const test = suite('tidy')
 type Planted = [path: string, text: string]
 
 const long = (lines: number) => '  call()\n'.repeat(lines)
+
+const ROW = '| test/lab/a.test.ts | | never run | | | | |\n'
 
 const attacks = (count: number) =>
   Array.from({ length: count }, (_, index) => `- test/a.test.ts: case ${1000 + index}\n`).join('')
@@ -225,12 +221,26 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     [[['package-lock.json', '{"packages": {"a": {"optionalDependencies": {"b": "1.0.0"}}}}']]],
   ],
   [
-    'lab tests tell their cost and keep the budget',
-    labCosts,
+    'the ledger has one row for each long test, and covered folders exist',
+    ledgerRows,
     [
-      [['test/lab/a.test.ts', "labSuite('a', { costSeconds: 9999 })"]],
-      [['test/lab/a.test.ts', "labSuite('a', {})"]],
-      [['test/lab/a.test.ts', "suite('a')"]],
+      [['test/lab/a.test.ts', '']],
+      [['test/lab/vm/a.test.ts', '']],
+      [['test/cli/a.test.ts', "test.campaign('a')"]],
+      [['test/cluster/protocol/fuzz.test.ts', '']],
+      [['test/ledger.md', ROW]],
+      [
+        ['test/ledger.md', ROW + ROW],
+        ['test/lab/a.test.ts', ''],
+      ],
+      [
+        ['test/ledger.md', ROW.replace('never run', 'passed')],
+        ['test/lab/a.test.ts', ''],
+      ],
+      [
+        ['test/ledger.md', ROW],
+        ['test/lab/a.test.ts', "labSuite('a', { covers: ['test/lab', 'test/la'] })"],
+      ],
     ],
   ],
 ]

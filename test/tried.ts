@@ -1,5 +1,5 @@
 // What a long trial has tried, told to the campaign that started it. Not here: the campaign, which
-// makes a row of it (lab/campaign.ts).
+// makes a row of it (campaign.ts).
 import { writeFileSync } from 'node:fs'
 
 const RESULT = process.env['CAMPAIGN_RESULT']

@@ -2,6 +2,7 @@
 // All parts run, whatever fails; the last line is the total, `N passed, N failed`.
 import { spawn } from 'node:child_process'
 import { resolve } from 'node:path'
+import { orWarn, readDue } from './ledger/ledger.ts'
 
 const root = resolve(import.meta.dirname, '..')
 
@@ -38,5 +39,6 @@ for (const [name, args] of PARTS) {
   passed += part.passed
   failed += part.failed
 }
+orWarn(() => console.log(`${readDue(root).summary}: make ledger, make campaign FOR=60m`))
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 ? 0 : 1

@@ -88,7 +88,7 @@ test('campaign-only tests are counted, and run only in a campaign', () => {
   assert.equal(code, 0, output)
   assert.match(output, /^2 tests are left to make campaign/m)
   assert.equal(last, '1 passed, 0 failed')
-  const campaign = spawnSync(process.execPath, ['test/lab/campaign.ts'], {
+  const campaign = spawnSync(process.execPath, ['test/campaign.ts'], {
     cwd: root,
     encoding: 'utf8',
     env: { ...process.env, SUITE: 'faults', NAME: '', FILE: `${FIXTURES}campaign.test.ts` },

@@ -9,7 +9,17 @@ import { labSuite } from '../harness.ts'
 import { DEADLINE_MS, membersOn, namesOn, saidSince, until, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/admission', { campaign: true, costSeconds: 95, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/admission', {
+  campaign: true,
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/gossip',
+    'agent/src/cluster/identity',
+    'agent/src/cluster/node',
+    'agent/src/cluster/protocol',
+  ],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const COUNT = 5
 const FOLDER = '/var/lib/cluster-os'

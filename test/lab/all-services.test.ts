@@ -22,7 +22,10 @@ import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
 import { workflowTests } from './acceptance/workflows.ts'
 
-const test = labSuite('lab/all-services', { costSeconds: 0, timeoutMs: 1_700_000 })
+const test = labSuite('lab/all-services', {
+  covers: ['agent', 'tasks', 'examples'],
+  timeoutMs: 1_700_000,
+})
 const lab = new ServicesLab()
 
 test.before(() => lab.start())

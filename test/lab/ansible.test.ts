@@ -11,7 +11,11 @@ import { ensureAnsible } from '../oracle.ts'
 import { runSite, SITE } from './engine.ts'
 import { LAB_LIMIT_MS, type Ran, type Started, startNodes } from './nodes.ts'
 
-const test = labSuite('lab/ansible', { campaign: true, costSeconds: 25, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/ansible', {
+  campaign: true,
+  covers: ['agent/src/engine', 'playbooks', 'tasks/wireguard'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const PAIR = 2
 

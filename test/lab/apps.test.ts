@@ -14,7 +14,11 @@ import { buildHere, Environments } from './environments.ts'
 import { converge, podNodes, runCell } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
 
-const test = labSuite('lab/apps', { costSeconds: 0, timeoutMs: 1_700_000, campaign: true })
+const test = labSuite('lab/apps', {
+  covers: ['tasks/apps', 'tasks/kubernetes', 'tasks/lib'],
+  timeoutMs: 1_700_000,
+  campaign: true,
+})
 
 const PACKED = '/var/lib/cluster-os-image/packed'
 const DATABASE = '0123456789'

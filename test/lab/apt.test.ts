@@ -10,7 +10,10 @@ import { DEADLINE_MS, untilThere } from './agents.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/apt', { costSeconds: 15, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/apt', {
+  covers: ['agent/src/engine/executor', 'agent/src/engine/modules', 'agent/src/engine/run'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 let started: Started
 let node: TestNode

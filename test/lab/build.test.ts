@@ -9,7 +9,7 @@ import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
 
-const test = labSuite('lab/build', { costSeconds: 15, timeoutMs: 300_000 })
+const test = labSuite('lab/build', { covers: ['agent'], timeoutMs: 300_000 })
 
 const PARTS = ['agent', 'docs', 'playbooks', 'tasks', 'LICENSE', 'package.json', 'tsconfig.json']
 const LATER_S = Date.UTC(2090, 4, 3, 2, 1) / 1000

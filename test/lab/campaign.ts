@@ -1,14 +1,7 @@
-// The long trials, one after the other, and their rows on the benchmark pages. A trial
-// is a lab test that tells what it has tried in a file of its own. The suites `upgrade` and
-// `faults` have no rows: `faults` runs every other file with campaign-only tests (see harness.ts).
-import { spawnSync } from 'node:child_process'
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { ROOT } from '../../lab/site.ts'
-import { seed } from '../seed.ts'
+// The long trials of `make campaign`. A trial runs a test file at a large size, and the file reports
+// its figures through tried.ts. test/campaign.ts runs them.
 
-interface Campaign {
+export interface Trial {
   readonly name: string
   /** What SUITE= chooses by. */
   readonly suite: 'engine' | 'sim' | 'members' | 'fuzz' | 'history'
@@ -25,7 +18,7 @@ const members = (all: string) => (count: string) => ({
   NODE_OPTIONS: '--max-old-space-size=16000',
 })
 
-const CAMPAIGNS: readonly Campaign[] = [
+export const TRIALS: readonly Trial[] = [
   {
     name: 'resume after SIGKILL',
     suite: 'engine',
@@ -58,7 +51,7 @@ const CAMPAIGNS: readonly Campaign[] = [
       `${count} seeds of ${ticks} ticks with ${faults} faults, ${elections} elections and ${accepted} ` +
       `actions obeyed, in ${seconds} s of processor time`,
   },
-  ...[5, 10, 25, 40].map((percent): Campaign => {
+  ...[5, 10, 25, 40].map((percent): Trial => {
     return {
       name: `false deaths at ${percent} % loss`,
       suite: 'sim',
@@ -80,7 +73,7 @@ const CAMPAIGNS: readonly Campaign[] = [
       `second each; started within ${(nodes ?? 0) / 50} s, all knew all after ${joinedMs} ms`,
   },
   ...Object.entries({ 'a thousand members': '1000', 'ten thousand members': '10000' }).map(
-    ([name, nodes]): Campaign => ({
+    ([name, nodes]): Trial => ({
       name,
       suite: 'sim',
       file: 'test/cluster/sim/shared.test.ts',
@@ -168,91 +161,3 @@ const CAMPAIGNS: readonly Campaign[] = [
       'to a stranger',
   },
 ]
-
-/** Three hours: a play of either kind and its peer take some five seconds together. */
-const LIMIT_SECONDS = 10_800
-
-/** Clusters of each earlier release are upgraded to this checkout. */
-const UPGRADE_FILES = ['test/lab/upgrade-services.test.ts', 'test/lab/upgrade.test.ts']
-
-const PAGE = join(ROOT, 'docs/development/benchmarks/campaigns.md')
-const HEADING = '## Campaigns'
-const INTRO = `${HEADING}
-
-\`make campaign\` runs these long trials; a failure prints the seed that reproduces it.
-
-- Members that share one table have no anti-entropy, so losing half the cluster is measured only
-  with 300 full members.
-
-| campaign | tried | failures | seed |
-|---|---|---|---|
-`
-
-/** The page with this row instead of the campaign's last one. */
-function withRow(page: string, name: string, row: string): string {
-  const at = page.indexOf(`\n${HEADING}`)
-  const [before, section] =
-    at < 0 ? [page.trimEnd(), INTRO] : [page.slice(0, at).trimEnd(), page.slice(at + 1)]
-  const kept = section.split('\n').filter((line) => !line.startsWith(`| ${name} |`))
-  const end = kept.findLastIndex((line) => line.startsWith('|')) + 1
-  return `${before}\n\n${[...kept.slice(0, end), row, ...kept.slice(end)].join('\n').trimEnd()}\n`
-}
-
-/** Runs test files with their campaign-only tests, and returns the exit code. */
-function runTests(args: readonly string[], environment: Record<string, string> = {}): number {
-  const { status } = spawnSync(
-    process.execPath,
-    ['test/run.ts', '--limit', String(LIMIT_SECONDS), ...args],
-    { cwd: ROOT, stdio: 'inherit', env: { ...process.env, ...environment, CAMPAIGN: '1' } },
-  )
-  return status ?? 1
-}
-
-function filesWithCampaignTests(): string[] {
-  const marker = /\.campaign\(|campaign: true|\bisCampaign\b/
-  return globSync('test/**/*.test.ts', { cwd: ROOT })
-    .filter((file) => !/^test\/(?:fixtures|harness|tidy)\b/.test(file))
-    .filter((file) => marker.test(readFileSync(join(ROOT, file), 'utf8')))
-    .filter((file) => wanted !== 'faults' || !UPGRADE_FILES.includes(file))
-    .toSorted()
-}
-
-const folder = mkdtempSync(join(tmpdir(), 'cluster-os-campaign-'))
-let exitCode = 0
-const wanted = process.env['SUITE'] ?? ''
-const words = process.env['NAME'] ?? ''
-const chosen = (process.env['FILE'] ?? '').split(' ').filter(Boolean)
-const count = process.env['COUNT'] ?? 'all'
-// COUNT means something else in each file; a trial passes it on, `faults` uses the defaults.
-delete process.env['COUNT']
-if (wanted === 'upgrade') {
-  exitCode = runTests(['--name', words, ...(chosen.length > 0 ? chosen : UPGRADE_FILES)])
-}
-if (wanted === 'faults' || (wanted === '' && words === '')) {
-  exitCode = runTests(['--name', words, ...(chosen.length > 0 ? chosen : filesWithCampaignTests())])
-}
-for (const { name, suite, file, row, environment } of CAMPAIGNS) {
-  if (chosen.length > 0 && (wanted === '' || !chosen.includes(file))) continue
-  if ((wanted !== '' && wanted !== suite) || !name.includes(words)) continue
-  const own = environment?.(count) ?? { COUNT: count }
-  const result = join(folder, 'result.json')
-  const status = runTests([file], { ...own, CAMPAIGN_RESULT: result })
-  if (status !== 0) exitCode = 1
-  // A test that failed tells how often; one that could not run at all tells nothing.
-  if (!existsSync(result)) {
-    exitCode = 1
-    console.log(`${name}: told no result`)
-    continue
-  }
-  const figures = JSON.parse(readFileSync(result, 'utf8')) as Record<string, number>
-  rmSync(result)
-  // What a test counts is of its own trials: another one of the same file may have failed.
-  const failures = Math.max(figures['failures'] ?? 0, status === 0 ? 0 : 1)
-  const line = `| ${name} | ${row(figures)} | ${failures} | ${seed} |`
-  console.log(line)
-  if (process.argv.includes('--write')) {
-    writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), name, line))
-  }
-}
-rmSync(folder, { recursive: true })
-process.exit(exitCode)

@@ -40,7 +40,7 @@ const IS_MEASURING = COUNT >= 30
 const RESTARTS = Number(process.env['RESTARTS'] ?? (isCampaign ? 2 : 1))
 const test = labSuite('lab/coordinators', {
   campaign: true,
-  costSeconds: 210,
+  covers: ['agent/src/cluster', 'agent/src/engine/journal', 'tasks/wireguard'],
   timeoutMs: LAB_LIMIT_MS + (COUNT + RESTARTS) * 90_000,
 })
 

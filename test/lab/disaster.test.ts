@@ -20,7 +20,7 @@ import { ASK_HELLO, converge, deployHello, podNodes } from './kubernetes.ts'
 import { passwd } from './logins.ts'
 import { startNodes } from './nodes.ts'
 
-const test = labSuite('lab/disaster', { costSeconds: 0, timeoutMs: 2_400_000, campaign: true })
+const test = labSuite('lab/disaster', { covers: ['tasks'], timeoutMs: 2_400_000, campaign: true })
 
 const FILES = `mkdir -p thesis/empty; cd thesis; for n in $(seq 50); do head -c \${n}K /dev/urandom >"part $n"; done
   ln -s 'part 1' first; ln 'part 2' second; chmod 400 'part 3'; echo 'alias l=ls' >>~/.bashrc`

@@ -6,7 +6,18 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { powerTests } from './acceptance/power.ts'
 import { addDataDisk } from './disks.ts'
 
-const test = labSuite('lab/durability', { costSeconds: 0, timeoutMs: 900_000, campaign: true })
+const test = labSuite('lab/durability', {
+  covers: [
+    'tasks/accounting',
+    'tasks/backup',
+    'tasks/lib',
+    'tasks/shared',
+    'tasks/slurm',
+    'agent/src/cli/operate',
+  ],
+  timeoutMs: 900_000,
+  campaign: true,
+})
 const lab = new ServicesLab()
 
 test.before(() => lab.start('users,shared,slurm,accounting', (node) => addDataDisk(node, 2048)))

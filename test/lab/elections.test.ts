@@ -8,7 +8,15 @@ import { labSuite } from '../harness.ts'
 import { DEADLINE_MS, lastSaid, rolesOn, split, until } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/elections', { costSeconds: 75, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/elections', {
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/election',
+    'agent/src/cluster/gossip',
+    'agent/src/cluster/placement',
+  ],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const COUNT = 5
 

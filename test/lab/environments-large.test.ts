@@ -10,7 +10,7 @@ import { Cluster } from './cluster.ts'
 import { batch, buildHere, Environments, example, outputOf } from './environments.ts'
 
 const test = labSuite('lab/environments-large', {
-  costSeconds: 0,
+  covers: ['tasks/environments', 'examples/environments'],
   timeoutMs: 1_500_000,
   campaign: true,
 })

@@ -15,7 +15,12 @@ import { nodesAt, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/environments', {
   campaign: true,
-  costSeconds: 240,
+  covers: [
+    'tasks/environments',
+    'tasks/lib',
+    'agent/src/cluster/artifacts',
+    'agent/src/cluster/blobs',
+  ],
   timeoutMs: 1_200_000,
 })
 

@@ -19,7 +19,15 @@ import {
 import { askBy, putAsker, type Said } from './gate/asker.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/gate', { costSeconds: 40, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/gate', {
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/blobs',
+    'agent/src/cluster/gate',
+    'agent/package',
+  ],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const COUNT = 3
 const FOLDER = '/run/cluster-os-gate'

@@ -14,7 +14,12 @@ const COUNT = Number(process.env['COUNT'] ?? 2)
 
 const test = labSuite('lab/growth', {
   campaign: true,
-  costSeconds: 50,
+  covers: [
+    'agent/src/cluster/election',
+    'agent/src/cluster/placement',
+    'agent/src/cluster/reconciler',
+    'agent/src/cluster/rollout',
+  ],
   timeoutMs: LAB_LIMIT_MS + COUNT * 120_000,
 })
 

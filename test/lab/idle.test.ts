@@ -7,7 +7,20 @@ import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
 
-const test = labSuite('lab/idle', { campaign: true, costSeconds: 0, timeoutMs: 1_500_000 })
+const test = labSuite('lab/idle', {
+  campaign: true,
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/controllers',
+    'agent/src/cluster/reconciler',
+    'tasks/accounting',
+    'tasks/lib',
+    'tasks/shared',
+    'tasks/slurm',
+    'tasks/users',
+  ],
+  timeoutMs: 1_500_000,
+})
 
 /** Longer than the minute after which programs and controllers look again. */
 const QUIET_MS = 65_000

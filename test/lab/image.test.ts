@@ -11,7 +11,10 @@ import { DEADLINE_MS, untilThere } from './agents.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/image', { costSeconds: 20, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/image', {
+  covers: ['images', 'agent/src/cli/image'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const WIFI = '/etc/wpa_supplicant/cluster-os.conf'
 const ISSUE = '/etc/issue.d/cluster-os.issue'

@@ -8,7 +8,7 @@ import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/kubernetes-faults', {
-  costSeconds: 0,
+  covers: ['tasks/kubernetes', 'tasks/lib', 'agent/src/cluster/controllers', 'tasks/jupyterhub'],
   timeoutMs: 1_700_000,
   campaign: true,
 })

@@ -8,7 +8,7 @@ import { converge, untilServers, untilWritable } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
 
 const test = labSuite('lab/kubernetes-five', {
-  costSeconds: 0,
+  covers: ['tasks/kubernetes', 'tasks/lib', 'agent/src/cluster/controllers'],
   timeoutMs: 1_700_000,
   campaign: true,
 })

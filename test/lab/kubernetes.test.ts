@@ -8,7 +8,11 @@ import { Environments, KNOWN_ENVIRONMENTS } from './environments.ts'
 import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/kubernetes', { costSeconds: 0, timeoutMs: 1_700_000, campaign: true })
+const test = labSuite('lab/kubernetes', {
+  covers: ['tasks/kubernetes', 'tasks/lib', 'agent/src/cluster/controllers'],
+  timeoutMs: 1_700_000,
+  campaign: true,
+})
 
 let cluster: Cluster
 let operator: Environments

@@ -6,7 +6,10 @@ import { put, untilThere } from './agents.ts'
 import { CONVERGED_MS } from './cluster.ts'
 import { classList, isPassword, passwd, untilPassword } from './logins.ts'
 
-const test = labSuite('lab/logins', { costSeconds: 70, timeoutMs: 1_200_000 })
+const test = labSuite('lab/logins', {
+  covers: ['tasks/lib', 'tasks/users', 'agent/src/cli/users'],
+  timeoutMs: 1_200_000,
+})
 const lab = new ServicesLab()
 
 test.before(() => lab.start('users'))

@@ -14,7 +14,13 @@ const SPLIT_SECONDS = Number(process.env['SECONDS'] ?? 0)
 
 const test = labSuite('lab/membership-faults', {
   campaign: true,
-  costSeconds: 145,
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/gossip',
+    'agent/src/cluster/identity',
+    'agent/src/cluster/node',
+    'agent/src/cluster/protocol',
+  ],
   timeoutMs: LAB_LIMIT_MS + SPLITS * (SPLIT_SECONDS + 60) * 1000,
 })
 

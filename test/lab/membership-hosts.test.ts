@@ -11,7 +11,13 @@ import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from '
 
 const test = labSuite('lab/membership-hosts', {
   campaign: true,
-  costSeconds: 80,
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/gossip',
+    'agent/src/cluster/identity',
+    'agent/src/cluster/node',
+    'agent/src/cluster/protocol',
+  ],
   timeoutMs: LAB_LIMIT_MS,
 })
 

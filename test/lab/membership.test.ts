@@ -9,7 +9,16 @@ import { labSuite } from '../harness.ts'
 import { DEADLINE_MS, deafen, membersOn, namesOn, until, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/membership', { costSeconds: 75, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/membership', {
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/gossip',
+    'agent/src/cluster/identity',
+    'agent/src/cluster/node',
+    'agent/src/cluster/protocol',
+  ],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const COUNT = 6
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { findMirror } from '../../lab/mirror.ts'
 import { labSuite } from '../harness.ts'
 
-const test = labSuite('lab/mirror', { costSeconds: 1 })
+const test = labSuite('lab/mirror', { covers: ['lab/mirror.ts'] })
 
 const CASES: [sentence: string, texts: string[], distribution: string, found?: string][] = [
   [

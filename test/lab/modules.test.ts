@@ -20,7 +20,10 @@ import { ensureAnsible } from '../oracle.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
 
-const test = labSuite('lab/modules', { costSeconds: 25, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/modules', {
+  covers: ['agent/src/engine', 'test/engine/playbook/oracle'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const FOLDER = join(ROOT, 'test/engine/modules/oracle')
 

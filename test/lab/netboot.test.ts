@@ -8,7 +8,11 @@ import { Cluster, untilSlowly } from './cluster.ts'
 import { Environments } from './environments.ts'
 import type { TestNode } from './nodes.ts'
 
-const test = labSuite('lab/netboot', { campaign: true, costSeconds: 0, timeoutMs: 600_000 })
+const test = labSuite('lab/netboot', {
+  campaign: true,
+  covers: ['tasks/netboot', 'agent/src/cli/image'],
+  timeoutMs: 600_000,
+})
 
 const START = 'netboot start /root/image/small.img.zst'
 const { publicKey } = generateKeyPairSync('x25519')

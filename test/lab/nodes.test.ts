@@ -7,7 +7,7 @@ import { LABEL_PROJECT, LABEL_RUN, PROJECT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/nodes', { costSeconds: 15, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/nodes', { covers: ['lab'], timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 3
 const LOSS_PERCENT = 50

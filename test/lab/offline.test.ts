@@ -11,7 +11,11 @@ import { Environments, packedFile } from './environments.ts'
 import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
 
-const test = labSuite('lab/offline', { costSeconds: 0, timeoutMs: 1_700_000, campaign: true })
+const test = labSuite('lab/offline', {
+  covers: ['images', 'tasks'],
+  timeoutMs: 1_700_000,
+  campaign: true,
+})
 
 const PACKED = '/var/lib/cluster-os-image/packed'
 

@@ -17,7 +17,7 @@ import { Environments } from './environments.ts'
 import type { Ran, TestNode } from './nodes.ts'
 
 const test = labSuite('lab/own-environments', {
-  costSeconds: 0,
+  covers: ['tasks/environments', 'tasks/lib', 'agent/src/cluster/artifacts'],
   timeoutMs: 2_400_000,
   campaign: true,
 })

@@ -3,7 +3,10 @@ import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 import { packageTests } from './package.ts'
 
-const test = labSuite('lab/package-debian13', { costSeconds: 50, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/package-debian13', {
+  covers: ['agent/package', 'agent/package.ts', 'agent/deb.ts', 'agent/build.ts'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 packageTests(test, 'debian13')
 

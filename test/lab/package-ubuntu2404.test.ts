@@ -7,7 +7,7 @@ import { packageTests } from './package.ts'
 
 const test = labSuite('lab/package-ubuntu2404', {
   campaign: true,
-  costSeconds: 50,
+  covers: ['agent/package', 'agent/package.ts', 'agent/deb.ts', 'agent/build.ts'],
   timeoutMs: LAB_LIMIT_MS,
 })
 

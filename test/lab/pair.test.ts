@@ -10,7 +10,16 @@ import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { hasSteps, stepsEnded } from './steps.ts'
 
-const test = labSuite('lab/pair', { campaign: true, costSeconds: 85, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/pair', {
+  campaign: true,
+  covers: [
+    'agent/src/cluster/election',
+    'agent/src/cluster/placement',
+    'agent/src/cluster/reconciler',
+    'agent/src/cluster/rollout',
+  ],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 let lab: Started
 let desired: Desired

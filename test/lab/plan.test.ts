@@ -15,7 +15,11 @@ import { LAB_LIMIT_MS, type Ran, type Started, startNodes, type TestNode } from 
 import { MOVES, type Move, PREPARE } from './plan/moves.ts'
 import { access } from './trial.ts'
 
-const test = labSuite('lab/plan', { campaign: true, costSeconds: 20, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/plan', {
+  campaign: true,
+  covers: ['agent/src/engine', 'agent/src/cli/run', 'test/lab/plan'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const KINDS_LEAST = 50
 

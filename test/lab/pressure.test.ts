@@ -16,7 +16,7 @@ const NODES = 5
 
 const test = labSuite('lab/pressure', {
   campaign: true,
-  costSeconds: 55,
+  covers: ['agent/src/cluster/agent', 'agent/src/cluster/gossip', 'agent/package'],
   timeoutMs: LAB_LIMIT_MS + SECONDS * 1000,
 })
 

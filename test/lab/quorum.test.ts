@@ -10,7 +10,11 @@ import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { LAB_LIMIT_MS, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/quorum', { costSeconds: 240, campaign: true, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/quorum', {
+  covers: ['agent/src/cluster/controllers', 'tasks/lib', 'examples/etcd'],
+  campaign: true,
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 let cluster: Cluster
 /** On the last node, which is the spare at first. */

@@ -19,7 +19,7 @@ const SECONDS_EACH = 20
 
 const test = labSuite('lab/random', {
   campaign: true,
-  costSeconds: 12,
+  covers: ['agent/src/engine'],
   timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
 })
 

@@ -12,7 +12,7 @@ import { LAB_LIMIT_MS, startNodes, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/real-machines', {
   campaign: true,
-  costSeconds: 30,
+  covers: ['agent/src/cluster/gate', 'tasks/wireguard', 'agent/package'],
   timeoutMs: LAB_LIMIT_MS,
 })
 

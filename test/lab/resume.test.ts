@@ -19,7 +19,7 @@ const COUNT = process.env['COUNT'] ?? (isCampaign ? '5' : '1')
 
 const test = labSuite('lab/resume', {
   campaign: true,
-  costSeconds: 25,
+  covers: ['agent/src/engine', 'agent/src/cli/run'],
   timeoutMs: COUNT === 'all' ? 60 * 60_000 : LAB_LIMIT_MS,
 })
 

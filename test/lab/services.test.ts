@@ -9,7 +9,15 @@ import { membersOn, put, untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS, statusOn, untilSlowly } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/services', { costSeconds: 130, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/services', {
+  covers: [
+    'agent/src/cluster',
+    'agent/src/cli/config',
+    'agent/src/cli/node',
+    'test/fixtures/bundles',
+  ],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 let cluster: Cluster
 const bundles = new Map<string, string>()

@@ -10,7 +10,7 @@ import { Environments } from './environments.ts'
 import { LAB_LIMIT_MS, nodesAt, type Ran, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/shared-copy', {
-  costSeconds: 300,
+  covers: ['tasks/lib', 'tasks/shared', 'agent/src/cluster/bundles'],
   campaign: true,
   timeoutMs: 2 * LAB_LIMIT_MS,
 })

@@ -8,7 +8,7 @@ import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 import { untilStatus, volumeIdOn } from './shared.ts'
 
 const test = labSuite('lab/shared-meeting', {
-  costSeconds: 150,
+  covers: ['tasks/lib', 'tasks/shared'],
   campaign: true,
   timeoutMs: LAB_LIMIT_MS,
 })

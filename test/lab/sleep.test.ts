@@ -8,7 +8,11 @@ import { Environments } from './environments.ts'
 import { asDemo, submit, untilState } from './jobs.ts'
 import type { TestNode } from './nodes.ts'
 
-const test = labSuite('lab/sleep', { costSeconds: 0, timeoutMs: 1_200_000, campaign: true })
+const test = labSuite('lab/sleep', {
+  covers: ['agent/src/cluster/sleep', 'tasks/slurm', 'agent/src/cli/operate'],
+  timeoutMs: 1_200_000,
+  campaign: true,
+})
 
 let cluster: Cluster
 let cards: Cards

@@ -6,7 +6,16 @@ import { DEADLINE_MS, until, untilThere } from './agents.ts'
 import { Cluster } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
 
-const test = labSuite('lab/slow-members', { campaign: true, costSeconds: 0, timeoutMs: 1_200_000 })
+const test = labSuite('lab/slow-members', {
+  campaign: true,
+  covers: [
+    'agent/src/cluster/bundles',
+    'agent/src/cluster/config',
+    'agent/src/cluster/reconciler',
+    'agent/src/cluster/rollout',
+  ],
+  timeoutMs: 1_200_000,
+})
 
 /** They differ, so that one member finishes while the other is being waited for. */
 const SECONDS = [40, 55]

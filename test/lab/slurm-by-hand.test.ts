@@ -9,7 +9,10 @@ import { DEADLINE_MS, untilThere } from './agents.ts'
 import { clusterOs, type HostStats } from './engine.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/slurm-by-hand', { costSeconds: 45, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/slurm-by-hand', {
+  covers: ['playbooks', 'tasks/slurm'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 let started: Started
 let nodes: [TestNode, TestNode, TestNode]

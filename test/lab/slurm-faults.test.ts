@@ -10,7 +10,7 @@ import { asDemo, fillQueue, finishQueue, submit, untilState } from './jobs.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/slurm-faults', {
-  costSeconds: 900,
+  covers: ['tasks/slurm', 'agent/src/cluster/election', 'agent/src/cluster/leader'],
   campaign: true,
   timeoutMs: 2 * LAB_LIMIT_MS,
 })

@@ -16,7 +16,10 @@ import {
 } from './jobs.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/slurm', { costSeconds: 220, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/slurm', {
+  covers: ['tasks/slurm', 'tasks/users', 'agent/src/cluster/leader'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const ALLREDUCE = `from mpi4py import MPI
 world = MPI.COMM_WORLD

@@ -7,7 +7,10 @@ import { labSuite } from '../harness.ts'
 import { DEADLINE_MS, put, untilThere } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/snapshots', { costSeconds: 20, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/snapshots', {
+  covers: ['agent/src/cluster/leader', 'agent/package'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const STATE = '/var/lib/app'
 const OWN = '/root/1-1-aaaaaaaaaaaa-0.tar.gz'

@@ -10,7 +10,11 @@ import { CONVERGED_MS } from './cluster.ts'
 import { heldBy, release, submit, untilState } from './jobs.ts'
 import type { TestNode } from './nodes.ts'
 
-const test = labSuite('lab/system', { costSeconds: 0, timeoutMs: 1_200_000, campaign: true })
+const test = labSuite('lab/system', {
+  covers: ['tasks/lib', 'tasks/system', 'agent/src/cli/operate'],
+  timeoutMs: 1_200_000,
+  campaign: true,
+})
 const lab = new ServicesLab()
 
 const VERSION = "dpkg-query -Wf '${Version} ${db:Status-Status}' sample"

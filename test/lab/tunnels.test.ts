@@ -11,7 +11,15 @@ import { labSuite } from '../harness.ts'
 import { assertNoneLost, membersOn, overlayOf, put, until, untilThere } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/tunnels', { costSeconds: 55, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/tunnels', {
+  covers: [
+    'agent/src/cluster/agent',
+    'agent/src/cluster/node',
+    'agent/src/cluster/reconciler',
+    'tasks/wireguard',
+  ],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 const COUNT = 4
 /** Seconds on a good machine; one with much else to do takes minutes. */

@@ -18,7 +18,7 @@ import { startNodes, type TestNode } from './nodes.ts'
 import { OperatorHome, packedBy, releasedCheckout } from './released.ts'
 
 const test = labSuite('lab/upgrade-services', {
-  costSeconds: 1200,
+  covers: ['agent', 'tasks'],
   campaign: true,
   timeoutMs: 2_400_000,
 })

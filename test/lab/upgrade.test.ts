@@ -13,7 +13,7 @@ import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.t
 import { OperatorHome, releasedCheckout } from './released.ts'
 
 const test = labSuite('lab/upgrade', {
-  costSeconds: 200,
+  covers: ['agent', 'tasks/wireguard'],
   campaign: true,
   timeoutMs: 2 * LAB_LIMIT_MS,
 })

@@ -9,7 +9,7 @@ import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
 import { ensureAnsible } from '../oracle.ts'
 
-const test = labSuite('lab/vault', { costSeconds: 4, timeoutMs: 300_000 })
+const test = labSuite('lab/vault', { covers: ['agent/src/engine/vault'], timeoutMs: 300_000 })
 
 test.before(async () => {
   await ensureAnsible()

@@ -15,7 +15,11 @@ import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { rowOf, tryOut } from './trial.ts'
 
-const test = labSuite('lab/ways', { campaign: true, costSeconds: 13, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/ways', {
+  campaign: true,
+  covers: ['agent/src/engine/connection', 'agent/src/engine/executor', 'agent/src/engine/host'],
+  timeoutMs: LAB_LIMIT_MS,
+})
 
 let lab: Started
 

@@ -1,6 +1,6 @@
 // Rules about what has to stand beside the code: a paragraph per error code, a page and golden
-// cases per module, and the cost of the lab tests.
-import { dotted, type Finding, isTypeScript, parseFile, type SourceFile, walk } from './source.ts'
+// cases per module, and a test per failure mode.
+import type { Finding, SourceFile } from './source.ts'
 
 const ERRORS_FILE = 'agent/src/shared/errors.ts'
 const ERRORS_PAGE = 'docs/reference/errors.md'
@@ -77,37 +77,6 @@ export function lockFile(files: readonly SourceFile[]): Finding[] {
         return { path: file.path, line: 1, message }
       }),
   )
-}
-
-/** For the suites of `make test-cluster`, which runs two labs at a time. */
-const LAB_BUDGET_SECONDS = 1750
-
-/** Lab tests say what they cost, and together they stay within the budget. */
-export function labCosts(files: readonly SourceFile[]): Finding[] {
-  const findings: Finding[] = []
-  let total = 0
-  const tests = files.filter(({ path }) => /^test\/lab\/.*\.test\.ts$/.test(path))
-  for (const file of tests.filter(isTypeScript)) {
-    const { program, lineOf } = parseFile(file)
-    walk(program, (node) => {
-      if (node.type !== 'CallExpression') return
-      const callee = dotted(node['callee'])
-      const line = lineOf(node.start)
-      if (callee === 'suite') {
-        findings.push({ path: file.path, line, message: 'uses suite where labSuite tells a cost' })
-      }
-      if (callee !== 'labSuite') return
-      const call = file.text.slice(node.start, node.end)
-      const cost = /costSeconds: (\d+)/.exec(call)
-      if (cost === null) findings.push({ path: file.path, line, message: 'tells no cost' })
-      if (!call.includes('campaign: true')) total += Number(cost?.[1] ?? 0)
-    })
-  }
-  if (total > LAB_BUDGET_SECONDS) {
-    const message = `lab tests cost ${total} s, over the budget of ${LAB_BUDGET_SECONDS} s`
-    findings.push({ path: 'test/lab', line: 1, message })
-  }
-  return findings
 }
 
 const ATTACKS_PAGE = 'test/attacks.md'

@@ -9,7 +9,7 @@ import { suite } from '../../harness.ts'
 import { makeChannel } from '../../lab/channel.ts'
 import { buildWheel, commitAll, type Files, folderWith, git, project } from './projects.ts'
 
-const test = suite('cli/environments/build', { timeoutMs: 600_000 })
+const test = suite('cli/environments/build', { covers: ['tasks/environments'], timeoutMs: 600_000 })
 
 const CACHES = join(ROOT, '.cache')
 const channels = folderWith({})

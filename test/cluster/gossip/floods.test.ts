@@ -31,7 +31,9 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/floods')
+const test = suite('cluster/gossip/floods', {
+  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
+})
 
 const COUNT = 10_000
 

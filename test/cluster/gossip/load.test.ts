@@ -9,7 +9,9 @@ import { simSuite } from '../sim/suite.ts'
 import { World } from '../sim/world.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/load')
+const test = suite('cluster/gossip/load', {
+  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
+})
 
 /** Counts what one of its functions is asked. */
 function counted(name: 'agree' | 'verify'): { readonly suite: Suite; readonly asked: unknown[][] } {

@@ -13,7 +13,9 @@ import { Bench } from './bench.ts'
 import { revocationOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/news')
+const test = suite('cluster/gossip/news', {
+  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
+})
 
 const NODES = 60
 

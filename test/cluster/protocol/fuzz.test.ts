@@ -33,7 +33,10 @@ import {
 
 /** A campaign has ten times as many and the time for it. */
 const count = Number(process.env['COUNT'] ?? 100_000)
-const test = suite('cluster/protocol/fuzz', { timeoutMs: 120_000 + count })
+const test = suite('cluster/protocol/fuzz', {
+  covers: ['agent/src/cluster/protocol'],
+  timeoutMs: 120_000 + count,
+})
 /** Spellings that went into a decoder. */
 let tried = 0
 

@@ -7,7 +7,10 @@ import { judge, runLarge } from './large.ts'
 
 const NODES = Number(process.env['NODES'] ?? 40)
 
-const test = suite('cluster/sim/large', { timeoutMs: 10_800_000 })
+const test = suite('cluster/sim/large', {
+  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
+  timeoutMs: 10_800_000,
+})
 
 test(`${NODES} members hear of changes and deaths in time, and hold nobody dead who lives`, () => {
   const found = runLarge({ seed, nodes: NODES, changes: 20, crashes: 3 })

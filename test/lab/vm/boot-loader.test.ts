@@ -12,7 +12,10 @@ import { ROOT } from '../../../lab/site.ts'
 import { labSuite } from '../../harness.ts'
 import { device, type Firmware, Machine, stopMachines, VM_LIMIT_MS, VM_TOOLS } from './machine.ts'
 
-const test = labSuite('lab/vm/boot-loader', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
+const test = labSuite('lab/vm/boot-loader', {
+  covers: ['images/boot-loader', 'tasks/system'],
+  timeoutMs: VM_LIMIT_MS,
+})
 
 const PACKAGES = `systemd-sysv udev python3 linux-image-cloud-amd64 initramfs-tools e2fsprogs
   grub-pc-bin grub-efi-amd64-signed shim-signed`.split(/\s+/)

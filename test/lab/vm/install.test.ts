@@ -9,7 +9,10 @@ import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { IMAGE, Workshop } from './workshop.ts'
 
 // It costs `make test-cluster` nothing, which leaves this folder out.
-const test = labSuite('lab/vm/install', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
+const test = labSuite('lab/vm/install', {
+  covers: ['images', 'agent/src/cli/image'],
+  timeoutMs: VM_LIMIT_MS,
+})
 
 const QUESTION = /type reboot, to restart\./
 

@@ -14,7 +14,10 @@ import { accessPoint, START_ACCESS_POINT } from './wifi.ts'
 import { DISK_BYTES, IMAGE, Workshop } from './workshop.ts'
 
 // It costs `make test-cluster` nothing, which leaves this folder out.
-const test = labSuite('lab/vm/join', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
+const test = labSuite('lab/vm/join', {
+  covers: ['images', 'agent/src/cli/image', 'agent/package', 'tasks/shared', 'tasks/slurm'],
+  timeoutMs: VM_LIMIT_MS,
+})
 
 const QUESTION = /type reboot, to restart\./
 const ARTIFACT = randomBytes(2 ** 20)

@@ -12,7 +12,10 @@ import { device, type Firmware, Machine, stopMachines, VM_LIMIT_MS } from './mac
 import { Room } from './room.ts'
 import { IMAGE, Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/netboot', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
+const test = labSuite('lab/vm/netboot', {
+  covers: ['images', 'tasks/netboot'],
+  timeoutMs: VM_LIMIT_MS,
+})
 
 const FINGERPRINT = /Fingerprint: (\S{19})\s.*as usual/s
 

@@ -10,7 +10,10 @@ import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
 import { IMAGE, Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/power-cut', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
+const test = labSuite('lab/vm/power-cut', {
+  covers: ['agent/src/cluster/leader', 'tasks/shared', 'tasks/slurm'],
+  timeoutMs: VM_LIMIT_MS,
+})
 
 const SPOOL = '/var/lib/cluster-os/state/services/slurm'
 const JOBS = 5

@@ -9,7 +9,10 @@ import { device, VM_LIMIT_MS } from './machine.ts'
 import { Solo } from './solo.ts'
 import { Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/upkeep', { costSeconds: 0, timeoutMs: VM_LIMIT_MS })
+const test = labSuite('lab/vm/upkeep', {
+  covers: ['images', 'tasks/shared', 'tasks/system'],
+  timeoutMs: VM_LIMIT_MS,
+})
 
 const BRICKS = '/srv/cluster-os-shared'
 const FILES = 'cd /shared/public && sha256sum * && stat -c "%n %a %U %h %Y %N" *'
