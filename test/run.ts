@@ -19,15 +19,7 @@ const PARALLEL = 2
 const UNIT_LIMIT_SECONDS = 900
 const LAB_LIMIT_SECONDS = 3000
 /** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
-const WAITING_LABS = [
-  'coordinators',
-  'elections',
-  'gate',
-  'growth',
-  'membership',
-  'services',
-  'tunnels',
-]
+const WAITING_LABS = ['elections', 'gate', 'membership', 'services', 'tunnels']
 /** It starves any lab beside it, so it runs first and alone. */
 const HEAVY_LAB = 'all-services'
 const root = resolve(import.meta.dirname, '..')

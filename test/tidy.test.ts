@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { suite } from './harness.ts'
-import { attackCases, errorCodes, failureTests, lockFile, modulePages } from './tidy/docs.ts'
+import { errorCodes, failureTests, lockFile, modulePages } from './tidy/docs.ts'
 import { cycles, folderCycles, layers, packages, serviceNames, specifiers } from './tidy/imports.ts'
 import { ledgerRows } from './tidy/ledger.ts'
 import { purity, sleeps } from './tidy/purity.ts'
@@ -31,9 +31,6 @@ type Planted = [path: string, text: string]
 const long = (lines: number) => '  call()\n'.repeat(lines)
 
 const ROW = '| test/lab/a.test.ts | | never run | | | | |\n'
-
-const attacks = (count: number) =>
-  Array.from({ length: count }, (_, index) => `- test/a.test.ts: case ${1000 + index}\n`).join('')
 
 /** Each rule, in words, with files that break it; every one of the first files must be found. */
 const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
@@ -187,20 +184,6 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
       [
         ['docs/reference/errors.md', '## GONE\n\nWas once.\n'],
         ['agent/src/shared/errors.ts', ''],
-      ],
-    ],
-  ],
-  [
-    'every attack of the page has its test, and is listed once',
-    attackCases,
-    [
-      [
-        ['test/attacks.md', `${attacks(2)}- test/a.test.ts: of whom no test speaks\n`],
-        ['test/a.test.ts', attacks(2)],
-      ],
-      [
-        ['test/attacks.md', attacks(2) + attacks(1)],
-        ['test/a.test.ts', attacks(2)],
       ],
     ],
   ],

@@ -12,7 +12,6 @@ import { runSite, SITE } from './engine.ts'
 import { LAB_LIMIT_MS, type Ran, type Started, startNodes } from './nodes.ts'
 
 const test = labSuite('lab/ansible', {
-  campaign: true,
   covers: ['agent/src/engine', 'playbooks', 'tasks/wireguard'],
   timeoutMs: LAB_LIMIT_MS,
 })

@@ -8,7 +8,7 @@ import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, lastStartMs, newerPackage } from '../../lab/agents.ts'
 import { awaitPings } from '../../lab/pings.ts'
-import { isCampaign, labSuite } from '../harness.ts'
+import { labSuite } from '../harness.ts'
 import { quantile } from '../quantile.ts'
 import { seed } from '../seed.ts'
 import { Figures } from '../tried.ts'
@@ -35,9 +35,9 @@ import { beginPings, clearPings, endPings } from './pinging.ts'
 import { assertHidden, untilShared } from './sharing.ts'
 import { actedAfter, assertOnce, assertTold, LINES, linesOn, untilThrough } from './steps.ts'
 
-const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 4 : 1))
+const COUNT = Number(process.env['COUNT'] ?? 4)
 const IS_MEASURING = COUNT >= 30
-const RESTARTS = Number(process.env['RESTARTS'] ?? (isCampaign ? 2 : 1))
+const RESTARTS = Number(process.env['RESTARTS'] ?? 2)
 const test = labSuite('lab/coordinators', {
   campaign: true,
   covers: ['agent/src/cluster', 'agent/src/engine/journal', 'tasks/wireguard'],
@@ -227,7 +227,7 @@ const latestRun = async (): Promise<string | undefined> => {
   return (JSON.parse(runs) as { run: string }[]).at(-1)?.run
 }
 
-test.campaign('where nothing changes nothing is done, and no unit says a word', async () => {
+test('where nothing changes nothing is done, and no unit says a word', async () => {
   let said = ''
   for (let tries = 0; tries === 0 || (said !== '' && tries < CALM_TRIES); tries++) {
     const isStill = "! systemctl list-units 'cluster-os-act-*' 'cluster-os-role-*' | grep running"
@@ -251,7 +251,7 @@ test.campaign('where nothing changes nothing is done, and no unit says a word', 
 const paused = (more = ''): string =>
   `roles: {steps: {bundle: ${bundle}, vars: {steps_round: pause, steps_seconds: "0"}${more}}}\n`
 
-test.campaign('a role that is paused is left alone, and a plan says what is due', async () => {
+test('a role that is paused is left alone, and a plan says what is due', async () => {
   const [first, second] = lab.nodes
   assert.ok(first !== undefined && second !== undefined)
   await desired.apply(paused(), first)
@@ -276,28 +276,25 @@ test.campaign('a role that is paused is left alone, and a plan says what is due'
   })
 })
 
-test.campaign(
-  'what rests after a failure goes on when a person says so, and logs tell of it',
-  async () => {
-    const [first, second] = lab.nodes
-    assert.ok(first !== undefined && second !== undefined)
-    // A step sleeps for as long as a file says, which the second node has not.
-    for (const one of without(second)) await one.read('echo 0 > /root/pace')
-    const sinceS = Date.now() / 1000
-    await begin('resumed', first, '$(cat /root/pace)')
-    await until('it has failed there', DEADLINE_MS, async () => {
-      const told = await toldSince(first, sinceS)
-      return told.some(({ host, status }) => host === second.name && status === 'failed')
-    })
-    await first.read('cluster-os logs -f steps > /root/logs 2>&1 & echo $! > /root/logs.pid')
-    await untilThere(first, DEADLINE_MS, `grep -q '${second.name} failed: Step' /root/logs`)
-    await second.read('echo 0 > /root/pace')
-    assert.match(await first.read('cluster-os resume steps'), /logs -f steps/)
-    await untilThrough('resumed', lab.nodes, DEADLINE_MS)
-    await untilThere(first, DEADLINE_MS, `grep -q '${second.name} changed: Step' /root/logs`)
-    await first.read('kill $(cat /root/logs.pid)')
-  },
-)
+test('what rests after a failure goes on when a person says so, and logs tell of it', async () => {
+  const [first, second] = lab.nodes
+  assert.ok(first !== undefined && second !== undefined)
+  // A step sleeps for as long as a file says, which the second node has not.
+  for (const one of without(second)) await one.read('echo 0 > /root/pace')
+  const sinceS = Date.now() / 1000
+  await begin('resumed', first, '$(cat /root/pace)')
+  await until('it has failed there', DEADLINE_MS, async () => {
+    const told = await toldSince(first, sinceS)
+    return told.some(({ host, status }) => host === second.name && status === 'failed')
+  })
+  await first.read('cluster-os logs -f steps > /root/logs 2>&1 & echo $! > /root/logs.pid')
+  await untilThere(first, DEADLINE_MS, `grep -q '${second.name} failed: Step' /root/logs`)
+  await second.read('echo 0 > /root/pace')
+  assert.match(await first.read('cluster-os resume steps'), /logs -f steps/)
+  await untilThrough('resumed', lab.nodes, DEADLINE_MS)
+  await untilThere(first, DEADLINE_MS, `grep -q '${second.name} changed: Step' /root/logs`)
+  await first.read('kill $(cat /root/logs.pid)')
+})
 
 /** Of what the tunnels are made, and the addresses. */
 const RENDERED = `cd /etc/cluster-os/wireguard && sha256sum cos0.conf cos0.env cos0.key
@@ -314,60 +311,54 @@ test('machines that all start again at once are the same cluster, to the byte', 
   }
 })
 
-test.campaign(
-  'members are upgraded one by one while a role runs, and nothing of it is lost',
-  async () => {
-    const newer = await newerPackage(await ensurePackage(), lab.lab.folder)
-    const [first] = lab.nodes
-    assert.ok(first !== undefined)
-    const sinceS = Date.now() / 1000
-    await begin('upgrade', first, 1.5)
-    for (const one of lab.nodes) {
-      await put(one, readFileSync(newer), '/root/newer.deb')
-      await one.read('dpkg -i /root/newer.deb >/dev/null 2>&1')
-    }
-    await untilThrough('upgrade', lab.nodes, DEADLINE_MS)
-    for (const one of lab.nodes) {
-      const lines = await linesOn(one, 'upgrade')
-      // Its own agent was away once, and that of whoever coordinated.
-      assert.ok(lines.length <= LINES + NODES, `${one.name}: ${lines.join(' ')}`)
-      assert.match(await one.read('dpkg -s cluster-os | grep ^Version'), /\+newer$/)
-    }
-    await untilCoordinated()
-    // Each agent was away once.
-    assert.ok((await handOvers(lab.nodes, 'steps', sinceS)) <= NODES)
-    // The playbook of the mesh is another one, which all have by now.
-    await untilThere(
-      first,
-      DEADLINE_MS,
-      'cluster-os plan --role mesh --detailed-exitcode > /dev/null',
-    )
-  },
-)
+test('members are upgraded one by one while a role runs, and nothing of it is lost', async () => {
+  const newer = await newerPackage(await ensurePackage(), lab.lab.folder)
+  const [first] = lab.nodes
+  assert.ok(first !== undefined)
+  const sinceS = Date.now() / 1000
+  await begin('upgrade', first, 1.5)
+  for (const one of lab.nodes) {
+    await put(one, readFileSync(newer), '/root/newer.deb')
+    await one.read('dpkg -i /root/newer.deb >/dev/null 2>&1')
+  }
+  await untilThrough('upgrade', lab.nodes, DEADLINE_MS)
+  for (const one of lab.nodes) {
+    const lines = await linesOn(one, 'upgrade')
+    // Its own agent was away once, and that of whoever coordinated.
+    assert.ok(lines.length <= LINES + NODES, `${one.name}: ${lines.join(' ')}`)
+    assert.match(await one.read('dpkg -s cluster-os | grep ^Version'), /\+newer$/)
+  }
+  await untilCoordinated()
+  // Each agent was away once.
+  assert.ok((await handOvers(lab.nodes, 'steps', sinceS)) <= NODES)
+  // The playbook of the mesh is another one, which all have by now.
+  await untilThere(
+    first,
+    DEADLINE_MS,
+    'cluster-os plan --role mesh --detailed-exitcode > /dev/null',
+  )
+})
 
-test.campaign(
-  'a role below the floor that was set is not run again, whoever asks for it',
-  async () => {
-    const [first] = lab.nodes
-    assert.ok(first !== undefined)
-    const newer = await desired.push('steps', first, '1.1.0')
-    const wish = (digest: string, word: string): Promise<void> => {
-      const vars = `{steps_round: ${word}, steps_seconds: "0"}`
-      return desired.apply(
-        `roles: {steps: {bundle: ${digest}, floor: 1.1.0, vars: ${vars}}}\n`,
-        first,
-      )
-    }
-    await wish(newer, 'newer')
-    await untilThrough('newer', lab.nodes, DEADLINE_MS)
-    await wish(bundle, 'older')
-    await until('all say that it rests', DEADLINE_MS, async () => {
-      const said = await Promise.all(lab.nodes.map((one) => one.read('cluster-os status')))
-      return said.every((status) => status.includes('its version 1.0.0 is below 1.1.0'))
-    })
-    for (const one of lab.nodes) assert.deepEqual(await linesOn(one, 'older'), [], one.name)
-  },
-)
+test('a role below the floor that was set is not run again, whoever asks for it', async () => {
+  const [first] = lab.nodes
+  assert.ok(first !== undefined)
+  const newer = await desired.push('steps', first, '1.1.0')
+  const wish = (digest: string, word: string): Promise<void> => {
+    const vars = `{steps_round: ${word}, steps_seconds: "0"}`
+    return desired.apply(
+      `roles: {steps: {bundle: ${digest}, floor: 1.1.0, vars: ${vars}}}\n`,
+      first,
+    )
+  }
+  await wish(newer, 'newer')
+  await untilThrough('newer', lab.nodes, DEADLINE_MS)
+  await wish(bundle, 'older')
+  await until('all say that it rests', DEADLINE_MS, async () => {
+    const said = await Promise.all(lab.nodes.map((one) => one.read('cluster-os status')))
+    return said.every((status) => status.includes('its version 1.0.0 is below 1.1.0'))
+  })
+  for (const one of lab.nodes) assert.deepEqual(await linesOn(one, 'older'), [], one.name)
+})
 
 test('machines of a role share a secret, and no journal or report has it', async () => {
   const [first] = lab.nodes
@@ -378,7 +369,7 @@ test('machines of a role share a secret, and no journal or report has it', async
   await assertHidden(lab.nodes, await untilShared(lab.nodes))
 })
 
-test.campaign('after a coordinator was revoked no member has anything of it', async () => {
+test('after a coordinator was revoked no member has anything of it', async () => {
   const name = await coordinatorOn(lab.nodes[0] as TestNode, 'sharing')
   const last = lab.nodes.find((one) => one.name === name)
   const [first] = without(last)

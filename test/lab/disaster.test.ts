@@ -1,5 +1,6 @@
 // (Campaign.) A lab with all services is backed up and destroyed. With the operator's folder and the
 // backup, three new machines become the same cluster. The operator works from this machine.
+// It shares no lab, as it needs every service and destroys its cluster.
 import assert from 'node:assert/strict'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

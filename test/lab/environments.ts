@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { withValue } from '../../agent/src/cluster/config/edit.ts'
 import { $ } from '../../lab/command.ts'
 import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
@@ -57,6 +58,16 @@ export async function packedFile(name: KnownEnvironment): Promise<string> {
   return existsSync(file) ? file : buildHere(folder, name, text, version)
 }
 
+/** What the scenarios of environments.test.ts share. */
+export interface EnvironmentsLab {
+  /** Five machines, of which the first three have joined at the start. */
+  cluster: Cluster
+  /** On node1. */
+  operator: Environments
+  /** A folder of this machine that every node has at /mnt/shared. */
+  shared: string
+}
+
 export class Environments {
   readonly node: TestNode
   readonly #signing: string
@@ -77,6 +88,12 @@ export class Environments {
   async operated(words: string): Promise<void> {
     const { exitCode, stderr } = await this.operate(`${words} --wait --timeout 15m`)
     assert.equal(exitCode, 0, stderr)
+  }
+
+  /** Sets one key of the configuration to a YAML value, and waits for the nodes. */
+  async configure(path: readonly string[], value: string): Promise<void> {
+    const text = await this.node.read('cluster-os config show')
+    await this.operated(`config apply ${await this.write(withValue(`${text}\n`, path, value))}`)
   }
 
   /** As in a room without internet. */

@@ -10,7 +10,6 @@ import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.t
 import { rowOf, start, storyOf, tryOut } from './trial.ts'
 
 const test = labSuite('lab/faults', {
-  campaign: true,
   covers: [
     'agent/src/engine/connection',
     'agent/src/engine/executor',

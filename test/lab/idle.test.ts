@@ -1,4 +1,5 @@
-// What a converged cluster does while nobody uses it.
+// What a converged cluster does while nobody uses it. It needs a lab of its own: one that
+// nothing has disturbed, with a worker that is no standby.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { labSuite } from '../harness.ts'

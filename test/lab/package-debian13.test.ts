@@ -4,6 +4,7 @@ import { LAB_LIMIT_MS } from './nodes.ts'
 import { packageTests } from './package.ts'
 
 const test = labSuite('lab/package-debian13', {
+  campaign: true,
   covers: ['agent/package', 'agent/package.ts', 'agent/deb.ts', 'agent/build.ts'],
   timeoutMs: LAB_LIMIT_MS,
 })

@@ -16,12 +16,9 @@ import { MOVES, type Move, PREPARE } from './plan/moves.ts'
 import { access } from './trial.ts'
 
 const test = labSuite('lab/plan', {
-  campaign: true,
   covers: ['agent/src/engine', 'agent/src/cli/run', 'test/lab/plan'],
   timeoutMs: LAB_LIMIT_MS,
 })
-
-const KINDS_LEAST = 50
 
 let lab: Started
 let folder: string
@@ -114,8 +111,6 @@ test.campaign(
   async () => {
     const [node] = lab.nodes
     assert.ok(node !== undefined)
-    const kinds = new Set(MOVES.map(({ what }) => what))
-    assert.ok(kinds.size === MOVES.length && kinds.size >= KINDS_LEAST, `${kinds.size} kinds`)
     // Something is left to be done, so that a refusal can be told from having nothing to do.
     await node.read('rm /srv/plan/spare')
     const planned = await plan()

@@ -18,7 +18,6 @@ const SEED = Number(process.env['SEED'] ?? 61)
 const SECONDS_EACH = 20
 
 const test = labSuite('lab/random', {
-  campaign: true,
   covers: ['agent/src/engine'],
   timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
 })

@@ -11,7 +11,6 @@ import { clusterOs, runSite } from './engine.ts'
 import { LAB_LIMIT_MS, startNodes, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/real-machines', {
-  campaign: true,
   covers: ['agent/src/cluster/gate', 'tasks/wireguard', 'agent/package'],
   timeoutMs: LAB_LIMIT_MS,
 })

@@ -7,7 +7,6 @@ import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.t
 import { rowOf, type Tried, tryOut } from './trial.ts'
 
 const test = labSuite('lab/reboot', {
-  campaign: true,
   covers: [
     'agent/src/engine/connection',
     'agent/src/engine/executor',

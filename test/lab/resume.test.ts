@@ -18,7 +18,6 @@ import { type Running, start } from './trial.ts'
 const COUNT = process.env['COUNT'] ?? (isCampaign ? '5' : '1')
 
 const test = labSuite('lab/resume', {
-  campaign: true,
   covers: ['agent/src/engine', 'agent/src/cli/run'],
   timeoutMs: COUNT === 'all' ? 60 * 60_000 : LAB_LIMIT_MS,
 })

@@ -1,22 +1,28 @@
 // A site's own roles get what a service needs from role.yml alone: a leader with an address and
 // state, order, secrets, groups, readiness and removal. Three nodes, two of which have the same
-// hostname.
+// hostname at first. A campaign takes the cluster through three more scenarios.
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { labSuite } from '../harness.ts'
-import { membersOn, put, untilThere } from './agents.ts'
+import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
+import { isCampaign, labSuite } from '../harness.ts'
+import { membersOn, put, untilAllList, untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS, statusOn, untilSlowly } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
+import { quorum } from './scenarios/quorum.ts'
+import { rolling } from './scenarios/rolling.ts'
+import { slowMembers } from './scenarios/slow-members.ts'
 
 const test = labSuite('lab/services', {
   covers: [
     'agent/src/cluster',
     'agent/src/cli/config',
     'agent/src/cli/node',
+    'examples/etcd',
+    'tasks/lib',
     'test/fixtures/bundles',
   ],
-  timeoutMs: LAB_LIMIT_MS,
+  timeoutMs: 2 * LAB_LIMIT_MS,
 })
 
 let cluster: Cluster
@@ -42,7 +48,9 @@ async function apply(roles: Record<string, string>, more = '', flags = '--wait -
 }
 
 test.before(async () => {
-  cluster = await Cluster.start(3, 'none')
+  // The scenario `quorum` needs a fourth machine, and etcd.
+  const base = isCampaign ? SERVICES_BASE : DEFAULT_BASE
+  cluster = await Cluster.start(isCampaign ? 4 : 3, 'none', { base })
   const [one, two, three] = nodesAt(cluster.started, 1, 2, 3) as [TestNode, TestNode, TestNode]
   await three.read('hostname node1 && echo node1 > /etc/hostname')
   await cluster.join(one, two)
@@ -55,7 +63,7 @@ test.before(async () => {
 
 test.after(() => cluster.started.remove())
 
-test('a newcomer with a taken hostname gets a suffix, and the first node keeps its name', async () => {
+test('site role: a newcomer with a taken hostname gets a suffix, and the first node keeps its name', async () => {
   for (const node of cluster.up) {
     names.set(node, (await membersOn(node)).find(({ isSelf }) => isSelf)?.name ?? '')
   }
@@ -69,7 +77,7 @@ test('a newcomer with a taken hostname gets a suffix, and the first node keeps i
   }
 })
 
-test('config apply --wait returns once the service answers on every node by its name', async () => {
+test('site role: config apply --wait returns once the service answers on every node by its name', async () => {
   const { exitCode, stderr } = await apply({ counter: 'state: on' })
   assert.equal(exitCode, 0, stderr)
   assert.match(stderr, /counter: 3\/3 up to date, 3\/3 ready, leader node/)
@@ -81,14 +89,14 @@ test('config apply --wait returns once the service answers on every node by its 
   assert.match(await cluster.first.read(`getent hosts ${third}`), /^10\.\d+\.\d+\.\d+ /)
 })
 
-test("the role's own programs extend the command line", async () => {
+test("site role: the role's own programs extend the command line", async () => {
   const { stdout } = await cluster.first.sh('cluster-os selftest')
   assert.match(stdout, /^ok +counter +the count is 3$/m)
   assert.equal(await cluster.first.read('cluster-os count'), '3')
   assert.match(await cluster.first.read('cluster-os help'), /count +Print the count/)
 })
 
-test('role move takes the service, its address and its last state to another node', async () => {
+test('site role: role move takes the service, its address and its last state to another node', async () => {
   const before = named((await cluster.ready('counter')).leader)
   const next = cluster.up.find((node) => node !== before) as TestNode
   assert.equal(await count(next, 'POST'), '4')
@@ -101,7 +109,7 @@ test('role move takes the service, its address and its last state to another nod
   assert.deepEqual(await cluster.running('counter'), [next.name])
 })
 
-test('a hung agent loses its service before another node starts it, with the same count', async () => {
+test('site role: a hung agent loses its service before another node starts it, with the same count', async () => {
   const before = named((await cluster.ready('counter', ({ copies }) => copies === 3)).leader)
   assert.equal(await count(before, 'POST'), '5')
   cluster.lose(before)
@@ -128,7 +136,7 @@ test('a hung agent loses its service before another node starts it, with the sam
   assert.deepEqual(await cluster.running('counter'), [next.name])
 })
 
-test('switching a role off stops the service and runs its removal playbook; the state stays', async () => {
+test('site role: switching a role off stops the service and runs its removal playbook; the state stays', async () => {
   const leader = named((await cluster.ready('counter')).leader)
   const { exitCode, stderr } = await apply({ counter: 'state: off' })
   assert.equal(exitCode, 0, stderr)
@@ -143,7 +151,7 @@ const both = (command: string, second = 'state: on') => ({
   second,
 })
 
-test('a long task shows as started, holds back the role after it, and not the repair of the mesh', async () => {
+test('site role: a long task shows as started, holds back the role after it, and not the repair of the mesh', async () => {
   const command =
     'touch /root/first-began; until test -e /root/go; do sleep 0.2; done; touch /root/first-done'
   await apply(both(command), GROUPS, '')
@@ -173,7 +181,7 @@ interface Given {
 const givenOn = async (node: TestNode): Promise<Given> =>
   JSON.parse(await node.read('cat /root/second.json')) as Given
 
-test('a named secret reaches only its group, and a sealed value reaches all; no log has either', async () => {
+test('site role: a named secret reaches only its group, and a sealed value reaches all; no log has either', async () => {
   const file = join(cluster.started.lab.folder, 'value')
   writeFileSync(file, 'an {{ operator }} value\n')
   const sealed = cluster.desired.operator.seal(file)
@@ -201,7 +209,7 @@ test('a named secret reaches only its group, and a sealed value reaches all; no 
   }
 })
 
-test('a task that fails on one node shows there with its exit code and output, in status, doctor and logs', async () => {
+test('site role: a task that fails on one node shows there with its exit code and output, in status, doctor and logs', async () => {
   const command = 'test "$(hostname)" != node2 || { echo the output; echo the error >&2; exit 7; }'
   const { exitCode, stderr } = await apply({ first: both(command).first }, GROUPS)
   assert.equal(exitCode, 2, stderr)
@@ -226,7 +234,7 @@ test('a task that fails on one node shows there with its exit code and output, i
   assert.match(await other.read('cluster-os selftest'), /skipped +MPI job/)
 })
 
-test('a node that was chosen by count is replaced when it stays down, and the choice then stays', async () => {
+test('site role: a node that was chosen by count is replaced when it stays down, and the choice then stays', async () => {
   const chosen = async (node = cluster.first): Promise<string | undefined> =>
     (await membersOn(node)).find(({ groups }) => groups?.includes('chosen'))?.name
   const before = named(await chosen())
@@ -244,5 +252,31 @@ test('a node that was chosen by count is replaced when it stays down, and the ch
   assert.equal(await chosen(), next)
   assert.equal((await statusOn(before))?.members['alive'], 3)
 })
+
+let renamed: Promise<void> | undefined
+
+/** The scenarios address nodes by their hostnames, so node3 gets its own back. */
+async function renameThird(): Promise<void> {
+  const [three] = nodesAt(cluster.started, 3) as [TestNode]
+  await three.read('hostname node3 && echo node3 >/etc/hostname && systemctl restart cluster-os')
+  await untilAllList(cluster.up, cluster.up, CONVERGED_MS)
+  await cluster.ready('mesh')
+}
+
+const lab = {
+  get cluster(): Cluster {
+    return cluster
+  },
+}
+
+// The last one signs on a node, after which `cluster.desired` no longer knows the version.
+for (const each of [rolling, slowMembers, quorum]) {
+  each.addTo((title, body) => {
+    test.campaign(title, async () => {
+      await (renamed ??= renameThird())
+      await body()
+    })
+  }, lab)
+}
 
 test.run()

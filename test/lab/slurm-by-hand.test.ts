@@ -10,6 +10,7 @@ import { clusterOs, type HostStats } from './engine.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/slurm-by-hand', {
+  campaign: true,
   covers: ['playbooks', 'tasks/slurm'],
   timeoutMs: LAB_LIMIT_MS,
 })
@@ -111,19 +112,16 @@ test('chrony accepts its settings, and the removal playbook stops the daemons', 
   for (const node of nodes) assert.equal((await node.sh('pgrep "slurm|munge"')).stdout, '')
 })
 
-test.campaign(
-  'Debian 12, whose SLURM is too old, is refused before anything is installed',
-  async () => {
-    const old = await startNodes(1, { base: 'debian12' })
-    try {
-      const { exitCode, stdout } = await run(old)
-      assert.equal(exitCode, 2)
-      assert.match(stdout, /needs SLURM 23.11 or later.*has 22.05/)
-      await old.nodes[0]?.read('! command -v slurmd')
-    } finally {
-      await old.remove()
-    }
-  },
-)
+test('Debian 12, whose SLURM is too old, is refused before anything is installed', async () => {
+  const old = await startNodes(1, { base: 'debian12' })
+  try {
+    const { exitCode, stdout } = await run(old)
+    assert.equal(exitCode, 2)
+    assert.match(stdout, /needs SLURM 23.11 or later.*has 22.05/)
+    await old.nodes[0]?.read('! command -v slurmd')
+  } finally {
+    await old.remove()
+  }
+})
 
 test.run()

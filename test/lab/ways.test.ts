@@ -16,7 +16,6 @@ import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.t
 import { rowOf, tryOut } from './trial.ts'
 
 const test = labSuite('lab/ways', {
-  campaign: true,
   covers: ['agent/src/engine/connection', 'agent/src/engine/executor', 'agent/src/engine/host'],
   timeoutMs: LAB_LIMIT_MS,
 })

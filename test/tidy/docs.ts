@@ -79,28 +79,6 @@ export function lockFile(files: readonly SourceFile[]): Finding[] {
   )
 }
 
-const ATTACKS_PAGE = 'test/attacks.md'
-
-/** Every attack names a test by its words, each once. */
-export function attackCases(files: readonly SourceFile[]): Finding[] {
-  const page = files.find(({ path }) => path === ATTACKS_PAGE)
-  if (page === undefined) return []
-  const findings: Finding[] = []
-  const seen = new Set<string>()
-  for (const [index, text] of page.text.split('\n').entries()) {
-    const [, path = '', words = ''] = /^- (\S+): (.+)$/.exec(text) ?? []
-    if (path === '') continue
-    const file = files.find((each) => each.path === path)?.text ?? ''
-    const line = index + 1
-    if (!file.includes(words)) {
-      findings.push({ path: ATTACKS_PAGE, line, message: `${path} has no test: ${words}` })
-    }
-    if (seen.has(text)) findings.push({ path: ATTACKS_PAGE, line, message: 'is there twice' })
-    seen.add(text)
-  }
-  return findings
-}
-
 const FAILURES_PAGE = 'docs/failure-modes.md'
 
 /** Every failure that the page tells of names the files of the tests that play it. */

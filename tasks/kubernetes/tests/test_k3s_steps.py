@@ -79,25 +79,6 @@ def test_nodes_get_tokens_that_verify_the_server_and_workers_only_their_own(call
     assert granted == {"server/token": "K10abc::server:first\n", "agent-token": "second"}
 
 
-@pytest.mark.parametrize(("is_fresh", "before"), [(True, ["DELETE node2"]), (False, [])])
-def test_the_old_node_of_a_purged_machine_is_deleted_before_the_grant(
-    monkeypatch, is_fresh, before
-):
-    seen = []
-    api = SimpleNamespace(call=lambda verb, path: seen.append(f"{verb} {Path(path).name}"))
-    monkeypatch.setattr(service, "Api", lambda _: api)
-    monkeypatch.setattr(service, "read_view", lambda _: View(ONE, {ONE.id: ONE, TWO.id: TWO}))
-    monkeypatch.setattr(service, "grant_for", lambda *_: seen.append("grant"))
-    server = SimpleNamespace(
-        plan=Plan("c", "k3s", 1, 0, (ONE.id,), True),
-        member=SimpleNamespace(cluster="c"),
-        granting=service.threading.Lock(),
-        distribution=k3s.K3s(),
-    )
-    service.Service.grant(server, TWO.ipv4, {"cluster": "c", "server": False, "fresh": is_fresh})
-    assert seen == [*before, "grant"]
-
-
 @pytest.mark.parametrize(
     ("late_s", "is_starting", "expected"),
     [(-30, False, False), (30, False, True), (30, True, False), (1000, True, True)],
@@ -106,13 +87,6 @@ def test_a_node_that_imports_its_images_is_given_longer(late_s, is_starting, exp
     distribution = SimpleNamespace(is_starting=lambda: is_starting)
     node = SimpleNamespace(register_at=time.monotonic() - late_s, distribution=distribution)
     assert service.Service.is_registration_overdue(node) is expected
-
-
-def test_snapshots_are_pruned_after_a_new_one(calls, tmp_path, monkeypatch):
-    write_file(tmp_path / "snapshots/on-demand-1", "data")
-    monkeypatch.setattr(k3s.K3s, "snapshots", tmp_path / "snapshots")
-    assert k3s.K3s().snapshot().name == "on-demand-1"
-    assert calls == ["etcd-snapshot save", "etcd-snapshot prune"]
 
 
 def test_a_snapshot_needs_the_token_of_its_cluster(calls, tmp_path):

@@ -1,40 +1,28 @@
 // Users' own environments through failures, limits and lost nodes, and 200 environments in one
 // cluster, with tiny packages from a channel in a folder. The acceptance tests have real ones.
 import assert from 'node:assert/strict'
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { withValue } from '../../agent/src/cluster/config/edit.ts'
-import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { trustLikeThisMachine } from '../../lab/environment.ts'
-import type { VersionState } from '../../tasks/environments/commands/state.ts'
-import { labSuite } from '../harness.ts'
-import { until, untilThere } from './agents.ts'
-import { makeChannel } from './channel.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
-import { Environments } from './environments.ts'
-import type { Ran, TestNode } from './nodes.ts'
-
-const test = labSuite('lab/own-environments', {
-  covers: ['tasks/environments', 'tasks/lib', 'agent/src/cluster/artifacts'],
-  timeoutMs: 2_400_000,
-  campaign: true,
-})
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import type { VersionState } from '../../../tasks/environments/commands/state.ts'
+import { until, untilThere } from '../agents.ts'
+import { type Cluster, CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import type { Environments, EnvironmentsLab } from '../environments.ts'
+import type { Ran, TestNode } from '../nodes.ts'
+import { scenario } from '../scenario.ts'
 
 const SECRET = 'only-root-reads-this'
 /** Packages whose link scripts run in the build. */
-const SCRIPTS = {
+export const SCRIPTS = {
   prying: `id -un >$PREFIX/builder; ln -s /root/secret $PREFIX/link`,
   linking: `ln -s /root $PREFIX/folder; mkdir -p $PREFIX/etc/conda/activate.d
     echo 'touch $HOME/activated' >$PREFIX/etc/conda/activate.d/note.sh`,
   slow: 'touch /tmp/slow-began; sleep 600',
 }
 
-let shared: string
 let cluster: Cluster
 let operator: Environments
-let nodes: [TestNode, TestNode, TestNode, TestNode]
+let nodes: [TestNode, TestNode, TestNode, TestNode, TestNode]
 
 const tryAs = (user: string, script: string, node = nodes[0]): Promise<Ran> =>
   node.sh(`runuser -l ${user} -c ${quoteWord(script)}`)
@@ -57,32 +45,19 @@ async function untilOffered(name: string, isOffered: boolean, on = cluster.up): 
   for (const node of on) await untilThere(node, CONVERGED_MS, script)
 }
 
-async function configure(variable: string, value: string): Promise<void> {
-  const text = await operator.node.read('cluster-os config show')
-  const changed = withValue(`${text}\n`, ['roles', 'environments', 'vars', variable], value)
-  await operator.operated(`config apply ${await operator.write(changed)}`)
-}
+const configure = (variable: string, value: string): Promise<void> =>
+  operator.configure(['roles', 'environments', 'vars', variable], value)
 
-test.before(async () => {
-  shared = mkdtempSync(join(tmpdir(), 'cluster-os-channel-'))
-  chmodSync(shared, 0o755)
-  makeChannel(join(shared, 'channel'), [
-    ...['1', '2'].map((version) => ({ name: 'greet', version })),
-    { name: 'large', version: '1', bytes: 3_000_000 },
-    ...Object.entries(SCRIPTS).map(([name, postLink]) => ({ name, version: '1', postLink })),
-  ])
-  cluster = await Cluster.start(4, 'users,environments', { shared })
+async function setUp(lab: EnvironmentsLab): Promise<void> {
+  ;({ cluster, operator } = lab)
   nodes = cluster.started.nodes as typeof nodes
   await trustLikeThisMachine(nodes)
-  await cluster.join(...nodes.slice(0, 3))
-  operator = await Environments.on(nodes[0], cluster)
-  await cluster.ready('environments')
-  for (const user of ['demo', 'other']) await operator.operated(`user add ${user}`)
-})
+}
+
+const test = scenario('own', setUp)
 
 test.after(async () => {
-  await cluster.started.remove()
-  rmSync(shared, { recursive: true })
+  for (const name of ['late', 'meanwhile']) await as('demo', `cluster-os env remove ${name}`)
 })
 
 test('a user adds a version on any node and rolls back, and a failed build changes nothing', async () => {
@@ -168,55 +143,67 @@ test -e /dev/loop$n || mknod -m 600 /dev/loop$n b 7 $n
 exec /usr/bin/mount $(echo "$*" | sed "s|,loop,|,loop=/dev/loop$n,|")
 `
 
-test('200 environments with two versions each reach all nodes, also one that joins later', async () => {
-  const [first, second, , late] = nodes
-  for (const name of ['late', 'meanwhile']) await as('demo', add(name, 'greet=1, large'))
-  // All labs share the machine's loop devices, so only one node mounts; the others unpack.
-  await first.read(`printf %s ${quoteWord(MOUNT)} | install /dev/stdin /usr/local/sbin/mount`)
-  for (const node of nodes.slice(1)) await node.read('rm /dev/loop*')
-  const made = (await first.read(MAKE_IMAGES)).split('\n').toSorted()
-  const platform = (await first.read('uname -m')) === 'x86_64' ? 'linux-64' : 'linux-aarch64'
-  const entries = [...Map.groupBy(made, (line) => line.split(' ')[0])].map(([name, lines]) => {
-    const versions = lines
-      .map((line) => line.split(' '))
-      .map(([, version, image]) => `{version: ${version}, images: {${platform}: "${image}"}}`)
-    return `${name}: [${versions.join(', ')}]`
-  })
-  await configure('environments', `{${entries.join(', ')}}`)
-  await cluster.join(late)
-  const installed = async (): Promise<number> => {
-    const listed = await second.read('cluster-os env list --json')
-    return (JSON.parse(listed) as { versions: VersionState[] }[])
-      .flatMap(({ versions }) => versions.flatMap((version) => version.nodes))
-      .filter(({ state }) => state === 'mounted' || state === 'unpacked').length
-  }
-  const count = async (): Promise<string> => String(await installed())
-  const isSpread = async (): Promise<boolean> => {
-    await setTimeout(5000)
-    return (await installed()) === 4 * 400
-  }
-  await until('all nodes have all versions', 3 * CONVERGED_MS, isSpread, count)
-  await cluster.ready('environments')
-  assert.equal(await first.read('findmnt -rn -t squashfs | wc -l'), '400')
-  assert.equal(await greeting('e198', late), 'greet e198-aaaaaaaaaa')
-  assert.equal(await greeting('e7/bbbbbbbbbb', first), 'greet e7-bbbbbbbbbb')
-  assert.match(await greeting('demo/late', late), /^greet 1 /)
-  const recipe = '{channels: [file:///mnt/shared/channel], dependencies: [greet=2]}'
-  await operator.operated(`env add built ${await operator.write(recipe)}`)
-  const images = async () => (await operator.newest('built')).nodes.map(({ image }) => image)
-  await untilSlowly('all nodes name their image', async () => (await images()).every(Boolean))
-  assert.equal(new Set(await images()).size, 1)
-  assert.match(await greeting('built', late), /^greet 2 /)
+/** It takes the nodes' loop devices away and ends with the role off, so it comes last. */
+export const many = scenario<EnvironmentsLab>('many', async (lab) => {
+  await setUp(lab)
+  await operator.configure(['roles', 'slurm', 'state'], 'off')
+  // MOUNT numbers the devices by the count of mounts, so none may be left over.
+  await untilThere(nodes[0], CONVERGED_MS, '! grep -q squashfs /proc/mounts')
 })
 
-test('switching the role off leaves no mount, module, socket or cache', async () => {
-  await operator.operated(
-    `config apply ${await operator.write('roles: {environments: {state: off}}')}`,
-  )
+many(
+  '200 environments with two versions each reach all nodes, also one that joins later',
+  async () => {
+    const [first, second, , , late] = nodes
+    for (const name of ['one', 'two']) {
+      for (const specs of ['greet=2', 'greet=1, large']) await as('demo', add(name, specs))
+    }
+    // All labs share the machine's loop devices, so only one node mounts; the others unpack.
+    await first.read(`printf %s ${quoteWord(MOUNT)} | install /dev/stdin /usr/local/sbin/mount`)
+    for (const node of nodes.slice(1)) await node.read('rm -f /dev/loop*')
+    const made = (await first.read(MAKE_IMAGES)).split('\n').toSorted()
+    const platform = (await first.read('uname -m')) === 'x86_64' ? 'linux-64' : 'linux-aarch64'
+    const entries = [...Map.groupBy(made, (line) => line.split(' ')[0])].map(([name, lines]) => {
+      const versions = lines
+        .map((line) => line.split(' '))
+        .map(([, version, image]) => `{version: ${version}, images: {${platform}: "${image}"}}`)
+      return `${name}: [${versions.join(', ')}]`
+    })
+    await configure('environments', `{${entries.join(', ')}}`)
+    await cluster.join(late)
+    const installed = async (): Promise<number> => {
+      const listed = await second.read('cluster-os env list --json')
+      return (JSON.parse(listed) as { versions: VersionState[] }[])
+        .flatMap(({ versions }) => versions.flatMap((version) => version.nodes))
+        .filter(({ state }) => state === 'mounted' || state === 'unpacked').length
+    }
+    const count = async (): Promise<string> => String(await installed())
+    const isSpread = async (): Promise<boolean> => {
+      await setTimeout(5000)
+      return (await installed()) === cluster.up.length * 400
+    }
+    await until('all nodes have all versions', 4 * CONVERGED_MS, isSpread, count)
+    await cluster.ready('environments')
+    assert.equal(await first.read('findmnt -rn -t squashfs | wc -l'), '400')
+    assert.equal(await greeting('e198', late), 'greet e198-aaaaaaaaaa')
+    assert.equal(await greeting('e7/bbbbbbbbbb', first), 'greet e7-bbbbbbbbbb')
+    assert.match(await greeting('demo/one', late), /^greet 1 /)
+    const recipe = '{channels: [file:///mnt/shared/channel], dependencies: [greet=2]}'
+    await operator.operated(`env add built ${await operator.write(recipe)}`)
+    const images = async () => (await operator.newest('built')).nodes.map(({ image }) => image)
+    await untilSlowly('all nodes name their image', async () => (await images()).every(Boolean))
+    assert.equal(new Set(await images()).size, 1)
+    assert.match(await greeting('built', late), /^greet 2 /)
+  },
+)
+
+many('switching the role off leaves no mount, module, socket or cache', async () => {
+  const off = 'roles: {environments: {state: off}, slurm: {state: off}}'
+  await operator.operated(`config apply ${await operator.write(off)}`)
   const left =
     `/opt/cluster-os/envs/* /opt/cluster-os/modules/* /run/cluster-os-environments/user.sock
     /var/cache/cluster-os-environments`.replace('\n', '')
   for (const node of cluster.up) await untilThere(node, CONVERGED_MS, `! ls -d ${left} | grep .`)
 })
 
-test.run()
+export { test as own }

@@ -1,27 +1,29 @@
-// (Campaign.) Charts, volumes, load balancers and ingress, as a user and from outside the cluster.
+// Charts, volumes, load balancers and ingress, as a user and from outside the cluster.
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
-import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { packParts } from '../../images/pack.ts'
-import { $ } from '../../lab/command.ts'
-import { ROOT } from '../../lab/site.ts'
-import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
-import { buildHere, Environments } from './environments.ts'
-import { converge, podNodes, runCell } from './kubernetes.ts'
-import type { TestNode } from './nodes.ts'
+import { join } from 'node:path'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import { $ } from '../../../lab/command.ts'
+import { ROOT } from '../../../lab/site.ts'
+import { untilThere } from '../agents.ts'
+import { type Cluster, CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import type { Environments } from '../environments.ts'
+import { podNodes, runCell } from '../kubernetes.ts'
+import type { TestNode } from '../nodes.ts'
+import { scenario } from '../scenario.ts'
 
-const test = labSuite('lab/apps', {
-  covers: ['tasks/apps', 'tasks/kubernetes', 'tasks/lib'],
-  timeoutMs: 1_700_000,
-  campaign: true,
-})
+/** The version of the environment `db`, which has redis. */
+export const DATABASE = '0123456789'
 
-const PACKED = '/var/lib/cluster-os-image/packed'
-const DATABASE = '0123456789'
+export interface AppsLab {
+  /** Three nodes, with demo and other in the role's group. */
+  cluster: Cluster
+  /** On the first node. */
+  operator: Environments
+  /** The variable lan_address. */
+  address: string
+}
 
 let cluster: Cluster
 let operator: Environments
@@ -85,34 +87,13 @@ async function deploy(words: string): Promise<void> {
   assert.equal(exitCode, 0, stdout + stderr)
 }
 
-test.before(async () => {
-  const files = (await packParts('upstream'))
-    .flatMap((part) => part.files)
-    .filter((file) => !/vscode|tools/.test(file))
-  const recipe = 'channels: [conda-forge]\ndependencies: [redis-server]\n'
-  files.push(await buildHere(mkdtempSync(join(tmpdir(), 'apps-')), 'db', recipe, DATABASE))
-  cluster = await Cluster.start(3, 'users,shared,environments,kubernetes,jupyterhub,apps')
-  for (const node of cluster.started.nodes) {
-    await node.read(`mkdir -p ${PACKED}; systemctl -q mask cluster-os-environments-build.service`)
-    for (const file of files)
-      await $`docker cp ${file} ${node.container}:${PACKED}/${basename(file)}`
-  }
-  await cluster.join(...cluster.started.nodes)
-  operator = await Environments.on(cluster.first, cluster)
-  await cluster.ready('mesh')
-  address = cluster.first.ipv4.replace(/\d+$/, '240')
-  const file = await operator.write(`vars: {lan_address: ${address}, lan_name: room.local}
-roles: {apps: {vars: {apps_group: class}}, jupyterhub: {vars: {jupyterhub_vscode: false}}}
-users: {demo: {groups: [class]}, other: {groups: [class]}}\n`)
-  assert.equal((await operator.operate(`config apply ${file}`)).exitCode, 0)
-  await untilThere(
-    cluster.first,
-    3 * CONVERGED_MS,
-    'test -s /shared/kubernetes/access/other || ! sleep 3',
-  )
-  await converge(cluster.first)
+const test = scenario<AppsLab>('apps', (lab) => {
+  ;({ cluster, operator, address } = lab)
 })
-test.after(() => cluster.started.remove())
+
+test.after(async () => {
+  await untilThere(cluster.first, CONVERGED_MS, 'kubectl -n user-demo delete deployments --all')
+})
 
 test("demo installs helm's own chart, and it answers through the ingress", async () => {
   await demo(`helm create web
@@ -363,4 +344,4 @@ test('switched off, it ends the ingress and the access, and keeps the volumes', 
   await cluster.first.read('test -s /shared/kubernetes/volumes/pvc-*/pods')
 })
 
-test.run()
+export { test as apps }

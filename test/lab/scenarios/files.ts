@@ -1,30 +1,24 @@
-// The same files on every node of a new cluster with all services. Real GlusterFS on three nodes.
+// The same files on every node, and homes that follow the configuration. Real GlusterFS on three
+// nodes.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { asDemo, untilState } from './jobs.ts'
-import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
-import { asUser, brickOf, untilSafe, volumeIdOn } from './shared.ts'
+import type { ServicesLab } from '../acceptance/lab.ts'
+import { untilThere } from '../agents.ts'
+import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { asDemo, untilState } from '../jobs.ts'
+import { scenario } from '../scenario.ts'
+import { asUser, brickOf, untilSafe, volumeIdOn } from '../shared.ts'
 
-const test = labSuite('lab/files', {
-  campaign: true,
-  covers: ['tasks/lib', 'tasks/shared', 'tasks/users'],
-  timeoutMs: LAB_LIMIT_MS,
-})
-
+let lab: ServicesLab
 let cluster: Cluster
-let nodes: [TestNode, TestNode, TestNode]
+let nodes: ServicesLab['nodes']
 
-test.before(async () => {
-  cluster = await Cluster.start(3, 'users,shared,slurm')
-  nodes = nodesAt(cluster.started, 1, 2, 3) as typeof nodes
-  await cluster.join(...nodes)
-  await cluster.desired.apply('users: {demo: {}, eve: {}}\n', nodes[0])
-})
+function setUp(given: ServicesLab): void {
+  lab = given
+  ;({ cluster, nodes } = lab)
+}
 
-test.after(() => cluster.started.remove())
+const test = scenario('files', setUp)
 
 test('a new cluster creates one volume with three copies, and the homes are in it', async () => {
   await untilSafe(cluster, ...nodes)
@@ -54,12 +48,12 @@ test("a user cannot read another's home by the mount, on a brick or over the net
       join(top, 'home/demo/diary'),
     )) {
       assert.equal(await node.read(`cat ${path}`), 'private')
-      assert.match((await node.sh(asUser('eve', `cat ${path}`))).stderr, /Permission denied/)
+      assert.match((await node.sh(asUser('other', `cat ${path}`))).stderr, /Permission denied/)
     }
     for (const port of ports) {
       const connect = `bash -c ': </dev/tcp/${port.replace(':', '/')}'`
       await node.read(connect)
-      assert.match((await node.sh(asUser('eve', connect))).stderr, /Connection refused/)
+      assert.match((await node.sh(asUser('other', connect))).stderr, /Connection refused/)
     }
   }
 })
@@ -75,27 +69,35 @@ const onAll = (script: string) =>
   Promise.all(nodes.map((node) => untilThere(node, CONVERGED_MS, script)))
 
 test("a user who returns gets a new shared home, and a site's own group folder stays", async () => {
-  await cluster.desired.apply('users: {demo: {}}\n', nodes[0])
+  await lab.operate("config set users.eve '{}'")
+  await onAll('test "$(stat -c %U /shared/home/eve)" = eve')
+  await lab.operate('config unset users.eve')
   await onAll('! id eve')
   await nodes[0].read(
     'rm -r /shared/home/eve; mkdir -p /shared/groups; mkdir -m 777 /shared/groups/old',
   )
-  await cluster.desired.apply('users: {demo: {}, eve: {groups: [new, old]}}\n', nodes[0])
+  await lab.operate("config set users.eve '{groups: [new, old]}'")
   await onAll('test "$(stat -c %U /shared/home/eve)" = eve && test -d /shared/groups/new/common')
   await cluster.ready('shared')
   for (const node of nodes) await node.read('test ! -e /home/eve')
   assert.equal(await nodes[1].read('find /shared/groups/old -printf %m'), '777')
 })
 
-test('accounts that never had a local home get one when homes or the role are switched off', async () => {
-  const users = 'users: {demo: {}, eve: {}, late: {}}\n'
-  await cluster.desired.apply(`${users}roles: {shared: {vars: {shared_homes: false}}}\n`, nodes[0])
-  await onAll('test ~eve = /home/eve && test "$(stat -c %U /home/late)" = late')
-  await cluster.desired.apply(users, nodes[0])
-  await onAll('test ~late = /shared/home/late')
-  await cluster.desired.apply(`${users}roles: {shared: {state: off}}\n`, nodes[0])
-  await onAll('test ~late = /home/late && ! test -e /var/lib/cluster-os-shared/view.json')
-  assert.doesNotMatch(await nodes[0].read('cat /etc/gitconfig'), /handouts/)
-})
+/** It ends with the role off, so it comes last. */
+export const localHomes = scenario('local homes', setUp)
 
-test.run()
+localHomes(
+  'accounts that never had one get one when homes or the role are switched off',
+  async () => {
+    await lab.operate('config set roles.shared.vars.shared_homes false')
+    await lab.operate("config set users.late '{}'")
+    await onAll('test ~other = /home/other && test "$(stat -c %U /home/late)" = late')
+    await lab.operate('config unset roles.shared.vars.shared_homes')
+    await onAll('test ~late = /shared/home/late')
+    await lab.operate('config set roles.shared.state off')
+    await onAll('test ~late = /home/late && ! test -e /var/lib/cluster-os-shared/view.json')
+    assert.doesNotMatch(await nodes[0].read('cat /etc/gitconfig'), /handouts/)
+  },
+)
+
+export { test as files }

@@ -1,36 +1,27 @@
 // Members whose play takes longer than the 30 s that a round waits once the next one is due.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, until, untilThere } from './agents.ts'
-import { Cluster } from './cluster.ts'
-import type { TestNode } from './nodes.ts'
+import { DEADLINE_MS, until, untilThere } from '../agents.ts'
+import type { Cluster } from '../cluster.ts'
+import type { TestNode } from '../nodes.ts'
+import { scenario } from '../scenario.ts'
 
-const test = labSuite('lab/slow-members', {
-  campaign: true,
-  covers: [
-    'agent/src/cluster/bundles',
-    'agent/src/cluster/config',
-    'agent/src/cluster/reconciler',
-    'agent/src/cluster/rollout',
-  ],
-  timeoutMs: 1_200_000,
-})
-
-/** They differ, so that one member finishes while the other is being waited for. */
+/** Of node1 and node2. They differ, so that one finishes while the other is being waited for. */
 const SECONDS = [40, 55]
 const QUIET_MS = 75_000
 
 let cluster: Cluster
 
-test.before(async () => {
-  cluster = await Cluster.start(SECONDS.length, 'none')
-  const { nodes } = cluster.started
-  await Promise.all(nodes.map((node, at) => node.read(`echo ${SECONDS[at]} >/root/seconds`)))
-  await cluster.join(...nodes)
-  await cluster.ready('mesh')
+const test = scenario<{ cluster: Cluster }>('slow members', async (lab) => {
+  cluster = lab.cluster
+  for (const node of cluster.up) {
+    await node.read(`echo ${SECONDS[cluster.started.nodes.indexOf(node)] ?? 0} >/root/seconds`)
+  }
 })
-test.after(() => cluster.started.remove())
+
+test.after(async () => {
+  for (const node of cluster.up) await node.read('echo 0 >/root/seconds')
+})
 
 test('the rounds end after two slow members have missed one', async () => {
   const { desired, first, up } = cluster
@@ -52,4 +43,4 @@ test('the rounds end after two slow members have missed one', async () => {
   assert.match(await first.read('cluster-os runs'), /unfinished on node[12], node[12]/)
 })
 
-test.run()
+export { test as slowMembers }

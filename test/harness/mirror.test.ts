@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { findMirror } from '../../lab/mirror.ts'
-import { labSuite } from '../harness.ts'
+import { suite } from '../harness.ts'
 
-const test = labSuite('lab/mirror', { covers: ['lab/mirror.ts'] })
+const test = suite('harness/mirror')
 
 const CASES: [sentence: string, texts: string[], distribution: string, found?: string][] = [
   [

@@ -1,21 +1,16 @@
-// (Campaign.) `upgrade --system` on three nodes in use, with real packages from an archive that only
+// `upgrade --system` on three nodes in use, with real packages from an archive that only
 // node2 reaches. A container that reboots stops, so the test starts it again, as firmware would.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { $ } from '../../lab/command.ts'
-import { labSuite } from '../harness.ts'
-import { ServicesLab } from './acceptance/lab.ts'
-import { put, untilThere } from './agents.ts'
-import { CONVERGED_MS } from './cluster.ts'
-import { heldBy, release, submit, untilState } from './jobs.ts'
-import type { TestNode } from './nodes.ts'
+import { $ } from '../../../lab/command.ts'
+import type { ServicesLab } from '../acceptance/lab.ts'
+import { put, untilThere } from '../agents.ts'
+import { CONVERGED_MS } from '../cluster.ts'
+import { heldBy, release, submit, untilState } from '../jobs.ts'
+import type { TestNode } from '../nodes.ts'
+import { scenario } from '../scenario.ts'
 
-const test = labSuite('lab/system', {
-  covers: ['tasks/lib', 'tasks/system', 'agent/src/cli/operate'],
-  timeoutMs: 1_200_000,
-  campaign: true,
-})
-const lab = new ServicesLab()
+let lab: ServicesLab
 
 const VERSION = "dpkg-query -Wf '${Version} ${db:Status-Status}' sample"
 /** Each acknowledged line is in /root/written, and each failure in /root/failed. */
@@ -45,13 +40,13 @@ function publish(node: TestNode, version: number, postinst: string): Promise<str
     tar -cf /root/updates.tar sample.deb`)
 }
 
-test.before(async () => {
-  await lab.start('users,shared,slurm,system')
+const test = scenario<ServicesLab>('system', async (given) => {
+  lab = given
+  await lab.operator.configure(['roles', 'system', 'state'], 'on')
   for (const node of lab.nodes) await publish(node, 1, 'true')
   await onAll(`dpkg -i /srv/archive/sample.deb; rm -f /etc/apt/sources.list.d/*
     echo 'deb [trusted=yes] http://127.0.0.1:8099/ ./' >/etc/apt/sources.list`)
 })
-test.after(() => lab.cluster.started.remove())
 
 test('apt installs nothing by itself, and chrony and systemd take the settings', async () => {
   assert.equal(await lab.node.read('systemctl is-enabled apt-daily-upgrade.timer; :'), 'masked')
@@ -141,4 +136,4 @@ test('run again, it reboots all nodes in turn, and no write and no job fails', a
   assert.match(await lab.node.read('cluster-os status --wait'), /^healthy/m)
 })
 
-test.run()
+export { test as system }

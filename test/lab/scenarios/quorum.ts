@@ -1,20 +1,13 @@
-// (Campaign.) The manual's example of `controller` and `servers`, examples/etcd, on four nodes.
+// The manual's example of `controller` and `servers`, examples/etcd, on four nodes.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
-import { SERVICES_BASE } from '../../lab/image.ts'
-import { ROOT } from '../../lab/site.ts'
-import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { Environments } from './environments.ts'
-import { LAB_LIMIT_MS, type TestNode } from './nodes.ts'
-
-const test = labSuite('lab/quorum', {
-  covers: ['agent/src/cluster/controllers', 'tasks/lib', 'examples/etcd'],
-  campaign: true,
-  timeoutMs: LAB_LIMIT_MS,
-})
+import { $ } from '../../../lab/command.ts'
+import { ROOT } from '../../../lab/site.ts'
+import { untilThere } from '../agents.ts'
+import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { Environments } from '../environments.ts'
+import { nodesAt, type TestNode } from '../nodes.ts'
+import { scenario } from '../scenario.ts'
 
 let cluster: Cluster
 /** On the last node, which is the spare at first. */
@@ -36,15 +29,14 @@ async function threeServers(): Promise<[TestNode, ...TestNode[]]> {
   return [actor, ...others]
 }
 
-test.before(async () => {
-  cluster = await Cluster.start(4, 'none', { base: SERVICES_BASE })
-  await cluster.join(...cluster.started.nodes)
+const test = scenario<{ cluster: Cluster }>('quorum', async (lab) => {
+  cluster = lab.cluster
+  const [spare] = nodesAt(cluster.started, 4) as [TestNode]
+  await cluster.join(spare)
   await cluster.ready('mesh')
-  operator = await Environments.on(cluster.up[3] as TestNode, cluster)
+  operator = await Environments.on(spare, cluster)
   await $`docker cp ${join(ROOT, 'examples/etcd')} ${operator.node.container}:/root/etcd`
 })
-
-test.after(() => cluster.started.remove())
 
 test('deploy gives three servers and a spare, and a value written on one is on all', async () => {
   const { exitCode, stderr } = await operator.operate('deploy /root/etcd')
@@ -95,4 +87,4 @@ test('switched off, the controllers stop; switched on, the same servers have the
   assert.equal(await etcdctl(servers[0], 'get greeting'), 'greeting\nhello')
 })
 
-test.run()
+export { test as quorum }

@@ -1,37 +1,28 @@
-// (Campaign.) The PyTorch example on two nodes, and a packed environment with a pip section.
+// A packed environment with a pip section, and the PyTorch example.
 import assert from 'node:assert/strict'
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { trustLikeThisMachine } from '../../lab/environment.ts'
-import { labSuite } from '../harness.ts'
-import { put } from './agents.ts'
-import { Cluster } from './cluster.ts'
-import { batch, buildHere, Environments, example, outputOf } from './environments.ts'
-
-const test = labSuite('lab/environments-large', {
-  covers: ['tasks/environments', 'examples/environments'],
-  timeoutMs: 1_500_000,
-  campaign: true,
-})
+import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { put } from '../agents.ts'
+import type { Cluster } from '../cluster.ts'
+import {
+  batch,
+  buildHere,
+  type Environments,
+  type EnvironmentsLab,
+  example,
+  outputOf,
+} from '../environments.ts'
+import { scenario } from '../scenario.ts'
 
 let shared: string
 let cluster: Cluster
 let operator: Environments
 
-test.before(async () => {
-  shared = mkdtempSync(join(tmpdir(), 'cluster-os-packed-'))
-  chmodSync(shared, 0o755)
-  cluster = await Cluster.start(2, 'users,slurm,environments', { shared })
-  await cluster.join(...cluster.started.nodes)
-  operator = await Environments.on(cluster.first, cluster)
-  await cluster.ready('slurm')
-  await operator.operated('user add demo')
+const test = scenario<EnvironmentsLab>('packed', (lab) => {
+  ;({ shared, cluster, operator } = lab)
 })
 
 test.after(async () => {
-  await cluster.started.remove()
-  rmSync(shared, { recursive: true })
+  for (const name of ['tools', 'again', 'pytorch']) await operator.operated(`env remove ${name}`)
 })
 
 test('a packed environment needs no build on a node, and its pip section is locked by hash', async () => {
@@ -61,11 +52,12 @@ test('the PyTorch example is built, and trains on two nodes', async () => {
     await put(node, Buffer.from(example('train.py')), '/tmp/train.py')
     await node.read('chmod 644 /tmp/train.py')
   }
-  const output = await outputOf(cluster, await batch(operator.node, example('train.sbatch')))
+  const job = await batch(operator.node, example('train.sbatch'), '--nodelist node1,node2')
+  const output = await outputOf(cluster, job)
   assert.deepEqual(output.match(/^rank .*/gm)?.toSorted(), [
     'rank 0 on node1: y = 3.00 x + 2.00',
     'rank 1 on node2: y = 3.00 x + 2.00',
   ])
 })
 
-test.run()
+export { test as packed }

@@ -1,21 +1,10 @@
 // A role with `strict_serial` on real nodes: a release that is not ready, or a node that is down,
 // keeps a change from the others.
 import assert from 'node:assert/strict'
-import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
-
-const test = labSuite('lab/rolling', {
-  covers: [
-    'agent/src/cluster/bundles',
-    'agent/src/cluster/config',
-    'agent/src/cluster/reconciler',
-    'agent/src/cluster/rollout',
-  ],
-  campaign: true,
-  timeoutMs: LAB_LIMIT_MS,
-})
+import { untilThere } from '../agents.ts'
+import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { nodesAt, type TestNode } from '../nodes.ts'
+import { scenario } from '../scenario.ts'
 
 let cluster: Cluster
 let bundle: string
@@ -35,16 +24,12 @@ async function untilAllHave(release: string): Promise<void> {
   await cluster.ready('rolling')
 }
 
-test.before(async () => {
-  cluster = await Cluster.start(3, 'none')
-  await cluster.join(...cluster.started.nodes)
-  await cluster.ready('mesh')
+const test = scenario<{ cluster: Cluster }>('rolling', async (lab) => {
+  cluster = lab.cluster
   bundle = await cluster.desired.push('rolling', cluster.first)
   await roll('first')
   await untilAllHave('first')
 })
-
-test.after(() => cluster.started.remove())
 
 test('a release that does not become ready stays on one node, and a fix goes through', async () => {
   await roll('broken')
@@ -71,4 +56,4 @@ test('no node is changed while the last one is down, and all are when it returns
   await untilAllHave('later')
 })
 
-test.run()
+export { test as rolling }

@@ -1,0 +1,72 @@
+// (Campaign.) The README's first command, `make up`, and the lab's other targets. They run in a
+// fresh copy of the checkout, which has a lab of its own. It needs both cores of a small machine.
+import assert from 'node:assert/strict'
+import { cpSync, existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { $ } from '../../lab/command.ts'
+import { ensureDaemon } from '../../lab/daemon.ts'
+import { makeLab, ROOT, RUN_UP } from '../../lab/site.ts'
+import { labSuite } from '../harness.ts'
+import { readTree } from '../ledger/ledger.ts'
+import { launch } from './trial.ts'
+
+const test = labSuite('lab/make-up', {
+  campaign: true,
+  covers: ['Makefile', 'agent', 'lab', 'tasks'],
+  timeoutMs: 3_600_000,
+})
+
+/** Always the same path, so that a run removes the lab that a killed run has left. */
+const COPY = join(ROOT, '.cache/make-up')
+
+/** It has to succeed, and gives its output. */
+async function make(...words: string[]): Promise<string> {
+  // The variables of the calling make, such as FILE=, must not reach it.
+  const { MAKEFLAGS: _flags, MAKELEVEL: _level, ...env } = process.env
+  const { exitCode, stdout, stderr } = await launch('make', words, { cwd: COPY, env }).ended
+  assert.equal(exitCode, 0, `make ${words.join(' ')}\n${stdout}\n${stderr}`)
+  return stdout
+}
+
+async function containers(): Promise<string[]> {
+  const filter = `name=^${makeLab(RUN_UP, 0, COPY).name}-node`
+  return (await $`docker ps -aq --filter ${filter}`).lines().filter(Boolean).toSorted()
+}
+
+async function removeCopy(): Promise<void> {
+  if ((await containers()).length > 0 && existsSync(COPY)) await make('down')
+  rmSync(COPY, { recursive: true, force: true })
+}
+
+test.before(async () => {
+  await ensureDaemon()
+  await removeCopy()
+  for (const path of readTree(ROOT).paths) cpSync(join(ROOT, path), join(COPY, path))
+})
+
+test.after(removeCopy)
+
+test('make up gives three nodes that pass the self-test, and this machine operates them', async () => {
+  const output = await make('up')
+  for (const row of ['membership', 'MPI job', 'shared folder', 'pods', 'notebook in a job']) {
+    assert.match(output, new RegExp(`^ok +${row} `, 'm'))
+  }
+  assert.match(output, /^JupyterHub: https:\S+, user demo, password [0-9a-f]+$/m)
+  assert.equal((await containers()).length, 3)
+  const status = await $({ cwd: COPY })`. .cache/lab/env; cluster-os status --wait`
+  assert.match(status.stdout, /^healthy/m)
+})
+
+test('a second make up keeps the nodes, their agents and the configuration', async () => {
+  const before = await containers()
+  assert.doesNotMatch(await make('up'), /^lab: (?:starting|removing|installing|switching|adding) /m)
+  assert.deepEqual(await containers(), before)
+})
+
+test('make logs prints a journal, and make down removes the nodes', async () => {
+  assert.match(await make('logs', 'NODE=2'), /^== \S+-node2\n.* node2 /m)
+  assert.match(await make('down'), /3 nodes removed/)
+  assert.deepEqual(await containers(), [])
+})
+
+test.run()
