@@ -69,11 +69,8 @@ export function suite(name: string, options: WholeSuiteOptions = {}): Suite {
   return makeSuite(name, { timeoutMs: DEFAULT_TIMEOUT_MS, ...options }, async () => {})
 }
 
-/** A suite that needs nodes. `costSeconds` is ignored: the ledger measures the time. */
-export function labSuite(
-  name: string,
-  options: WholeSuiteOptions & { costSeconds?: number },
-): Suite {
+/** A suite that needs nodes. */
+export function labSuite(name: string, options: WholeSuiteOptions): Suite {
   const timeoutMs = options.timeoutMs ?? LAB_TIMEOUT_MS
   return makeSuite(name, { ...options, timeoutMs }, async (test) => {
     for (const hook of labFailureHooks) await hook(test)

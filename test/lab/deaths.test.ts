@@ -8,7 +8,7 @@ import { CONVERGED_MS } from './cluster.ts'
 import { untilHealthy } from './health.ts'
 import { assertStartedOnce, heldBy, release, submit, untilState } from './jobs.ts'
 
-const test = labSuite('lab/deaths', { campaign: true, costSeconds: 0, timeoutMs: 1_700_000 })
+const test = labSuite('lab/deaths', { campaign: true, timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
 const ROLES = ['slurm', 'accounting', 'kubernetes', 'jupyterhub', 'shared']
 const COUNT = Number(process.env['COUNT']) || 10
@@ -97,14 +97,14 @@ test('a successor starts without slurmdbd, and has the limit and the hold of 10 
   for (const node of survivors) await node.read(hold)
   const held = await submit(first, 'true', '--begin now+1hour')
   await first.read(`scontrol hold ${held}; scontrol update NodeName=${second.name} State=DRAIN Reason=fan
-    sacctmgr -i modify qos normal set MaxJobsPerUser=77; sleep 10`)
+    sacctmgr -i modify qos normal set GrpJobs=77; sleep 10`)
   await lab.cluster.kill(leader)
   try {
     const successor = await lab.cluster.leaderOf('slurm')
     await untilState(first, await startBy('Main', first, 'sleep 1'), 'COMPLETED')
     assert.deepEqual(await lab.cluster.running('slurmdbd'), [])
     assert.equal(await successor.read('systemctl show -P NRestarts slurmctld'), '0')
-    assert.match(await first.read('scontrol show assoc_mgr flags=qos qos=normal'), /MaxJobsPU=77/)
+    assert.match(await first.read('scontrol show assoc_mgr flags=qos qos=normal'), /GrpJobs=77/)
     assert.equal(await first.read(`squeue -h -j ${held} -o %r`), 'JobHeldAdmin')
     assert.equal(await first.read(`sinfo -h -p all -n ${second.name} -o %E`), 'fan')
   } finally {
@@ -113,7 +113,7 @@ test('a successor starts without slurmdbd, and has the limit and the hold of 10 
     await bringBack(lab, leader)
   }
   await lab.cluster.ready('accounting')
-  await first.sh('sacctmgr -i modify qos normal set MaxJobsPerUser=-1')
+  await first.sh('sacctmgr -i modify qos normal set GrpJobs=-1')
   await first.read(`scancel ${held}; scontrol update NodeName=${second.name} State=RESUME`)
   await untilHealthy(first)
 })

@@ -10,7 +10,7 @@ import { cutLink, healLink } from '../../lab/links.ts'
 import { labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
 import { tellTried } from '../tried.ts'
-import { bringBack } from './acceptance/deaths.ts'
+import { bringBack, startBy } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { untilThere } from './agents.ts'
 import { CONVERGED_MS, untilSlowly } from './cluster.ts'
@@ -25,7 +25,7 @@ import { untilSafe } from './shared.ts'
 
 const SECONDS = Number(process.env['SECONDS'] ?? 300)
 const timeoutMs = 1000 * SECONDS + 1_800_000
-const test = labSuite('lab/history', { costSeconds: 0, timeoutMs, campaign: true })
+const test = labSuite('lab/history', { timeoutMs, campaign: true })
 
 const HOME = '/shared/home/demo'
 
@@ -160,8 +160,8 @@ test("with the leader's controller stopped, the checker finds a job that ran twi
   await signalController(leader, 'STOP')
   // slurmctld saves by itself every five minutes, counted from here.
   await leader.read('scontrol reconfigure')
-  await runs.submit(node, 60, `--begin now+12 -w ${node.name}`)
-  await untilThere(node, CONVERGED_MS, 'squeue -h -n run -t RUNNING | grep . && sleep 12')
+  await startBy('Backfill', node, runs.adopt(90), '-J run')
+  await node.read('sleep 12')
   const beginMs = Date.now()
   await lab.cluster.kill(leader)
   await lab.cluster.ready('slurm', (service) => service.leader !== leader.name)

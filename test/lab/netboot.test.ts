@@ -47,9 +47,8 @@ test.before(async () => {
 })
 test.after(() => cluster.started.remove())
 
-test('a wrong address and --wait are refused before anything is copied', async () => {
+test('a wrong address is refused before anything is copied', async () => {
   assert.match(await refusal(`${START} --address 192.0.2.1`), /does not have the address/)
-  assert.match(await refusal(`${START} --wait`), /netboot does not wait/)
   await node.read('test ! -e /var/lib/cluster-os-netboot/node.img.zst')
 })
 

@@ -13,17 +13,18 @@ import type { ServicesLab } from './lab.ts'
 
 /** docs/cluster/jobs.md: a job that has run for this long is never disturbed. */
 const WINDOW_S = 10
-/** It ends while the cluster has no controller. */
-const SHORT = `sleep ${WINDOW_S + 5}`
 
 type Scheduler = 'Main' | 'Backfill'
 
-/** Starts a job on the node. The other scheduler may be faster, and then it is tried again. */
-export async function startBy(scheduler: Scheduler, node: TestNode, script: string) {
+/**
+ * Starts a job on the node. The main scheduler runs after each event, and a start time that has come
+ * is none. The backfill scheduler runs every 5 s if anything has changed, such as a node's comment.
+ */
+export async function startBy(scheduler: Scheduler, node: TestNode, script: string, options = '') {
   for (let tries = 0; tries < 10; tries++) {
-    // The main scheduler runs after events, and a start time that has come is none.
-    const begin = scheduler === 'Backfill' ? '--begin now+7' : ''
-    const id = await submit(node, script, `--nodelist ${node.name} ${begin}`)
+    const begin = scheduler === 'Backfill' ? '--begin now+4' : ''
+    const id = await submit(node, script, `--nodelist ${node.name} ${begin} ${options}`)
+    if (begin !== '') await node.read(`sleep 2; scontrol update NodeName=${node.name} Comment=${id}`)
     await untilThere(node, CONVERGED_MS, `grep -qsx ${id} /tmp/starts`)
     if ((await node.read(`scontrol show job ${id}`)).includes(`Scheduler=${scheduler}`)) return id
     await node.read(`scancel ${id}`)
@@ -56,14 +57,17 @@ export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0
   const [first, second] = survivors
   const name = `death-${Date.now()}`
   const long = `${heldBy(name)}; srun true`
+  // It ends while the cluster has no controller, if SLURM's leader dies.
+  const short = heldBy(`${name}-short`)
   const isBackfillLong = round % 2 === 0
-  const byMain = await startBy('Main', first, isBackfillLong ? `sleep 12; ${SHORT}` : long)
+  const byMain = await startBy('Main', first, isBackfillLong ? short : long)
   const queued = await submit(first, 'true', `--dependency afterok:${byMain} -x ${victim.name}`)
   // The last event, so that no other makes slurmctld save it.
-  const byBackfill = await startBy('Backfill', second, isBackfillLong ? long : SHORT)
+  const byBackfill = await startBy('Backfill', second, isBackfillLong ? long : short)
   await second.read(`sleep ${WINDOW_S}`)
   await lab.cluster.kill(victim)
   try {
+    await release(survivors, `${name}-short`)
     await takeTurns(survivors.map(on))
     await lab.cluster.ready('slurm', ({ leader }) => leader !== victim.name)
     await untilState(first, isBackfillLong ? byMain : byBackfill, 'COMPLETED')

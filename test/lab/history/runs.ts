@@ -42,24 +42,35 @@ export class Runs {
     this.#nodes = nodes
   }
 
-  async submit(node: TestNode, seconds: number, options = ''): Promise<void> {
+  #prepare(seconds: number): [name: string, script: string] {
     const name = `run-${++serial}`
     const note = (event: string) => `echo ${name} ${event} $(date +%s%3N) >> ${LOG}`
-    const script = quoteWord(`${note('start')}; sleep ${seconds} && ${note('end')}`)
-    const sbatch = `timeout 20 sbatch -J run -o /dev/null ${options} --wrap ${script}`
+    this.#seconds.set(name, seconds)
+    return [name, `${note('start')}; sleep ${seconds} && ${note('end')}`]
+  }
+
+  /** The script of a job that the caller submits, with the job name `run`. */
+  adopt(seconds: number): string {
+    const [name, script] = this.#prepare(seconds)
+    this.submitted.set(name, Date.now())
+    return script
+  }
+
+  async #submit(node: TestNode, seconds: number, options: string): Promise<void> {
+    const [name, script] = this.#prepare(seconds)
+    const sbatch = `timeout 20 sbatch -J run -o /dev/null ${options} --wrap ${quoteWord(script)}`
     const { stdout } = await node.sh(`${asUser('demo', sbatch)} && date +acknowledged=%s%3N`)
     const atMs = Number(/acknowledged=(\d+)/.exec(stdout)?.[1])
     if (atMs) this.submitted.set(name, atMs)
-    this.#seconds.set(name, seconds)
   }
 
-  /** Every other job has a start time, which only the backfill scheduler notices. */
+  /** Every other job has a start time, so that the backfill scheduler often starts it. */
   start(): void {
     const run = async (): Promise<void> => {
       for (let turn = 0; !this.#isStopped; turn++) {
         const node = this.#nodes[turn % this.#nodes.length] as TestNode
         const seconds = SECONDS[Math.floor(turn / 2) % SECONDS.length] as number
-        await this.submit(node, seconds, turn % 2 === 0 ? '' : '--begin now+7')
+        await this.#submit(node, seconds, turn % 2 === 0 ? '' : '--begin now+4')
         await sleep(PAUSE_MS)
       }
     }
