@@ -1,6 +1,7 @@
 // The user commands, with an agent on loopback.
 import assert from 'node:assert/strict'
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
 import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
 import { withEntries } from '../../../agent/src/cluster/config/edit.ts'
@@ -8,7 +9,7 @@ import { readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts
 import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { type Running, startAgent } from '../../cluster/agent/running.ts'
 import { suite } from '../../harness.ts'
-import { at, call, done, failed, WITH, withHome } from '../operator.ts'
+import { at, call, done, failed, lab, WITH, withHome } from '../operator.ts'
 
 const test = suite('cli/users/import', { timeoutMs: 180_000 })
 withHome(test)
@@ -69,6 +70,19 @@ test('only a private file has the links, and no cell of it is a formula', async 
   assert.equal(start, `"no","'=1+1;'@A1 ""x""","'-a@example.edu","https://hub.example/hub/invite`)
   assert.equal(statSync(at('links.csv')).mode & 0o777, 0o600)
   assert.ok(!`${printed}${(await active()).text}`.includes(rest.slice(0, 32)))
+})
+
+test('without --out, the links go to a private folder beside the operator key', async () => {
+  const url = '--url https://hub.example'
+  for (const command of [importOf('Login\nann', url), user(`invite ann ${url}`)]) {
+    rmSync(lab('invitations'), { recursive: true, force: true })
+    const [, file = ''] = /^invitations: (.+)$/m.exec(await done(command)) ?? []
+    assert.equal(dirname(file), lab('invitations'))
+    assert.match(readFileSync(file, 'utf8'), /^"ann",.*\/hub\/invite#/m)
+    assert.equal(statSync(dirname(file)).mode & 0o777, 0o700)
+    await active()
+  }
+  assert.match((await failed(user(`invite ann ${url} --out HOME/usb/a.csv`))).message, /no folder/)
 })
 
 test("a row that may be another person's account stops the whole import", async () => {

@@ -67,7 +67,10 @@ export async function applyWithInvitations(
   if (links.length === 0) return applyDocument(change, view, flags, context)
   const page = await pageOf(flags, context)
   const own = `version-${(view.version ?? 0) + 1}-${randomToken(2)}.csv`
-  const file = placeOf(flags.out ?? join(operatorFolder(flags, context).path, 'invitations', own))
+  const file =
+    flags.out === undefined
+      ? join(operatorFolder(flags, context).path, 'invitations', own)
+      : placeOf(flags.out)
   refuseOverwrite([file], flags.force === true)
   const until = `${new Date(1000 * untilS).toISOString().slice(0, 16).replace('T', ' ')} UTC`
   // Browsers do not send what follows the #, so no log gets the token.
