@@ -35,9 +35,14 @@ export async function findContact(
   const { via, viaOptions } = flags
   const folder = via === undefined ? rememberedIn(flags, context) : undefined
   if (via === undefined && folder === undefined) return undefined
-  const { parseLogin, readLogins } = await import('./logins.ts')
-  const logins = folder === undefined ? [parseLogin(via ?? '', viaOptions)] : readLogins(folder)
-  return logins.length === 0 ? undefined : contactOf(logins, flags, context)
+  const { loginsFor, parseLogin, readLogins } = await import('./logins.ts')
+  if (folder !== undefined) {
+    const logins = readLogins(folder)
+    return logins.length === 0 ? undefined : contactOf(logins, flags, context)
+  }
+  const folders = viaOptions === undefined ? contactFolders(flags, context) : []
+  const logins = loginsFor(parseLogin(via ?? '', viaOptions), folders.flatMap(readLogins))
+  return contactOf(logins, flags, context)
 }
 
 export async function contactOf(
@@ -56,12 +61,17 @@ function rememberedIn(flags: ViaFlags, context: CommandContext): string | undefi
   if ([...local, context.environment('CLUSTER_OS_SOCKET')].some((each) => each !== undefined)) {
     return undefined
   }
+  const [folder] = contactFolders(flags, context)
+  if (folder === undefined || isMember()) return undefined
+  return folder === clustersFolder(context) ? folder : folderMeant(flags, context).path
+}
+
+/** Of the clusters that may be meant, the folders that have contacts. */
+function contactFolders(flags: ViaFlags, context: CommandContext): string[] {
   const home = clustersFolder(context)
   const names = flags.cluster === undefined ? clusterNames(context) : [flags.cluster]
   const folders = names.length === 0 ? [home] : names.map((name) => join(home, name))
-  if (!folders.some((folder) => fileKind(contactsFile(folder)) !== undefined)) return undefined
-  if (isMember()) return undefined
-  return names.length === 0 ? home : folderMeant(flags, context).path
+  return folders.filter((folder) => fileKind(contactsFile(folder)) !== undefined)
 }
 
 function isMember(): boolean {

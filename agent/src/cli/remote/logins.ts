@@ -48,6 +48,23 @@ export function parseLogin(word: string, options?: string): Login {
   return { host, user, port: port === undefined ? undefined : Number(port), options }
 }
 
+/**
+ * The logins to try for a host that was named: as it was typed, then with the remembered settings
+ * of that member, or else with those of the last contact.
+ */
+export function loginsFor(typed: Login, remembered: readonly Login[]): Login[] {
+  const same = remembered.find(({ host, address }) => [host, address].includes(typed.host))
+  const { user, keyFile, options } = same ?? remembered[0] ?? {}
+  // HostName would lead to the machine that it was given for.
+  if (same === undefined && /hostname/i.test(options ?? '')) return [typed]
+  const port = typed.port ?? same?.port
+  const address = same?.host === typed.host ? same.address : undefined
+  const again = { host: typed.host, user: typed.user ?? user, port, keyFile, options, address }
+  const isSame =
+    again.user === typed.user && port === typed.port && !keyFile && !options && !address
+  return isSame ? [typed] : [typed, again]
+}
+
 const absolute = (path: string): string => (path.startsWith('~') ? path : resolve(path))
 
 /** The same with absolute paths of key and configuration files, as it is used from any folder. */

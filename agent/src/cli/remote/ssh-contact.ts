@@ -131,7 +131,8 @@ export class SshContact implements Contact {
     const logins = this.#logins.filter(({ id }) => id === undefined || this.#fits(id))
     const link = await this.#firstOf(logins)
     const [first] = logins
-    if (first !== link.login) warn(`${first?.host} does not answer; using ${link.login.host}`)
+    const isOther = first?.host !== link.login.host || first.id !== link.login.id
+    if (isOther) warn(`${first?.host} does not answer; using ${link.login.host}`)
     const before = [...this.#logins, ...readLogins(link.folder)]
     this.#logins = nextLogins({ ...link.login, id: link.id }, before, link.members)
     keepLogins(link.folder, this.#logins)
@@ -158,8 +159,9 @@ export class SshContact implements Contact {
       return this.#firstOf([login])
     }
     const reasons = failures.map((error) => `\n  ${(error as Error).message}`).join('')
-    const isOne = failures.length === 1 && failures[0] instanceof ClusterError
-    if (isOne && kind === undefined) throw failures[0]
+    const isOne = logins.every(({ host, id }) => host === logins[0]?.host && id === logins[0].id)
+    const failure = failures.find(gotFar) ?? failures[0]
+    if (isOne && failure instanceof ClusterError && lacking(failure) === undefined) throw failure
     throw new ClusterError('UNREACHABLE', `no member answers by SSH:${reasons}`, {
       hint: "name one, as root or with sudo: --via USER@HOST --via-options '-i KEY'",
     })
@@ -182,6 +184,11 @@ export class SshContact implements Contact {
     }
   }
 }
+
+/** Of several logins to one machine, the one that got furthest has the failure that matters. */
+const gotFar = (error: unknown): boolean =>
+  lacking(error) !== undefined ||
+  (error instanceof ClusterError && ['AGENT', 'ADMISSION'].includes(error.code))
 
 function lacking(error: unknown): keyof Passwords | undefined {
   if (!(error instanceof ClusterError)) return undefined
