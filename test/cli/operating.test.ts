@@ -217,6 +217,14 @@ test('voters reset takes whole ids where no agent runs, and a name only of one t
   assert.equal(error.code, 'AGENT')
 })
 
+test('after voters reset, the commands that read revocations still work', async () => {
+  const { id } = joined()
+  await done(`voters reset --to ${id} --socket ${at('none')} ${WITH}`)
+  await done(`seed revoke first ${WITH}`)
+  assert.match(await done('seed list'), /^first: revoked/)
+  assert.match(await done('operator list'), /^operator: valid/)
+})
+
 test('seed revoke keeps what the seed has let in, and takes it where asked', async () => {
   const { book, id } = joined()
   await done(`seed revoke first ${WITH}`)

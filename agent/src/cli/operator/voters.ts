@@ -91,7 +91,7 @@ async function resetVoters(flags: VotersFlags, context: CommandContext): Promise
   }
   const folder = operatorFolder(flags, context)
   const date = nowS()
-  const file = folder.revocationFile(`voters-${date}`)
+  const file = folder.resetFile(date)
   refuseOverwrite([file], flags.force === true)
   const hand = await operatorHand(folder, folder.cluster(), flags, context)
   await handOut(file, makeReset(hand, ids, date), flags, context)

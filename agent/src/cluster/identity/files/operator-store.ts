@@ -28,6 +28,7 @@ import { type Cluster, clusterText, readCluster } from './cluster-file.ts'
 
 const FILE_MODE = 0o600
 const ENDING = '.statement'
+const RESET_PREFIX = 'voters-'
 const KEY_FILE_MOST_BYTES = 4096
 
 export class OperatorFolder {
@@ -95,7 +96,16 @@ export class OperatorFolder {
   }
 
   revocations(): RevocationStatement[] {
-    return this.#all('revocations', 'revocation')
+    return this.revocationFiles().map((file) => readPaper(file, 'revocation'))
+  }
+
+  /** Without the resets of voters, which are stored in the same folder. */
+  revocationFiles(): string[] {
+    return this.#files('revocations').filter((file) => !basename(file).startsWith(RESET_PREFIX))
+  }
+
+  resetFile(dateS: number): string {
+    return this.revocationFile(RESET_PREFIX + dateS)
   }
 
   revocationFile(name: string): string {
@@ -112,9 +122,13 @@ export class OperatorFolder {
   }
 
   #all<K extends StatementKind>(folder: string, kind: K): Extract<Statement, { kind: K }>[] {
+    return this.#files(folder).map((file) => readPaper(file, kind))
+  }
+
+  #files(folder: string): string[] {
     return listFolder(join(this.path, folder))
       .filter((name) => name.endsWith(ENDING) && !name.startsWith('.'))
-      .map((name) => readPaper(join(this.path, folder, name), kind))
+      .map((name) => join(this.path, folder, name))
   }
 }
 
