@@ -10,6 +10,8 @@ import { at, call, done, failed, withHome } from '../operator.ts'
 const test = suite('cli/operate/via')
 withHome(test)
 
+const start = (): Promise<TestSshd> => startSshd({ isRunning: true })
+
 let agent: Running
 let servers: [first: TestSshd, second: TestSshd, stranger: TestSshd]
 
@@ -18,7 +20,6 @@ const via = ({ port }: TestSshd, socket = agent.socket): string =>
 
 test.before.each(async () => {
   agent = await startAgent({ seed: readSeed(at('first.yml')) })
-  const start = () => startSshd({ isRunning: true })
   servers = await Promise.all([start(), start(), start()])
   const known = servers.slice(0, 2).map((each) => `[127.0.0.1]:${each.port} ${each.publicKey}\n`)
   writeFileSync(at('known'), known.join(''))
