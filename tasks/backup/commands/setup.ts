@@ -133,8 +133,12 @@ export async function recover(
     )
   }
   // Other operators may have signed roles, and revoked machines must stay out.
-  for (const kind of ['operators', 'revocations']) {
-    const files = listFolder(join(folder.path, kind)).map((name) => join(folder.path, kind, name))
+  const operators = join(folder.path, 'operators')
+  const statements = {
+    operators: listFolder(operators).map((name) => join(operators, name)),
+    revocations: folder.revocationFiles(),
+  }
+  for (const [kind, files] of Object.entries(statements)) {
     const code = files.length > 0 ? await statementCommand('add', files, flags, context) : 0
     // An operator's certificate may simply have expired.
     if (code !== 0 && kind === 'revocations') {
