@@ -23,7 +23,7 @@ const WORDS = String.raw`((?: [^\s#|;&>)]+)+)`
 const pagesOf = (files: readonly SourceFile[]): SourceFile[] =>
   files.filter(({ path }) => /^(?:docs\/.*|[^/]+|test\/[^/]+)\.md$/.test(path))
 
-function linesOf({ text: page }: SourceFile): Line[] {
+export function linesOf({ text: page }: SourceFile): Line[] {
   let isFenced = false
   return page.split('\n').map((text, index) => {
     if (/^\s*```/.test(text)) isFenced = !isFenced

@@ -1,0 +1,69 @@
+// Each action of each command, and each example, is in a story or in the list of exceptions.
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from '../../lab/site.ts'
+import { suite } from '../harness.ts'
+import { examplesIn, missingFrom, PAGES, readRequired } from './required.ts'
+import { parseStory, readStory } from './story.ts'
+
+const test = suite('plain/coverage')
+
+/** What no story runs, and why. */
+const EXCEPTIONS: Readonly<Record<string, string>> = {
+  usb: 'needs the image; lab/vm/install.test.ts runs it with only --seed and -o, to a file',
+  'cluster-os usb cluster-os.img.zst --seed seed.yml -o /dev/sdX': 'not run: needs a stick',
+  'sudo npx cluster-os usb dist/image/debian13/*.img.zst --seed seed.yml -o /dev/sdX':
+    'not run: needs a stick',
+  'make image': 'not run: takes 50 minutes, and downloads Ubuntu',
+  'sudo make image BASE=debian13 KUBERNETES=upstream':
+    'not run: takes 50 minutes; the tests in lab/vm boot its result',
+  'disk add': 'not run: needs a disk; lab/vm/upkeep.test.ts runs it with --erase and --force',
+  'cluster-os disk add node2 /dev/sdb --for shared': 'not run: as disk add',
+  'make verify': 'runs these tests; CI runs it',
+  'https://ADDRESS:30443/hub/user-redirect/git-pull?repo=/shared/groups/physics/handouts/week1&branch=main&urlpath=lab/tree/week1':
+    'needs a browser; lab/acceptance/lesson.ts opens such a link',
+}
+
+const pages = PAGES.map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }))
+const required = await readRequired(pages)
+const steps = ['local.txt', 'light.txt', 'services.txt']
+  .flatMap(readStory)
+  .flatMap((scene) => scene.steps)
+const missing = missingFrom(steps, required)
+
+test('a story runs each action with no optional flag, and each example as written', () => {
+  const untested = missing.filter((each) => !(each in EXCEPTIONS))
+  assert.ok(untested.length === 0, `add to a story in test/plain:\n${untested.join('\n')}`)
+})
+
+test('each exception is still needed', () => {
+  assert.deepEqual(
+    Object.keys(EXCEPTIONS).filter((each) => !missing.includes(each)),
+    [],
+  )
+})
+
+test("the list has the program's actions, those of roles, and the examples of help and pages", () => {
+  for (const action of ['status', 'user import', 'role refresh', 'backup recover', 'du']) {
+    assert.ok(required.actions.includes(action), action)
+  }
+  for (const line of ['cluster-os du alice', 'cluster-os cluster init --name lab', 'sacct']) {
+    assert.ok(required.examples.includes(line), line)
+  }
+  const text = 'Run `make up`, see `a.md`.\n\n    sinfo   # nodes\n    ok  jobs\n```\n    a: b\n```'
+  assert.deepEqual(examplesIn({ path: 'a.md', text }), ['make up', 'sinfo'])
+})
+
+test('an optional flag, a changed example and an expected failure do not count', () => {
+  const wanted = { actions: ['user import', 'pause'], examples: ['cluster-os du alice'] }
+  const missingIn = (story: string): string[] =>
+    missingFrom(parseStory(`== a\n${story}`, 'a')[0]?.steps ?? [], wanted)
+  const good = '$ cluster-os user import a\n$ cluster-os pause a --for 1h\n$ cluster-os du alice'
+  assert.deepEqual(missingIn(good), [])
+  assert.deepEqual(missingIn(good.replace('import a', 'import a --out b')), ['user import'])
+  assert.deepEqual(missingIn(good.replace('alice', 'bob')), wanted.examples)
+  assert.deepEqual(missingIn(good.replace('1h', '1h\n? exit 1')), ['pause'])
+})
+
+test.run()
