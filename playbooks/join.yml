@@ -16,7 +16,8 @@
           echo "architecture $(dpkg --print-architecture)"
         fi
         if command -v cluster-os >/dev/null; then echo "installed yes"; cluster-os id || true; fi
-        echo "address $(ip -o -4 address show scope global | awk -F '[ /]+' '$2 != "cos0" { print $4; exit }')"
+        # A leader has its service's mesh address on lo.
+        echo "address $(ip -o -4 address show scope global | awk -F '[ /]+' '$2 != "cos0" && $2 != "lo" { print $4; exit }')"
       register: join_system
       changed_when: false
 
