@@ -59,6 +59,8 @@ export async function newerPackage(deb: string, folder: string): Promise<string>
   appendFileSync(join(tree, 'usr/share/cluster-os/playbooks/mesh.yml'), '# newer\n')
   const control = join(tree, 'DEBIAN/control')
   writeFileSync(control, readFileSync(control, 'utf8').replace(/^Version: .*$/m, '$&+newer'))
+  // `upgrade` tells packages apart by this list.
+  await $({ cwd: tree })`find usr -type f -exec md5sum {} + > DEBIAN/md5sums`
   await $`dpkg-deb --root-owner-group -Zgzip -z1 --build ${tree} ${file}`
   return file
 }
