@@ -13,6 +13,8 @@ const lab = new ServicesLab()
 const ROLES = ['slurm', 'accounting', 'kubernetes', 'jupyterhub', 'shared']
 const COUNT = Number(process.env['COUNT']) || 10
 
+const twice = (id = '') => `test "$(grep -cx ${id} /tmp/starts)" = 2`
+
 test.before(() => lab.start())
 test.after(() => lab.cluster.started.remove())
 
@@ -41,7 +43,6 @@ test('a job whose start the successor has missed runs again once, and not twice 
   await untilThere(second, CONVERGED_MS, `grep -qx ${ids[1]} /tmp/starts`)
   await lab.cluster.kill(leader)
   try {
-    const twice = (id = '') => `test "$(grep -cx ${id} /tmp/starts)" = 2`
     await untilThere(first, CONVERGED_MS, twice(ids[0]))
     await untilThere(second, CONVERGED_MS, twice(ids[1]))
     await release([first, second], name)

@@ -1,7 +1,7 @@
 // (Campaign.) The history checker: clients write files, submit jobs and create Kubernetes objects
 // while a seeded schedule breaks the cluster, for SECONDS. All that was acknowledged must be there
 // at the end, no read of a home is stale, each job runs once, `status` is not wrongly healthy, and
-// every node takes work again. The other tests switch off a protection, and the checker must notice.
+// every node takes work again. The other tests each switch off a protection.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
@@ -101,9 +101,12 @@ test(`under faults, every promise holds (SEED=${seed})`, async () => {
   const [runs, honesty] = [new Runs(lab.nodes), new Honesty(lab.nodes)]
   runs.start()
   const startMs = Date.now()
-  const faults = await breakAtRandom(startMs + 1000 * SECONDS, count).finally(() =>
-    Promise.all([clients, turns, runs, honesty].map((each) => each.stop())),
-  )
+  let faults: Fault[]
+  try {
+    faults = await breakAtRandom(startMs + 1000 * SECONDS, count)
+  } finally {
+    await Promise.all([clients, turns, runs, honesty].map((each) => each.stop()))
+  }
   const minutes = Math.floor((Date.now() - startMs) / 60_000)
   const lost = await clients.losses(lab.nodes)
   const beyond = beyondWindow(lost, faults)

@@ -12,7 +12,6 @@ import { readStory } from '../plain/story.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 
 const test = labSuite('lab/plain-services', {
-  costSeconds: 0,
   timeoutMs: 1_700_000,
   campaign: true,
 })

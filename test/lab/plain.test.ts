@@ -12,7 +12,7 @@ import { Cards } from './cards.ts'
 import { addDisk } from './disks.ts'
 import { type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/plain', { costSeconds: 0, timeoutMs: 1_700_000, campaign: true })
+const test = labSuite('lab/plain', { timeoutMs: 1_700_000, campaign: true })
 const desk = new Desk('light')
 
 let started: Started

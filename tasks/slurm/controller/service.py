@@ -25,6 +25,8 @@ ASLEEP, SLEPT = Path("/var/lib/cluster-os/state/asleep"), Path("/var/lib/slurm/s
 # slurmd has been registered since this boot.
 SYNCED = Path("/run/cluster-os-slurm.synced")
 POLL_S = 10
+# slurmd registers only when it starts, and gets this long for it.
+REGISTER_S = 30
 UNCHANGED_MAX_S, SLEEP_CHECK_S = 900, 55
 # The reasons of cluster-os-slurm, and what helps with each. `status` shows the others by itself.
 OWN = "cluster-os: "
@@ -46,6 +48,7 @@ class Slurm(Controller):
         # What the last good check of this node rested on, and how long it holds.
         self.checked: tuple[object, float] = (None, 0)
         self.warning: Values | None = None
+        self.absent_since: float | None = None
         self.polled_at = -math.inf
         self.marks: dict[str, str] = {}
         self.queue_warnings: list[Values] = []
@@ -61,11 +64,11 @@ class Slurm(Controller):
         self.checked, self.warning = (None, 0), None
         sleeps = re.search("^SLEEP_AFTER=[1-9]", read_text(ETC / "sleep.env"), re.MULTILINE)
         self.check_daemons()
-        ends.prune()
-        ends.repeat(view.me.name)
         if sleeps:
             run(slurm.SLEEP_SCRIPT, "watch")
-        problem = run(slurm.SCRIPT, "node-check").strip()
+        problem = self.check_node()
+        ends.prune()
+        ends.repeat(view.me.name)
         self.evaluate(slurm.read_nodes(view.me.name)[0], problem)
         self.checked = stamp, time.monotonic() + (SLEEP_CHECK_S if sleeps else UNCHANGED_MAX_S)
 
@@ -121,6 +124,20 @@ class Slurm(Controller):
         for unit in UNITS:
             if not invocation(f"{unit}.service"):
                 raise Failure(f"{unit} is not running; start it there: systemctl start {unit}")
+
+    def check_node(self) -> str:
+        """Returns the problem of a mount, if there is one."""
+        absent_since, self.absent_since = self.absent_since, None
+        try:
+            return run(slurm.SCRIPT, "node-check").strip()
+        except Failure as failure:
+            if "not found" not in str(failure):
+                raise
+        self.absent_since = absent_since or time.monotonic()
+        if time.monotonic() - self.absent_since >= REGISTER_S:
+            self.absent_since = None
+            run("systemctl", "restart", "--no-block", "slurmd")
+        raise Failure("SLURM does not list this node; slurmd will register again")
 
     def evaluate(self, node: NodeState, mount_problem: str) -> None:
         """Returns if the node takes jobs, or was taken out on purpose."""

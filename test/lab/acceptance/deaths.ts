@@ -17,14 +17,15 @@ const WINDOW_S = 10
 type Scheduler = 'Main' | 'Backfill'
 
 /**
- * Starts a job on the node. The main scheduler runs after each event, and a start time that has come
- * is none. The backfill scheduler runs every 5 s if anything has changed, such as a node's comment.
+ * Starts a job on the node. The main scheduler runs after each event, and a start time is none.
+ * The backfill scheduler runs every 5 s if anything has changed, such as a node's comment.
  */
 export async function startBy(scheduler: Scheduler, node: TestNode, script: string, options = '') {
   for (let tries = 0; tries < 10; tries++) {
     const begin = scheduler === 'Backfill' ? '--begin now+4' : ''
     const id = await submit(node, script, `--nodelist ${node.name} ${begin} ${options}`)
-    if (begin !== '') await node.read(`sleep 2; scontrol update NodeName=${node.name} Comment=${id}`)
+    if (begin !== '')
+      await node.read(`sleep 2; scontrol update NodeName=${node.name} Comment=${id}`)
     await untilThere(node, CONVERGED_MS, `grep -qsx ${id} /tmp/starts`)
     if ((await node.read(`scontrol show job ${id}`)).includes(`Scheduler=${scheduler}`)) return id
     await node.read(`scancel ${id}`)

@@ -72,10 +72,9 @@ function drainTests(test: Suite, lab: ServicesLab): void {
       const before = await memory()
       await drain(third, 'new memory')
       await untilPrinted(first, 'status', /new memory/)
-      // As after a boot with half its memory: SLURM has the old size, and slurmd reports the new.
+      // As after a boot with less memory, before the playbook has run.
       await third.read(`systemctl stop slurmd; scontrol delete NodeName=${third.name}
-      scontrol create NodeName=${third.name} CPUs=2 RealMemory=999999 State=FUTURE
-      scontrol update NodeName=${third.name} State=DRAIN Reason='new memory'; systemctl start slurmd`)
+      sed -i 's/=${before}/=999999/' /etc/slurm/node.env; systemctl start slurmd`)
       const isBack = async () => `${await memory()} ${await reasonOf(third)}`
       await untilSlowly(
         'registered',
@@ -90,6 +89,13 @@ function drainTests(test: Suite, lab: ServicesLab): void {
 
 export function healthTests(test: Suite, lab: ServicesLab): void {
   drainTests(test, lab)
+
+  test.campaign('health: a node that SLURM has lost registers again', async () => {
+    const [first, second] = lab.nodes
+    await first.read(`scontrol delete NodeName=${second.name}`)
+    await untilSlowly('it is listed', async () => (await reasonOf(second)) === 'none')
+    await untilHealthy(first)
+  })
 
   test.campaign('health: a queue that cannot move is shown with its cause', async () => {
     await lab.node.read('scontrol update PartitionName=all State=DOWN')

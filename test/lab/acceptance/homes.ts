@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
 import { runCell } from '../kubernetes.ts'
+import type { TestNode } from '../nodes.ts'
 import { on, type Runner, takeTurns } from '../turns.ts'
 import type { ServicesLab } from './lab.ts'
 
@@ -21,17 +22,20 @@ with open("mapped", "r+b") as file, mmap.mmap(file.fileno(), 0) as mapped:
 
 const python = (program: string): string => `python3 -c ${quoteWord(program)}`
 
-export function homeTests(test: Suite, lab: ServicesLab): void {
-  test('homes: a pod and three nodes take turns at files, and each reads the last write', async () => {
-    const inPod: Runner = async (argv) => {
-      const cell = `import subprocess
+const inPod =
+  (node: TestNode): Runner =>
+  async (argv) => {
+    const cell = `import subprocess
 end = subprocess.run(${JSON.stringify(argv)}, capture_output=True, text=True)
 print(end.returncode, end.stderr)`
-      assert.equal((await runCell(lab.node, 'kubernetes', cell)).trim(), '0')
-    }
+    assert.equal((await runCell(node, 'kubernetes', cell)).trim(), '0')
+  }
+
+export function homeTests(test: Suite, lab: ServicesLab): void {
+  test('homes: a pod and three nodes take turns at files, and each reads the last write', async () => {
     try {
       // The first runner makes the folder, so the pod runs before the turns begin.
-      await takeTurns([inPod, ...lab.nodes.map(on)])
+      await takeTurns([inPod(lab.node), ...lab.nodes.map(on)])
     } finally {
       await runCell(lab.node, 'kubernetes', 'pass', false)
     }

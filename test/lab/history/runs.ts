@@ -87,7 +87,8 @@ export class Runs {
     const queue = async () => await (this.#nodes[0] as TestNode).read('squeue -h -n run')
     const isEmpty = async () => (await queue()) === '' || sleep(2000, false)
     await until('the queue is through', 1_200_000, isEmpty, queue)
-    const events = await this.#events()
+    const logs = await Promise.all(this.#nodes.map(eventsOn))
+    const events = logs.flat().toSorted((a, b) => a.atMs - b.atMs)
     return [...this.submitted].flatMap(([name, submittedMs]) => {
       const own = events.filter((each) => each.name === name)
       const starts = own.filter(({ event }) => event === 'start')
@@ -108,17 +109,14 @@ export class Runs {
       return [`${name}, submitted ${timeOf(submittedMs)}: ${told.join(', ') || 'never ran'}`]
     })
   }
+}
 
-  async #events(): Promise<{ name: string; event: string; node: string; atMs: number }[]> {
-    const ofNode = async (node: TestNode) => {
-      const lines = (await node.sh(`cat ${LOG}`)).stdout.split('\n').filter(Boolean)
-      return lines.map((line) => {
-        const [name = '', event = '', at] = line.split(' ')
-        return { name, event, node: node.name, atMs: Number(at) }
-      })
-    }
-    return (await Promise.all(this.#nodes.map(ofNode))).flat().toSorted((a, b) => a.atMs - b.atMs)
-  }
+async function eventsOn(node: TestNode) {
+  const lines = (await node.sh(`cat ${LOG}`)).stdout.split('\n').filter(Boolean)
+  return lines.map((line) => {
+    const [name = '', event = '', at] = line.split(' ')
+    return { name, event, node: node.name, atMs: Number(at) }
+  })
 }
 
 const timeOf = (atMs: number): string => new Date(atMs).toISOString()
