@@ -62,7 +62,7 @@ export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0
   const short = heldBy(`${name}-short`)
   const isBackfillLong = round % 2 === 0
   const byMain = await startBy('Main', first, isBackfillLong ? short : long)
-  const queued = await submit(first, 'true', `--dependency afterok:${byMain} -x ${victim.name}`)
+  const queued = await submit(first, 'true', `--hold --exclude ${victim.name}`)
   // The last event, so that no other makes slurmctld save it.
   const byBackfill = await startBy('Backfill', second, isBackfillLong ? long : short)
   await second.read(`sleep ${WINDOW_S}`)
@@ -73,19 +73,18 @@ export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0
     await lab.cluster.ready('slurm', ({ leader }) => leader !== victim.name)
     await untilState(first, isBackfillLong ? byMain : byBackfill, 'COMPLETED')
     await untilState(first, isBackfillLong ? byBackfill : byMain, 'RUNNING')
+    await first.read(`scontrol release ${queued}`)
+    await untilState(first, queued, 'COMPLETED')
     await untilThere(first, CONVERGED_MS, `curl -fskm 5 https://${first.ipv4}:30443/hub/health`)
   } finally {
     await bringBack(lab, victim)
     await release(survivors, name)
   }
+  await untilState(first, isBackfillLong ? byBackfill : byMain, 'COMPLETED')
   // Its copy is being healed now.
   await untilThere(victim, CONVERGED_MS, 'test -d /shared/home/demo')
   await takeTurns(lab.nodes.map(on))
-  const ids = [byMain, byBackfill, queued]
-  // SLURM forgets a job five minutes after its end.
-  const ended = `sacct -nPXD -j ${ids.join()} -o State | xargs | grep -x 'COMPLETED COMPLETED COMPLETED'`
-  await untilThere(first, CONVERGED_MS, `${ended} || ! sleep 1`)
-  await assertStartedOnce(survivors, ids)
+  await assertStartedOnce(survivors, [byMain, byBackfill, queued])
   await untilHealthy(victim)
   const { exitCode, stdout } = await victim.sh('cluster-os selftest --wait')
   assert.equal(exitCode, 0, stdout)
