@@ -16,7 +16,7 @@
           echo "architecture $(dpkg --print-architecture)"
         fi
         if command -v cluster-os >/dev/null; then echo "installed yes"; cluster-os id || true; fi
-        # A leader has its service's mesh address on lo.
+        # A leader has the mesh address of its service on lo.
         echo "address $(ip -o -4 address show scope global | awk -F '[ /]+' '$2 != "cos0" && $2 != "lo" { print $4; exit }')"
       register: join_system
       changed_when: false

@@ -73,6 +73,7 @@ test("its rows follow the built-in ones, and a program's fault fails only that r
     'skipped  accounting           the role accounting is off',
     'skipped  compilers            the built-in role tools is off',
     'skipped  shared folder        the built-in role shared is off',
+    'skipped  coherent files       the built-in role shared is off',
     'skipped  environments         the role environments is off',
     'skipped  pods                 the role kubernetes is off',
     'skipped  Kubernetes DNS       the role kubernetes is off',
