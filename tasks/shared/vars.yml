@@ -31,10 +31,6 @@ shared_mount_flags:
   - --entry-timeout=0
   - --attribute-timeout=0
   - --auto-invalidation=yes
-  # Each lookup goes to the servers, because it asks for ACLs and the cache has none. A cached name
-  # would outlast a rename over its file. The option has to come before --acl, which sets it too.
-  - --xlator-option=*-md-cache.cache-posix-acl=off
-  - --acl
   # An unlock would overtake the writes before it.
   - --xlator-option=*-write-behind.pass-through=on
   # A file would be opened only at its first read, when it may have been replaced.

@@ -4,7 +4,6 @@ import { untilThere } from './agents.ts'
 import type { Cluster } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
 
-/** Well below the 600 s after which a cache entry expires by itself. */
 const FOLLOWED_MS = 240_000
 
 export const asUser = (user: string, script: string): string =>

@@ -33,14 +33,14 @@ OPTIONS = {
     "client.bind-insecure": "off",
     # A file is on the servers when close() returns, as with NFS.
     "performance.flush-behind": "off",
-    # GlusterFS' group metadata-cache: clients cache attributes until a server reports a change.
+    # Servers report changes to the mounts, which then drop the kernel's pages of that file.
     # Not nl-cache, readdir-ahead or parallel-readdir: 11.1 has bugs that fail writes and listings.
     "features.cache-invalidation": "on",
     "features.cache-invalidation-timeout": "600",
     "performance.cache-invalidation": "on",
     "performance.stat-prefetch": "on",
-    # Lookups bypass the cache, so this bounds only the effect of a report that is lost.
-    "performance.md-cache-timeout": "1",
+    # A cached name would outlast a rename over its file, if that is open or has another name.
+    "performance.md-cache-timeout": "0",
     "network.inode-lru-limit": "200000",
 }
 REPLICA_OPTIONS = {"cluster.heal-timeout": "60"}
