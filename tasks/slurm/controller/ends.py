@@ -14,7 +14,9 @@ from pathlib import Path
 import slurm
 from cluster_os.system import Failure, log, read_text, run
 
-# A file for each job id, with a line of `squeue -O JobID,RestartCnt,exit_code`, such as `7 0 3:0`.
+# As in remove-job-tmp.j2. A line is such as `7 0 1798605011 3:0`.
+FIELDS = "JobID,RestartCnt,StartTime,exit_code"
+# A file for each job id, with such a line.
 ENDED = Path("/run/cluster-os-slurm.ended")
 KEEP_S = 3600
 
@@ -26,33 +28,32 @@ def prune() -> None:
                 path.unlink()
 
 
-def command_for(job: str, restarts: int, noted: str) -> list[str]:
-    """What ends a job that SLURM has as running, in the way that it did end."""
+def command_for(running: str, noted: str) -> list[str]:
+    """What ends a job in the way that it did end. Both are lines of FIELDS."""
+    job, restarts, start = running.split()[:3]
     match noted.replace(":", " ").split():
-        case [_, count, *_] if int(count) > restarts:
+        case [_, count, *_] if int(count) > int(restarts):
             return ["scontrol", "requeue", job]
-        case [_, _, code, "0"]:
-            return [str(slurm.SCRIPT.with_name("run")), "complete", job, code]
-        case [_, _, *_]:
+        case [_, count, began, *code] if (count, began) == (restarts, start):
+            if code[1:] == ["0"]:
+                return [str(slurm.SCRIPT.with_name("run")), "complete", job, code[0]]
             return ["scancel", job]
+    # No note, or one of an earlier run.
     return []
 
 
 def repeat(node: str) -> None:
     if not any(ENDED.glob("*")):
         return
-    listing = ("squeue", "-ah", "-w", node, "-t", "RUNNING", "-O", "JobID,StartTime,RestartCnt")
+    listing = ("squeue", "-ah", "-w", node, "-t", "RUNNING", "-O", FIELDS)
     text = run(*listing, env=os.environ | {"SLURM_TIME_FORMAT": "%s"}, timeout=slurm.TIMEOUT_S)
-    for job, start, restarts in map(str.split, text.splitlines()):
-        path = ENDED / job
-        # A note from before its start is of an earlier run.
-        with suppress(FileNotFoundError, ValueError):
-            is_over = int(path.stat().st_mtime) >= int(start)
-            if is_over and (argv := command_for(job, int(restarts), read_text(path))):
-                log(f"repeating the end of the job {job}")
-                # Another of its nodes may be faster.
-                with suppress(Failure):
-                    slurm.ask(*argv)
+    for line in text.splitlines():
+        job = line.split()[0]
+        if argv := command_for(line, read_text(ENDED / job)):
+            log(f"repeating the end of the job {job}")
+            # Another of its nodes may be faster.
+            with suppress(Failure):
+                slurm.ask(*argv)
 
 
 def complete(job: int, exit_code: int) -> None:

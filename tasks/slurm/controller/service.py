@@ -27,7 +27,7 @@ SYNCED = Path("/run/cluster-os-slurm.synced")
 POLL_S = 10
 # slurmd registers only when it starts, and gets this long for it.
 REGISTER_S = 30
-UNCHANGED_MAX_S, SLEEP_CHECK_S = 900, 55
+UNCHANGED_MAX_S, RECHECK_S = 900, 50
 # The reasons of cluster-os-slurm, and what helps with each. `status` shows the others by itself.
 OWN = "cluster-os: "
 HOLDS = {
@@ -69,8 +69,11 @@ class Slurm(Controller):
         problem = self.check_node()
         ends.prune()
         ends.repeat(view.me.name)
-        self.evaluate(slurm.read_nodes(view.me.name)[0], problem)
-        self.checked = stamp, time.monotonic() + (SLEEP_CHECK_S if sleeps else UNCHANGED_MAX_S)
+        node = slurm.read_nodes(view.me.name)[0]
+        self.evaluate(node, problem)
+        # The leader has no mark for a drain that begins and ends between two of its polls.
+        holds_s = UNCHANGED_MAX_S if node.takes_jobs and not sleeps else RECHECK_S
+        self.checked = stamp, time.monotonic() + holds_s
 
     def poll(self, view: View) -> None:
         """A slurmctld that does not answer is reported by `leader_ready`."""

@@ -153,12 +153,13 @@ def test_a_queue_warns_only_when_it_has_not_moved_for_a_while(nodes, jobs, close
 @pytest.mark.parametrize(
     "noted, words",
     [
-        ("7 0 0:0", ["complete", "7", "0"]),
-        ("7 0 3:0", ["complete", "7", "3"]),
-        ("7 0 0:15", ["scancel", "7"]),
-        ("7 1 0:15", ["scontrol", "requeue", "7"]),
+        ("7 1 500 0:0", ["complete", "7", "0"]),
+        ("7 1 500 3:0", ["complete", "7", "3"]),
+        ("7 1 500 0:15", ["scancel", "7"]),
+        ("7 2 N/A 0:15", ["scontrol", "requeue", "7"]),
+        ("7 1 300 0:15", []),
         ("", []),
     ],
 )
 def test_an_end_is_repeated_as_it_happened(noted, words):
-    assert ends.command_for("7", 0, noted)[-3:] == words
+    assert ends.command_for("7 1 500 0:0", noted)[-3:] == words

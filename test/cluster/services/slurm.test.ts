@@ -118,4 +118,9 @@ for (const [host, vars] of [
   })
 }
 
+test('a wake timeout of 1h becomes seconds', async () => {
+  const vars = { slurm_sleep_after: '30m', slurm_wake_timeout: '1h' }
+  assert.match((await render('24.11.5-4', {}, vars)).text, /ResumeTimeout=3600\b/)
+})
+
 test.run()
