@@ -10,7 +10,7 @@ import slurm
 from cluster_os.system import Failure, log, read_text, run, write_file
 from slurm import NodeState
 
-# The reasons that SLURM 23.11 to 25.05 gives by itself. Any other is an operator's.
+# The reasons that SLURM 24.11 gives by itself. Any other is an operator's.
 BY_SLURM = re.compile(
     r"Duplicate jobid|Kill task failed(?: \(.*\))?|(?:Prolog|Epilog) error|Prolog/Epilog failure"
     r"|Job env setup error|batch job complete failure|SlurmdSpoolDir is full|Bad core count"
