@@ -1,7 +1,7 @@
 // (Campaign.) Any node may die under all services. COUNT sets the number of deaths.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
-import { bringBack, leaderOf, othersOf, startBy, surviveDeath } from './acceptance/deaths.ts'
+import { bringBack, leaderOf, startBy, surviveDeath } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { untilThere } from './agents.ts'
 import { CONVERGED_MS } from './cluster.ts'
@@ -26,7 +26,7 @@ for (let round = 0; round < COUNT; round++) {
 
 test('a job whose start the successor has missed runs again once, and not twice at a time', async () => {
   const leader = await leaderOf(lab, 'slurm')
-  const [first, second] = othersOf(lab, leader)
+  const [first, second] = lab.othersOf(leader)
   const name = `missed-${Date.now()}`
   const spool = '/var/lib/cluster-os/state/services/slurm'
   // A second copy finds the lock taken.
@@ -61,7 +61,7 @@ test('a job whose start the successor has missed runs again once, and not twice 
 
 test('jobs whose ends the successor has missed end as they did, and do not run again', async () => {
   const leader = await leaderOf(lab, 'slurm')
-  const [first, second] = othersOf(lab, leader)
+  const [first, second] = lab.othersOf(leader)
   const name = `ended-${Date.now()}`
   const spool = '/var/lib/cluster-os/state/services/slurm'
   const good = await startBy('Main', first, heldBy(name))
@@ -86,7 +86,7 @@ test('jobs whose ends the successor has missed end as they did, and do not run a
 
 test('a successor starts without slurmdbd, and has the limit and the hold of 10 s ago', async () => {
   const leader = await leaderOf(lab, 'slurm')
-  const survivors = othersOf(lab, leader)
+  const survivors = lab.othersOf(leader)
   const [first, second] = survivors
   const database = await leaderOf(lab, 'accounting')
   if (database !== leader) await database.read(`cluster-os role accounting move ${leader.name}`)

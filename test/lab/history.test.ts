@@ -30,7 +30,6 @@ const test = labSuite('lab/history', { timeoutMs, campaign: true })
 const HOME = '/shared/home/demo'
 
 const lab = new ServicesLab()
-const othersOf = (node: TestNode) => lab.nodes.filter((each) => each !== node)
 const all = (): string[] => lab.nodes.map(({ container }) => container)
 
 type Act = (node: TestNode) => Promise<unknown>
@@ -41,8 +40,10 @@ const FAULTS: Record<string, [begin: Act, end: Act]> = {
     ({ container }) => $`docker unpause ${container}`,
   ],
   cut: [
-    (node) => Promise.all(othersOf(node).map((each) => cutLink(node.container, each.container))),
-    (node) => Promise.all(othersOf(node).map((each) => healLink(node.container, each.container))),
+    (node) =>
+      Promise.all(lab.othersOf(node).map((each) => cutLink(node.container, each.container))),
+    (node) =>
+      Promise.all(lab.othersOf(node).map((each) => healLink(node.container, each.container))),
   ],
   fill: [(node) => fill(node, DATA_DISK), (node) => node.read(`rm ${DATA_DISK}/filler`)],
   blackout: [() => $`docker kill ${all()}`, () => $`docker start ${all()}`],
@@ -140,7 +141,7 @@ test("with GlusterFS' default mount, the checker finds stale reads", async () =>
 })
 
 test("with a node's controller stopped, the checker finds the node idle and status wrong", async () => {
-  const [node] = othersOf(await lab.cluster.leaderOf('slurm')) as [TestNode]
+  const [node] = lab.othersOf(await lab.cluster.leaderOf('slurm'))
   await untilHealthy(node)
   await signalController(node, 'STOP')
   const honesty = new Honesty([node])
@@ -158,7 +159,7 @@ test("with a node's controller stopped, the checker finds the node idle and stat
 
 test("with the leader's controller stopped, the checker finds a job that ran twice", async () => {
   const leader = await lab.cluster.leaderOf('slurm')
-  const [node] = othersOf(leader) as [TestNode]
+  const [node] = lab.othersOf(leader)
   const runs = new Runs(lab.nodes)
   await signalController(leader, 'STOP')
   // slurmctld saves by itself every five minutes, counted from here.

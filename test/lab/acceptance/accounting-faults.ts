@@ -18,16 +18,13 @@ async function untilCopied(standbys: readonly TestNode[], name: string): Promise
 }
 
 function failoverTests(test: Suite, lab: ServicesLab): void {
-  const others = (node: TestNode) =>
-    lab.nodes.filter((each) => each !== node) as [TestNode, TestNode]
-
   test.campaign('an orderly move of the accounting leader loses no job', async () => {
     const [leader, slurm] = [
       await lab.cluster.leaderOf('accounting'),
       await lab.cluster.leaderOf('slurm'),
     ]
     // The next test then kills both leaders at once, which is the harder case.
-    const stops = leader === slurm ? [others(slurm)[0], slurm] : [slurm]
+    const stops = leader === slurm ? [lab.othersOf(slurm)[0], slurm] : [slurm]
     let from = leader
     for (const next of stops) {
       const id = await sbatch(lab, 'demo', 'true')
@@ -43,7 +40,7 @@ function failoverTests(test: Suite, lab: ServicesLab): void {
     'the accounting leader is killed: jobs go on starting, and sacct answers again',
     async () => {
       const leader = await lab.cluster.leaderOf('accounting')
-      const [node, third] = others(leader)
+      const [node, third] = lab.othersOf(leader)
       const name = `copied-${Date.now()}`
       const finished = await sbatch(lab, 'demo', 'true')
       await untilRecorded(lab, finished, 'COMPLETED')

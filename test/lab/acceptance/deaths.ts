@@ -34,9 +34,6 @@ export async function startBy(scheduler: Scheduler, node: TestNode, script: stri
   throw new Error(`the scheduler ${scheduler} has started no job`)
 }
 
-export const othersOf = (lab: ServicesLab, node: TestNode) =>
-  lab.nodes.filter((each) => each !== node) as [TestNode, TestNode]
-
 export async function bringBack(lab: ServicesLab, node: TestNode): Promise<void> {
   await lab.cluster.restart(node)
   lab.cluster.up = [...lab.nodes]
@@ -54,7 +51,7 @@ export async function leaderOf(lab: ServicesLab, role: string): Promise<TestNode
 
 /** `round` decides which scheduler starts the long job, and which the short one. */
 export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0): Promise<void> {
-  const survivors = othersOf(lab, victim)
+  const survivors = lab.othersOf(victim)
   const [first, second] = survivors
   const name = `death-${Date.now()}`
   const long = `${heldBy(name)}; srun true`

@@ -33,6 +33,10 @@ export class ServicesLab {
     return this.nodes[0]
   }
 
+  othersOf(node: TestNode): [TestNode, TestNode] {
+    return this.nodes.filter((each) => each !== node) as [TestNode, TestNode]
+  }
+
   get hubUrl(): string {
     return `https://${this.node.ipv4}:30443`
   }
