@@ -21,6 +21,7 @@ import { notebookTests } from './acceptance/notebooks.ts'
 import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
 import { workflowTests } from './acceptance/workflows.ts'
+import { selftest } from './health.ts'
 
 const test = labSuite('lab/all-services', {
   covers: ['agent', 'tasks', 'examples'],
@@ -32,9 +33,7 @@ test.before(() => lab.start())
 test.after(() => lab.cluster.started.remove())
 
 test('the whole selftest passes, and status names the hub', async () => {
-  const { exitCode, stdout } = await lab.node.sh('cluster-os selftest --wait')
-  assert.equal(exitCode, 0, stdout)
-  assert.doesNotMatch(stdout, /^skipped/m)
+  assert.doesNotMatch(await selftest(lab.node), /^skipped/m)
   assert.match(await lab.node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
   assert.match((await lab.cluster.ready('kubernetes')).leader ?? '', /^node\d$/)
 })

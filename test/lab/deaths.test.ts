@@ -5,7 +5,7 @@ import { bringBack, leaderOf, startBy, surviveDeath } from './acceptance/deaths.
 import { ServicesLab } from './acceptance/lab.ts'
 import { untilThere } from './agents.ts'
 import { CONVERGED_MS } from './cluster.ts'
-import { untilHealthy } from './health.ts'
+import { selftest, untilHealthy } from './health.ts'
 import { assertStartedOnce, heldBy, release, submit, untilState } from './jobs.ts'
 
 const test = labSuite('lab/deaths', { campaign: true, timeoutMs: 1_700_000 })
@@ -17,6 +17,10 @@ const twice = (id = '') => `test "$(grep -cx ${id} /tmp/starts)" = 2`
 
 test.before(() => lab.start())
 test.after(() => lab.cluster.started.remove())
+
+test('the selftest passes before any death', async () => {
+  assert.doesNotMatch(await selftest(lab.node), /^skipped/m)
+})
 
 for (let round = 0; round < COUNT; round++) {
   const role = ROLES[round % ROLES.length] as string

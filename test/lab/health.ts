@@ -1,4 +1,5 @@
 // Waits for what the commands about a cluster's health print.
+import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from './agents.ts'
 import type { TestNode } from './nodes.ts'
@@ -17,3 +18,11 @@ export async function untilPrinted(node: TestNode, words: string, text: RegExp):
 
 export const untilHealthy = (node: TestNode): Promise<void> =>
   untilPrinted(node, 'status', /^healthy/)
+
+/** It has to pass. Returns its rows. */
+export async function selftest(node: TestNode): Promise<string> {
+  const { exitCode, stdout, stderr } = await node.sh('cluster-os selftest --wait')
+  // The runner's summary shows only the first lines of a failure.
+  assert.equal(exitCode, 0, stdout.replaceAll(/^ok .*\n/gm, '') + stderr)
+  return stdout
+}

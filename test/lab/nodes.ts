@@ -1,6 +1,8 @@
 // Nodes for tests: the lab's own node description, driven by testcontainers. Every call makes a lab
 // of its own (network, keys, inventory) and takes it down again; what a killed test process leaves
 // is removed by the next one. Not here: what a node is (lab/node.ts).
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { GenericContainer, type StartedTestContainer } from 'testcontainers'
 import { $ } from '../../lab/command.ts'
 import { awaitRunning, removeStale } from '../../lab/containers.ts'
@@ -10,13 +12,14 @@ import { writeInventory } from '../../lab/inventory.ts'
 import { ensureClientKey, giveIdentity, makeIdentity, writeKnownHosts } from '../../lab/keys.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { describeNode, type NodeDescription } from '../../lab/node.ts'
-import { currentRun, type Lab, makeLab, RUN_UP, removeFolder } from '../../lab/site.ts'
+import { currentRun, type Lab, makeLab, ROOT, RUN_UP, removeFolder } from '../../lab/site.ts'
 import { onLabFailure } from '../harness.ts'
 
 // Its cleaning container comes from a registry, and the labels of a run do the same work.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true'
 
 const JOURNAL_LINES = 30
+const JOURNALS = join(ROOT, '.cache/lab/journals')
 
 /** For a suite's hooks: the first on a machine may install docker and build the base image. */
 export const LAB_LIMIT_MS = 480_000
@@ -170,10 +173,13 @@ function makeNode(description: NodeDescription): TestNode {
   }
 }
 
-/** What each node's journal ends with, for a person who reads why a test failed. */
+/** Prints the end of each node's journal, and saves all of it, as the nodes will be removed. */
 async function printJournals(nodes: readonly TestNode[]): Promise<void> {
-  for (const node of nodes) {
-    const { stdout } = await node.sh(`journalctl --no-pager -n ${JOURNAL_LINES} 2>&1`)
-    console.error(`== the end of the journal of ${node.name}\n${stdout.trimEnd()}`)
+  mkdirSync(JOURNALS, { recursive: true })
+  for (const { name, container } of nodes) {
+    const file = join(JOURNALS, `${container}.log`)
+    await $({ nothrow: true })`docker exec ${container} journalctl --no-pager > ${file} 2>&1`
+    const { stdout } = await $`tail -n ${JOURNAL_LINES} ${file}`
+    console.error(`== the end of the journal of ${name}, saved in ${file}\n${stdout.trimEnd()}`)
   }
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import { untilThere } from '../agents.ts'
 import { CONVERGED_MS } from '../cluster.ts'
-import { untilHealthy } from '../health.ts'
+import { selftest, untilHealthy } from '../health.ts'
 import { assertStartedOnce, heldBy, release, submit, untilState } from '../jobs.ts'
 import { podNodes } from '../kubernetes.ts'
 import type { TestNode } from '../nodes.ts'
@@ -83,9 +83,7 @@ export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0
   await takeTurns(lab.nodes.map(on))
   await assertStartedOnce(survivors, [byMain, byBackfill, queued])
   await untilHealthy(victim)
-  const { exitCode, stdout } = await victim.sh('cluster-os selftest --wait')
-  assert.equal(exitCode, 0, stdout)
-  assert.match(stdout, /allreduce of 3 ranks/)
+  assert.match(await selftest(victim), /allreduce of 3 ranks/)
 }
 
 export function deathTests(test: Suite, lab: ServicesLab): void {
