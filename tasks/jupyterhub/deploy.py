@@ -9,6 +9,7 @@ import json
 import os
 import re
 import secrets
+import socket
 import ssl
 import sys
 import time
@@ -29,6 +30,8 @@ DAY_S = 86400
 RENEW_S = 180 * DAY_S
 # A first start waits for Kubernetes, and may be slow.
 STARTUP_S = 600
+# The Service hub-api of hub.yaml.in.
+HUB_API = ("10.43.0.80", 8081)
 
 
 def kubectl(*words: str, stdin: str = "") -> str:
@@ -108,6 +111,9 @@ def is_answering(settings: dict[str, Any]) -> bool:
     tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
     url = f"https://{settings['mesh_address']}:{settings['port']}/hub/health"
     try:
+        # A local connection to a NodePort without pods leaves a conntrack entry for two minutes, and
+        # whoever gets the same source port in that time is refused too. A ClusterIP leaves none.
+        socket.create_connection(HUB_API, timeout=10).close()
         urllib.request.urlopen(url, timeout=10, context=tls).close()
     except (OSError, http.client.HTTPException):
         return False

@@ -1,6 +1,9 @@
+import select
+import socket
+
 import pytest
 from cluster_os.system import run
-from deploy import protection
+from deploy import is_answering, protection
 
 
 @pytest.mark.parametrize(("days", "count"), [(29, 1), (31, 0)])
@@ -10,3 +13,11 @@ def test_a_sites_certificate_warns_30_days_ahead(days, count):
     )
     warnings = protection({"certificate": run(*command.split())})["warnings"]
     assert ["cluster-os config seal" in each["fix"] for each in warnings] == [True] * count
+
+
+def test_the_node_port_is_not_probed_while_the_hub_has_no_pod(monkeypatch):
+    with socket.socket() as closed, socket.create_server(("127.0.0.1", 0)) as node_port:
+        closed.bind(("127.0.0.1", 0))
+        monkeypatch.setattr("deploy.HUB_API", closed.getsockname())
+        assert not is_answering({"mesh_address": "127.0.0.1", "port": node_port.getsockname()[1]})
+        assert select.select([node_port], [], [], 0)[0] == []
