@@ -1,5 +1,6 @@
 """A notebook in a pod, which has its node's programs."""
 
+import asyncio
 import re
 import sys
 from typing import Any
@@ -65,6 +66,16 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
 
 
 class PodSpawner(KubeSpawner):
+    async def _start_watching_pods(self, replace: bool = False) -> Any:
+        """KubeSpawner stops watching for good if its first list fails, or the API is down for 50 s."""
+        if (reflector := self.pod_reflector) and reflector.first_load_future.done():
+            if reflector.watch_task is None:
+                replace = True
+            elif reflector.watch_task.done():
+                # Not replaced, so that running notebooks stay known while the API is still down.
+                reflector.watch_task = asyncio.create_task(reflector._watch_and_update())
+        return await super()._start_watching_pods(replace)
+
     def stage(self) -> tuple[str, str]:
         pods = self.pod_reflector.pods if self.pod_reflector else {}
         if (pod := pods.get(f"{self.namespace}/{self.pod_name}")) is None:
