@@ -12,10 +12,12 @@ import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { assertStartedOnce, heldBy, release, submit, untilState } from './jobs.ts'
+import { selftest, untilHealthy, untilPrinted } from './health.ts'
+import { assertStartedOnce, release, submit, untilState } from './jobs.ts'
 import * as kubernetes from './kubernetes.ts'
 import { startNodes, type TestNode } from './nodes.ts'
 import { OperatorHome, packedBy, releasedCheckout } from './released.ts'
+import { on as runnerOn, takeTurns } from './turns.ts'
 
 const test = labSuite('lab/upgrade-services', {
   covers: ['agent', 'tasks'],
@@ -48,6 +50,10 @@ else:
     headers = {"X-XSRFToken": re.search('xsrf_token: "(.*)"', page)[1]}
     headers["Content-Type"] = "application/json"
     print(json.loads(ask("/hub/api/users/demo/tokens", b"{}", headers))["token"])`
+
+/** Until it is released. It fails if its open file, or the home, goes away for a moment. */
+const WRITE_ON = `set -e; exec 3>~demo/open
+until test -e /tmp/upgraded; do date >&3; date >~demo/reopened; sleep 1; done`
 
 let cluster: Cluster
 let node: TestNode
@@ -115,7 +121,7 @@ test.before(async () => {
   const finished = await submit(node, 'true')
   await untilState(node, finished, 'COMPLETED')
   const [running, later] = [
-    await submit(node, `srun sh -c ${quoteWord(heldBy('upgraded'))} && srun true`),
+    await submit(node, `srun sh -c ${quoteWord(WRITE_ON)} && srun true`),
     await submit(node, 'true', '--hold --time 30-0'),
   ]
   const queued = await submit(node, 'true', `--dependency afterok:${running}`)
@@ -140,6 +146,12 @@ test('upgrade keeps the user, the home, the environment and the objects, and mov
   assert.deepEqual(await contents(), before)
 })
 
+test('idle nodes get coherent homes at once, and status names the node whose job uses its mount', async () => {
+  const busy = await node.read(`squeue -h -j ${jobs.running} -o %N`)
+  await untilPrinted(node, 'status', new RegExp(`shared: ${busy}: may read old contents`))
+  await takeTurns(cluster.up.filter(({ name }) => name !== busy).map(runnerOn))
+})
+
 test('the hub knows the earlier login, and takes the password', async () => {
   assert.equal(await askHub(token), 'demo')
   assert.equal(await askHub(await askHub('')), 'demo')
@@ -151,9 +163,9 @@ test('the history and the queue are as before, and the selftest passes', async (
   assert.match(history, new RegExp(`^${jobs.finished}\\|COMPLETED$`, 'm'))
   const queue = await node.read('squeue --noheader --sort i --format "%i %T"')
   assert.equal(queue, `${jobs.running} RUNNING\n${jobs.later} PENDING\n${jobs.queued} PENDING`)
-  const { exitCode, stdout } = await node.sh('cluster-os selftest')
-  assert.equal(exitCode, 0, stdout)
-  assert.match(stdout, /^ok +notebook in a job/m)
+  const rows = await selftest(node)
+  assert.match(rows, /^ok +notebook in a job/m)
+  assert.match(rows, /^skipped +coherent files +node\d must mount \/shared again/m)
 })
 
 test('the command that status suggests adds the new roles, keeps the queue and sets no limit', async () => {
@@ -172,9 +184,8 @@ test('the command that status suggests adds the new roles, keeps the queue and s
   const recorded = `sacct -anPX --jobs ${ids.join()} --format State,Account | uniq`
   await untilThere(node, CONVERGED_MS, `test "$(${recorded})" = 'COMPLETED|physics'`)
   assert.equal(await node.read(`squeue -h -t all -j ${unlimited} -o %l`), 'UNLIMITED')
-  const { exitCode, stdout } = await node.sh('cluster-os selftest')
-  assert.equal(exitCode, 0, stdout)
-  assert.doesNotMatch(stdout, /^skipped/m)
+  await untilHealthy(node)
+  assert.doesNotMatch(await selftest(node), /^skipped/m)
 })
 
 test.run()

@@ -135,6 +135,7 @@ def published(
             values["healed"] = health == gluster.Health(volume.servers, 0, 0)
     values |= protection.values(view, state, health)
     if units.is_outdated(view):
+        values["outdated"] = True
         values.setdefault("protection", {"warnings": []})["warnings"].append(OUTDATED)
     notes = [volume_status(view, state, health), *home_notes(view)]
     if large := values.get("large_homes"):
