@@ -104,10 +104,14 @@ async function packDownload(program: string, title: string): Promise<string[]> {
 }
 
 /** The parts, with their files in the cache. A `distribution` leaves the other one out. */
-export async function packParts(distribution: string): Promise<Part[]> {
+export async function packParts(
+  distribution: string,
+  services?: readonly string[],
+): Promise<Part[]> {
   const parts: Part[] = []
   for (const list of globSync(join(ROOT, 'tasks/*/offline.yml')).toSorted()) {
     const folder = dirname(list)
+    if (services?.includes(basename(folder)) === false) continue
     for (const { environment, recipe, program, ...part } of load(
       readFileSync(list, 'utf8'),
     ) as Wanted[]) {

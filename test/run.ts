@@ -17,7 +17,7 @@ const PARALLEL = 2
  * one.
  */
 const UNIT_LIMIT_SECONDS = 900
-const LAB_LIMIT_SECONDS = 3000
+const LAB_LIMIT_SECONDS = 4200
 /** Labs that mostly wait for agents. They run one at a time, beside one of the other labs. */
 const WAITING_LABS = ['elections', 'gate', 'membership', 'services', 'tunnels']
 /** It starves any lab beside it, so it runs first and alone. */

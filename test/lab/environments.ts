@@ -45,7 +45,6 @@ const SOURCES = {
   'role.vscode': 'tasks/jupyterhub/vscode.yml',
 }
 export type KnownEnvironment = keyof typeof SOURCES
-export const KNOWN_ENVIRONMENTS = Object.keys(SOURCES) as KnownEnvironment[]
 
 /** Built once for each text of its file and of the builder. Gives the packed file's path. */
 export async function packedFile(name: KnownEnvironment): Promise<string> {

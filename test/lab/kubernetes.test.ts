@@ -3,10 +3,7 @@
 import assert from 'node:assert/strict'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
-import { packParts } from '../../images/pack.ts'
-import { labDistribution } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
+import { join } from 'node:path'
 import { labSuite } from '../harness.ts'
 import { membersOn, overlayOf, untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
@@ -15,6 +12,7 @@ import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 import { type AppsLab, apps, DATABASE } from './scenarios/apps.ts'
 import { untilSafe } from './shared.ts'
+import { copyPacked, packedFor } from './stick.ts'
 
 const suite = labSuite('lab/kubernetes', {
   covers: [
@@ -28,16 +26,13 @@ const suite = labSuite('lab/kubernetes', {
   campaign: true,
 })
 
-const PACKED = '/var/lib/cluster-os-image/packed'
-
 const lab = {} as AppsLab
 let cluster: Cluster
 let operator: Environments
 
 suite.before(async () => {
-  const files = (await packParts(labDistribution()))
-    .flatMap((part) => part.files)
-    .filter((file) => !/vscode|tools/.test(file))
+  const packed = await packedFor(['apps', 'jupyterhub', 'kubernetes'])
+  const files = packed.filter((file) => !file.includes('vscode'))
   const recipe = 'channels: [conda-forge]\ndependencies: [redis-server]\n'
   files.push(await buildHere(mkdtempSync(join(tmpdir(), 'apps-')), 'db', recipe, DATABASE))
   cluster = await Cluster.start(4, 'users,shared,environments,kubernetes,jupyterhub,apps')
@@ -45,11 +40,7 @@ suite.before(async () => {
     await node.read('systemctl -q mask cluster-os-environments-build.service')
   }
   const founders = nodesAt(cluster.started, 1, 2, 3)
-  for (const node of founders) {
-    await node.read(`mkdir -p ${PACKED}`)
-    for (const file of files)
-      await $`docker cp ${file} ${node.container}:${PACKED}/${basename(file)}`
-  }
+  for (const node of founders) await copyPacked(node, files)
   await cluster.join(...founders)
   operator = await Environments.on(cluster.first, cluster)
   await cluster.ready('mesh')
@@ -116,6 +107,25 @@ test('a fourth node joins as a worker, and a Service answers from every node', a
     assert.equal((await connect(await overlayOf(operator.node))).exitCode, 0)
     assert.notEqual((await connect(operator.node.ipv4)).exitCode, 0)
   }
+})
+
+test('notebooks start again after an outage of the API', async () => {
+  const servers = await kubernetes.serversOf(cluster)
+  const hub = named((await kubernetes.podNodes(await someServer(), 'app=hub'))[0])
+  const cell = () => kubernetes.runCell(hub, 'kubernetes', 'print(6 * 7)', false)
+  assert.equal(await cell(), '42')
+  const onServers = (script: string) => Promise.all(servers.map((node) => node.read(script)))
+  await onServers(`nft 'table ip outage { chain input {
+    type filter hook input priority -2; tcp dport 6443 reject with tcp reset; }; }'`)
+  try {
+    const hasGivenUp = "grep -qs 'never recovered' /var/log/pods/jupyter_hub-*/hub/*.log"
+    await untilThere(hub, CONVERGED_MS, hasGivenUp)
+  } finally {
+    await onServers('nft delete table ip outage')
+  }
+  await kubernetes.untilWritable(await someServer(), 'after-the-outage')
+  await kubernetes.converge(hub)
+  assert.equal(await cell(), '42')
 })
 
 test("the hub's node is killed: the hub returns, and a kernel elsewhere has its variables", async () => {

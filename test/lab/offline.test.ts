@@ -1,23 +1,20 @@
 // (Campaign.) All default services on nodes with no route out. Only node1 has the stick's packed
 // files, where the installer leaves them; test/lab/vm/year.test.ts runs the installer itself.
 import assert from 'node:assert/strict'
-import { basename } from 'node:path'
 import { packParts } from '../../images/pack.ts'
-import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { Environments, packedFile } from './environments.ts'
 import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
+import { copyPacked, PACKED } from './stick.ts'
 
 const test = labSuite('lab/offline', {
   covers: ['images', 'tasks'],
   timeoutMs: 1_700_000,
   campaign: true,
 })
-
-const PACKED = '/var/lib/cluster-os-image/packed'
 
 let cluster: Cluster
 let operator: Environments
@@ -30,9 +27,7 @@ test.before(async () => {
   nodes = cluster.started.nodes as [TestNode, TestNode]
   for (const node of nodes)
     await node.read('ip route flush default; ip -6 route flush default; : >/etc/resolv.conf')
-  await nodes[0].read(`mkdir -p ${PACKED}`)
-  for (const file of packed)
-    await $`docker cp ${file} ${nodes[0].container}:${PACKED}/${basename(file)}`
+  await copyPacked(nodes[0], packed)
   await cluster.join(...nodes)
   operator = await Environments.on(nodes[0], cluster)
   await cluster.ready('mesh')

@@ -44,7 +44,7 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
     )
   })
 
-  test('of two users, the one who has used less starts first', async () => {
+  test.campaign('of two users, the one who has used less starts first', async () => {
     const whole = '--nodes 3 --exclusive'
     const account = '$(sacctmgr -nP show user other format=DefaultAccount)'
     await lab.node.read(`sacctmgr --immediate modify user other account=${account} set RawUsage=0`)
@@ -91,43 +91,50 @@ export function limitTests(test: Suite, lab: ServicesLab): void {
     assert.match(await refusal('demo', '--time 8-0'), /AssocMaxWallDurationPerJobLimit/)
   })
 
-  test("a job above a user's or a group's limit is refused or waits, with the reason", async () => {
-    assert.equal((await lab.operator.operate('user add other --groups physics')).exitCode, 0)
-    const limits = {
-      accounting_default_time: '1d',
-      accounting_user_limits: {
-        demo: { jobs: 1, cpus: 2, gpus: 0, time: '30m' },
-        typo: { jobs: 1 },
-      },
-      accounting_group_limits: { physics: { jobs: 1, cpus: 2 } },
-    }
-    const waiting = await withVariables(lab, 'accounting', limits, async () => {
-      assert.match(await refusal('demo', '--nodes 3'), /QOSMaxCpuPerUserLimit/)
-      assert.match(await refusal('demo', '--time 31'), /AssocMaxWallDurationPerJobLimit/)
-      assert.match(await refusal('demo', '--qos normal'), /Invalid qos/)
-      assert.match(await refusal('demo', '--account physics'), /Invalid account/)
-      assert.match(await refusal('other', '--nodes 3'), /AssocGrpCpuLimit/)
-      const qos = await lab.as('demo', 'sacctmgr -nP show qos user-demo format=MaxTRESPU')
-      assert.equal(qos, 'cpu=2,gres/gpu=0')
-      const ids = []
-      for (const [user, reason] of [
-        ['demo', 'QOSMaxJobsPerUserLimit'],
-        ['other', 'AssocGrpJobsLimit'],
-      ] as const) {
-        await untilState(lab.node, await sbatch(lab, user, 'sleep infinity', '-J limit'), 'RUNNING')
-        const id = await sbatch(lab, user, 'true')
-        await untilThere(lab.node, CONVERGED_MS, `test ${reasonOf(id)} = ${reason}`)
-        ids.push(id)
+  test.campaign(
+    "a job above a user's or a group's limit is refused or waits, with the reason",
+    async () => {
+      assert.equal((await lab.operator.operate('user add other --groups physics')).exitCode, 0)
+      const limits = {
+        accounting_default_time: '1d',
+        accounting_user_limits: {
+          demo: { jobs: 1, cpus: 2, gpus: 0, time: '30m' },
+          typo: { jobs: 1 },
+        },
+        accounting_group_limits: { physics: { jobs: 1, cpus: 2 } },
       }
-      assert.match(await lab.node.read('cluster-os status'), /unknown users or groups: typo$/m)
-      return ids
-    })
-    // The limits are gone, so these start while the first two still run.
-    for (const id of waiting) await untilRecorded(lab, id, 'COMPLETED')
-    assert.equal(
-      await sacct(lab, waiting.join(), 'Account,Timelimit'),
-      'users|00:30:00\nphysics|1-00:00:00',
-    )
-    await lab.node.read('scancel --name limit')
-  })
+      const waiting = await withVariables(lab, 'accounting', limits, async () => {
+        assert.match(await refusal('demo', '--nodes 3'), /QOSMaxCpuPerUserLimit/)
+        assert.match(await refusal('demo', '--time 31'), /AssocMaxWallDurationPerJobLimit/)
+        assert.match(await refusal('demo', '--qos normal'), /Invalid qos/)
+        assert.match(await refusal('demo', '--account physics'), /Invalid account/)
+        assert.match(await refusal('other', '--nodes 3'), /AssocGrpCpuLimit/)
+        const qos = await lab.as('demo', 'sacctmgr -nP show qos user-demo format=MaxTRESPU')
+        assert.equal(qos, 'cpu=2,gres/gpu=0')
+        const ids = []
+        for (const [user, reason] of [
+          ['demo', 'QOSMaxJobsPerUserLimit'],
+          ['other', 'AssocGrpJobsLimit'],
+        ] as const) {
+          await untilState(
+            lab.node,
+            await sbatch(lab, user, 'sleep infinity', '-J limit'),
+            'RUNNING',
+          )
+          const id = await sbatch(lab, user, 'true')
+          await untilThere(lab.node, CONVERGED_MS, `test ${reasonOf(id)} = ${reason}`)
+          ids.push(id)
+        }
+        assert.match(await lab.node.read('cluster-os status'), /unknown users or groups: typo$/m)
+        return ids
+      })
+      // The limits are gone, so these start while the first two still run.
+      for (const id of waiting) await untilRecorded(lab, id, 'COMPLETED')
+      assert.equal(
+        await sacct(lab, waiting.join(), 'Account,Timelimit'),
+        'users|00:30:00\nphysics|1-00:00:00',
+      )
+      await lab.node.read('scancel --name limit')
+    },
+  )
 }

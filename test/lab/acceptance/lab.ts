@@ -5,15 +5,16 @@ import { join, resolve } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { $ } from '../../../lab/command.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { servicesOf } from '../../../lab/services.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { put } from '../agents.ts'
 import { Cluster, statusOn, untilSlowly } from '../cluster.ts'
-import { Environments, KNOWN_ENVIRONMENTS, packedFile } from '../environments.ts'
+import { Environments, packedFile } from '../environments.ts'
 import { converge } from '../kubernetes.ts'
 import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
+import { copyPacked, packedFor } from '../stick.ts'
 
 const NODES = 3
-const BUILD_UNIT = 'cluster-os-environments-build.service'
 const PASSWORD_FILE = '/root/demo-password'
 
 /** Its fields are set by `start`, so read them inside a test. Tests leave it as they found it. */
@@ -58,17 +59,12 @@ export class ServicesLab {
   }
 
   async #create(services: string, prepare?: (node: TestNode) => Promise<void>): Promise<void> {
-    const environments = KNOWN_ENVIRONMENTS.filter(
-      (name) => services === 'all' || services.includes(name.replace('role.', '')),
-    )
-    // Before the nodes start, as a build beside them would starve them.
-    for (const name of environments) await packedFile(name)
+    const packed = await packedFor(servicesOf(services))
+    if (services === 'all') await packedFile('demo')
     this.cluster = await Cluster.start(NODES, services)
     for (const node of this.nodes) await prepare?.(node)
-    // A node would begin to build what is about to arrive as packed files.
-    const builds = (verb: string) =>
-      Promise.all(this.nodes.map((node) => node.read(`systemctl -q ${verb} ${BUILD_UNIT}`)))
-    await builds('mask')
+    await Promise.all(this.nodes.map((node) => copyPacked(node, packed)))
+    await trustLikeThisMachine(this.nodes)
     await this.cluster.join(...this.nodes)
     this.operator = await Environments.on(this.node, this.cluster)
     await this.cluster.ready('mesh')
@@ -77,9 +73,7 @@ export class ServicesLab {
       const { exitCode, stderr } = await this.operator.operate(`user add ${words}`)
       assert.equal(exitCode, 0, stderr)
     }
-    await this.operator.addPacked(...environments)
-    await trustLikeThisMachine(this.nodes)
-    await builds('unmask')
+    if (services === 'all') await this.operator.addPacked('demo')
     await converge(this.node)
   }
 

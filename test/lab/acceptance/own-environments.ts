@@ -43,14 +43,17 @@ export function ownEnvironmentTests(test: Suite, lab: ServicesLab): void {
     assert.doesNotMatch(listed, /mine/)
   })
 
-  test("an own environment is a kernel of the hub's notebooks, in a pod and in a job", async () => {
-    const cell = `import subprocess, sys
+  test.campaign(
+    "an own environment is a kernel of the hub's notebooks, in a pod and in a job",
+    async () => {
+      const cell = `import subprocess, sys
 command = [sys.executable, "-c", ${JSON.stringify(IN_KERNEL)}]
 print(subprocess.check_output(command, text=True, stderr=subprocess.DEVNULL).strip())`
-    for (const where of ['kubernetes', 'slurm']) {
-      assert.match(await runCell(lab.node, where, cell, false), new RegExp(`^${PRINTED}$`))
-    }
-  })
+      for (const where of ['kubernetes', 'slurm']) {
+        assert.match(await runCell(lab.node, where, cell, false), new RegExp(`^${PRINTED}$`))
+      }
+    },
+  )
 
   test('another user can load an own environment, but neither change nor remove it; its user can', async () => {
     const shown = await lab.as('demo', 'cluster-os env show mine --json')

@@ -18,12 +18,15 @@ async function untilConda({ nodes }: ServicesLab): Promise<void> {
 }
 
 function pipTests(test: Suite, lab: ServicesLab): void {
-  test('own software: a venv in the home has pip, and its package imports on another node', () =>
-    inFolder(lab, async (folder) => {
-      await lab.as('demo', `python3 -m venv ${folder}; ${folder}/bin/pip install -q six`)
-      const where = `${folder}/bin/python -c 'import six; print(six.__file__)'`
-      assert.ok((await lab.as('demo', where, lab.nodes[2])).startsWith(`${folder}/lib/`))
-    }))
+  test.campaign(
+    'own software: a venv in the home has pip, and its package imports on another node',
+    () =>
+      inFolder(lab, async (folder) => {
+        await lab.as('demo', `python3 -m venv ${folder}; ${folder}/bin/pip install -q six`)
+        const where = `${folder}/bin/python -c 'import six; print(six.__file__)'`
+        assert.ok((await lab.as('demo', where, lab.nodes[2])).startsWith(`${folder}/lib/`))
+      }),
+  )
 
   test('own software: pip install --user works for a user, and root is still refused', async () => {
     const output = await lab.as(
