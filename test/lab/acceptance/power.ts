@@ -30,7 +30,7 @@ export function powerTests(test: Suite, lab: ServicesLab): void {
     )
     await node.restart()
     await lab.cluster.ready('slurm')
-    assert.match(await lab.node.read('cluster-os status'), /in maintenance.*--end/)
+    assert.match(await lab.node.read('cluster-os status'), /: in maintenance\n.*--end/)
     assert.match(await lab.node.read('sinfo -h -o %E'), /maintenance/)
     await lab.operate(`maintenance ${node.name} --end`)
     assert.equal(await lab.as('demo', `srun -I200 -w ${node.name} hostname`), node.name)

@@ -106,7 +106,7 @@ test("the operator's limits and removal override what a user has stored", async 
   await untilOffered('other/prying', true)
   await operator.operated('env remove other/prying')
   await untilOffered('other/prying', false)
-  await as('other', add('prying', 'greet'))
+  await as('other', add('prying', 'greet=2'))
   assert.match(await greeting('other/prying', nodes[2]), /^greet 2 /)
 })
 
