@@ -108,7 +108,7 @@ class Slurm(Controller):
         return view.revision, marks, started, features, self.silent_mounts(), SLEPT.exists()
 
     def silent_mounts(self) -> list[str]:
-        mounts = filter(None, (read_text(each).strip() for each in ETC.glob("mounts.d/*")))
+        mounts = filter(None, (read_text(each).split("\n")[0] for each in ETC.glob("mounts.d/*")))
         self.listers = {each: self.listers.get(each) or Lister(Path(each)) for each in mounts}
         table = read_text(Path("/proc/mounts"))
         return [

@@ -5,6 +5,7 @@ import json
 import ends
 import pytest
 import recovery
+import service
 import watch
 from cluster_os.system import Failure
 from slurm import NodeState, parse_nodes
@@ -163,3 +164,11 @@ def test_a_queue_warns_only_when_it_has_not_moved_for_a_while(nodes, jobs, close
 )
 def test_an_end_is_repeated_as_it_happened(noted, words):
     assert ends.command_for("7 1 500 0:0", noted)[-3:] == words
+
+
+def test_a_mount_is_the_first_line_of_its_file(tmp_path, monkeypatch):
+    monkeypatch.setattr(service, "ETC", tmp_path)
+    (tmp_path / "mounts.d").mkdir()
+    for name in ("proc", "not-mounted"):
+        (tmp_path / "mounts.d" / name).write_text(f"/{name}\n# Written by a role.\n")
+    assert service.Slurm().silent_mounts() == ["/not-mounted"]
