@@ -6,6 +6,7 @@ import { $ } from '../../../lab/command.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { put, untilThere } from '../agents.ts'
 import { CONVERGED_MS } from '../cluster.ts'
+import { untilHealthy } from '../health.ts'
 import { heldBy, release, submit, untilState } from '../jobs.ts'
 import type { TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
@@ -133,7 +134,7 @@ test('run again, it reboots all nodes in turn, and no write and no job fails', a
   assert.ok(Number(await lab.as('demo', 'ls jobs-* | wc -l; touch end')) > 5)
   await untilThere(lab.node, CONVERGED_MS, 'test -z "$(squeue -h || echo unknown)"')
   assert.equal(await lab.as('demo', 'cat jobs-* | sort -u | wc -l; cat jobs-* | wc -l'), '100\n100')
-  assert.match(await lab.node.read('cluster-os status --wait'), /^healthy/m)
+  await untilHealthy(lab.node)
 })
 
 export { test as system }
