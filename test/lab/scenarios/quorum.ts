@@ -34,6 +34,9 @@ const test = scenario<{ cluster: Cluster }>('quorum', async (lab) => {
   const [spare] = nodesAt(cluster.started, 4) as [TestNode]
   await cluster.join(spare)
   await cluster.ready('mesh')
+  // A newcomer refuses to change the configuration until it has fetched its bundles.
+  const active = await cluster.first.read('cluster-os config show | cksum')
+  await untilThere(spare, CONVERGED_MS, `test "$(cluster-os config show | cksum)" = '${active}'`)
   operator = await Environments.on(spare, cluster)
   await $`docker cp ${join(ROOT, 'examples/etcd')} ${operator.node.container}:/root/etcd`
 })
