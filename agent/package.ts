@@ -35,6 +35,7 @@ const UNITS = [
   'cluster-os.service',
   'cluster-os.path',
   'clusteros.slice',
+  'cluster-os-firewall.service',
   'cluster-os-gate.service',
   'cluster-os-mesh.service',
   'cluster-os-watch.service',

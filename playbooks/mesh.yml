@@ -18,5 +18,12 @@
         insertbefore: BOF
         unsafe_writes: true
       when: cluster_os_hosts is defined or '# BEGIN cluster-os' in lookup('file', '/etc/hosts', errors='ignore') | string
+
+    - import_tasks: ../tasks/wireguard/firewall.yml
+      when: cluster_os_ports is defined
   handlers:
     - import_tasks: ../tasks/wireguard/handlers.yml
+
+    # Last, so that its failure costs no tunnel.
+    - name: Load the firewall
+      systemd: {name: cluster-os-firewall.service, state: restarted}

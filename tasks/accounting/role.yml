@@ -8,6 +8,7 @@ rerun_on_publish: false
 users: true
 ready: ready
 publish: publish
+mesh_ports: [6819/tcp]
 recheck_on: [/run/cluster-os-accounting, /etc/slurm/accounting.conf, munge.service]
 hooks: {backup: hooks/backup, maintenance: hooks/maintenance}
 

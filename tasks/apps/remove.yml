@@ -10,6 +10,12 @@
         argv: ["{{ apps_tool }}/run", remove]
         removes: "{{ apps_state }}/api.json"
 
+    - name: Remove the firewall of lan_address
+      command: nft delete table ip cluster_os_apps
+      register: apps_firewall
+      changed_when: apps_firewall.rc == 0
+      failed_when: false
+
     - name: Remove the files
       file: {path: "{{ item }}", state: absent}
       loop: >-

@@ -6,6 +6,7 @@ remove: remove.yml
 after: [users, shared, environments, kubernetes]
 users: true
 controller: run
+lan_ports: [80/tcp, 443/tcp, 5353/udp]
 
 leader_units: [cluster-os-lan-address.service]
 leader_ready: leader-ready

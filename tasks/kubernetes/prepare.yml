@@ -55,4 +55,4 @@
     - kube-api-proxy.service
     - kube-api-proxy.socket
     - kube-firewall.service
-  notify: Reload systemd
+  notify: [Reload systemd, Reload the firewall]

@@ -19,5 +19,8 @@
     - name: Reload systemd
       systemd: {daemon_reload: true}
 
+    - name: Reload the firewall
+      command: systemctl try-reload-or-restart kube-firewall.service # noqa command-instead-of-module
+
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

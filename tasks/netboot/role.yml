@@ -1,6 +1,7 @@
 name: netboot
 version: 1.0.0
 opt_in: true
+lan_ports: [67/udp, 69/udp, 4011/udp, 651/tcp]
 rerun_on_roles: false
 
 commands:

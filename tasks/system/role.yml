@@ -3,6 +3,8 @@ version: 1.0.0
 controller: run
 rerun_on_roles: false
 remove: remove.yml
+# chrony, which answers mesh addresses only.
+lan_ports: [123/udp]
 hooks: {sleep: hooks/sleep}
 secrets:
   peers: {rotate: on-revoke}

@@ -20,6 +20,7 @@ import { lostNodeTests } from './acceptance/lost-node.ts'
 import { notebookTests } from './acceptance/notebooks.ts'
 import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
+import { portTests } from './acceptance/ports.ts'
 import { workflowTests } from './acceptance/workflows.ts'
 import { selftest } from './health.ts'
 
@@ -37,6 +38,8 @@ test('the whole selftest passes, and status names the hub', async () => {
   assert.match(await lab.node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
   assert.match((await lab.cluster.ready('kubernetes')).leader ?? '', /^node\d$/)
 })
+
+portTests(test, lab)
 
 environmentTests(test, lab)
 

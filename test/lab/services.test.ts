@@ -1,6 +1,6 @@
 // A site's own roles get what a service needs from role.yml alone: a leader with an address and
 // state, order, secrets, groups, readiness and removal. Three nodes, two of which have the same
-// hostname at first. A campaign takes the cluster through three more scenarios.
+// hostname at first. A campaign takes the cluster through four more scenarios.
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import { isCampaign, labSuite } from '../harness.ts'
 import { membersOn, put, untilAllList, untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS, statusOn, untilSlowly } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
+import { firewall } from './scenarios/firewall.ts'
 import { quorum } from './scenarios/quorum.ts'
 import { rolling } from './scenarios/rolling.ts'
 import { slowMembers } from './scenarios/slow-members.ts'
@@ -20,6 +21,7 @@ const test = labSuite('lab/services', {
     'agent/src/cli/node',
     'examples/etcd',
     'tasks/lib',
+    'tasks/wireguard',
     'test/fixtures/bundles',
   ],
   timeoutMs: 2 * LAB_LIMIT_MS,
@@ -270,7 +272,7 @@ const lab = {
 }
 
 // The last one signs on a node, after which `cluster.desired` no longer knows the version.
-for (const each of [rolling, slowMembers, quorum]) {
+for (const each of [firewall, rolling, slowMembers, quorum]) {
   each.addTo((title, body) => {
     test.campaign(title, async () => {
       await (renamed ??= renameThird())

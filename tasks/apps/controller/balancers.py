@@ -39,6 +39,10 @@ def balancers_in(services: list[Object]) -> list[Object]:
     )
 
 
+def is_users(service: Object) -> bool:
+    return bool(service["metadata"]["namespace"].startswith("user-"))
+
+
 def addresses_of(service: Object) -> list[str]:
     return [each.get("ip") for each in service["status"]["loadBalancer"].get("ingress", [])]
 
@@ -89,7 +93,8 @@ def decide(balancers: list[Object], offers: list[Offer]) -> list[tuple[Object, l
 def assign(api: Client, balancers: list[Object], offers: list[Offer], lan_address: str) -> None:
     for service, addresses, problem in decide(balancers, offers):
         with for_one(service):
-            addresses = [lan_address, *addresses] if lan_address and addresses else addresses
+            if lan_address and addresses and not is_users(service):
+                addresses = [lan_address, *addresses]
             if addresses != addresses_of(service):
                 about = service["metadata"]
                 path = f"/api/v1/namespaces/{about['namespace']}/services/{about['name']}/status"

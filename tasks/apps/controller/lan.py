@@ -14,13 +14,36 @@ from contextlib import suppress
 from ipaddress import ip_address, ip_network
 from pathlib import Path
 
+from balancers import is_users
 from cluster_os.system import Failure, run
-from common import PROGRAMS
+from common import PROGRAMS, Object
 
 # Marks the route, so that it is found again after the address has changed.
 PROTOCOL = "197"
 ARP = 0x0806
 ANNOUNCEMENTS = 5
+
+
+def firewall(address: str, services: list[Object]) -> str:
+    """A browser sends the hub's cookie to every port of the address, so no user may serve on it."""
+    rules = "table ip cluster_os_apps\ndelete table ip cluster_os_apps\n"
+    if not address:
+        return rules
+    specs = [each["spec"] for each in services if not is_users(each)]
+    ports = {port.get("nodePort", 0) for spec in specs for port in spec.get("ports", [])}
+    ports |= {p["port"] for spec in specs if spec["type"] == "LoadBalancer" for p in spec["ports"]}
+    allowed = ", ".join(["1-1023", *(str(port) for port in sorted(ports) if port > 1023)])
+    return f"""{rules}table ip cluster_os_apps {{
+  chain lan_address {{
+    type filter hook prerouting priority raw
+    ip daddr {address} tcp flags & (syn | ack) == syn tcp dport != {{ {allowed} }} drop
+  }}
+}}
+"""
+
+
+def guard(address: str, services: list[Object]) -> None:
+    run("nft", firewall(address, services))
 
 
 def interface_of(own: str, address: str) -> tuple[str, bytes]:

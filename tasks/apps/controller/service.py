@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 
 import balancers
+import lan
 import manifests
 import user_images
 import volumes
@@ -50,6 +51,7 @@ class Apps(Controller):
         link(STATE / "root.conf", Path(kubernetes["kubeconfig"]))
         api = Client(**kubernetes["api"])
         services = self.listed(api, SERVICES)
+        lan.guard(settings["lan_address"], services)
         is_acting = bool(kubernetes.get("acts_for")) and not view.paused
         if is_acting:
             ingresses = self.listed(api, "/apis/networking.k8s.io/v1/ingresses")

@@ -69,7 +69,7 @@ function viewOf(document: string): LocalView {
   })
   const [self = assert.fail()] = placement.members
   const secrets = { of: () => ({ earlier: [], without: '' }) }
-  return { self, placement, desired, nodes: [], groups: {}, hasServices: true, secrets, open }
+  return { self, placement, desired, nodes: [], groups: {}, works: [], secrets, open }
 }
 
 /** The report, followed by the exit code. */

@@ -21,7 +21,9 @@ async function threeServers(): Promise<[TestNode, ...TestNode[]]> {
   let names: string[] = []
   await cluster.ready('quorum', ({ notes }) => {
     names = notes?.[0]?.reason.match(/node\d/g) ?? []
-    return cluster.up.filter(({ name }) => names.includes(name)).length === 3
+    // A node that has just returned may not know the new servers yet.
+    const isAgreed = new Set(notes?.map(({ reason }) => reason)).size === 1
+    return isAgreed && cluster.up.filter(({ name }) => names.includes(name)).length === 3
   })
   const [actor, ...others] = names.flatMap((name) => cluster.up.filter((n) => n.name === name))
   assert.ok(actor)

@@ -10,6 +10,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError, formatWhere } from '../../shared/errors.ts'
 import { fileKind } from '../../shared/sys/files.ts'
+import { askLanPorts } from './doctor-ports.ts'
 import { fencedSenders, silentTunnels } from './doctor-tunnels.ts'
 
 export interface DoctorFlags extends AskFlags {
@@ -25,7 +26,8 @@ export async function diagnoses(
 }
 
 export async function doctorCommand(flags: DoctorFlags, context: CommandContext): Promise<number> {
-  const found = await diagnoses(flags, context)
+  const lan = await askLanPorts(agentFlags(flags), context).catch(() => undefined)
+  const found = [...(await diagnoses(flags, context)), ...(lan?.found ?? [])]
   const isWell = found.every(({ isNote }) => isNote === true)
   if (flags.json === true) {
     context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)
@@ -35,17 +37,23 @@ export async function doctorCommand(flags: DoctorFlags, context: CommandContext)
       const [before, after] = isNote === true ? ['note: ', ''] : ['', 'fix: ']
       context.write(`${before}${escapeLine(what)}\n  ${after}${escapeLine(mend)}\n`)
     }
+    if (lan?.offered.length) context.write('this node offers to the LAN:\n')
+    for (const port of lan?.offered ?? []) context.write(`  ${escapeLine(port)}\n`)
   }
   return isWell ? 0 : 1
 }
 
+/** The settings that are named say which agent is meant, whatever the environment says. */
+function agentFlags({ socket, settings }: DoctorFlags): AskFlags {
+  const path = socket ?? (settings === undefined ? undefined : socketOf(settings))
+  return path === undefined ? {} : { socket: path }
+}
+
 async function ofAgent(
-  { socket, settings }: DoctorFlags,
+  given: DoctorFlags,
   context: CommandContext,
 ): Promise<readonly Diagnosis[] | undefined> {
-  // The settings that are named say which agent is meant, whatever the environment says.
-  const path = socket ?? (settings === undefined ? undefined : socketOf(settings))
-  const flags: AskFlags = path === undefined ? {} : { socket: path }
+  const [{ settings }, flags] = [given, agentFlags(given)]
   try {
     const told = await askOnce<{ found: readonly Diagnosis[] }>({ ask: 'doctor' }, flags, context)
     const silent = await silentTunnels(flags, context).catch(() => [])

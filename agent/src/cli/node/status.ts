@@ -13,9 +13,9 @@ import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { fileKind } from '../../shared/sys/files.ts'
 import { gibibytes } from '../common/format.ts'
 import { table } from '../common/table.ts'
-import { askAvailableRoles, suggestion } from './available-roles.ts'
 import { type Health, healthOf, memberName } from './health.ts'
 import { askMembers } from './members.ts'
+import { askOffers, type Offers, suggestions } from './offers.ts'
 import { awaitConverged, serviceRows, type WaitFlags, waitLimitMs } from './services.ts'
 
 export interface StatusFlags extends WaitFlags {
@@ -36,10 +36,8 @@ interface NodeRow {
   readonly notes: readonly string[]
 }
 
-interface Screen extends Status, Health {
+interface Screen extends Status, Health, Offers {
   readonly nodes: readonly NodeRow[]
-  /** Built-in roles that the cluster could have, and has never switched on or off. */
-  readonly availableRoles: readonly string[]
 }
 
 const WATCH_MS = 1000
@@ -82,8 +80,8 @@ async function askScreen(flags: StatusFlags, context: CommandContext): Promise<S
   const members = await askMembers(flags, context)
   const isHere = (await currentContact()) === undefined
   const status = { ...told, warnings: [...told.warnings, ...(isHere ? rootKeyWarnings(told) : [])] }
-  const availableRoles = await askAvailableRoles(status, flags, context)
-  return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow), availableRoles }
+  const offers = await askOffers(status, flags, context)
+  return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow), ...offers }
 }
 
 /** Looked for here, as the agent sees no folder of a person. */
@@ -118,7 +116,7 @@ function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContex
   ]
   const next = health === 'converging' ? ['follow it: cluster-os status --wait'] : []
   if (warnings.length > 0) next.push('for the warnings, see also: cluster-os doctor')
-  if (screen.availableRoles.length > 0) next.push(suggestion(screen.availableRoles))
+  next.push(...suggestions(screen))
   const sections = [
     `${paint(COLOURS[health], health)}: ${headline(screen)}`,
     table(troubles),

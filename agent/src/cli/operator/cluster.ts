@@ -155,6 +155,8 @@ function freshStore(folder: string): Store {
 async function init(flags: ClusterFlags, context: CommandContext): Promise<void> {
   const { name, folder, rootFile, ipv4, lastsS, store } = wishesOf(flags, context)
   const services = [...servicesOf(flags), ...distributionOf(flags)]
+  // Without services, seeds keep the form that the first release reads.
+  if (services.length > 0) services.push(RELEASED.newDefaults.marker)
   const password = await newPasswordOf(
     `keys of ${name}`,
     flags.passwordFile,
@@ -246,7 +248,7 @@ function toldOf(
     ...(networksInUse().has(ipv4) ? [OVERLAP] : []),
     `operator key: ${folder.operatorKeyFile}, valid until ${utcText(operator.body.notAfter)}`,
     `root key: ${rootFile}`,
-    `services: ${services.join(', ') || 'none'}`,
+    `services: ${services.filter((each) => each !== RELEASED.newDefaults.marker).join(', ') || 'none'}`,
     'Back up the root key outside the cluster: without it you cannot add or revoke',
     'operators.',
   ]

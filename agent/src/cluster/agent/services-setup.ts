@@ -238,12 +238,12 @@ export class Services {
     return roundInputs(work, this.#view())
   }
 
-  /** What the mesh takes from services: where their addresses are, and the names. */
+  /** What the mesh takes from services: their addresses, names and ports. */
   meshInputs(): unknown {
     const led = this.placement.members.flatMap(({ id, serviceAddresses: own }) =>
       own ? [[id, own]] : [],
     )
-    return [led, inputs.hostEntries(this.#view())]
+    return [led, inputs.meshData(this.#view())]
   }
 
   removal(role: string): RoleWork | undefined {
@@ -316,7 +316,7 @@ export class Services {
       desired,
       nodes: this.#directory.nodes(members),
       groups: this.#directory.groups(members, desired.groups ?? {}, choices),
-      hasServices: works.some(({ service }) => service !== undefined),
+      works,
       secrets: this.#port.secrets,
       open: inputs.opener(desired, this.#port.network.network.discoverySecret),
     }

@@ -14,6 +14,8 @@ import {
   failoverAfterMs,
   GROUP_NAME,
   type LeaderSpec,
+  type PortRange,
+  parsePorts,
   SECRET_NAME,
   type SecretSpec,
   type SelftestSpec,
@@ -55,6 +57,8 @@ export const SERVICE_KEYS = [
   'published_roles',
   'strict_serial',
   'users',
+  'lan_ports',
+  'mesh_ports',
 ]
 
 const MAX_ITEMS = 16
@@ -97,6 +101,12 @@ const failover: FieldReader<number> = (node, fail) => {
   throw fail(`must be ${FAILOVER_AFTER}`)
 }
 
+const ports: FieldReader<PortRange> = (node, fail) => {
+  const range = parsePorts(plainText(node, fail))
+  if (range !== undefined) return range
+  throw fail('takes ports such as 8080/tcp or 60000-61000/udp')
+}
+
 /** `{ [key]: value }`, or nothing for undefined. */
 function some<K extends string, T>(key: K, value: T | undefined): { [P in K]?: T } {
   return value === undefined ? {} : ({ [key]: value } as { [P in K]: T })
@@ -126,6 +136,8 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     ...some('remove', fields.maybe('remove', path)),
     ...some('nodeRole', fields.maybe('node_role', role)),
     ...some('publishedRoles', fields.maybe('published_roles', listOf(MAX_ITEMS, role))),
+    ...some('lanPorts', fields.maybe('lan_ports', listOf(MAX_ITEMS, ports))),
+    ...some('meshPorts', fields.maybe('mesh_ports', listOf(MAX_ITEMS, ports))),
     ...some('isSerialStrict', fields.maybe('strict_serial', yesOrNo)),
   }
 }

@@ -85,9 +85,10 @@ export function parseDesired(text: string, file: string): Desired {
  * as far as its own roles leave room.
  */
 export function withServices(written: Desired, services: readonly string[]): Desired {
-  const desired = services.includes(RELEASED.distribution.marker)
-    ? { ...written, vars: { ...RELEASED.distribution.vars, ...written.vars } }
-    : written
+  let desired = written
+  for (const { marker, vars } of [RELEASED.distribution, RELEASED.newDefaults]) {
+    if (services.includes(marker)) desired = { ...desired, vars: { ...vars, ...desired.vars } }
+  }
   const room = ROLES_MOST - [...desired.roles.values()].filter(({ isOff }) => !isOff).length
   const added = services.filter((name) => SERVICES.includes(name) && !desired.roles.has(name))
   const roles = added.slice(0, room).map((name) => [name, makeRole(name, {})] as const)

@@ -45,7 +45,7 @@ const readDay: Reader<string> = (node, name) => {
  * An id that the document does not give follows from the name. So it needs no record, and a new
  * user does not inherit the files of a removed one. Both ranges are below Debian's 60000.
  */
-const UIDS = { first: 20_000, count: 40_000 }
+export const UIDS = { first: 20_000, count: 40_000 }
 const GIDS = { first: 10_000, count: 10_000 }
 
 const hashOf = (name: string): number => createHash('sha256').update(name).digest().readUInt32BE()

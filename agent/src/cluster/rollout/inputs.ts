@@ -10,6 +10,7 @@ import { type PlacedMember, type Placement, serviceName } from '../placement/pla
 import type { PlaybookView, RoleSpec } from '../reconciler/assignment.ts'
 import { NEVER_ROTATED, type RoleSecrets, secretKey } from '../reconciler/role-secrets.ts'
 import { MESH } from '../services/builtin-roles.ts'
+import { portPolicy } from '../services/mesh/ports.ts'
 
 /** Opens a sealed value; undefined where it was not sealed for this cluster. */
 export type Open = (sealed: string) => string | undefined
@@ -68,8 +69,8 @@ export interface LocalView {
   readonly desired: Desired
   readonly nodes: readonly KnownNode[]
   readonly groups: Readonly<Record<string, readonly KnownNode[]>>
-  /** Some role is a service, so names are to resolve. */
-  readonly hasServices: boolean
+  /** The roles that are on. */
+  readonly works: readonly RoleSpec[]
   readonly secrets: Pick<RoleSecrets, 'of'>
   readonly open: Open
 }
@@ -84,13 +85,24 @@ const entryOf = ({ id, name, ipv4 = '', state, asleep }: KnownNode) => ({
 const byName = (a: { name: string }, b: { name: string }): number => (a.name < b.name ? -1 : 1)
 
 /** The lines of /etc/hosts: every member that has not departed, and every role's address. */
-export function hostEntries({ nodes, placement, hasServices }: LocalView): string[] {
-  if (!hasServices) return []
+function hostEntries({ nodes, placement, works }: LocalView): string[] {
+  if (!works.some(({ service }) => service !== undefined)) return []
   const members = nodes.filter(({ ipv4, state }) => ipv4 && (state === 'up' || state === 'down'))
   return [
     ...members.toSorted(byName).map(({ ipv4, name }) => `${ipv4} ${name}`),
     ...[...placement.addresses].map(([role, address]) => `${address} ${serviceName(role)}`),
   ]
+}
+
+export function meshData(view: LocalView): Record<string, unknown> {
+  const { desired, self, works } = view
+  const hosts = hostEntries(view)
+  const vars = { ...desired.vars, ...desired.roles.get(MESH)?.vars }
+  const here = works.filter(({ group }) => isInGroup(self, group))
+  return {
+    ...(hosts.length === 0 ? {} : { cluster_os_hosts: hosts }),
+    cluster_os_ports: portPolicy(vars, here, desired.users ?? []),
+  }
 }
 
 /** What a role knows of nodes that are not up. */
@@ -113,9 +125,7 @@ export function localData(
   view: LocalView,
   more: Readonly<Record<string, unknown>> = {},
 ): PlaybookView {
-  const hosts = hostEntries(view)
-  if (work.role === MESH)
-    return hosts.length === 0 ? {} : { localData: { cluster_os_hosts: hosts } }
+  if (work.role === MESH) return { localData: meshData(view) }
   const { values, earlier } = secretsOf(work, view)
   const users = work.service?.hasUsers === true ? usersOf(view) : undefined
   const data = {

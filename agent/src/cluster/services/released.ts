@@ -18,6 +18,8 @@ export const RELEASED = {
     marker: 'kubernetes-upstream',
     vars: { kubernetes_distribution: 'upstream' },
   },
+  /** `cluster init` stores this marker too. `status` offers the values to clusters without it. */
+  newDefaults: { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },
   helpGroups: {
     'Network boot': ['netboot'],
     'Backups and alerts': ['backup', 'monitoring'],

@@ -56,6 +56,12 @@ export interface CommandSpec {
   readonly examples: readonly string[]
 }
 
+export interface PortRange {
+  readonly protocol: 'tcp' | 'udp'
+  readonly first: number
+  readonly last: number
+}
+
 /** Paths of programs are relative in role.yml, and absolute once the agent has resolved them. */
 export interface ServiceSpec {
   /** Roles that a node applies first. */
@@ -92,6 +98,10 @@ export interface ServiceSpec {
   readonly isSerialStrict?: boolean
   /** Node roles that a member may list under `node_roles` in its published values. */
   readonly publishedRoles?: readonly string[]
+  /** Ports that the role serves to the LAN on purpose. */
+  readonly lanPorts?: readonly PortRange[]
+  /** Ports that the firewall closes outside the mesh. */
+  readonly meshPorts?: readonly PortRange[]
   /** The playbook gets the users of the configuration. */
   readonly hasUsers: boolean
 }
@@ -112,6 +122,14 @@ export function failoverAfterMs(text: string): number | undefined {
 export function durationMs(text: string): number | undefined {
   const [, count, unit = ''] = /^(\d{1,6})([smh])$/.exec(text) ?? []
   return count === undefined ? undefined : Number(count) * 1000 * 60 ** 'smh'.indexOf(unit)
+}
+
+/** `8080`, `8080/tcp` or `60000-61000/udp`; undefined for anything else. */
+export function parsePorts(text: string): PortRange | undefined {
+  const [, from, to = from, name] = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(tcp|udp))?$/.exec(text) ?? []
+  const [first, last] = [Number(from), Number(to)]
+  const isValid = first >= 1 && first <= last && last <= 65_535
+  return isValid ? { protocol: name === 'udp' ? 'udp' : 'tcp', first, last } : undefined
 }
 
 /** The files of the role that the keys name; `isProgram`: it must be executable. */

@@ -1,0 +1,67 @@
+// An upgrade switches nothing on. `status` suggests the built-in roles and the defaults that a new
+// cluster would have, until the configuration names them.
+import type { Status } from '../../cluster/agent/control/server.ts'
+import { askOnce } from '../../cluster/client/control-client.ts'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { parseDesired } from '../../cluster/config/document.ts'
+import { RELEASED } from '../../cluster/services/released.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import type { WaitFlags } from './services.ts'
+
+type Setting = keyof typeof RELEASED.newDefaults.vars
+
+export interface Offers {
+  /** Built-in roles that the cluster could have, and has never switched on or off. */
+  readonly availableRoles: readonly string[]
+  readonly availableSettings: readonly Setting[]
+}
+
+const NOTHING: Offers = { availableRoles: [], availableSettings: [] }
+
+const PURPOSES: Readonly<Record<Setting, string>> = {
+  user_ports: "to close users' ports to the LAN",
+  user_limits: "to limit each user's queued jobs, logins and builds",
+}
+
+export async function askOffers(
+  { services = [] }: Status,
+  flags: WaitFlags,
+  context: CommandContext,
+): Promise<Offers> {
+  const on = services.filter(({ isOff }) => isOff !== true).map(({ role }) => role)
+  const bases: string[] = [RELEASED.accountsRole, ...Object.values(RELEASED.addedLater)]
+  if (!on.some((role) => bases.includes(role))) return NOTHING
+  return offersOf(on, await askOnce<ConfigView>({ ask: 'config' }, flags, context))
+}
+
+/** `on`: the roles that are on. */
+export function offersOf(
+  on: readonly string[],
+  view: { documents: readonly { text: string }[]; services?: readonly string[] },
+): Offers {
+  const absent = Object.entries(RELEASED.addedLater)
+    .filter(([name, base]) => on.includes(base) && !on.includes(name))
+    .map(([name]) => name)
+  const lacksDefaults =
+    on.includes(RELEASED.accountsRole) && !view.services?.includes(RELEASED.newDefaults.marker)
+  if (absent.length === 0 && !lacksDefaults) return NOTHING
+  try {
+    const { roles, vars } = parseDesired(view.documents.at(-1)?.text ?? '', 'the configuration')
+    const settings = lacksDefaults ? (Object.keys(PURPOSES) as Setting[]) : []
+    return {
+      availableRoles: absent.filter((name) => !roles.has(name)),
+      availableSettings: settings.filter((name) => !(name in vars)),
+    }
+  } catch {
+    // The cluster's version may know keys that this command does not.
+    return NOTHING
+  }
+}
+
+export function suggestions({ availableRoles: roles, availableSettings }: Offers): string[] {
+  const names = roles.join(', ').replace(/, (?=[^,]*$)/, ' and ')
+  const enable = `this cluster can also have ${names}: cluster-os config enable ${roles.join(' ')}`
+  const set = (name: Setting): string =>
+    `${PURPOSES[name]}: cluster-os config set vars.${name} ${RELEASED.newDefaults.vars[name]}`
+  return [...(roles.length > 0 ? [enable] : []), ...availableSettings.map(set)]
+}

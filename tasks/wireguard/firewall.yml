@@ -1,0 +1,17 @@
+# A member's firewall. At boot, cos0.service has it loaded before the network comes up.
+- name: Write the firewall
+  template:
+    src: firewall.nft.j2
+    dest: /etc/cluster-os/firewall.nft
+    owner: root
+    group: root
+    mode: '0600'
+  notify: Load the firewall
+
+- name: Check that the firewall is loaded
+  command: nft list chain inet cluster_os addresses
+  register: mesh_firewall
+  check_mode: false
+  changed_when: mesh_firewall.rc != 0
+  failed_when: false
+  notify: Load the firewall
