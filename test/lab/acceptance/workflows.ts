@@ -4,8 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
 import type { Suite } from '../../harness.ts'
-import { put } from '../agents.ts'
-import { untilSlowly } from '../cluster.ts'
+import { put, untilThere } from '../agents.ts'
+import { CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import { runCell } from '../kubernetes.ts'
+import { answering, listeners } from '../outsider.ts'
 import type { ServicesLab } from './lab.ts'
 
 const EXAMPLES = join(ROOT, 'examples/workflows')
@@ -53,6 +55,31 @@ async function run(lab: ServicesLab, script: string): Promise<string> {
   }
 }
 
+const START_SCHEDULER = `import socket, subprocess
+line = "module load workflows; exec dask scheduler >/dev/null 2>&1"
+scheduler = subprocess.Popen(["bash", "-lc", line])
+print(socket.gethostname())`
+
+/** Through the hub and the notebook's proxy, as the browser asks. */
+const askDashboard = (hub: string): string => `import os, ssl, urllib.request as r
+url = "${hub}/user/demo/proxy/8787/json/identity.json"
+request = r.Request(url, headers={"Authorization": "token " + os.environ["JUPYTERHUB_API_TOKEN"]})
+print(r.urlopen(request, context=ssl._create_unverified_context()).read().decode())`
+
+async function assertSchedulerIsInside(lab: ServicesLab): Promise<void> {
+  const name = await runCell(lab.node, 'slurm', START_SCHEDULER)
+  try {
+    const node = lab.nodes.find((each) => each.name === name) ?? assert.fail(name)
+    await untilThere(lab.othersOf(node)[0], CONVERGED_MS, `bash -c '</dev/tcp/${name}/8786'`)
+    const ports = (await listeners(node)).filter(([, , port]) => port === 8786 || port === 8787)
+    assert.equal(ports.filter(([, host]) => host === node.ipv4).length, 2)
+    assert.deepEqual(await answering(node, ports), [])
+    assert.match(await runCell(lab.node, 'slurm', askDashboard(lab.hubUrl)), /"Scheduler"/)
+  } finally {
+    await runCell(lab.node, 'slurm', 'scheduler.kill()', false)
+  }
+}
+
 export function workflowTests(test: Suite, lab: ServicesLab): void {
   const stateOf = (id: string | undefined): Promise<string> =>
     lab.as('demo', `sacct --noheader --allocations --format State --jobs ${id}`)
@@ -73,6 +100,10 @@ dask config get jobqueue.slurm.interface`,
     assert.match(output, ON_SEVERAL_NODES)
     assert.match(output, /^a task failed: primes begin at 2$/m)
   })
+
+  test.campaign('workflows: Dask is closed to the LAN, and the notebook has its dashboard', () =>
+    assertSchedulerIsInside(lab),
+  )
 
   test.campaign('workflows: submitit computes on three nodes, and reports a failure', async () => {
     const output = await run(lab, 'python primes_submitit.py')
