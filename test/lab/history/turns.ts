@@ -1,11 +1,39 @@
-// A client that reads and rewrites a counter in a home, on one node after the other.
+// A client that reads and rewrites a counter in a home under a lock, on one node after the other.
+// Caches last for about a second, so the turns come in quick bursts, from programs that keep running.
+import { spawn } from 'node:child_process'
+import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { TestNode } from '../nodes.ts'
-import { asUser } from '../shared.ts'
 
-const PAUSE_MS = 500
+const PAUSE_MS = 4000
+const TURNS = 6
+
+/** For each line "FILE VALUE": answers with the old value once the file is closed. An error ends it. */
+const SWAP = `$| = 1; use Fcntl qw(:DEFAULT :flock);
+while (<STDIN>) {
+  my ($file, $next) = split;
+  sysopen F, $file, O_RDWR | O_CREAT and flock F, LOCK_EX and defined sysread F, $old, 99 or die;
+  sysseek F, 0, 0 and syswrite F, $next and close F or die;
+  print "read $old\\n";
+}`
 
 let serial = 0
+
+function swapperOn({ container }: Pick<TestNode, 'container'>) {
+  const child = spawn('docker', ['exec', '-i', '-u', 'demo', container, 'perl', '-e', SWAP], {
+    stdio: ['pipe', 'pipe', 'ignore'],
+  })
+  child.stdin.on('error', () => undefined)
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+  return {
+    /** Undefined if the node or the file has failed. */
+    async swap(file: string, next: string): Promise<string | undefined> {
+      child.stdin.write(`${file} ${next}\n`)
+      return /^read (.*)/.exec(String((await lines.next()).value))?.[1]
+    },
+    end: () => child.stdin.end(),
+  }
+}
 
 export class Turns {
   reads = 0
@@ -19,21 +47,25 @@ export class Turns {
   }
 
   async #run(nodes: readonly TestNode[], folder: string): Promise<void> {
-    let [file, last] = ['', '']
-    for (let turn = 1; !this.#isStopped; turn++) {
-      const node = nodes[turn % nodes.length] as TestNode
-      const next = String(turn).padStart(8, '0')
-      const read = file === '' ? '' : `cat ${file} && `
-      file ||= `${folder}/turns-${++serial}`
-      // In place and of the same length. The last read leaves the file in this node's cache.
-      const write = `printf ${next} | dd of=${file} conv=notrunc status=none && cat ${file} >/dev/null`
-      const { exitCode, stdout } = await node.sh(asUser('demo', read + write))
-      if (stdout !== '' || (read !== '' && exitCode === 0)) {
+    const newFile = (): string => `${folder}/turns-${process.pid}-${++serial}`
+    let [file, last] = [newFile(), '']
+    for (let burst = 0; !this.#isStopped; burst++) {
+      const pair = [burst, burst + 1]
+        .map((at) => nodes[at % nodes.length] as TestNode)
+        .map((node) => ({ name: node.name, ...swapperOn(node) }))
+      for (const { name, swap } of Array.from({ length: TURNS / 2 }, () => pair).flat()) {
+        const next = String(++serial).padStart(8, '0')
+        const old = await swap(file, next)
+        if (old === undefined) {
+          // A write that has failed may still arrive.
+          ;[file, last] = [newFile(), '']
+          break
+        }
         this.reads++
-        if (stdout !== last) this.stale.push(`${node.name} read "${stdout}" after ${last}`)
+        if (old !== last) this.stale.push(`${name} read "${old}" after "${last}" in ${file}`)
+        last = next
       }
-      // A write that has failed may still arrive.
-      ;[file, last] = exitCode === 0 ? [file, next] : ['', '']
+      for (const { end } of pair) end()
       await sleep(PAUSE_MS)
     }
   }
