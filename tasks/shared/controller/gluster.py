@@ -286,6 +286,12 @@ def heal() -> bool:
     return succeeds("gluster", "--mode=script", "volume", "heal", NAME)
 
 
+def heal_by_name() -> None:
+    """Otherwise one missed file makes the healer compare its whole folder. GlusterFS sets this only
+    for a volume that is created with several copies, and refuses while a heal is due."""
+    succeeds("gluster", "--mode=script", "volume", "heal", NAME, "granular-entry-heal", "enable")
+
+
 def remove(local: Local, addresses: tuple[str, ...], fence: list[str]) -> None:
     """A server that returns with its old list of bricks would write past its successor, so the bricks
     refuse those in `fence` until they have noticed."""

@@ -92,6 +92,9 @@ def actor_steps(view: View, local: gluster.Local) -> Iterator[Step]:
             yield f"detach {view.names([address])}", partial(gluster.detach, address)
     change = decide.next_change(view, volume, lambda: gluster.is_healed(volume))
     if change is None:
+        is_whole = not volume.filling and all(map(view.is_up, volume.servers))
+        if is_whole and len(volume.servers) > 1 and "cluster.granular-entry-heal" not in local.info:
+            yield "heal only the changed names of a folder", gluster.heal_by_name
         return
     kind, about = change
     names = view.names(about)
