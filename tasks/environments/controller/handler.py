@@ -247,6 +247,7 @@ class Handler:
             if entry["bytes"] > (room := room_for(name, kept, records, limit)):
                 raise too_large(name, room, limit)
             stored[name] = own.changed_record(stored.get(name), [entry, *kept])
+            stored[name]["uid"] = user.pw_uid
         print(f"{user.pw_name} added {name}/{entry['version']}", flush=True)
         return stored[name]
 

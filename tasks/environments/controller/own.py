@@ -7,6 +7,7 @@ down cannot bring it back.
 
 import fcntl
 import json
+import pwd
 import re
 import time
 from collections.abc import Iterable, Iterator
@@ -39,7 +40,13 @@ class Entry(TypedDict):
     bytes: int
 
 
-class Record(TypedDict):
+class Owned(TypedDict, total=False):
+    """Earlier releases did not record the owner's uid."""
+
+    uid: int
+
+
+class Record(Owned):
     """Times are in milliseconds. The newest version is first."""
 
     created: int
@@ -116,7 +123,16 @@ def changed_record(before: Record | None, versions: list[Entry]) -> Record:
     """It wins over `before`, whatever this node's clock says."""
     now = max(int(1000 * time.time()), before["changed"] + 1 if before else 0)
     created = before["created"] if before and before["versions"] else now
-    return {"created": created, "changed": now, "versions": versions}
+    record: Record = {"created": created, "changed": now, "versions": versions}
+    return {**before, **record} if before else record
+
+
+def remove_departed(records: Records, before: dict[str, int], now: dict[str, int]) -> None:
+    """By the uids of the users. A node that was down may have records of a name's next owner."""
+    for name, record in records.items():
+        uid = before.get(owner_of(name))
+        if uid is not None and uid != now.get(owner_of(name)) and record.get("uid", uid) == uid:
+            records[name] = {**record, "versions": []}
 
 
 def apply_removals(records: Records, gone: set[str], removed: dict[str, Any]) -> None:
@@ -186,7 +202,11 @@ def stored_records() -> Iterator[Records]:
         fcntl.flock(lock, fcntl.LOCK_EX)
         kept = json.loads(file.read_text()) if file.exists() else {}
         records, users = read_records(kept.get("records")), cluster_users()
-        apply_removals(records, set(kept.get("users", [])) - users, {})
+        before = kept.get("uids", {})
+        known = before | {each.pw_name: each.pw_uid for each in pwd.getpwall()}
+        uids = {name: uid for name, uid in known.items() if name in users}
+        remove_departed(records, before, uids)
+        apply_removals(records, set(kept.get("users", [])) - users - before.keys(), {})
         yield records
-        state = {"format": FORMAT, "records": records, "users": sorted(users)}
+        state = {"format": FORMAT, "records": records, "users": sorted(users), "uids": uids}
         write_file(file, json.dumps(state, sort_keys=True), 0o644)

@@ -109,3 +109,10 @@ def test_a_users_build_gets_no_password_of_the_operators_and_only_network_variab
         "PIP_INDEX_URL": "https://mirror/simple",
         "http_proxy": "http://me:mine@proxy",
     }
+
+
+def test_a_name_with_a_new_uid_loses_only_the_environments_of_its_earlier_owner() -> None:
+    owners = {"a/early": {}, "a/old": {"uid": 1}, "a/new": {"uid": 2}, "b/x": {}, "c/x": {}}
+    records = {name: record(1, 1, entry("1")) | uid for name, uid in owners.items()}
+    own.remove_departed(records, {"a": 1, "b": 3, "c": 4}, {"a": 2, "b": 3})
+    assert list(own.existing(records, {"a", "b", "c"})) == ["a/new", "b/x"]
