@@ -76,7 +76,7 @@ class Logins(Controller):
 
     def apply(self) -> None:
         with self.lock:
-            here = [each for each in self.accounts if each.name not in self.clashes]
+            here = [e for e in self.accounts if e.name not in self.clashes and e.exists]
             machine.end_sessions(here)
             machine.sync_passwords(here, self.store)
             machine.write_keys(here, self.store)
