@@ -12,11 +12,15 @@ from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.login import LoginHandler
 from jupyterhub.utils import new_token
 from node import SETTINGS, gate
+from sqlalchemy import text
 from throttle import Throttle
 from tornado import ioloop, web
 
 # Each user's last day. The playbook writes it.
 LAST_DAYS = Path("/etc/accounts/last-days-v1.json")
+PASSWD = LAST_DAYS.with_name("passwd")
+# Our table in the hub's database: whose logins and tokens each name has.
+UIDS = "cluster_os_uids_v1"
 SWEEP_S = 5
 THROTTLE = Throttle()
 
@@ -56,6 +60,24 @@ class Sweep:
         gone = {name for (name,) in self.hub.db.query(orm.User.name) if days.get(name, "") < today}
         self.ended &= gone
         await asyncio.gather(*map(self.end, gone - self.ended))
+        await self.end_replaced()
+
+    async def end_replaced(self) -> None:
+        """A name may get a new owner between two sweeps, or while the hub is down."""
+        rows = [line.split(":") for line in PASSWD.read_text().splitlines() if line]
+        uids = {row[0]: int(row[2]) for row in rows}
+        db = self.hub.db
+        db.execute(text(f"create table if not exists {UIDS} (name text primary key, uid integer)"))
+        known = text(f"select name, uid from users left join {UIDS} using (name)")
+        for name, before in db.execute(known).all():
+            if uids.get(name, before) == before:
+                continue
+            if before is not None:
+                await self.end(name)
+            if before is None or name in self.ended:
+                values = {"name": name, "uid": uids[name]}
+                db.execute(text(f"replace into {UIDS} values (:name, :uid)"), values)
+                db.commit()
 
     async def end(self, name: str) -> None:
         user = self.hub.users[name]
