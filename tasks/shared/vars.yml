@@ -57,6 +57,7 @@ shared_files: "{{ {} if shared_machine.obstacle else shared_mount_files | combin
 shared_settings:
   address: "{{ cluster_os_ipv4 }}"
   users: "{{ dict(cluster_os_users | map(attribute='name') | zip(cluster_os_users | map(attribute='uid'))) }}"
+  former_uids: "{{ cluster_os_users | selectattr('former_uids', 'defined') | list | items2dict(key_name='name', value_name='former_uids') }}"
   groups: "{{ shared_groups }}"
   homes: "{{ shared_name == 'shared' and shared_homes | default(true) | bool }}"
   brick_folder: "{{ shared_brick_folder | default('/srv/' ~ shared_unit) }}"

@@ -22,6 +22,12 @@
   file: {path: "{{ item.0 }}/{{ item.1 }}", state: absent}
   loop: "{{ [users_keys_folder, users_folder] | product(users_found.removed) | list }}"
 
+- name: Set the homes of earlier namesakes aside, and bring those of returning users back
+  command:
+    argv: [mv, --no-target-directory, "{{ item.0 }}", "{{ item.1 }}"]
+  loop: "{{ users_found.moves }}"
+  changed_when: true
+
 # Before the account exists, so that an interrupted run does not take it for a local one.
 - name: Record the managed accounts
   copy: {dest: "{{ users_folder }}/{{ item.name }}", content: "{{ item.marker }}", mode: '0644'}

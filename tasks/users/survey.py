@@ -13,6 +13,7 @@ from typing import Any
 User = dict[str, Any]
 MANAGED, KEYS = map(Path, sys.argv[1:])
 DAY_S = 86400
+HOMES = Path("/home")
 
 
 def find(look_up: Callable[[Any], Any], key: str | int) -> Any:
@@ -26,13 +27,32 @@ def text_of(path: Path) -> str | None:
     return path.read_text(errors="replace") if path.exists() else None
 
 
+def is_replaced(user: User) -> bool:
+    """This node has missed the removal of an earlier person of that name."""
+    account = find(pwd.getpwnam, user["name"])
+    is_former = account is not None and account.pw_uid in user.get("former_uids", [])
+    return is_former and (MANAGED / user["name"]).exists()
+
+
+def home_moves(user: User) -> list[list[str]]:
+    """For a new account: an earlier person's home goes to NAME@UID, and this person's comes back."""
+    home, own = HOMES / user["name"], HOMES / f"{user['name']}@{user['uid']}"
+    moves = []
+    if home.exists():
+        if (owner := home.stat().st_uid) not in user.get("former_uids", []):
+            return []
+        moves.append([str(home), f"{home}@{owner}"])
+    return [*moves, [str(own), str(home)]] if own.exists() else moves
+
+
 def clash_of(user: User) -> str:
     name, uid = user["name"], int(user["uid"])
     if not (MANAGED / name).exists() and find(pwd.getpwnam, name):
         return "a local account has that name"
     if (other := find(pwd.getpwuid, uid)) and other.pw_name != name:
         return f"uid {uid} belongs to the local account {other.pw_name}"
-    if (other := find(grp.getgrnam, name)) and other.gr_gid != uid:
+    own_gids = [uid, *user.get("former_uids", [])]
+    if (other := find(grp.getgrnam, name)) and other.gr_gid not in own_gids:
         return "a local group has that name"
     if (other := find(grp.getgrgid, uid)) and other.gr_name != name:
         return f"gid {uid} belongs to the local group {other.gr_name}"
@@ -52,7 +72,7 @@ def with_expiry(user: User) -> User:
     if "expires" in user:
         marker = "expires\n"
         ends = ((date.fromisoformat(user["expires"]) - date(1970, 1, 1)).days + 1) * DAY_S
-    account = find(pwd.getpwnam, user["name"])
+    account = None if is_replaced(user) else find(pwd.getpwnam, user["name"])
     own = {"marker": marker, "ends": ends, "home": account.pw_dir if account else ""}
     return user | own | {"password": "", "invitation": ""}
 
@@ -87,20 +107,23 @@ def survey(users: list[User]) -> dict[str, object]:
             groups[member].add(group.gr_name)
     shadow = [line.split(":") for line in (text_of(Path("/etc/shadow")) or "").splitlines()]
     days = {fields[0]: fields[7] for fields in shadow if len(fields) > 7}
+    staying = {user["name"] for user in users if not is_replaced(user)}
+    differing = [
+        user
+        for user in map(with_expiry, wanted)
+        if not is_current(user, groups[user["name"]], days.get(user["name"], ""))
+    ]
     return {
         "clashes": clashes,
         "has_sshd": Path("/etc/pam.d/sshd").exists(),
-        "removed": sorted({each.name for each in MANAGED.glob("[!.]*")} - groups.keys()),
+        "removed": sorted({each.name for each in MANAGED.glob("[!.]*")} - staying),
+        "moves": [move for user in differing if not user["home"] for move in home_moves(user)],
         "groups": {
             k: v for user in wanted for k, v in missing_groups(user).items() if k not in groups
         },
         "ssh": [user["name"] for user in wanted if user["ssh_keys"] or "invitation" in user],
         "may_set_key": [user["name"] for user in wanted if user["password"]],
-        "differing": [
-            user
-            for user in map(with_expiry, wanted)
-            if not is_current(user, groups[user["name"]], days.get(user["name"], ""))
-        ],
+        "differing": differing,
     }
 
 

@@ -13,6 +13,7 @@ from typing import Any
 import group_folders
 from cluster_os.system import Failure, run
 from home_files import SKELETON, entries
+from namesakes import swap_home
 from system import MOUNT, PROGRAM, RUN, SETTINGS, STATE, read_object, succeeds, write_json
 from units import answers, mounted_source
 from view import View, view_of
@@ -50,8 +51,8 @@ def created_ns(name: str) -> int:
 
 
 def is_new(name: str, record: dict[str, Any]) -> bool:
-    """Records of earlier releases do not say."""
-    return bool(record.get("created_ns", created_ns(name)) != created_ns(name))
+    """Records of earlier releases do not say, so their homes are checked once more."""
+    return bool(record.get("created_ns") != created_ns(name))
 
 
 def is_advancing() -> bool:
@@ -68,7 +69,8 @@ def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
     found = []
     for name in sorted(names):
         account = account_of(name)
-        if account is None:
+        # With another uid, the name has a new owner whom one of the two roles does not know yet.
+        if account is None or users.get(name, account.pw_uid) != account.pw_uid:
             continue
         is_shared = account.pw_dir == str(HOMES / name)
         record = records.get(name, {})
@@ -214,6 +216,7 @@ def work(node: str) -> None:
             account = account_of(name)
             try:
                 if account and name in view.users:
+                    swap_home(HOMES / name, account.pw_uid, view.former_uids.get(name, []))
                     move_in(account, node, source, partial(note, name))
                 elif account:
                     move_out(account)

@@ -68,6 +68,8 @@ class View:
     # By address, in the order of their names.
     nodes: dict[str, Node]
     users: dict[str, int]
+    # By user, the uids of removed users of the same name.
+    former_uids: dict[str, list[int]]
     # The users' groups, with the gids that the cluster has given them.
     groups: dict[str, int]
     brick_folder: str
@@ -182,6 +184,7 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
     return View(
         address=own,
         nodes=nodes_of(cluster, own) if cluster else {},
+        former_uids=given.get("former_uids", {}),
         users={name: uid for name, uid in users.items() if matches(PLAIN_NAME, name)},
         groups={k: gid for k, gid in given.get("groups", {}).items() if matches(PLAIN_NAME, k)},
         brick_folder=folder,
