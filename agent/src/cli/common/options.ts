@@ -28,9 +28,10 @@ export const CONFIG_ACTIONS = [
   'apply',
   'history',
   'diff',
+  'revert',
   'seal',
 ] as const
-export const USER_ACTIONS = ['add', 'import', 'invite', 'remove', 'list'] as const
+export const USER_ACTIONS = ['add', 'import', 'invite', 'remove', 'purge', 'list'] as const
 export const ARTIFACT_ACTIONS = ['add', 'list'] as const
 export const OPERATOR_ACTIONS = ['add', 'list', 'renew', 'revoke'] as const
 export const BUNDLE_ACTIONS = ['build', 'sign', 'push', 'list'] as const

@@ -24,11 +24,13 @@ import { ClusterError } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
+import { Uids } from '../users/uids.ts'
 import { refuseLosses } from './config-check.ts'
 
 export interface ConfigFlags extends OperatingFlags, WaitFlags {
   readonly json?: boolean
   readonly replaces?: string
+  readonly samePerson?: boolean
 }
 
 export async function applyConfig(
@@ -62,9 +64,13 @@ export async function applyConfig(
       },
     )
   }
-  await refuseLosses(document, view, flags, context)
+  const uids = new Uids(view, flags, context)
+  // A signed document cannot be completed. The next change takes its removals from the history.
+  if (signed !== undefined) uids.check(document)
+  const text = signed === undefined ? uids.recorded(uids.filledIn(document)) : document
+  await refuseLosses(text, view, flags, context)
   const act = flags.check === true ? checkDocument : applyDocument
-  return act({ signed, document, name: file }, view, flags, context)
+  return act({ signed, document: text, name: file }, view, flags, context)
 }
 
 /** `--check`: shows how the document differs, and with `--diff` how the nodes would. */

@@ -17,6 +17,7 @@ import { parseYaml } from '../../shared/yaml/parse.ts'
 import { nowS, operatorFolder } from '../common/operator-keys.ts'
 import { followRollout } from '../history/rollout.ts'
 import { waitLimitMs } from '../node/services.ts'
+import { Uids } from '../users/uids.ts'
 import {
   activeConfig,
   applyDocument,
@@ -96,21 +97,24 @@ export async function editConfig(flags: ConfigFlags, context: CommandContext): P
 
 /**
  * Shows the difference, applies it, and waits unless told not to. `view`: what the change is based
- * on. `role`: the only one that is waited for.
+ * on. `role`: the only one that is waited for. `isEarlier`: the document was active before, so its
+ * users are the people of that time.
  */
 export async function changeConfig(
-  change: NewDocument & { readonly role?: string | undefined },
+  given: NewDocument & { readonly role?: string | undefined; readonly isEarlier?: boolean },
   view: ConfigView,
   flags: ConfigFlags,
   context: CommandContext,
 ): Promise<number> {
-  const { document, role } = change
   const now = await activeConfig(flags, context)
   if (now.version !== view.version) {
     throw new ClusterError('DESIRED', `version ${now.version} has become active meanwhile`, {
       hint: 'nothing was changed; see cluster-os config diff, and try again',
     })
   }
+  const uids = new Uids(now, flags, context)
+  const document = uids.recorded(given.isEarlier ? given.document : uids.filledIn(given.document))
+  const change = { ...given, document }
   await refuseLosses(document, now, flags, context)
   const inForce = now.documents.at(-1)
   if (flags.check === true) return checkDocument(change, now, flags, context)
@@ -118,7 +122,7 @@ export async function changeConfig(
   await applyDocument(change, now, { ...rest, wait: false }, context)
   if (flags.wait === false) return 0
   const isNew = inForce?.text !== document
-  const rollout = { version: (now.version ?? 0) + Number(isNew), isNew, role }
+  const rollout = { version: (now.version ?? 0) + Number(isNew), isNew, role: given.role }
   return followRollout(rollout, { ...flags, wait: true }, context)
 }
 

@@ -8,13 +8,15 @@ import { parseDesired } from '../../cluster/config/document.ts'
 import type { StoredDocument } from '../../cluster/config/history.ts'
 import { utcText } from '../../cluster/identity/dates.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { CONFIG_ACTIONS } from '../common/options.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
-import { applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
-import { editConfig, enableRoles, setConfig } from './config-edit.ts'
+import { waitLimitMs } from '../node/services.ts'
+import { activeConfig, applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
+import { changeConfig, editConfig, enableRoles, setConfig } from './config-edit.ts'
 import { sealCommand } from './seal.ts'
 
 /** The words that the editing actions take, and their number. */
@@ -22,13 +24,15 @@ const FORMS: Readonly<Record<string, readonly [string, number]>> = {
   set: ['KEY VALUE', 2],
   unset: ['KEY', 1],
   edit: ['no word', 0],
+  revert: ['VERSION', 1],
 }
 const EDITING = [...Object.keys(FORMS), 'enable']
 
 /** Flags that mean something to some actions only. */
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   check: ['apply', ...EDITING],
-  diff: ['apply', ...EDITING],
+  diff: ['apply', 'history', ...EDITING],
+  samePerson: ['apply', 'set', 'edit', 'revert'],
   wait: ['apply', ...EDITING],
   timeout: ['apply', ...EDITING],
   passwordFile: ['apply', ...EDITING],
@@ -46,7 +50,7 @@ export async function configCommand(
 ): Promise<number> {
   const act = actionOf('config', action, CONFIG_ACTIONS)
   refuseStray(`config ${act}`, OWN_FLAGS, flags)
-  if (flags.diff === true && flags.check !== true) {
+  if (flags.diff === true && flags.check !== true && act !== 'history') {
     throw new ClusterError('USAGE', '--diff needs --check', {
       hint: 'to see what a change has done: cluster-os logs ROLE --diff',
     })
@@ -63,6 +67,7 @@ export async function configCommand(
   }
   if (act === 'edit') return editConfig(flags, context)
   if (act === 'set' || act === 'unset') return setConfig(which ?? '', value, flags, context)
+  if (act === 'revert') return revert(which ?? '', flags, context)
   if (act === 'apply') return applyConfig(which, flags, context)
   if (act === 'seal') return sealCommand(which, flags, context)
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
@@ -73,16 +78,39 @@ export async function configCommand(
   return 0
 }
 
-function history({ documents }: ConfigView, { json }: ConfigFlags, context: CommandContext): void {
+/** Signs an earlier document as a new version. */
+async function revert(which: string, flags: ConfigFlags, context: CommandContext): Promise<number> {
+  waitLimitMs({ ...flags, wait: flags.wait !== false })
+  const view = await activeConfig(flags, context)
+  const document = versionOf(which, view).text
+  return changeConfig({ document, name: `version ${which}`, isEarlier: true }, view, flags, context)
+}
+
+function changes(newest: readonly StoredDocument[], context: CommandContext): void {
+  for (const [at, { version, date, operator, key = 'not stored', text }] of newest.entries()) {
+    const before = newest[at + 1]
+    const title = `version ${version}, signed ${utcText(date)} by ${operator}, key ${key}`
+    context.write(`${escapeLine(title)}\n`)
+    // The difference then includes the changes of other versions, perhaps by other operators.
+    if ((before?.version ?? 0) < version - 1) {
+      context.write(`this member does not have version ${version - 1}\n`)
+    }
+    context.write(`${differenceTo(before, text, `version ${version}`, context)}\n`)
+  }
+}
+
+function history({ documents }: ConfigView, flags: ConfigFlags, context: CommandContext): void {
   const newest = documents.toReversed()
-  if (json === true) return context.write(`${JSON.stringify(newest, null, 2)}\n`)
-  const rows = newest.map(({ version, date, operator, digest }) => [
+  if (flags.json === true) return context.write(`${JSON.stringify(newest, null, 2)}\n`)
+  if (flags.diff === true) return changes(newest, context)
+  const rows = newest.map(({ version, date, operator, digest, key }) => [
     String(version),
     utcText(date),
     operator,
     digest.slice(0, 16),
+    key?.slice(0, 20) ?? '-',
   ])
-  context.write(`${table([['VERSION', 'SIGNED', 'OPERATOR', 'SHA256'], ...rows])}\n`)
+  context.write(`${table([['VERSION', 'SIGNED', 'OPERATOR', 'SHA256', 'KEY'], ...rows])}\n`)
 }
 
 /** What is shown can be changed and applied, byte for byte. */

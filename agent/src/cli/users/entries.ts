@@ -23,6 +23,7 @@ export interface UserFlags extends ConfigFlags {
   readonly validFor?: string
   readonly url?: string
   readonly out?: string
+  readonly archive?: string
 }
 
 export type Entry = { readonly name: string; readonly uid: number | string } & {
@@ -86,7 +87,7 @@ export function withUsers(view: ConfigView, entries: readonly Entry[]): string {
       'DESIRED',
       `the configuration would be over ${DOCUMENT_MOST_BYTES / 1024} KiB`,
       {
-        hint: 'it holds about 1,300 invited users; remove those of past terms: cluster-os user remove NAME...',
+        hint: 'it holds about 1,300 invited users; remove those of past terms: cluster-os user remove NAME..., then user purge',
       },
     )
   }

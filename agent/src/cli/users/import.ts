@@ -10,6 +10,7 @@ import { table } from '../common/table.ts'
 import { type Person, type Problem, readClassList } from './class-list.ts'
 import { checkEntry, type Entry, lastDayOf, type UserFlags, usersOf } from './entries.ts'
 import { applyWithInvitations } from './invitations.ts'
+import { Uids } from './uids.ts'
 
 const MAX_BYTES = 4 * 2 ** 20
 /** Accounts and groups of the system that an address may well begin with. */
@@ -74,11 +75,10 @@ export async function importUsers(
 ): Promise<number> {
   const users = usersOf(view)
   const groups = [flags.group, flags.groups].join(',').split(',').filter(Boolean)
-  const uids = users.map(({ uid }) => uid)
+  const uids = new Uids(view, flags, context)
   const rows = readPeople(file, users, groups, flags, context).map(({ name, comment, email }) => {
     const before = users.find((user) => user.name === name)
-    const uid = before?.uid ?? uidFor(name, uids)
-    uids.push(uid)
+    const uid = before?.uid ?? uids.allocate(name)
     const listed = {
       comment: before?.comment || comment,
       email: before?.email ?? (email || undefined),
@@ -114,5 +114,5 @@ export async function importUsers(
     flags.invite === false
       ? { invited: [], others: [...added, ...changed] }
       : { invited: added, others: changed }
-  return applyWithInvitations(change, view, flags, context)
+  return applyWithInvitations({ ...change, uids }, view, flags, context)
 }

@@ -15,6 +15,7 @@ import { nowS, operatorFolder, placeOf } from '../common/operator-keys.ts'
 import { applyDocument } from '../config/config-apply.ts'
 import { askMembers } from '../node/members.ts'
 import { type Entry, type UserFlags, withUsers } from './entries.ts'
+import type { Uids } from './uids.ts'
 
 /** A spreadsheet may split at any of three delimiters, and runs what starts like a formula. */
 const csvCell = (text: string): string =>
@@ -41,7 +42,7 @@ async function pageOf(flags: UserFlags, context: CommandContext): Promise<string
 
 /** An invitation replaces the person's password. */
 export async function applyWithInvitations(
-  { invited, others }: { readonly invited: readonly Entry[]; readonly others: readonly Entry[] },
+  { invited, others, uids }: { invited: readonly Entry[]; others: readonly Entry[]; uids: Uids },
   view: ConfigView,
   flags: UserFlags,
   context: CommandContext,
@@ -58,7 +59,7 @@ export async function applyWithInvitations(
     const digest = createHash('sha256').update(token).digest('hex').slice(0, 32)
     return { token, entry: { ...entry, password: undefined, invitation: `1:${untilS}:${digest}` } }
   })
-  const document = withUsers(view, [...links.map(({ entry }) => entry), ...others])
+  const document = uids.recorded(withUsers(view, [...links.map(({ entry }) => entry), ...others]))
   if (flags.check === true) {
     context.write('nothing was changed: this was a check\n')
     return 0

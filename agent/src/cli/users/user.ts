@@ -1,6 +1,6 @@
 // cluster-os user: adds, invites, removes and lists the users of the configuration.
 import { sealValue } from '../../cluster/config/sealed.ts'
-import { hasExpired, type User, uidFor } from '../../cluster/config/users.ts'
+import { hasExpired, type User } from '../../cluster/config/users.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { hashPassword } from '../../engine/template/filters/password.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -25,15 +25,18 @@ import {
 } from './entries.ts'
 import { importUsers } from './import.ts'
 import { applyWithInvitations } from './invitations.ts'
+import { Uids } from './uids.ts'
 
 const flagsOf = (names: string, ...actions: string[]) =>
   names.split(' ').map((name) => [name, actions] as const)
 const OWN_FLAGS = Object.fromEntries([
   ...flagsOf('uid comment email shell sshKey askUserPassword userPasswordFile', 'add'),
-  ...flagsOf('groups expires', 'add', 'import'),
+  ...flagsOf('groups expires samePerson', 'add', 'import'),
   ...flagsOf('group prefix noInvite', 'import'),
-  ...flagsOf('validFor url out force', 'import', 'invite'),
-  ...flagsOf('wait timeout check', 'add', 'import', 'invite', 'remove'),
+  ...flagsOf('validFor url out', 'import', 'invite'),
+  ...flagsOf('force', 'import', 'invite', 'purge'),
+  ...flagsOf('archive', 'purge'),
+  ...flagsOf('wait timeout check', 'add', 'import', 'invite', 'remove', 'purge'),
   ...flagsOf('json', 'list'),
 ])
 const HASH_ROUNDS = 100_000
@@ -49,6 +52,7 @@ export async function userCommand(
   const view = await activeConfig(flags, context)
   const users = usersOf(view)
   if (act === 'list') return list(users, flags, context)
+  if (act === 'purge') return (await import('./purge.ts')).purgeUsers(words, view, flags, context)
   const [name] = words
   if (name === undefined || (words.length > 1 && (act === 'add' || act === 'import'))) {
     const [what, example] = act === 'import' ? ['file', 'class.csv'] : ['name', 'alice']
@@ -64,21 +68,26 @@ export async function userCommand(
       hint: 'see: cluster-os user list',
     })
   }
+  const uids = new Uids(view, flags, context)
   if (act === 'invite') {
     refuseExpired(named)
-    return applyWithInvitations({ invited: named, others: [] }, view, flags, context)
+    return applyWithInvitations({ invited: named, others: [], uids }, view, flags, context)
   }
   const document =
     act === 'add'
-      ? withUsers(view, [await entryOf(name, named[0], users, flags, context)])
+      ? withUsers(view, [await entryOf(name, named[0], uids, flags, context)])
       : withoutUsers(view, words)
-  const change = { document, name: `user ${name}` }
+  const change = { document: uids.recorded(document), name: `user ${name}` }
   if (flags.check === true) return checkDocument(change, view, flags, context)
   const code = await applyDocument(change, view, flags, context)
   if (act === 'add' && flags.wait === true && code === 0) {
     context.write(`the account ${name} is ready\n`)
   }
-  if (act === 'remove') context.write(`the files of ${words.join(', ')} stay on the nodes\n`)
+  if (act === 'remove') {
+    context.write(
+      `the files of ${words.join(', ')} stay on the nodes until: cluster-os user purge\n`,
+    )
+  }
   return code
 }
 
@@ -125,20 +134,23 @@ function list(users: readonly User[], { json }: UserFlags, context: CommandConte
 async function entryOf(
   name: string,
   before: User | undefined,
-  users: readonly User[],
+  uids: Uids,
   flags: UserFlags,
   context: CommandContext,
 ): Promise<Entry> {
-  const uid =
-    flags.uid ??
-    before?.uid ??
-    uidFor(
-      name,
-      users.map((user) => user.uid),
-    )
+  const formerUid = uids.returning(name)
+  if (flags.samePerson === true && (flags.uid ?? formerUid ?? before) === undefined) {
+    throw new ClusterError('USAGE', `there is no record of a removed user ${name}`, {
+      hint: 'add --uid with the number from: cluster-os user purge --check',
+    })
+  }
+  const uid = flags.uid ?? formerUid ?? before?.uid ?? uids.allocate(name)
   if (before !== undefined && String(before.uid) !== String(uid)) {
     throw new ClusterError('USAGE', `${name} has the uid ${before.uid}`, {
-      hint: 'a user keeps it',
+      hint:
+        formerUid === undefined
+          ? 'a user keeps it'
+          : `for the earlier account, remove ${name}, then add it with --same-person --uid ${formerUid}`,
     })
   }
   const fields = {

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { isDiskFull } from '../../shared/errors.ts'
 import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import { utcText } from '../identity/dates.ts'
-import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { ConfigStatement } from '../protocol/statement.ts'
 import { type Desired, NOTHING_DESIRED, parseDesired, withServices } from './document.ts'
 import { type StoredDocument, storeDocuments, storedDocuments } from './history.ts'
@@ -227,6 +227,7 @@ export class DesiredState {
       digest,
       date,
       operator: this.#port.nameOf(signer),
+      key: nodeIdOf(signer),
       text,
     }
     const current = this.#understood(kept)

@@ -12,6 +12,7 @@ import { RELEASED } from '../services/released.ts'
 import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
 import { type Groups, groupReference, readGroups } from './groups.ts'
 import { bad, entriesOf, matching, namesOf, readKeys } from './readers.ts'
+import { type RemovedUsers, readRemoved } from './removed-users.ts'
 import { readSealed } from './sealed.ts'
 import { readUsers, type User } from './users.ts'
 
@@ -43,6 +44,7 @@ export interface Desired {
   readonly vars: Readonly<Record<string, unknown>>
   readonly groups?: Groups
   readonly users?: readonly User[]
+  readonly removedUsers?: RemovedUsers
   /** The services that the cluster was created with. */
   readonly initialRoles?: readonly string[]
 }
@@ -77,7 +79,9 @@ export function parseDesired(text: string, file: string): Desired {
     groups: () => groups,
     users: readUsers,
   })
-  return { ...said, roles: new Map([...builtIn, ...(said.roles ?? [])]), vars: said.vars ?? {} }
+  const roles = new Map([...builtIn, ...(said.roles ?? [])])
+  const removedUsers = readRemoved(text)
+  return { ...said, roles, vars: said.vars ?? {}, ...(removedUsers.size > 0 && { removedUsers }) }
 }
 
 /**

@@ -11,6 +11,8 @@ export interface StoredDocument {
   readonly date: number
   /** The name of the operator. */
   readonly operator: string
+  /** The id of the operator's key. Earlier releases did not store it. */
+  readonly key?: string
   readonly text: string
 }
 

@@ -41,10 +41,7 @@ const readDay: Reader<string> = (node, name) => {
   throw bad(node.at, `${name} must be a day such as 2027-06-30`)
 }
 
-/**
- * An id that the document does not give follows from the name. So it needs no record, and a new
- * user does not inherit the files of a removed one. Both ranges are below Debian's 60000.
- */
+/** An id that the document does not give follows from the name. Both are below Debian's 60000. */
 const UIDS = { first: 20_000, count: 40_000 }
 const GIDS = { first: 10_000, count: 10_000 }
 

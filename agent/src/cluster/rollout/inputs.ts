@@ -2,8 +2,9 @@
 // are data, so nothing that a user or another node has written is rendered as a template.
 import { createHash } from 'node:crypto'
 import type { Desired } from '../config/document.ts'
+import { uidsByName } from '../config/removed-users.ts'
 import { openValue } from '../config/sealed.ts'
-import { gidFor } from '../config/users.ts'
+import { gidFor, uidFor } from '../config/users.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, serviceName } from '../placement/placement.ts'
@@ -169,8 +170,14 @@ export function secretsOf(
 }
 
 function usersOf({ desired, open }: LocalView) {
+  const removed = uidsByName(desired.removedUsers ?? new Map())
+  const present = new Set(desired.users?.map(({ uid }) => uid))
+  // Earlier releases gave out the name's default uid, and recorded no removal.
+  const formerUids = (name: string): number[] =>
+    [...new Set(removed.get(name)).add(uidFor(name))].filter((uid) => !present.has(uid))
   return (desired.users ?? []).map(({ password, groups, keys, ...user }) => ({
     ...user,
+    former_uids: formerUids(user.name),
     ssh_keys: keys,
     groups: groups.map((name) => ({ name, gid: gidFor(name) })),
     password: (password && open(password)) ?? '',

@@ -129,3 +129,22 @@ export class LargeFile {
     return this.digest('md5')
   }
 }
+
+/** Writes a private file whole or not at all. `check` gets the draft, and refuses it by throwing. */
+export async function writeStreamDurable(
+  path: string,
+  chunks: AsyncIterable<Uint8Array>,
+  check: (draft: string) => Promise<void>,
+): Promise<void> {
+  const draft = `${path}.part`
+  removeFile(draft)
+  const file = await open(draft, 'wx', 0o600)
+  try {
+    for await (const chunk of chunks) await file.appendFile(chunk)
+    await check(draft)
+    await settle(file, draft, path)
+  } finally {
+    await file.close()
+    removeFile(draft)
+  }
+}
