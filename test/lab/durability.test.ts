@@ -7,6 +7,7 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { powerTests } from './acceptance/power.ts'
 import { addDataDisk } from './disks.ts'
 import { files, localHomes } from './scenarios/files.ts'
+import { namesakes } from './scenarios/namesakes.ts'
 import { system } from './scenarios/system.ts'
 
 const test = labSuite('lab/durability', {
@@ -19,6 +20,7 @@ const test = labSuite('lab/durability', {
     'tasks/system',
     'tasks/users',
     'agent/src/cli/operate',
+    'agent/src/cli/users',
   ],
   timeoutMs: 1_500_000,
   campaign: true,
@@ -29,6 +31,7 @@ test.before(() => lab.start('users,shared,slurm,accounting', (node) => addDataDi
 test.after(() => lab.cluster.started.remove())
 
 files.addTo(test, lab)
+namesakes.addTo(test, lab)
 backupTests(test, lab)
 backupFaultTests(test, lab)
 backupServerTests(test, lab)

@@ -56,6 +56,19 @@ test('an expired or removed user loses open and new SSH sessions, and keeps the 
   assert.equal(await second.read('ls /home/jane.doe'), 'thesis-0\nthesis-1')
 })
 
+test.campaign('a namesake gets a new local home, and the same person the old one', async () => {
+  await lab.operator.operated('user add tom')
+  const uid = await lab.as('tom', 'touch diary; id -u')
+  for (const [flags, files] of [
+    ['', ''],
+    [`--same-person --uid ${uid}`, 'diary'],
+  ]) {
+    await lab.operator.operated('user remove tom')
+    await lab.operator.operated(`user add tom ${flags}`)
+    assert.equal(await lab.as('tom', 'ls ~'), files)
+  }
+})
+
 test.campaign('a thousand imported users get their accounts', async () => {
   await put(lab.node, Buffer.from(classList(1000)), '/root/class.csv')
   for (const words of [
