@@ -24,8 +24,8 @@ import { ClusterError } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
-import { Uids } from '../users/uids.ts'
 import { refuseLosses } from './config-check.ts'
+import { Uids } from './uids.ts'
 
 export interface ConfigFlags extends OperatingFlags, WaitFlags {
   readonly json?: boolean

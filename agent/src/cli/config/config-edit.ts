@@ -17,7 +17,6 @@ import { parseYaml } from '../../shared/yaml/parse.ts'
 import { nowS, operatorFolder } from '../common/operator-keys.ts'
 import { followRollout } from '../history/rollout.ts'
 import { waitLimitMs } from '../node/services.ts'
-import { Uids } from '../users/uids.ts'
 import {
   activeConfig,
   applyDocument,
@@ -26,6 +25,7 @@ import {
   type NewDocument,
 } from './config-apply.ts'
 import { refuseLosses } from './config-check.ts'
+import { Uids } from './uids.ts'
 
 const SOURCE = 'the configuration'
 

@@ -81,6 +81,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'apply FILE': 'replace it by a file',
     history: 'list the latest versions',
     'diff [FILE|VERSION]': 'compare it with a file or an earlier version',
+    'revert VERSION': 'go back to an earlier version, and wait for the nodes',
     'seal [FILE]': 'encrypt a secret for use in it',
   },
   user: {
@@ -88,6 +89,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'import FILE': 'create the accounts of a class list in CSV, each with an invitation',
     'invite NAME...': 'replace the password by a one-time link that sets a new one',
     'remove NAME...': 'remove the account; its files stay',
+    'purge [NAME...]': 'list the homes of removed users, ask, and delete them',
     list: 'list the accounts',
   },
   bundle: {

@@ -7,10 +7,10 @@ import { ClusterError } from '../../shared/errors.ts'
 import { readShortText } from '../../shared/sys/files.ts'
 import { nowS } from '../common/operator-keys.ts'
 import { table } from '../common/table.ts'
+import { Uids } from '../config/uids.ts'
 import { type Person, type Problem, readClassList } from './class-list.ts'
 import { checkEntry, type Entry, lastDayOf, type UserFlags, usersOf } from './entries.ts'
 import { applyWithInvitations } from './invitations.ts'
-import { Uids } from './uids.ts'
 
 const MAX_BYTES = 4 * 2 ** 20
 /** Accounts and groups of the system that an address may well begin with. */

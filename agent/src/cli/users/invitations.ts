@@ -13,9 +13,9 @@ import { ClusterError } from '../../shared/errors.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 import { nowS, operatorFolder, placeOf } from '../common/operator-keys.ts'
 import { applyDocument } from '../config/config-apply.ts'
+import type { Uids } from '../config/uids.ts'
 import { askMembers } from '../node/members.ts'
 import { type Entry, type UserFlags, withUsers } from './entries.ts'
-import type { Uids } from './uids.ts'
 
 /** A spreadsheet may split at any of three delimiters, and runs what starts like a formula. */
 const csvCell = (text: string): string =>

@@ -13,6 +13,7 @@ import { newPasswordOf } from '../common/password-prompt.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
 import { activeConfig, applyDocument, checkDocument } from '../config/config-apply.ts'
+import { Uids } from '../config/uids.ts'
 import { waitLimitMs } from '../node/services.ts'
 import {
   checkEntry,
@@ -25,7 +26,6 @@ import {
 } from './entries.ts'
 import { importUsers } from './import.ts'
 import { applyWithInvitations } from './invitations.ts'
-import { Uids } from './uids.ts'
 
 const flagsOf = (names: string, ...actions: string[]) =>
   names.split(' ').map((name) => [name, actions] as const)
