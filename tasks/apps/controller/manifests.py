@@ -24,7 +24,18 @@ def owners_of(ingresses: list[Object]) -> dict[str, str]:
     }
 
 
-def render(services: list[Object], ingresses: list[Object], prefix: str) -> str:
+def groups_policy(nodes: list[Object]) -> str:
+    """`Strict` ignores an image's /etc/group. A node with containerd 1 refuses such a pod."""
+    able, unable = False, False
+    for status in (node["status"] for node in nodes):
+        if status.get("features", {}).get("supplementalGroupsPolicy"):
+            able = True
+        elif ("Ready", "True") in [(e["type"], e["status"]) for e in status.get("conditions", [])]:
+            unable = True
+    return "Strict" if able and not unable else "Merge"
+
+
+def render(services: list[Object], ingresses: list[Object], prefix: str, groups: str) -> str:
     default = [
         each
         for each in services
@@ -44,7 +55,8 @@ def render(services: list[Object], ingresses: list[Object], prefix: str) -> str:
         names = re.findall(r"[a-z0-9*][a-z0-9._-]*", annotation(service, DEFAULT_FOR).lower())
     values = {"PREFIX": prefix, "ROUTES": json.dumps(routes), "NAMES": str(names or [""])}
     values["OWNERS"] = str(owners_of(ingresses))
-    return re.sub(r"@([A-Z]+)@", lambda name: values[name[1]], read_text(STATE / "manifests.yaml"))
+    values["GROUPS_POLICY"] = groups
+    return re.sub(r"@([A-Z_]+)@", lambda name: values[name[1]], read_text(STATE / "manifests.yaml"))
 
 
 def apply(manifests: str, kubeconfig: str) -> None:

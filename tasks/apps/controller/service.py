@@ -11,6 +11,7 @@ from pathlib import Path
 
 import balancers
 import manifests
+import ownership
 import user_images
 import volumes
 from cluster_os.controller import Controller
@@ -53,7 +54,8 @@ class Apps(Controller):
         is_acting = bool(kubernetes.get("acts_for")) and not view.paused
         if is_acting:
             ingresses = self.listed(api, "/apis/networking.k8s.io/v1/ingresses")
-            self.apply(manifests.render(services, ingresses, prefix), kubernetes)
+            groups = manifests.groups_policy(api.items("/api/v1/nodes"))
+            self.apply(manifests.render(services, ingresses, prefix, groups), kubernetes)
         found = volumes.ours(self.listed(api, volumes.VOLUMES))
         wanted = balancers.balancers_in(services)
         self.published = {
@@ -61,6 +63,7 @@ class Apps(Controller):
             "ports": balancers.probe_ports(wanted, settings["address"]),
             "released": volumes.sync_local(found, view.me.id),
         }
+        ownership.sync(api, found, view.me.id)
         if is_acting:
             self.act(api, view, settings, wanted, found)
         else:
@@ -111,6 +114,7 @@ class Apps(Controller):
         users = [User(**each) for each in settings["users"]]
         if users:
             volumes.require_shared()
+            ownership.sync(api, found)
             write_file(user_images.RESULTS / "nodes", "".join(f"{e.name}\n" for e in offers), 0o644)
         if self.namespaces.sync(api, users, settings["quota"]):
             raise Waiting("setting up the users' namespaces")

@@ -139,6 +139,43 @@ test('demo has no privileges, and nothing of another user', async () => {
     assert.match((await asUser('demo', script)).stderr, message, script)
 })
 
+test("demo's pod runs under demo's ids whichever it names, and gets the files of its volumes", async () => {
+  const server = cluster.first
+  const [own, other] = (await server.read('id -u demo; id -u other')).split('\n').map(Number)
+  const ids = { runAsUser: other, runAsGroup: 999 }
+  const classes = ['shared', 'local']
+  const volumeMounts = classes.map((name) => ({ name, mountPath: `/mnt/${name}` }))
+  const show = 'echo $(id -u) $(id -G)'
+  const pod = object('v1', 'Pod', 'ids', {
+    terminationGracePeriodSeconds: 1,
+    nodeSelector: { 'kubernetes.io/hostname': server.name },
+    securityContext: { ...ids, fsGroup: other, supplementalGroups: [0, other] },
+    initContainers: [container(show, { name: 'init', securityContext: ids })],
+    containers: [container('sleep inf', { securityContext: ids, volumeMounts })],
+    volumes: classes.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
+  })
+  for (const name of classes) await demo(apply(claim(name, { storageClassName: name })))
+  await demo(`${apply(pod)}\nkubectl wait --timeout 5m --for condition=Ready pod/ids`)
+  const shown = await demo(`kubectl logs ids -c init; kubectl exec ids -- sh -c '${show}'`)
+  assert.equal(shown, `${own} ${own}\n${own} ${own}`)
+  const debug = await server.sh(`echo '${JSON.stringify({ securityContext: ids })}' >/root/ids.json
+    kubectl -n user-demo debug ids --image localhost/base:1 --profile restricted --custom /root/ids.json`)
+  assert.match(debug.stderr, /only under the uid and group of its user/)
+  // As a database under uid 999 left them. The annotation wakes the controllers.
+  for (const name of classes) {
+    const volume = await demo(`kubectl get pvc ${name} -o jsonpath={.spec.volumeName}`)
+    const parent = name === 'local' ? '/var/lib/cluster-os-apps' : '/shared/kubernetes'
+    const folder = `${parent}/volumes/${volume}`
+    await untilThere(server, CONVERGED_MS, `test $(stat -c %u ${folder}) = ${own}`)
+    await server.read(`cd ${folder} && install -d -m 700 -o 999 old && ln -s /root/ids.json link &&
+      chown 0:0 . && kubectl annotate pv ${volume} test=old`)
+    await untilThere(server, CONVERGED_MS, `test $(stat -c %u ${folder}) = ${own}`)
+    await demo(`kubectl exec ids -- touch /mnt/${name}/old/new`)
+  }
+  assert.equal(await server.read('stat -c %u /root/ids.json'), '0')
+  await demo('kubectl delete pod/ids pvc/shared pvc/local')
+})
+
 test('a database on a local volume answers through a load balancer, and keeps its data', async () => {
   const prefix = `/opt/cluster-os/envs/db/${DATABASE}`
   const volumeMounts = [
