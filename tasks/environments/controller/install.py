@@ -23,6 +23,8 @@ USER_KERNELS = ENVS / ".jupyter"
 KERNEL_PREFIX = "cluster-os-"
 FEATURES = Path("/etc/slurm/features.d/environments")
 SLURM = "/usr/local/sbin/cluster-os-slurm"
+# It is removed when SLURM is switched off; the program stays, and would wait for a controller.
+MUNGE_KEY = "/etc/munge/munge.key"
 
 
 class Kernel(NamedTuple):
@@ -206,5 +208,5 @@ def offer(keys: set[str], defaults: dict[str, str]) -> None:
 def set_features(names: list[str]) -> None:
     """Where this fails, the role slurm's probe catches up within a minute."""
     text = "".join(f"env_{name.removeprefix(OF_USER)}\n" for name in sorted(names))
-    if write_file(FEATURES, text, 0o644) and os.path.exists(SLURM):
+    if write_file(FEATURES, text, 0o644) and os.path.exists(SLURM) and os.path.exists(MUNGE_KEY):
         subprocess.run([SLURM, "node-features"], capture_output=True, check=False)
