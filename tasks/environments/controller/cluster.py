@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from . import own
+from .build_limits import BuildLimits
 from .common import PLATFORM, SHA256, VERSION, mapping, text
 from .report import Reports
 
@@ -89,6 +90,7 @@ class Cluster:
         self.knows_all_peers = self.node in members and len(self.peers) == len(others)
         self.configured = mapping(wanted["environments"])
         self.limits = own.Limits(wanted)
+        self.build_limits = BuildLimits(**wanted.get("build_limits", {}))
         self.mistakes = list(self.limits.mistakes)
         # The internal names of users' environments that exceed their limit.
         self.suspended: set[str] = set()

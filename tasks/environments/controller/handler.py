@@ -15,11 +15,13 @@ import struct
 import subprocess
 import tempfile
 import time
+from pathlib import Path
 from typing import IO, Any
 
 from cluster_os.system import Failure
 
 from . import agent, own
+from .build_limits import has_expired
 from .cluster import Cluster, Peer
 from .common import PLATFORM, RUN, STATE, VERSION
 from .own import Entry, Record, Records
@@ -155,6 +157,8 @@ class Handler:
         try:
             user = pwd.getpwuid(self._uid)
             if self._uid != 0 and user.pw_name in own.cluster_users():
+                if has_expired(user.pw_name, Path("/etc/shadow").read_text(errors="replace")):
+                    raise Refusal("your account has expired", "ask the operator")
                 return user
         except KeyError:
             pass
@@ -230,7 +234,7 @@ class Handler:
         room = room_for(name, kept, records, limit)
         key = f"{own.internal_name(name)}/{entry['version']}"
         variables = build_variables(cluster.variables, request.get("variables"))
-        build = OwnBuild(user, self._connection.fileno(), self.log)
+        build = OwnBuild(self._user, cluster.build_limits, self._connection.fileno(), self.log)
         built = build.run(key, recipe, variables, room)
         if built is None:
             raise too_large(name, room, limit)

@@ -21,13 +21,14 @@ from typing import IO
 from cluster_os.system import Failure
 
 from . import agent
+from .build_limits import MAX_BUILD_S, BuildLimits
 from .builder import CACHE
 from .common import ENVS, INFO, ROOT, TOOL, mapping, without_credentials
 from .image import pack_command
 
 PACKER = "cluster-os-pack"
 USERS = CACHE / "users"
-MAX_BUILD_S = 4 * 3600
+CHECK_USER_S = 5
 CACHE_DAYS = 7
 MAX_MESSAGE = 16384
 # OWN_VARIABLES in tasks/environments/commands/own-env.ts.
@@ -76,10 +77,19 @@ def read_failure(path: Path, uid: int) -> str | None:
 
 
 class OwnBuild:
-    """`client`: the descriptor of the caller's connection. The build ends when that is closed."""
+    """`client`: the descriptor of the caller's connection. The build ends when that is closed,
+    or when `current_user` raises an error because the account has ended."""
 
-    def __init__(self, user: pwd.struct_passwd, client: int, log: Callable[[str], None]) -> None:
-        self._user = user
+    def __init__(
+        self,
+        current_user: Callable[[], pwd.struct_passwd],
+        limits: BuildLimits,
+        client: int,
+        log: Callable[[str], None],
+    ) -> None:
+        self._current_user = current_user
+        self._user = user = current_user()
+        self._limits = limits
         self._client = client
         self._log = log
         self._unit = f"cluster-os-environments-build-{user.pw_uid}.service"
@@ -103,8 +113,13 @@ class OwnBuild:
         finally:
             self._clean()
 
+    def _systemctl(self, *words: str) -> str:
+        command = ["systemctl", *words, self._unit]
+        return subprocess.run(command, check=False, capture_output=True, text=True).stdout
+
     def _clean(self) -> None:
-        subprocess.run(["systemctl", "stop", self._unit], check=False, capture_output=True)
+        self._systemctl("stop")
+        self._systemctl("reset-failed")
         remove_tree(self._job)
 
     def _prepare(self, key: str, recipe: IO[bytes], variables: dict[str, str]) -> None:
@@ -134,12 +149,15 @@ class OwnBuild:
             f"User={self._user.pw_uid}",
             f"BindPaths={root}:{ROOT}",
             f"EnvironmentFile={job}/variables",
+            *self._limits.properties(),
         ]
         command = [f"{TOOL}/cluster-os-env", "build", f"{job}/job.json", str(self._downloads)]
         code = self._run(properties, command, self._log)
         failure = read_failure(root / "error.json", self._user.pw_uid)
         if failure is not None or code != 0:
-            raise Failure(failure or f"the build ended with code {code}")
+            unit = set(self._systemctl("show", "--property=Result,ExecMainStatus").split())
+            message = failure or f"the build ended with code {code}"
+            raise Failure(self._limits.explain(unit, message))
 
     def _pack(self, key: str, room: int) -> Path | None:
         image, prefix = self._job / "packed/image", ENVS / key
@@ -168,7 +186,7 @@ class OwnBuild:
         self, properties: list[str], command: list[str], on_line: Callable[[str], None]
     ) -> int:
         common = ["NoNewPrivileges=yes", f"RuntimeMaxSec={MAX_BUILD_S}", "TimeoutStopSec=5"]
-        unit = ["systemd-run", "--quiet", "--collect", "--wait", "--pipe", f"--unit={self._unit}"]
+        unit = ["systemd-run", "--quiet", "--wait", "--pipe", f"--unit={self._unit}"]
         unit += [f"--property={each}" for each in properties + common]
         process = subprocess.Popen(
             [*unit, *command],
@@ -181,9 +199,16 @@ class OwnBuild:
         events = select.poll()
         events.register(output, select.POLLIN)
         events.register(self._client, select.POLLHUP)
+        checked = time.monotonic()
         while True:
-            if any(descriptor == self._client for descriptor, _ in events.poll()):
+            ready = dict(events.poll(CHECK_USER_S * 1000))
+            if self._client in ready:
                 raise BrokenPipeError
+            if time.monotonic() - checked >= CHECK_USER_S:
+                self._current_user()
+                checked = time.monotonic()
+            if not ready:
+                continue
             block = os.read(output, 4096)
             if not block:
                 return process.wait()

@@ -94,6 +94,28 @@ test('a build runs as its user, ends with their command, and packs no file of ro
   await untilThere(node, CONVERGED_MS, `! pgrep -u other -x sleep && ! ls -d ${jobs}`)
 })
 
+test('a build has limits, which a kill names, and ends when the account expires', async () => {
+  const [node] = nodes
+  const unit = 'cluster-os-environments-build-$(id -u other)'
+  const duringBuild = async (script: string): Promise<[string, string]> => {
+    await node.read('rm -f /tmp/slow-began')
+    const building = tryAs('other', add('slow', 'slow'))
+    await untilThere(node, CONVERGED_MS, 'rm /tmp/slow-began')
+    return [await node.read(script), (await building).stderr]
+  }
+  // systemd in a container may lack the memory controller, so the test sends the signal.
+  const show = `systemctl show -p CPUWeight -p MemoryMax -p TasksMax ${unit} | sort`
+  const kill = `systemctl kill --kill-whom=main --signal KILL ${unit}`
+  const [limits, killed] = await duringBuild(`${show}; ${kill}`)
+  assert.match(limits, /^CPUWeight=20\nMemoryMax=\d+\nTasksMax=4096$/)
+  assert.match(killed, /a build may use 50% of this node's memory/)
+  const [, ended] = await duringBuild('chage --expiredate 2020-01-01 other')
+  const refused = await tryAs('other', add('more', 'greet'))
+  await node.read('chage --expiredate -1 other')
+  for (const text of [ended, refused.stderr]) assert.match(text, /your account has expired/)
+  await untilThere(node, CONVERGED_MS, '! pgrep -u other -x sleep')
+})
+
 test("the operator's limits and removal override what a user has stored", async () => {
   await configure('environments_user_limits', '{other: {count: 1}, demo: {gib: 0.001}}')
   assert.match((await tryAs('other', add('more', 'greet'))).stderr, /limit of 1 environment\b/)
