@@ -117,6 +117,8 @@
   no_log: true
   when: not users_by_hand
 
+- import_tasks: limits.yml
+
 - name: Report clashes with local accounts
   fail:
     msg: "{{ users_found.clashes.values() | join('; ') }}"
