@@ -4,6 +4,7 @@
 #   slurm_memory_per_cpu  MiB for a job that asks for no memory (default: 512)
 #   slurm_reserved_mb     MiB of each node that jobs do not get (default: 5 %, at least 256)
 #   slurm_max_nodes       the most nodes that can register (default: 1024)
+#   slurm_user_jobs       the most jobs of one user in the queue (default: with user_limits, half of MaxJobCount)
 #   slurm_settings        more lines for slurm.conf, as a mapping; it overrides ours
 #   slurm_chrony          false leaves the clock alone (default: true)
 #   slurm_tmp_disk        a local folder; jobs get their $TMPDIR in its job-tmp (default: /var/lib/slurm)
@@ -43,6 +44,10 @@ slurm_packages: >-
      + (['libpam-slurm-adopt'] if slurm_is_compute_node else []) }}
 slurm_is_compute_node: "{{ slurm_compute_group | default('') in group_names + ['all'] }}"
 slurm_tmp: "{{ slurm_tmp_disk | default('/var/lib/slurm') }}/job-tmp"
+# SLURM takes no job from anybody once it has MaxJobCount.
+slurm_max_user_jobs: >-
+  {{ slurm_user_jobs | default(slurm_settings.MaxJobCount | default(10000) | int(10000) // 2
+                               if user_limits | default(false) | bool else 'unlimited') }}
 slurm_mail:
   relay: "{{ slurm_mail_relay | default('') }}"
   sender: "{{ slurm_mail_from | default('') }}"
@@ -91,6 +96,7 @@ slurm_checks:
   - {name: slurm_compute_group, value: "{{ slurm_compute_group | default('all') }}", pattern: "({{ (groups | list + slurm_groups) | map('regex_escape') | join('|') }})$"}
   - {name: slurm_sleep_after, value: "{{ slurm_sleep_times[0] }}", pattern: '(off|[1-9][0-9]{0,3}[smh])\Z', forms: 'off, or one number with s, m or h, such as 30m'}
   - {name: slurm_wake_timeout, value: "{{ slurm_sleep_times[1] }}", pattern: '([1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m|1h)\Z', forms: '10s to 999s, 1m to 60m, or 1h'}
+  - {name: slurm_user_jobs, value: "{{ slurm_max_user_jobs }}", pattern: '(unlimited|[1-9][0-9]{0,7})\Z', forms: 'a number from 1 on, or unlimited'}
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
 slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, slurm_settings | default({})) }}"

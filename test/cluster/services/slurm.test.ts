@@ -19,7 +19,13 @@ const HOST = {
   container: false,
   cgroups: true,
 }
-const TEMPLATES = ['slurm.conf.j2', 'node.conf.j2', 'node-cgroup.conf.j2', 'node.env.j2']
+const TEMPLATES = [
+  'slurm.conf.j2',
+  'node.conf.j2',
+  'node-cgroup.conf.j2',
+  'node.env.j2',
+  'job_submit.lua.j2',
+]
 const CHECK = /^- name: Check the values[^]*?\n\n/m.exec(read('install.yml'))?.[0] ?? ''
 
 /** Checks the host's values and renders the templates, as on a host that answered so. */
@@ -121,6 +127,18 @@ for (const [host, vars] of [
 test('a wake timeout of 1h becomes seconds', async () => {
   const vars = { slurm_sleep_after: '30m', slurm_wake_timeout: '1h' }
   assert.match((await render('24.11.5-4', {}, vars)).text, /ResumeTimeout=3600\b/)
+})
+
+test("a user's jobs are limited only by user_limits or by the setting", async () => {
+  const rows: [object, RegExp][] = [
+    [{}, /MAX_USER_JOBS = nil/],
+    [{ user_limits: true }, /MAX_USER_JOBS = 5000\b/],
+    [{ user_limits: true, slurm_settings: { MaxJobCount: 30_000 } }, /MAX_USER_JOBS = 15000\b/],
+    [{ user_limits: true, slurm_user_jobs: 'unlimited' }, /MAX_USER_JOBS = nil/],
+    [{ slurm_user_jobs: 20 }, /MAX_USER_JOBS = 20\b/],
+    [{ slurm_user_jobs: 'many' }, /slurm_user_jobs cannot be/],
+  ]
+  for (const [vars, line] of rows) assert.match((await render('24.11.5-4', {}, vars)).text, line)
 })
 
 test.run()

@@ -68,6 +68,32 @@ export function jobTests(test: Suite, lab: ServicesLab): void {
     assert.match(stdout, /^Submitted batch job \d+\n$/)
     assert.match(stderr, /^sbatch: warning: no mail will be sent: this cluster has no mail relay/)
   })
+
+  userLimitTests(test, lab)
+}
+
+/** A new cluster has `user_limits: true`. */
+function userLimitTests(test: Suite, lab: ServicesLab): void {
+  test('one user cannot fill the queue, and the refusal names the limit', async () => {
+    const submit = 'sbatch --hold --job-name flood --output /dev/null --wrap true --array 1-1000'
+    const flood = await lab.tryAs('other', `for n in $(seq 7); do ${submit} || break; done`)
+    const next = await lab.tryAs('demo', submit)
+    // SLURM shows the script no change that falls into the second of the last one.
+    await lab.node.read('sleep 1; scancel --name flood')
+    assert.match(flood.stdout, /^(Submitted batch job \d+\n){4,6}$/)
+    assert.match(flood.stderr, /a user may have 5000 jobs in the queue \(slurm_user_jobs\)/)
+    assert.equal(next.exitCode, 0, next.stderr)
+    await untilThere(lab.node, CONVERGED_MS, "runuser -l other -c 'sbatch --test-only --wrap true'")
+  })
+
+  test("a user's logins have limits on memory and processes, and those of root and ops have none", async () => {
+    const limits = (user: string) =>
+      lab.node.read(`systemctl show -p MemoryMax -p TasksMax user-$(id -u ${user}).slice | sort`)
+    assert.match(await limits('demo'), /^MemoryMax=\d+\nTasksMax=4096$/)
+    for (const user of ['root', 'ops'])
+      assert.match(await limits(user), /^MemoryMax=infinity\nTasksMax=(?!4096$)/)
+    assert.match(await lab.node.read('cat /etc/motd.d/cluster-os-limits'), /memory 50%.* 4096/)
+  })
 }
 
 export function jobOptionTests(test: Suite, lab: ServicesLab): void {
