@@ -26,6 +26,7 @@ SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
 UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 SOURCES = sorted([*HERE.glob("hub/*.py"), *HERE.glob("hub/templates/*")])
 PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, SOURCES))).hexdigest()
+LOCKED = re.findall(r"jupyterhub==(\S+)", (HERE / "jupyter-linux-64.lock").read_text())[0]
 DAY_S = 86400
 RENEW_S = 180 * DAY_S
 # A first start waits for Kubernetes, and may be slow.
@@ -137,8 +138,26 @@ def expires_soon(certificate: str, day: int) -> bool:
     return False
 
 
-def protection(settings: dict[str, Any]) -> Values:
-    warnings, last_good = [], {}
+def outdated(environment: Values) -> list[dict[str, str]]:
+    """After an upgrade the old environment stays if it is a packed file, or the new one fails."""
+    is_building = environment.get("note") and not environment.get("failed")
+    if is_building or "prefix" not in environment:
+        return []
+    for found in Path(environment["prefix"]).glob("lib/python*/site-packages/jupyterhub-[0-9]*"):
+        version = found.stem.partition("-")[2]
+        if numbers_of(version) < numbers_of(LOCKED):
+            what = f"it runs JupyterHub {version}, without the security fixes of {LOCKED}"
+            fix = 'add a new role.jupyter with cluster-os env add: see "Upgrades" in notebooks.md'
+            return [{"what": what, "fix": fix}]
+    return []
+
+
+def numbers_of(version: str) -> list[int]:
+    return [int(each) for each in re.findall(r"\d+", version)]
+
+
+def protection(settings: dict[str, Any], environment: Values) -> Values:
+    warnings, last_good = outdated(environment), {}
     # The hub repeats it while it lasts.
     if (unsaved := read_json(UNSAVED)) and time.time() - unsaved["at"] < 90:
         what = f"its database is not being saved: {unsaved['reason']}"
@@ -191,12 +210,13 @@ class Hub(Controller):
 
     def values(self, view: View) -> Values:
         settings = read_json(SETTINGS) or {}
+        environment = view.local.get("environments", {}).get("jupyter", {})
         status = (url := settings.get("url")) and f"{url}, or the same port of any node"
         return {
             "program": PROGRAM,
             "status": status,
             "invitation_url": url and f"{url}/hub/invite",
-            "protection": protection(settings),
+            "protection": protection(settings, environment),
         }
 
 

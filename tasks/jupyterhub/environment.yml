@@ -3,7 +3,6 @@
 channels: [conda-forge]
 dependencies:
   - python=3.12
-  - jupyterhub=5.4.3
   - configurable-http-proxy=5.2.0
   - jupyterlab
   - ipykernel
@@ -11,8 +10,18 @@ dependencies:
   - jupyter-server-proxy
   - jupyterlab-git
   - nbgitpuller
+  # JupyterHub's requirements beyond JupyterLab's: the lock's pip lines are installed without theirs.
+  - alembic
+  - certipy
+  - oauthlib
+  - pamela
+  - pycurl
+  - pydantic>=2
+  - pyjwt
+  - sqlalchemy
   - pip
   - pip:
+      - jupyterhub==5.5.4
       - jupyterhub-kubespawner==7.1.0
       - batchspawner==1.3.0
       - wrapspawner==1.0.1

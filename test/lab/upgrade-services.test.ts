@@ -17,6 +17,7 @@ import { assertStartedOnce, release, submit, untilState } from './jobs.ts'
 import * as kubernetes from './kubernetes.ts'
 import { startNodes, type TestNode } from './nodes.ts'
 import { OperatorHome, packedBy, releasedCheckout } from './released.ts'
+import { packedFor } from './stick.ts'
 import { on as runnerOn, takeTurns } from './turns.ts'
 
 const test = labSuite('lab/upgrade-services', {
@@ -60,6 +61,7 @@ let node: TestNode
 let home: OperatorHome
 let jobs: { finished: string; running: string; queued: string; later: string }
 let token: string
+let newHub: string
 let before: Record<string, unknown>
 
 const asDemo = (script: string, on = node): Promise<string> =>
@@ -115,6 +117,7 @@ async function createReleasedCluster(): Promise<void> {
 
 test.before(async () => {
   await ensurePackage()
+  newHub = (await packedFor(['jupyterhub'])).find((file) => file.endsWith('jupyter.env')) ?? ''
   await createReleasedCluster()
   await asDemo(`mkdir -p thesis/data; head -c 5M /dev/urandom > thesis/data/large; ln -s data thesis/link
     for n in $(seq 20); do echo "chapter $n" > thesis/$n.tex; done; chmod 600 thesis/1.tex`)
@@ -153,6 +156,19 @@ test('idle nodes get coherent homes at once, and status names the node whose job
 })
 
 test('the hub knows the earlier login, and takes the password', async () => {
+  assert.equal(await askHub(token), 'demo')
+  assert.equal(await askHub(await askHub('')), 'demo')
+})
+
+test('status names the old JupyterHub, and the new one takes over its database', async () => {
+  await untilPrinted(node, 'status', /it runs JupyterHub 5\.4\.3/)
+  await home.signed(ROOT, 'env', 'add', 'role.jupyter', newHub)
+  const lock = readFileSync(join(ROOT, ENVIRONMENTS['role.jupyter']), 'utf8')
+  const version = /jupyterhub==(\S+)/.exec(lock)?.[1]
+  const asked = `import urllib.request as web; print(web.urlopen("http://10.43.0.80:8081/hub/api", timeout=9).read())`
+  const isNew = `python3 -c '${asked}' 2>/dev/null | grep -qF ${version} || ! sleep 2`
+  await untilThere(node, 2 * CONVERGED_MS, isNew)
+  await kubernetes.converge(node)
   assert.equal(await askHub(token), 'demo')
   assert.equal(await askHub(await askHub('')), 'demo')
 })

@@ -3,7 +3,7 @@ import socket
 
 import pytest
 from cluster_os.system import run
-from deploy import is_answering, protection
+from deploy import LOCKED, is_answering, protection
 
 
 @pytest.mark.parametrize(("days", "count"), [(29, 1), (31, 0)])
@@ -11,7 +11,7 @@ def test_a_sites_certificate_warns_30_days_ahead(days, count):
     command = (
         f"openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=hub -days {days}"
     )
-    warnings = protection({"certificate": run(*command.split())})["warnings"]
+    warnings = protection({"certificate": run(*command.split())}, {})["warnings"]
     assert ["cluster-os config seal" in each["fix"] for each in warnings] == [True] * count
 
 
@@ -21,3 +21,19 @@ def test_the_node_port_is_not_probed_while_the_hub_has_no_pod(monkeypatch):
         monkeypatch.setattr("deploy.HUB_API", closed.getsockname())
         assert not is_answering({"mesh_address": "127.0.0.1", "port": node_port.getsockname()[1]})
         assert select.select([node_port], [], [], 0)[0] == []
+
+
+@pytest.mark.parametrize(
+    ("version", "state", "count"),
+    [
+        ("5.4.3", {}, 1),
+        ("5.4.3", {"note": "a channel cannot be reached", "failed": True}, 1),
+        ("5.4.3", {"note": "building"}, 0),
+        (LOCKED, {}, 0),
+        ("10.0.0", {}, 0),
+    ],
+)
+def test_an_old_hub_warns_unless_the_new_one_is_being_built(tmp_path, version, state, count):
+    (tmp_path / f"lib/python3.12/site-packages/jupyterhub-{version}.dist-info").mkdir(parents=True)
+    warnings = protection({}, {"prefix": str(tmp_path), **state})["warnings"]
+    assert [f"JupyterHub {version}," in each["what"] for each in warnings] == [True] * count
