@@ -1,11 +1,13 @@
-"""An extension of the notebook server: it stops the server when it is idle, and finds users' kernels."""
+"""An extension of the notebook server: it stops an idle server, finds users' kernels and limits the proxy."""
 
 import os
 import time
 from contextlib import suppress
+from importlib.util import find_spec
 from typing import Any
 
 import psutil
+from cluster_ports import restrict_proxy
 from jupyter_client.kernelspec import KernelSpecManager
 from jupyter_core.paths import jupyter_data_dir
 from tornado.ioloop import PeriodicCallback
@@ -51,6 +53,9 @@ def _jupyter_server_extension_points() -> list[dict[str, str]]:
 
 
 def _load_jupyter_server_extension(server: Any) -> None:
+    # The packed environment of an earlier release may have no proxy.
+    if "SLURM_JOB_ID" in os.environ and find_spec("jupyter_server_proxy"):
+        restrict_proxy()
     # Not for a Jupyter that the user starts from here.
     if limit_s := 60 * float(os.environ.pop("CLUSTER_OS_IDLE_MINUTES", 0)):
         watch = IdleWatch(server, limit_s)

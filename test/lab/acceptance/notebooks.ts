@@ -6,6 +6,7 @@ import { overlayOf, untilThere } from '../agents.ts'
 import { logIn, openBrowser, runCell, screenshot, startNotebook, stopNotebook } from '../browser.ts'
 import { CONVERGED_MS } from '../cluster.ts'
 import type { ServicesLab } from './lab.ts'
+import { assertOwnPortsOnly } from './proxied-ports.ts'
 
 export function notebookTests(test: Suite, lab: ServicesLab): void {
   test('in a browser, a notebook in a job opens the file that one in a pod has saved', async () => {
@@ -38,6 +39,8 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       await screenshot(page, 'notebook.png')
       const transport = "__import__('ipykernel').get_connection_info(unpack=True)['transport']"
       assert.equal(await runCell(page, `print(os.getuid(), ${transport})`), `${uid} ipc`)
+      const host = await runCell(page, "print(os.environ['SLURMD_NODENAME'])")
+      await assertOwnPortsOnly(page, lab.nodes.find(({ name }) => name === host) ?? lab.node)
       await stopNotebook(page)
     } finally {
       await browser.close()
