@@ -14,7 +14,17 @@ export interface Provider {
   stop(): void
 }
 
-/** The login NAME has the address NAME@example.edu, and NAME+unverified claims the same. */
+/**
+ * The login NAME has the verified address NAME@example.edu in UserInfo, and NAME+token in the ID
+ * token. NAME+unverified claims the same address, and NAME+silent has no email_verified.
+ */
+function claimsOf(sub: string, use: string) {
+  const [name, kind] = sub.split('+')
+  if (use !== (kind === 'token' ? 'id_token' : 'userinfo')) return { sub }
+  const verified = kind === 'silent' ? {} : { email_verified: kind !== 'unverified' }
+  return { sub, email: `${name}@example.edu`, ...verified }
+}
+
 export async function startProvider(node: TestNode, callback: string): Promise<Provider> {
   const host = await node.read("ip -4 route show default | awk '{ print $3 }'")
   const pem = await node.read(
@@ -27,14 +37,8 @@ export async function startProvider(node: TestNode, callback: string): Promise<P
   const provider = new OidcProvider(issuer, {
     clients: [{ client_id: 'hub', client_secret: secret, redirect_uris: [callback] }],
     claims: { email: ['email', 'email_verified'] },
-    findAccount: (_, sub) => ({
-      accountId: sub,
-      claims: () => ({
-        sub,
-        email: `${sub.split('+')[0]}@example.edu`,
-        email_verified: !sub.includes('+'),
-      }),
-    }),
+    conformIdTokenClaims: false,
+    findAccount: (_, sub) => ({ accountId: sub, claims: (use) => claimsOf(sub, use) }),
   })
   const answer = provider.callback()
   server.on('request', (request, response) => void answer(request, response))

@@ -3,6 +3,8 @@
 from pathlib import Path
 from typing import Any
 
+import jwt
+from claims import check_issuer, identity
 from logins import ClusterAuthenticator
 from node import SETTINGS, Refusal, gate
 from oauthenticator.generic import GenericOAuthenticator
@@ -11,6 +13,9 @@ from tornado.httpclient import HTTPClientError
 
 OIDC = SETTINGS["oidc"]
 AUTHORITY = Path("/state/oidc-ca.pem")
+TRUST_EMAIL = SETTINGS.get("oidc_trust_email", False)
+# The token comes straight from the provider, by TLS: OpenID Connect Core 3.1.3.7.
+TOKEN_CHECKS = {"verify_signature": False, "verify_aud": True, "verify_iss": True}
 ENDPOINTS = {
     "authorize_url": "authorization_endpoint",
     "token_url": "token_endpoint",
@@ -50,10 +55,12 @@ class SiteAuthenticator(ClusterAuthenticator, GenericOAuthenticator):
         url = f"{OIDC['issuer'].rstrip('/')}/.well-known/openid-configuration"
         try:
             found = await self.httpfetch(url)
+            check_issuer(OIDC["issuer"], str(found["issuer"]))
+            self.issuer = found["issuer"]
             for name, key in ENDPOINTS.items():
                 setattr(self, name, found[key])
         except (HTTPClientError, OSError, ValueError, KeyError) as error:
-            raise Refusal(f"The site's login does not answer: {error}", 502) from error
+            raise Refusal(f"The site's login cannot be used: {error}", 502) from error
         methods = found.get("token_endpoint_auth_methods_supported", ["client_secret_basic"])
         self.basic_auth = "client_secret_basic" in methods
 
@@ -65,15 +72,19 @@ class SiteAuthenticator(ClusterAuthenticator, GenericOAuthenticator):
             token = await self.get_token_info(
                 handler, self.build_access_tokens_request_params(handler)
             )
-            claims = await self.token_to_user(token)
+            user_info = await self.token_to_user(token)
         except (HTTPClientError, OSError) as error:
             raise Refusal(f"The site's login has refused the hub: {error}", 502) from error
-        claim = OIDC.get("claim", "email")
-        value = str(claims.get(claim, "")).lower()
-        if claim == "email" and claims.get("email_verified", True) not in (True, "true"):
-            raise Refusal(f"The site has not verified the address {value}.", 403)
         try:
-            name = await gate(ask="owner", email=value) if claim == "email" else value
+            expected = {"audience": self.client_id, "issuer": self.issuer}
+            id_token = jwt.decode(token.get("id_token", ""), options={**TOKEN_CHECKS}, **expected)
+            value = identity(id_token, user_info, OIDC.get("claim", "email"), TRUST_EMAIL)
+        except jwt.InvalidTokenError as error:
+            raise Refusal(f"The site's ID token is not valid: {error}", 502) from error
+        except ValueError as error:
+            raise Refusal(str(error), 403) from error
+        try:
+            name = await gate(ask="owner", email=value) if "@" in value else value
             await gate(ask="account", user=name)
         except RuntimeError as error:
             raise Refusal(f"The cluster has no account for {value or 'you'}.", 403) from error

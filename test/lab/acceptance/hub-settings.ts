@@ -62,6 +62,10 @@ export function hubSettingTests(test: Suite, lab: ServicesLab): void {
           )
           const unverified = await signIn(browser, 'other+unverified')
           assert.match(await unverified.innerText('body'), /has not verified/)
+          const silent = await signIn(browser, 'other+silent')
+          assert.match(await silent.innerText('body'), /jupyterhub_oidc_trust_email/)
+          const byToken = await signIn(browser, 'other+token')
+          assert.equal(await byToken.innerText('#login_widget span'), 'other')
         })
       } finally {
         provider.stop()
