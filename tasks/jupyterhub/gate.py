@@ -20,6 +20,7 @@ from cluster_os.view import read_view
 
 sys.path.insert(0, str(Path(__file__).parent))
 import gate_jobs  # noqa: E402
+import gate_keys  # noqa: E402
 import gate_reports  # noqa: E402
 from gate_users import Refusal, account_of, as_user, groups_of, last_day_of, settings  # noqa: E402
 
@@ -40,7 +41,7 @@ def ask_users(ask: str, request: dict[str, Any], *fields: str) -> object:
     """Passes these fields, and no others, on to the role users."""
     path = read_view("jupyterhub").local.get("users", {}).get("socket")
     if not path:
-        raise Refusal("Passwords cannot be set now. Try again in a minute.")
+        raise Refusal("Passwords and keys cannot be changed now. Try again in a minute.")
     with wire.request_here(
         Path(path), {"ask": ask, **{e: str(request[e]) for e in fields}}
     ) as users:
@@ -86,6 +87,14 @@ def answer(request: dict[str, Any]) -> object:
             if not is_password(account.pw_name, request["old"]):
                 raise Refusal("The current password is wrong.")
             return ask_users("set", request, "user", "password", "ssh_key")
+        case "keys" if request["keys"] == "list":
+            return gate_keys.listed(account)
+        case "keys" if request["source"] == "home":
+            gate_keys.delete_from_home(account, request["id"])
+            return None
+        case "keys" if request["source"] == "hub":
+            gate_keys.find(account, "hub", request["id"])
+            return ask_users("delete-key", request, "user")
         case "account":
             own = {"uid": account.pw_uid, "gid": account.pw_gid, "home": account.pw_dir}
             return own | {"groups": groups_of(account)}

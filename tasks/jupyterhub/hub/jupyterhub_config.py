@@ -5,6 +5,7 @@ from pathlib import Path
 import overview
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
 from jupyterhub.handlers import default_handlers
+from keys import KeysHandler
 from logins import ClusterAuthenticator
 from node import SETTINGS
 
@@ -30,7 +31,7 @@ if oidc := SETTINGS.get("oidc"):
 if SETTINGS.get("domain_url"):
     c.JupyterHub.subdomain_host = SETTINGS["domain_url"]
     c.JupyterHub.cookie_host_prefix_enabled = True
-default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler)]
+default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/keys", KeysHandler)]
 c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])

@@ -16,7 +16,7 @@ SETTINGS: dict[str, Any] = {"sizes": [], "limits": {}} | json.loads(
 # The gate takes 64 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
 SLOTS = {
     kind: asyncio.Semaphore(count)
-    for kind, count in {"job": 24, "report": 16, "disk": 2, "login": 16}.items()
+    for kind, count in {"job": 24, "report": 16, "disk": 2, "keys": 4, "login": 16}.items()
 }
 MAX_ANSWER = 2**23
 
@@ -31,7 +31,7 @@ class Refusal(web.HTTPError):
 
 async def gate(**request: object) -> Any:
     """Asks tasks/jupyterhub/gate.py on this node. RuntimeError: it has refused."""
-    kind = next((key for key in ("job", "report") if key in request), "login")
+    kind = next((key for key in ("job", "report", "keys") if key in request), "login")
     try:
         async with SLOTS["disk" if request.get("report") == "disk" else kind]:
             reader, writer = await asyncio.open_unix_connection("/gate/socket", limit=MAX_ANSWER)

@@ -136,6 +136,8 @@ class Logins(Controller):
                 return self.invited(request["token"]).name
             if request["ask"] == "set":
                 return self.set(request)
+            if request["ask"] == "delete-key":
+                return self.delete_key(request["user"])
         raise Failure("the request is not understood")
 
     def invited(self, token: str) -> Account:
@@ -156,16 +158,27 @@ class Logins(Controller):
             self.store.set(
                 account.key, hash_of(request["password"], name), ssh_key_of(request["ssh_key"])
             )
-            # It is stored; if /etc/shadow is locked now, the next pass writes it.
-            with suppress(Failure):
-                self.apply()
+        self.spread()
+        return account.name
+
+    def delete_key(self, name: str) -> str:
+        with self.lock:
+            for account in self.accounts:
+                if account.name == name and (own := self.store.records.get(account.key)):
+                    self.store.set(account.key, own.hash, "")
+        self.spread()
+        return name
+
+    def spread(self) -> None:
+        # The change is stored; if /etc/shadow is locked now, the next pass writes it.
+        with suppress(Failure):
+            self.apply()
         wake()
         # A second node has it before the user is told, if one answers.
         for node in self.peers()[:3]:
             with suppress(Failure):
                 self.exchange(node)
                 break
-        return account.name
 
     def values(self, view: View) -> Values | None:
         if not self.address:

@@ -54,10 +54,11 @@ export function classroomTests(test: Suite, lab: ServicesLab): void {
     }))
 
   lessonTests(test, lab, 'another one')
+  keyTests(test, lab)
   refusalTests(test, lab)
 }
 
-function refusalTests(test: Suite, lab: ServicesLab): void {
+function keyTests(test: Suite, lab: ServicesLab): void {
   test('class: an SSH login waits for a home that is not there yet', async () => {
     const third = lab.nodes[2]
     await third.read('mv ~student.0 /shared/home/late')
@@ -67,6 +68,26 @@ function refusalTests(test: Suite, lab: ServicesLab): void {
     assert.equal(await login, '/shared/home/student.0')
   })
 
+  test('class: a student sees and deletes the SSH keys in the hub and in the home', () =>
+    inBrowser(async (browser) => {
+      const key = await lab.node.read('cat /root/own.pub')
+      const fingerprint = await lab.node.read("ssh-keygen -lf /root/own.pub | cut -d' ' -f2")
+      await lab.as('student.0', `mkdir -pm 700 .ssh; echo ${key} >> .ssh/authorized_keys`)
+      const page = await logIn(browser, links[0] ?? '', 'student.0', 'another one')
+      await page.getByRole('link', { name: 'SSH keys' }).click()
+      for (const hasText of ['saved in the hub', 'authorized_keys']) {
+        const row = page.locator('#keys li', { hasText: fingerprint }).filter({ hasText })
+        await row.getByRole('button', { name: 'Delete' }).click()
+        await row.waitFor({ state: 'detached' })
+      }
+      await page.getByText('You have no SSH key').waitFor()
+      const ssh = 'ssh -i /root/own -o BatchMode=yes student.0@node3 true 2>&1'
+      await untilThere(lab.node, CONVERGED_MS, `case $(${ssh}) in *denied*) ;; *) false ;; esac`)
+      await untilPassword(lab.nodes, 'student.0', 'another one')
+    }))
+}
+
+function refusalTests(test: Suite, lab: ServicesLab): void {
   test('class: nobody gets in without the link, and parallel guesses are slowed', () =>
     inBrowser(async (browser) => {
       const page = await logIn(browser, links[0] ?? '', 'student.1', PASSWORD)
