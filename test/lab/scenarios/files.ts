@@ -29,6 +29,10 @@ test('a new cluster creates one volume with three copies, and the homes are in i
   assert.match(await nodes[2].read('cluster-os status'), /survive the death of any one node/)
 })
 
+test('the volume heals the changed names of a folder, and not all of them', async () => {
+  await untilThere(lab.node, CONVERGED_MS, "gluster volume info | grep 'granular-entry-heal: en'")
+})
+
 test("a batch job's output can be read on every node", async () => {
   await cluster.ready('slurm')
   const id = await asDemo(nodes[0], 'cd && sbatch --parsable -N3 --wrap "srun hostname | sort"')
