@@ -108,6 +108,20 @@ test("demo installs helm's own chart, and it answers through the ingress", async
   )
 })
 
+test("demo's load balancer answers at the nodes' addresses, and not at the hub's address", async () => {
+  const { ipv4 } = cluster.first
+  await demo(
+    'kubectl expose deployment web --name out --type LoadBalancer --port 8443 --target-port 80',
+  )
+  const nodePort = await demo("kubectl get service out -o 'jsonpath={.spec.ports[0].nodePort}'")
+  const ports = [8443, Number(nodePort)]
+  for (const port of ports) await untilOutside(curl(`${ipv4}:${port}`), /^\d+$/m)
+  await untilOutside(curl(`-ki https://${address}:30443/hub/health`), / 200/)
+  for (const port of ports)
+    assert.equal((await $({ nothrow: true })`bash -c ${curl(`${address}:${port}`)}`).stdout, '')
+  await demo('kubectl delete service out')
+})
+
 test('demo has no privileges, and nothing of another user', async () => {
   assert.equal((await asUser('other', apply(claim('mine')))).exitCode, 0)
   const bound = 'kubectl -n user-other get pvc mine -o jsonpath={.spec.volumeName}'
