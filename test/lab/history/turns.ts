@@ -1,5 +1,5 @@
 // A client that reads and rewrites a counter in a home under a lock, on one node after the other.
-// Caches last for about a second, so the turns come in quick bursts, from programs that keep running.
+// Caches last about a second, so the turns come in quick bursts, from programs that keep running.
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -27,7 +27,7 @@ function swapperOn({ container }: Pick<TestNode, 'container'>) {
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
   return {
     /** Undefined if the node or the file has failed. */
-    async swap(file: string, next: string): Promise<string | undefined> {
+    swap: async (file: string, next: string): Promise<string | undefined> => {
       child.stdin.write(`${file} ${next}\n`)
       return /^read (.*)/.exec(String((await lines.next()).value))?.[1]
     },

@@ -32,6 +32,10 @@ const NOT_LOADED: Diagnosis = {
   mend: 'systemctl restart cluster-os-firewall; for the cause, see journalctl -u cluster-os-firewall',
 }
 
+const run = (line: string) => runProgram(['sh', '-c', line], { timeoutMs: LIMIT_MS })
+const isSsh = ({ port, program, uid }: Listener) => uid === 0 && (port === 22 || program === 'sshd')
+const named = (each: Listener, by: string) => `${each.port}/${each.protocol} (${by})`
+
 /** Undefined on a node that has not applied the mesh. */
 export async function askLanPorts(
   flags: AskFlags,
@@ -40,7 +44,6 @@ export async function askLanPorts(
   const { localData, isHere } = await askOnce<Work>({ ask: 'work', role: MESH }, flags, context)
   const policy = localData?.['cluster_os_ports'] as PortPolicy | undefined
   if (policy === undefined || isHere !== true) return undefined
-  const run = (line: string) => runProgram(['sh', '-c', line], { timeoutMs: LIMIT_MS })
   const [sockets, addresses, tunnel, rules] = await Promise.all([
     run('ss -Htulnpe'),
     run('ip -brief address'),
@@ -70,9 +73,6 @@ export function lanPorts(policy: PortPolicy, sockets: string, addresses: string)
     const isListed = [...policy.mesh, ...policy.lan].some((range) => covers(range, each))
     return !(isInternal || policy.inside.includes(device) || isUsers || isClient || isListed)
   })
-  const isSsh = ({ port, program, uid }: Listener) =>
-    uid === 0 && (port === 22 || program === 'sshd')
-  const named = (each: Listener, by: string) => `${each.port}/${each.protocol} (${by})`
   const ssh = open.filter(isSsh).map((each) => named(each, 'SSH'))
   const others = new Set(
     open.filter((each) => !isSsh(each)).map((e) => named(e, `${e.program}, uid ${e.uid}`)),

@@ -58,10 +58,11 @@ export function offersOf(
   }
 }
 
+const howToSet = (name: Setting): string =>
+  `${PURPOSES[name]}: cluster-os config set vars.${name} ${RELEASED.newDefaults.vars[name]}`
+
 export function suggestions({ availableRoles: roles, availableSettings }: Offers): string[] {
   const names = roles.join(', ').replace(/, (?=[^,]*$)/, ' and ')
   const enable = `this cluster can also have ${names}: cluster-os config enable ${roles.join(' ')}`
-  const set = (name: Setting): string =>
-    `${PURPOSES[name]}: cluster-os config set vars.${name} ${RELEASED.newDefaults.vars[name]}`
-  return [...(roles.length > 0 ? [enable] : []), ...availableSettings.map(set)]
+  return [...(roles.length > 0 ? [enable] : []), ...availableSettings.map(howToSet)]
 }

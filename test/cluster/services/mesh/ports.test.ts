@@ -55,18 +55,19 @@ tcp LISTEN 0 128 192.168.1.5:3000 *:* users:(("grafana",pid=6,fd=3)) uid:472 ino
   assert.match(found.map(({ what }) => what).join(), /LAN: 3000\/tcp \(grafana, uid 472\)$/)
 })
 
+const varsOf = (text: string, services: string[]) =>
+  withServices(parseDesired(text, 'cluster.yml'), services).vars
+const suggested = (text: string, services: string[]) =>
+  suggestions(offersOf(['users'], { documents: [{ text }], services })).join('\n')
+
 test('a new cluster has the new defaults, and an older one is offered them until it decides', () => {
-  const varsOf = (text: string, services: string[]) =>
-    withServices(parseDesired(text, 'cluster.yml'), services).vars
-  const offered = (text: string, services: string[]) =>
-    suggestions(offersOf(['users'], { documents: [{ text }], services })).join('\n')
   const [older, newer, decided] = [['users'], ['users', 'defaults-2'], 'vars: {user_ports: lan}']
   assert.deepEqual(varsOf('', newer), { user_ports: 'members', user_limits: true })
   assert.equal(varsOf(decided, newer)['user_ports'], 'lan')
   assert.deepEqual(varsOf('', older), {})
-  assert.equal(offered('', newer), '')
-  assert.match(offered('', older), /set vars.user_ports members\n.*set vars.user_limits true$/)
-  assert.doesNotMatch(offered(decided, older), /user_ports/)
+  assert.equal(suggested('', newer), '')
+  assert.match(suggested('', older), /set vars.user_ports members\n.*set vars.user_limits true$/)
+  assert.doesNotMatch(suggested(decided, older), /user_ports/)
 })
 
 test.run()
