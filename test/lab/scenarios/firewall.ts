@@ -15,7 +15,7 @@ let node: TestNode
 const OWNERS = { 7000: 0, 7001: 1000, 7002: 23_456, 7003: 70_000 }
 const USERS = 'users: {far: {uid: 70000}}\n'
 
-const SERVER = `import socket, sys, threading
+const SERVER = `import contextlib, socket, sys, threading
 address = ("::", int(sys.argv[1]))
 udp = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
 udp.bind(address)
@@ -25,7 +25,8 @@ def serve():
         tcp.accept()[0].close()
 threading.Thread(target=serve).start()
 while True:
-    udp.sendto(*udp.recvfrom(9))`
+    with contextlib.suppress(PermissionError):
+        udp.sendto(*udp.recvfrom(9))`
 
 const targetsOf = (...ports: number[]): Target[] =>
   ports.flatMap((port) =>
