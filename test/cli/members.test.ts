@@ -92,6 +92,7 @@ async function withAgent<T>(use: (socket: string) => Promise<T>, found = [FOUND]
       listener({ kind: 'member', id, hostname, state: 'dead', before: undefined, at: 'now' })
       return undefined
     },
+    log: () => undefined,
     reload: () => ['hints', 'port'],
     add: (statements: readonly string[]) =>
       statements.map((text) => `${Buffer.from(text, 'base64').length} bytes`),
