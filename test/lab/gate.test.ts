@@ -85,7 +85,11 @@ test('once there is one each member reaches each other', async () => {
     [2, 3],
     [3, 1],
   ] as const) {
-    assert.equal((await ask(from, 'hello', to)).protocol, 1)
+    const { protocol, error } = await ask(from, 'hello', to)
+    if (protocol === 1) continue
+    const state = 'wg; ss -ltn; journalctl -n 40 -o short-precise -u cos0 -u "cluster-os*"'
+    const states = await Promise.all([from, to].map((at) => node(at).read(state)))
+    assert.fail([`node${from} to node${to}: ${error}`, ...states].join('\n'))
   }
 })
 
