@@ -12,6 +12,6 @@
   command: nft list chain inet cluster_os addresses
   register: mesh_firewall
   check_mode: false
-  changed_when: mesh_firewall.rc != 0
+  changed_when: "'drop' not in mesh_firewall.stdout"
   failed_when: false
   notify: Load the firewall

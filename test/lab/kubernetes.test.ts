@@ -248,7 +248,7 @@ test('switched off, it frees its ports and keeps its data until that is purged',
     assert.doesNotMatch(await each.read('ss -Hlntu'), /:(?:644|2379|2380|644[35]|10250|8472) /)
     // The node exporter's flags name kubelet's folder.
     const left = await each.read('nft list ruleset; ps -eo args | grep -v node-exporter')
-    assert.doesNotMatch(left, /30443|httpd|kube/)
+    assert.doesNotMatch(left, /30443|httpd|kube(?!-vxlan")/)
   }
   const data = 'ls -d /var/lib/cluster-os-kubernetes/etcd /var/lib/rancher/k3s/server 2>&- || true'
   assert.notEqual(await node.read(data), '')

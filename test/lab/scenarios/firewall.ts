@@ -106,11 +106,12 @@ test('mesh addresses are closed from the boot on, and a deleted table returns', 
   await node.read('nft delete table inet cluster_os')
   assert.equal(await openMeshAddresses(), 2)
   await node.read(`systemctl enable --now ${agent}`)
-  for (const _ of ['at the start', 'later']) {
+  const isLoaded = 'nft list table inet cluster_os | grep drop'
+  for (const verb of ['delete', 'flush']) {
     await cluster.ready('mesh')
-    await untilThere(node, CONVERGED_MS, 'nft delete table inet cluster_os')
+    await untilThere(node, CONVERGED_MS, `${isLoaded} && nft ${verb} table inet cluster_os`)
   }
-  await untilThere(node, CONVERGED_MS, 'nft list table inet cluster_os')
+  await untilThere(node, CONVERGED_MS, isLoaded)
 })
 
 export { test as firewall }

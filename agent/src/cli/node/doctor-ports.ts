@@ -50,7 +50,7 @@ export async function askLanPorts(
     run('wg show cos0 listen-port'),
     run('nft list chain inet cluster_os addresses'),
   ])
-  if (rules.code !== 0) return { offered: [], found: [NOT_LOADED] }
+  if (!rules.stdout.includes('drop')) return { offered: [], found: [NOT_LOADED] }
   const own = Object.entries({ agent: readSettings().port, [MESH]: Number(tunnel.stdout) })
     .filter(([, port]) => port > 0)
     .map(([by, port]) => ({ protocol: 'udp' as const, first: port, last: port, by }))
