@@ -126,6 +126,8 @@ slurm_defaults:
   MaxNodeCount: "{{ slurm_max_nodes | default(1024) }}"
   GresTypes: gpu
   MpiDefault: pmix
+  # srun and slurmstepd's PMIx listen on all addresses. role.yml closes this range to the LAN.
+  SrunPortRange: 62000-65534
   TaskProlog: /etc/slurm/task-prolog
   Prolog: /etc/slurm/check-mounts
   Epilog: /etc/slurm/remove-job-tmp
