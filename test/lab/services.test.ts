@@ -169,9 +169,10 @@ test('site role: a long task shows as started, holds back the role after it, and
     CONVERGED_MS,
     "cluster-os logs first --diff | grep -q ' started$'",
   )
-  await cluster.first.read(
-    'ip link delete cos0 && systemctl start cluster-os-mesh && ip link show cos0',
-  )
+  await cluster.first.read('ip link delete cos0')
+  // A start joins a run that is under way, which may have checked the interface already.
+  const repair = 'systemctl start cluster-os-mesh && ip link show cos0'
+  await untilThere(cluster.first, CONVERGED_MS, repair)
   for (const node of cluster.up) await node.read('test ! -e /root/first-done && touch /root/go')
   await cluster.ready('second')
 })
