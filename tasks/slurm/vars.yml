@@ -127,7 +127,7 @@ slurm_defaults:
   GresTypes: gpu
   MpiDefault: pmix
   # srun and slurmstepd's PMIx listen on all addresses. role.yml closes this range to the LAN.
-  SrunPortRange: 62000-65534
+  SrunPortRange: 62000-65500
   TaskProlog: /etc/slurm/task-prolog
   Prolog: /etc/slurm/check-mounts
   Epilog: /etc/slurm/remove-job-tmp
