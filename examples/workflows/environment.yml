@@ -5,6 +5,8 @@ channels:
 dependencies:
   - python=3.12
   - dask-jobqueue
+  # For Dask's dashboard.
+  - bokeh
   - submitit
   - parsl
   # conda-forge has no Snakemake.

@@ -62,7 +62,7 @@ print(socket.gethostname())`
 
 /** Through the hub and the notebook's proxy, as the browser asks. */
 const askDashboard = (hub: string): string => `import os, ssl, urllib.request as r
-url = "${hub}/user/demo/proxy/8787/json/identity.json"
+url = "${hub}" + os.environ["JUPYTERHUB_SERVICE_PREFIX"] + "proxy/8787/status"
 request = r.Request(url, headers={"Authorization": "token " + os.environ["JUPYTERHUB_API_TOKEN"]})
 print(r.urlopen(request, context=ssl._create_unverified_context()).read().decode())`
 
@@ -74,7 +74,7 @@ async function assertSchedulerIsInside(lab: ServicesLab): Promise<void> {
     const ports = (await listeners(node)).filter(([, , port]) => port === 8786 || port === 8787)
     assert.equal(ports.filter(([, host]) => host === node.ipv4).length, 2)
     assert.deepEqual(await answering(node, ports), [])
-    assert.match(await runCell(lab.node, 'slurm', askDashboard(lab.hubUrl)), /"Scheduler"/)
+    assert.match(await runCell(lab.node, 'slurm', askDashboard(lab.hubUrl)), /Dask: Status/)
   } finally {
     await runCell(lab.node, 'slurm', 'scheduler.kill()', false)
   }
