@@ -42,6 +42,7 @@ program(
   'wg',
   `case "$*" in
   *latest-handshakes) echo "A $(($(date +%s) + 1))"; tail -n +2 ${at('dump')} 2>&- | cut -f 1,5;;
+  *transfer) tail -n +2 ${at('dump')} 2>&- | cut -f 1,6,7;;
   *dump) cat ${at('dump')};;
   *allowed-ips) printf 'A\\t10.77.0.1/32\\nB\\t10.77.0.2/32\\n';;
   *listen-port) echo 51820;;
@@ -232,6 +233,17 @@ test('of two whose greetings have crossed the one with the lesser key greets aga
     'set cos0 peer C remove peer C endpoint 10.1.0.5:7 allowed-ips 10.77.0.1/32,fd00::1/128 ' +
       'persistent-keepalive 25\n',
   )
+})
+
+test('a peer from which both handshake messages and no data have arrived is reset', () => {
+  setPeers({})
+  setNetwork({})
+  const peers = [peer('A', 9, 240), peer('C', 9, 272)]
+  writeFileSync(at('dump'), ['secret B 51820 off', ...peers, ''].join('\n').replaceAll(' ', '\t'))
+  call('reload')
+  rmSync(at('dump'))
+  const [, reset = ''] = readFileSync(at('set'), 'utf8').split('\n')
+  assert.deepEqual(reset.match(/\w remove/g), ['A remove'])
 })
 
 test.run()
