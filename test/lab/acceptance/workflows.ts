@@ -74,7 +74,8 @@ async function assertSchedulerIsInside(lab: ServicesLab): Promise<void> {
     const ports = (await listeners(node)).filter(([, , port]) => port === 8786 || port === 8787)
     assert.equal(ports.filter(([, host]) => host === node.ipv4).length, 2)
     assert.deepEqual(await answering(node, ports), [])
-    assert.match(await runCell(lab.node, 'slurm', askDashboard(lab.hubUrl)), /Dask: Status/)
+    const page = await runCell(lab.node, 'slurm', askDashboard(lab.hubUrl))
+    assert.match(page, /<title>Dask[^]*bokeh\.min\.js/)
   } finally {
     await runCell(lab.node, 'slurm', 'scheduler.kill()', false)
   }
