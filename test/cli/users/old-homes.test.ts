@@ -52,7 +52,7 @@ async function purge(): Promise<void> {
     'here\nproject\nsite\ntom\n'.repeat(2),
   )
   assert.equal(await shell.read('stat -c "%n %a" out/*'), 'out/early 600\nout/tom 600\n')
-  assert.equal(await shell.read('tar -xOf out/tom ./diary'), 'tom@31001\n')
+  assert.equal(await shell.read('tar -xOf out/tom home-31001/diary'), 'tom@31001\n')
 }
 
 const TITLE = "only removed users' homes are archived and deleted, and no link is followed"

@@ -73,7 +73,7 @@ test("a user's uid follows from the name alone, unless it is written", () => {
 })
 
 for (const [text, message] of [
-  ['users: {Alice: {}}', /name of a user must be a letter/],
+  ['users: {Alice: {}}', /name of a user must be a lowercase letter/],
   ['users: {a: {uid: 0}}', /uid must be a number from 1000/],
   ['users: {a: {uid: 1500}, b: {uid: 1500}}', /b and a have the same uid/],
   ['users: {a: {password: hunter2}}', /password must be a sealed value/],

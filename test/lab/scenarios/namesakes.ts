@@ -71,7 +71,7 @@ test('a purge lists the homes, needs a confirmation, and archives them first', a
   assert.notEqual(exitCode, 0)
   await lab.node.read('mkdir /root/term')
   await lab.operator.operated('user purge tom --archive /root/term --force')
-  const archived = `tar -xOf /root/term/tom-${firstUid}-all.tar.gz ./diary`
+  const archived = `tar -xOf /root/term/tom-${firstUid}-all.tar.gz home-${firstUid}/diary`
   assert.equal(await lab.node.read(archived), 'mine')
   await onAll('test -d /shared/home/demo && ! ls -d /shared/home/tom*')
   assert.match((await lab.operator.operate(`user add ann --uid ${firstUid}`)).stderr, /purged/)

@@ -62,7 +62,10 @@ export async function configCommand(
   const [form, count] = FORMS[act] ?? ['at most one word', Math.min(words.length, 1)]
   if (words.length !== count) {
     throw new ClusterError('USAGE', `config ${act} takes ${form}`, {
-      hint: 'quote a value with spaces; see: cluster-os help config',
+      hint:
+        act === 'revert'
+          ? 'to list the versions: cluster-os config history'
+          : 'quote a value with spaces; see: cluster-os help config',
     })
   }
   if (act === 'edit') return editConfig(flags, context)

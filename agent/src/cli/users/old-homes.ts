@@ -50,7 +50,9 @@ const enter = ({ path, uid }: OldHome): string =>
 
 /** `file` is on this machine, and exists only if it is whole. */
 export async function archiveHome(shell: Shell, home: OldHome, file: string): Promise<void> {
-  const tar = 'tar --create --gzip --sparse --numeric-owner --one-file-system --file=- .'
+  // Without a top folder, unpacking it in a home would replace that home's dotfiles.
+  const top = `--transform='s/^[.]/home-${home.uid}/S'`
+  const tar = `tar --create --gzip --sparse --numeric-owner --one-file-system ${top} --file=- .`
   const { input, errors, ended } = await shell.start(['sh', '-c', `${enter(home)}; exec ${tar}`])
   let cause = ''
   errors.on('data', (chunk: Buffer) => (cause = `${cause}${String(chunk)}`.slice(-500)))

@@ -49,7 +49,7 @@ export async function purgeUsers(
   const found = await survey(members.filter(isPresent), visit, { names, removed, view })
   const homes = found.filter(({ isInUse }) => !isInUse)
   const down = members.filter(({ state }) => state === 'dead')
-  show(found, down, context)
+  if (names.length === 0 || found.length + down.length > 0) show(found, down, context)
   const unknown = names.find((name) => !homes.some((home) => home.name === name))
   if (unknown !== undefined) {
     throw new ClusterError('USAGE', `found no home of a removed user ${unknown}`, {

@@ -141,7 +141,7 @@ async function entryOf(
   const formerUid = uids.returning(name)
   if (flags.samePerson === true && (flags.uid ?? formerUid ?? before) === undefined) {
     throw new ClusterError('USAGE', `there is no record of a removed user ${name}`, {
-      hint: 'add --uid with the number from: cluster-os user purge --check',
+      hint: 'check the name, or add --uid with the number from: cluster-os user purge --check',
     })
   }
   const uid = flags.uid ?? formerUid ?? before?.uid ?? uids.allocate(name)

@@ -60,7 +60,7 @@ export const gidFor = (name: string): number => GIDS.first + (hashOf(name) % GID
 
 const readName = matching(
   LOGIN_NAME,
-  'a letter, then lowercase letters, digits, dots, dashes and underscores, at most 32',
+  'a lowercase letter, then lowercase letters, digits, dots, dashes and underscores, at most 32',
 )
 
 function readUser({ key, value }: MappingEntry): User {
