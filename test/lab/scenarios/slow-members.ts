@@ -20,7 +20,8 @@ const test = scenario<{ cluster: Cluster }>('slow members', async (lab) => {
 })
 
 test.after(async () => {
-  for (const node of cluster.up) await node.read('echo 0 >/root/seconds')
+  // The role stays on, also for a machine that joins in a later scenario.
+  for (const node of cluster.started.nodes) await node.read('echo 0 >/root/seconds')
 })
 
 test('the rounds end after two slow members have missed one', async () => {
