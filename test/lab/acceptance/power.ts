@@ -36,6 +36,21 @@ export function powerTests(test: Suite, lab: ServicesLab): void {
     assert.equal(await lab.as('demo', `srun -I200 -w ${node.name} hostname`), node.name)
   })
 
+  test('power: maintenance waits for a controller that is being moved', async () => {
+    const [node] = lab.othersOf(await lab.cluster.leaderOf('slurm'))
+    await node.read(`nft 'table ip outage { chain output {
+      type filter hook output priority 0; tcp dport 6817 reject with tcp reset; }; }'`)
+    const holding = node.sh('cluster-os hook maintenance hold node >/root/hold.log 2>&1')
+    try {
+      await untilThere(node, CONVERGED_MS, 'grep "waiting for SLURM" /root/hold.log')
+    } finally {
+      await node.read('nft delete table ip outage')
+    }
+    assert.equal((await holding).exitCode, 0)
+    await untilReason(lab, node, 'maintenance')
+    await node.read('cluster-os hook maintenance release node')
+  })
+
   test('power: a running and a queued job finish after a shutdown and a start in any order', async () => {
     await converge(lab.node)
     const running = await submit(lab.node, `${heldBy('monday')}; echo one >~/after-shutdown`)
