@@ -32,13 +32,17 @@ const HOME = '/shared/home/demo'
 const lab = new ServicesLab()
 const all = (): string[] => lab.nodes.map(({ container }) => container)
 
+/** Docker gives up, and thaws the node, if one of its processes cannot be frozen at that moment. */
+const freeze = ({ name, container }: TestNode): Promise<void> =>
+  untilSlowly(
+    `${name} is frozen`,
+    async () => (await $({ nothrow: true })`docker pause ${container}`).exitCode === 0,
+  )
+
 type Act = (node: TestNode) => Promise<unknown>
 const FAULTS: Record<string, [begin: Act, end: Act]> = {
   kill: [(node) => node.kill(), ({ container }) => $`docker start ${container}`],
-  freeze: [
-    ({ container }) => $`docker pause ${container}`,
-    ({ container }) => $`docker unpause ${container}`,
-  ],
+  freeze: [freeze, ({ container }) => $`docker unpause ${container}`],
   cut: [
     (node) =>
       Promise.all(lab.othersOf(node).map((each) => cutLink(node.container, each.container))),
