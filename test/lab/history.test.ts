@@ -33,7 +33,7 @@ const lab = new ServicesLab()
 const all = (): string[] => lab.nodes.map(({ container }) => container)
 
 /** Docker gives up, and thaws the node, if one of its processes cannot be frozen at that moment. */
-const freeze = ({ name, container }: TestNode): Promise<void> =>
+const freeze = ({ name, container }: TestNode): Promise<unknown> =>
   untilSlowly(
     `${name} is frozen`,
     async () => (await $({ nothrow: true })`docker pause ${container}`).exitCode === 0,
