@@ -54,10 +54,10 @@ test('the PyTorch example is built, and trains on two nodes', async () => {
   }
   const job = await batch(operator.node, example('train.sbatch'), '--nodelist node1,node2')
   const output = await outputOf(cluster, job)
-  assert.deepEqual(output.match(/^rank .*/gm)?.toSorted(), [
-    'rank 0 on node1: y = 3.00 x + 2.00',
-    'rank 1 on node2: y = 3.00 x + 2.00',
-  ])
+  // Either node may have rank 0.
+  const results = [...output.matchAll(/^rank (\d) on (\w+): y = 3\.00 x \+ 2\.00$/gm)]
+  const ranksAndNodes = results.flatMap((each) => each.slice(1)).toSorted()
+  assert.deepEqual(ranksAndNodes, ['0', '1', 'node1', 'node2'], output)
 })
 
 export { test as packed }
