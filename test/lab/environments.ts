@@ -1,12 +1,10 @@
 // What the tests of environments do as an operator, on a node that has the operator's key.
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
-import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { withValue } from '../../agent/src/cluster/config/edit.ts'
 import { $ } from '../../lab/command.ts'
-import { ensurePrograms } from '../../lab/programs.ts'
+import { type KnownEnvironment, packedFile } from '../../lab/packed.ts'
 import { ROOT } from '../../lab/site.ts'
 import type { VersionState } from '../../tasks/environments/commands/state.ts'
 import { put } from './agents.ts'
@@ -14,48 +12,8 @@ import { type Cluster, untilSlowly } from './cluster.ts'
 import { asDemo } from './jobs.ts'
 import type { Ran, TestNode } from './nodes.ts'
 
-const MAIN = join(ROOT, 'agent/src/bin/cli.ts')
-
 export const example = (name: string): string =>
   readFileSync(join(ROOT, 'examples/environments', name), 'utf8')
-
-/** `env build` on this machine, into a folder. Gives the packed file's path. */
-export async function buildHere(
-  folder: string,
-  name: string,
-  text: string,
-  version: string,
-): Promise<string> {
-  await ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
-  const [file, out] = [join(folder, `${name}.yml`), join(folder, `${name}.env`)]
-  writeFileSync(file, text)
-  const words = [MAIN, 'env', 'build', name, file, '--out', out, '--id', version]
-  const env = { ...process.env, XDG_CACHE_HOME: join(ROOT, '.cache') }
-  execFileSync(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'inherit'] })
-  chmodSync(out, 0o644)
-  return out
-}
-
-/** The files of the environments that a lab with all services needs. */
-const SOURCES = {
-  demo: 'examples/environments/demo.yml',
-  'role.kubernetes': 'tasks/kubernetes/upstream/environment.yml',
-  'role.tools': 'tasks/tools/environment.yml',
-  'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
-  'role.vscode': 'tasks/jupyterhub/vscode.yml',
-}
-export type KnownEnvironment = keyof typeof SOURCES
-
-/** Built once for each text of its file and of the builder. Gives the packed file's path. */
-export async function packedFile(name: KnownEnvironment): Promise<string> {
-  const text = readFileSync(join(ROOT, SOURCES[name]), 'utf8')
-  const builder = readFileSync(join(ROOT, 'tasks/environments/controller/build.py'))
-  const version = createHash('sha256').update(text).update(builder).digest('hex').slice(0, 10)
-  const folder = join(ROOT, '.cache/packed-environments', version)
-  const file = join(folder, `${name}.env`)
-  mkdirSync(folder, { recursive: true })
-  return existsSync(file) ? file : buildHere(folder, name, text, version)
-}
 
 /** What the scenarios of environments.test.ts share. */
 export interface EnvironmentsLab {

@@ -4,15 +4,15 @@ import assert from 'node:assert/strict'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buildHere, copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
 import { membersOn, overlayOf, untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
-import { buildHere, Environments } from './environments.ts'
+import { Environments } from './environments.ts'
 import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 import { type AppsLab, apps, DATABASE } from './scenarios/apps.ts'
 import { untilSafe } from './shared.ts'
-import { copyPacked, packedFor } from './stick.ts'
 
 const suite = labSuite('lab/kubernetes', {
   covers: [

@@ -2,13 +2,13 @@
 // files, where the installer leaves them; test/lab/vm/year.test.ts runs the installer itself.
 import assert from 'node:assert/strict'
 import { packParts } from '../../images/pack.ts'
+import { copyPacked, PACKED, packedFile } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
-import { Environments, packedFile } from './environments.ts'
+import { Environments } from './environments.ts'
 import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
-import { copyPacked, PACKED } from './stick.ts'
 
 const test = labSuite('lab/offline', {
   covers: ['images', 'tasks'],

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { $ } from '../../../lab/command.ts'
+import { buildHere } from '../../../lab/packed.ts'
 import type { Suite } from '../../harness.ts'
 import { DEADLINE_MS, untilThere } from '../agents.ts'
 import { addDisk, fill } from '../disks.ts'
-import { buildHere } from '../environments.ts'
 import type { Ran } from '../nodes.ts'
 import type { ServicesLab } from './lab.ts'
 

@@ -1,11 +1,11 @@
 // A packed environment with a pip section, and the PyTorch example.
 import assert from 'node:assert/strict'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { buildHere } from '../../../lab/packed.ts'
 import { put } from '../agents.ts'
 import type { Cluster } from '../cluster.ts'
 import {
   batch,
-  buildHere,
   type Environments,
   type EnvironmentsLab,
   example,

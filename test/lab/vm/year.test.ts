@@ -2,8 +2,8 @@
 // moves 13 months ahead, which a container's cannot.
 import assert from 'node:assert/strict'
 import { accelerator } from '../../../images/packer.ts'
+import { packedFile } from '../../../lab/packed.ts'
 import { labSuite } from '../../harness.ts'
-import { packedFile } from '../environments.ts'
 import { VM_LIMIT_MS } from './machine.ts'
 import { Solo } from './solo.ts'
 import { Workshop } from './workshop.ts'
