@@ -11,7 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { PROGRAMS } from '../agent/src/cli/common/program-digest.ts'
 import { AGENT_SOCKET } from '../agent/src/cluster/node/live-inventory.ts'
@@ -122,7 +122,9 @@ export class Operator {
   config(text: string, replaces: number): Buffer {
     const file = join(this.#home, 'desired.yml')
     writeFileSync(file, text)
-    const said = this.#call(['config', 'apply', file, '--replaces', String(replaces)])
+    // An earlier lab may have signed this version, and an agent on this machine is not the lab's.
+    const offline = ['--force', '--socket', '/nonexistent']
+    const said = this.#call(['config', 'apply', file, '--replaces', String(replaces), ...offline])
     return readFileSync(/^written: (.+)$/m.exec(said)?.[1] ?? '')
   }
 
@@ -171,8 +173,8 @@ export function putSeed(container: string, seed: string): Promise<void> {
   return put(container, seed, SEED)
 }
 
-async function put(container: string, text: string, path: string): Promise<void> {
-  const command = `umask 077; mkdir -p /etc/cluster-os && cat > ${path}`
+export async function put(container: string, text: string, path: string): Promise<void> {
+  const command = `umask 077; mkdir -p ${dirname(path)} && cat > ${path}`
   await $({ input: text })`docker exec -i ${container} sh -c ${command}`
 }
 

@@ -1,8 +1,9 @@
-// The environment `demo` of the lab. A node builds it from conda-forge, as in a real cluster.
+// The environments of `make up`. A new lab gets them packed; in a running lab a node builds them.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from './command.ts'
 import type { NodeDescription } from './node.ts'
+import { copyPacked, packedFile, packedFor } from './packed.ts'
 import { say } from './say.ts'
 import { ROOT } from './site.ts'
 
@@ -16,6 +17,23 @@ export async function trustLikeThisMachine(nodes: readonly NodeDescription[]): P
   for (const { container } of nodes) {
     await $({ input })`docker exec -i ${container} sh -c ${`cat > ${AUTHORITIES}`}`
   }
+}
+
+/** Call it before the agents start. False where this machine cannot pack, as without root. */
+export async function putEnvironments(
+  nodes: readonly NodeDescription[],
+  services: readonly string[],
+): Promise<boolean> {
+  say('preparing the packed environments, which takes minutes unless they are in .cache')
+  let files: string[]
+  try {
+    files = [...(await packedFor(services)), await packedFile(LAB_ENVIRONMENT)]
+  } catch (error) {
+    say(`warning: the nodes will build the environments, as packing failed: ${String(error)}`)
+    return false
+  }
+  await Promise.all(nodes.map((node) => copyPacked(node, files)))
+  return true
 }
 
 /** Unless the cluster has it. `signing`: the flags for the operator's key. */

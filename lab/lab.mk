@@ -4,6 +4,8 @@ LAB_BASE ?= debian13
 BY ?= agent
 # The built-in services that are on: all, none, or a list such as users,slurm.
 SERVICES ?= all
+# 1 prints all progress, also without a terminal.
+export LAB_VERBOSE := $(LAB_VERBOSE)
 # The distribution of a new lab and of the lab tests: upstream or k3s.
 export KUBERNETES := $(or $(KUBERNETES),upstream)
 

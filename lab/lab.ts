@@ -6,6 +6,7 @@
 
 import { spawnSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { ProcessOutput } from 'zx/core'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { type Container, listContainers, removeContainers, removeStale } from './containers.ts'
@@ -13,8 +14,9 @@ import { daemonAnswers } from './daemon.ts'
 import { DEFAULT_BASE } from './image.ts'
 import { removeNetwork } from './network.ts'
 import { say } from './say.ts'
+import { runLogged } from './screenful.ts'
 import { servicesOf } from './services.ts'
-import { makeLab, RUN_UP } from './site.ts'
+import { makeLab, ROOT, RUN_UP } from './site.ts'
 import { up } from './up.ts'
 
 const LOG_LINES = 100
@@ -26,7 +28,9 @@ async function main(args: readonly string[]): Promise<number> {
       throw new ClusterError('USAGE', `BY=${by} is not known`, { hint: 'BY=agent or BY=hand' })
     }
     const count = first === undefined || first === '' ? undefined : Number(first)
-    return up(count, second ?? DEFAULT_BASE, by, servicesOf(by === 'hand' ? 'none' : services))
+    const names = servicesOf(by === 'hand' ? 'none' : services)
+    const isVerbose = process.stdout.isTTY || process.env['LAB_VERBOSE'] === '1'
+    return isVerbose ? up(count, second ?? DEFAULT_BASE, by, names) : upBriefly(args)
   }
   if (verb === 'down') return down()
   if (verb === 'shell') return shell(first ?? '1')
@@ -34,6 +38,15 @@ async function main(args: readonly string[]): Promise<number> {
   throw new ClusterError('USAGE', `the lab knows no verb ${verb ?? '(none)'}`, {
     hint: 'up [NODES] [BASE] [BY] [SERVICES], down, shell [NODE], logs [NODE]',
   })
+}
+
+async function upBriefly(args: readonly string[]): Promise<number> {
+  const log = join(makeLab(RUN_UP).folder, 'up.log')
+  say(`this can take minutes; the progress is in ${relative(ROOT, log)}`)
+  const { exitCode, lines } = await runLogged([import.meta.filename, ...args], log)
+  const output = exitCode === 0 ? process.stdout : process.stderr
+  output.write(`${lines.join('\n')}\n`)
+  return exitCode
 }
 
 async function down(): Promise<number> {

@@ -15,7 +15,7 @@ import type { NodeDescription } from './node.ts'
 import { say } from './say.ts'
 
 export const LAB_USER = 'demo'
-const PASSWORD_FILE = '/root/demo-password'
+export const PASSWORD_FILE = '/root/demo-password'
 const WAITS_MOST = 5
 const ROLE_FAILED = 2
 const CONVERGED_WITHIN = '30m'
@@ -30,6 +30,25 @@ export function servicesOf(text: string): readonly string[] {
   })
 }
 
+/** The configuration that has `services` on, for a cluster that has `on`. */
+export function withSwitched(
+  before: string,
+  on: readonly string[],
+  services: readonly string[],
+): string {
+  let text = before
+  for (const name of new Set([...defaultServices(), ...services])) {
+    const isOn = on.includes(name)
+    if (isOn === services.includes(name)) continue
+    say(`switching ${name} ${isOn ? 'off' : 'on'}`)
+    text = withValue(text, ['roles', name, 'state'], isOn ? 'off' : 'on')
+    if (name === 'kubernetes' && !isOn) {
+      text = withValue(text, ['vars', 'kubernetes_distribution'], labDistribution())
+    }
+  }
+  return text
+}
+
 /**
  * Switches services on or off where the cluster differs, and adds the user. `signing`: its flags.
  */
@@ -42,16 +61,8 @@ export async function configureServices(
     (await $({ input })`docker exec -i ${container} cluster-os ${words}`).stdout
   const { services: running = [] } = JSON.parse(await call(['status', '--json'])) as Status
   const before = await call(['config', 'show'])
-  let text = before
-  for (const name of new Set([...defaultServices(), ...services])) {
-    const isOn = running.some(({ role, isOff }) => role === name && isOff !== true)
-    if (isOn === services.includes(name)) continue
-    say(`switching ${name} ${isOn ? 'off' : 'on'}`)
-    text = withValue(text, ['roles', name, 'state'], isOn ? 'off' : 'on')
-    if (name === 'kubernetes' && !isOn) {
-      text = withValue(text, ['vars', 'kubernetes_distribution'], labDistribution())
-    }
-  }
+  const on = running.filter(({ isOff }) => isOff !== true).map(({ role }) => role)
+  const text = withSwitched(before, on, services)
   const hasUser = parseDesired(text, 'the lab').users?.some(({ name }) => name === LAB_USER)
   if (text !== before) {
     await $({ input: text })`docker exec -i ${container} sh -c ${'cat > /root/cluster.yml'}`
@@ -71,7 +82,7 @@ export function runSelftest(
   count: number,
   setUp: string,
 ): number {
-  say('waiting for the services; with all of them a new lab takes about 7 minutes on two cores')
+  say('waiting for the services; with all of them a new lab takes several minutes')
   // All nodes share this machine's cores, so a step may time out once, and succeed when retried.
   const { isTTY, columns, rows } = process.stderr
   const isLive = isTTY && process.env['TERM'] !== 'dumb'
@@ -106,7 +117,10 @@ export function runSelftest(
     'On a node': ['make shell', ...pods, ...user, ...jobs, ...modules],
   }
   for (const [where, lines] of Object.entries(tries)) {
-    console.log(`\n${where}, try:\n${lines.map((line) => `    ${line}`).join('\n')}`)
+    const list = process.stdout.isTTY
+      ? `\n    ${lines.join('\n    ')}`
+      : ` ${lines.join(', then ')}`
+    console.log(`\n${where}, try:${list}`)
   }
   return 0
 }

@@ -25,7 +25,8 @@ import {
   startNew,
 } from './containers.ts'
 import { ensureDaemon } from './daemon.ts'
-import { addLabEnvironment, trustLikeThisMachine } from './environment.ts'
+import { addLabEnvironment, putEnvironments, trustLikeThisMachine } from './environment.ts'
+import { completeFounding, putFounding, signFounding } from './founding.ts'
 import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from './image.ts'
 import { writeInventory } from './inventory.ts'
 import { ensureClientKey, hasIdentity, removeIdentity, writeKnownHosts } from './keys.ts'
@@ -133,12 +134,18 @@ async function runByAgent(
   const deb = await ensurePackage()
   const operator = new Operator(lab, 'operator', services.join() || 'none')
   const lacking = await nodesWithout(deb, nodes)
-  if (services.includes('environments')) await trustLikeThisMachine(lacking)
+  const joining = await nonMembers(lacking)
+  const isNew = joining.length === nodes.length
+  const hasEnvironments = services.includes('environments')
+  if (hasEnvironments) await trustLikeThisMachine(lacking)
+  const isPacked = isNew && hasEnvironments && (await putEnvironments(nodes, services))
   if (lacking.length > 0) {
     say(`installing the agent on ${lacking.map(({ name }) => name).join(', ')}`)
     // What was made for nodes that are gone has its name for good.
     const seed = operator.seed(`up-${Date.now()}`)
-    const joining = await nonMembers(lacking)
+    if (isNew && services.includes('users')) {
+      await putFounding(nodes, signFounding(lab, operator, seed, services))
+    }
     // Seeds last, as machines are switched on with their package: else the first agents make a
     // mesh of two while the others unpack on the same processors, and must make it again.
     await Promise.all(lacking.map(({ container }) => installAgent(container, deb, undefined, true)))
@@ -148,9 +155,10 @@ async function runByAgent(
   if (lacking.length > 0) await tellTimes(nodes, meshedMs)
   const [first] = nodes
   if (first === undefined) return 0
+  await completeFounding(first)
   const password = await operator.moveTo(first.container)
   await configureServices(first, services, password)
-  if (services.includes('environments')) await addLabEnvironment(nodes, password)
+  if (hasEnvironments && !isPacked) await addLabEnvironment(nodes, password)
   const setUp = await setUpRemote(lab, first)
   if (services.length > 0) return runSelftest(first, services, nodes.length, setUp)
   say(`to operate the cluster from this machine: ${setUp}; cluster-os status`)

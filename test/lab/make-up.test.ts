@@ -1,7 +1,7 @@
 // (Campaign.) The README's first command, `make up`, and the lab's other targets. They run in a
 // fresh copy of the checkout, which has a lab of its own. It needs both cores of a small machine.
 import assert from 'node:assert/strict'
-import { cpSync, existsSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, globSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'
 import { ensureDaemon } from '../../lab/daemon.ts'
@@ -12,20 +12,44 @@ import { launch } from './trial.ts'
 
 const test = labSuite('lab/make-up', {
   campaign: true,
-  covers: ['Makefile', 'agent', 'lab', 'tasks'],
+  covers: ['Makefile', 'agent', 'images', 'lab', 'tasks'],
   timeoutMs: 3_600_000,
 })
 
 /** Always the same path, so that a run removes the lab that a killed run has left. */
 const COPY = join(ROOT, '.cache/make-up')
 
-/** It has to succeed, and gives its output. */
+const SCREEN_LINES = 24
+
+/** It has to succeed, and `up` has to fit a screen. Gives its output. */
 async function make(...words: string[]): Promise<string> {
   // The variables of the calling make, such as FILE=, must not reach it.
   const { MAKEFLAGS: _flags, MAKELEVEL: _level, ...env } = process.env
   const { exitCode, stdout, stderr } = await launch('make', words, { cwd: COPY, env }).ended
   assert.equal(exitCode, 0, `make ${words.join(' ')}\n${stdout}\n${stderr}`)
+  const output = `${stdout}${stderr}`
+  if (words[0] === 'up') assert.ok(output.trimEnd().split('\n').length <= SCREEN_LINES, output)
   return stdout
+}
+
+const log = (): string => readFileSync(join(COPY, '.cache/lab/up.log'), 'utf8')
+
+/** Each packed environment in the cache, with the time when it was written. */
+const packed = (): string[] =>
+  globSync('.cache/{image/packed,packed-environments}/*/*.env', { cwd: COPY })
+    .map((file) => `${file} ${statSync(join(COPY, file)).mtimeMs}`)
+    .toSorted()
+
+/** Each node has had the user since its agent started, and has built no environment. */
+async function assertFounded(): Promise<void> {
+  for (const container of await containers()) {
+    const read = async (script: string) =>
+      (await $`docker exec ${container} sh -c ${script}`).stdout
+    assert.match(await read('cluster-os config show'), /^ +demo: /m)
+    assert.doesNotMatch(await read('journalctl -u cluster-os'), /config: activated/)
+    assert.doesNotMatch(await read('cluster-os status || true'), /was revoked/)
+    await read('! ls /var/cache/cluster-os-environments/downloads/packages')
+  }
 }
 
 async function containers(): Promise<string[]> {
@@ -57,9 +81,12 @@ test('make up gives three nodes that pass the self-test, and this machine operat
   assert.match(status.stdout, /^healthy/m)
 })
 
+test('the cluster is founded with its user and its packed environments', assertFounded)
+
 test('a second make up keeps the nodes, their agents and the configuration', async () => {
   const before = await containers()
-  assert.doesNotMatch(await make('up'), /^lab: (?:starting|removing|installing|switching|adding) /m)
+  await make('up')
+  assert.doesNotMatch(log(), /^lab: (?:founding|starting|removing|installing|switching|adding) /m)
   assert.deepEqual(await containers(), before)
 })
 
@@ -67,6 +94,14 @@ test('make logs prints a journal, and make down removes the nodes', async () => 
   assert.match(await make('logs', 'NODE=2'), /^== \S+-node2\n.* node2 /m)
   assert.match(await make('down'), /3 nodes removed/)
   assert.deepEqual(await containers(), [])
+})
+
+test('make up after make down reuses the packed environments', async () => {
+  const before = packed()
+  assert.match(before.join('\n'), /role\.jupyter\.env [^]*demo\.env /)
+  assert.match(await make('up'), /^ok +environments +demo is installed on 3 nodes/m)
+  assert.deepEqual(packed(), before)
+  await assertFounded()
 })
 
 test.run()
