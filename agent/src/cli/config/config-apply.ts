@@ -23,6 +23,7 @@ import { formatDiff } from '../../engine/output/text.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
+import { changedRoles } from '../node/own-change.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
 import { refuseLosses } from './config-check.ts'
 import { Uids } from './uids.ts'
@@ -122,7 +123,9 @@ export async function applyDocument(
 ): Promise<number> {
   const inForce = view.documents.at(-1)
   const finish = async (version: number): Promise<number> =>
-    flags.wait === true ? awaitConverged(flags, context, version) : 0
+    flags.wait === true
+      ? awaitConverged(flags, context, version, { changed: changedRoles(view, document) })
+      : 0
   // One that counts no more is signed again as it is.
   if (inForce?.text === document && view.signed === view.version) {
     context.write(`this is already active, as version ${inForce.version}\n`)

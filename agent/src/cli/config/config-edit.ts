@@ -16,6 +16,7 @@ import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { nowS, operatorFolder } from '../common/operator-keys.ts'
 import { followRollout } from '../history/rollout.ts'
+import { changedRoles } from '../node/own-change.ts'
 import { waitLimitMs } from '../node/services.ts'
 import {
   activeConfig,
@@ -122,7 +123,12 @@ export async function changeConfig(
   await applyDocument(change, now, { ...rest, wait: false }, context)
   if (flags.wait === false) return 0
   const isNew = inForce?.text !== document
-  const rollout = { version: (now.version ?? 0) + Number(isNew), isNew, role: given.role }
+  const rollout = {
+    version: (now.version ?? 0) + Number(isNew),
+    isNew,
+    role: given.role,
+    changed: changedRoles(now, document),
+  }
   return followRollout(rollout, { ...flags, wait: true }, context)
 }
 

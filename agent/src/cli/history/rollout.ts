@@ -5,6 +5,7 @@ import { roleOfRun } from '../../cluster/reconciler/reports/run-id.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeText } from '../../engine/output/escape.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
+import type { ChangedRole } from '../node/own-change.ts'
 import { awaitConverged, type WaitFlags } from '../node/services.ts'
 import { openRounds, type Rounds } from './fetch-reports.ts'
 import { summaryLines } from './summary.ts'
@@ -16,6 +17,7 @@ export interface Rollout {
   readonly isNew: boolean
   /** The only role that counts. */
   readonly role?: string | undefined
+  readonly changed: readonly ChangedRole[]
 }
 
 const ROUNDS_READ = 12
@@ -31,8 +33,8 @@ export async function followRollout(
   flags: WaitFlags,
   context: CommandContext,
 ): Promise<number> {
-  const { version, isNew, role } = rollout
-  const code = await awaitConverged(flags, context, version, { role, isPerNode: true })
+  const { version, isNew, role, changed } = rollout
+  const code = await awaitConverged(flags, context, version, { role, changed, isPerNode: true })
   if (context.signal.aborted || (code === 0 && !isNew)) return code
   const rounds = await openRounds(flags, context)
   try {

@@ -10,6 +10,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { firstNames } from '../../shared/text/first-names.ts'
+import { type ChangedRole, inEffectLine, isOpen } from './own-change.ts'
 import { progressBoard } from './progress-board.ts'
 
 export interface WaitFlags extends AskFlags {
@@ -73,6 +74,8 @@ interface Watched {
   readonly role?: string | undefined
   /** Prints each change of each node. */
   readonly isPerNode?: boolean
+  /** The command's own change, which is reported as soon as it is in effect. */
+  readonly changed?: readonly ChangedRole[]
 }
 
 /** Reasons that say no more than that the playbook has not finished. */
@@ -122,20 +125,29 @@ export async function awaitConverged(
   flags: WaitFlags,
   context: CommandContext,
   version = 0,
-  { role: only, isPerNode = false }: Watched = {},
+  { role: only, isPerNode = false, changed = [] }: Watched = {},
 ): Promise<number> {
   const startMs = systemClock.now()
   const limitMs = waitLimitMs(flags)
   const { say, update } = progressBoard(context, systemClock)
   const nodes = new Map<string, string>()
+  let isReported = false
   let failedSinceMs: number | undefined
   for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
     const status = await askOnce<Status>({ ask: 'status' }, flags, context)
     const services = (status.services ?? []).filter(({ role }) => role === (only ?? role))
     const isActive = (status.config ?? version) >= version
     const lines = services.map((service) => progressLine(service, !isPerNode))
-    if (isActive) update(lines, isPerNode ? nodeChanges(services, nodes) : [])
-    const open = services.filter(({ health }) => health === 'converging' || health === 'failed')
+    if (isActive) {
+      const events = isPerNode ? nodeChanges(services, nodes) : []
+      const inEffect = inEffectLine(changed, services)
+      if (inEffect !== undefined && !isReported) {
+        events.push(inEffect)
+        isReported = true
+      }
+      update(lines, events)
+    }
+    const open = services.filter(isOpen)
     if (isActive && open.length === 0) return 0
     const failed = isActive ? open.filter(({ health }) => health === 'failed') : []
     const nowMs = systemClock.now()

@@ -1,0 +1,92 @@
+// When --wait reports a command's own change.
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { changedRoles, inEffectLine } from '../../../agent/src/cli/node/own-change.ts'
+import { awaitConverged } from '../../../agent/src/cli/node/services.ts'
+import type { ServiceStatus } from '../../../agent/src/cluster/rollout/summary.ts'
+import { serveUnix } from '../../../agent/src/shared/net/unix.ts'
+import { suite } from '../../harness.ts'
+import { surround } from '../call.ts'
+
+const test = suite('cli/node/own-change')
+
+const USERS = [{ role: 'users', isOff: false }]
+
+const services = (all: Record<string, ServiceStatus['health']>): ServiceStatus[] =>
+  Object.entries(all).map(([role, health]) => ({
+    role,
+    health,
+    nodes: 1,
+    upToDate: 1,
+    ready: Number(health === 'ok'),
+    pending: [],
+    failed: [],
+  }))
+
+test('a change belongs to the roles whose entries differ, and a user to the role users', () => {
+  for (const [text, after, expected] of [
+    ['', 'users: {ada: {}}', USERS],
+    ['users: {ada: {}}', '', USERS],
+    ['', 'roles: {slurm: {vars: {a: 1}}}', [{ role: 'slurm', isOff: false }]],
+    ['', 'roles: {slurm: {state: off}}', [{ role: 'slurm', isOff: true }]],
+    ['roles: {apps: {}}', '', [{ role: 'apps', isOff: true }]],
+    ['', 'roles: {slurm: {state: on}}', []],
+    ['', '{users: {ada: {}}, vars: {a: 1}}', []],
+    ['later: 1', 'users: {ada: {}}', []],
+  ] as const) {
+    const documents = [{ version: 1, digest: '', date: 0, operator: '', text }]
+    assert.deepEqual(changedRoles({ documents, services: ['users', 'slurm'] }, after), expected)
+  }
+})
+
+test('a role is in effect when it is ready, or gone if it was switched off', () => {
+  for (const users of ['converging', 'failed', 'paused'] as const) {
+    assert.equal(inEffectLine(USERS, services({ users, web: 'converging' })), undefined)
+  }
+  const others = services({ web: 'converging', db: 'failed', mesh: 'ok' })
+  assert.equal(inEffectLine(USERS, others), undefined)
+  assert.equal(inEffectLine([], others), undefined)
+  assert.equal(inEffectLine(USERS, services({ users: 'ok' })), undefined)
+  assert.match(inEffectLine([{ role: 'users', isOff: true }], others) ?? '', /for web, db$/)
+})
+
+test('--wait reports it once, under the new version, and goes on waiting', async () => {
+  const answers = [
+    { config: 1, services: services({ users: 'ok', web: 'converging' }) },
+    { config: 2, services: services({ users: 'converging', web: 'converging' }) },
+    { config: 2, services: services({ users: 'ok', web: 'converging' }) },
+    { config: 2, services: services({ users: 'ok', web: 'converging' }) },
+    { config: 2, services: services({ users: 'ok', web: 'ok' }) },
+  ]
+  const folder = mkdtempSync(join(tmpdir(), 'own-change-'))
+  const socket = join(folder, 'socket')
+  const server = await serveUnix(socket, (_, answer) => {
+    answer.write(answers.shift())
+    answer.end()
+  })
+  const { said, context } = surround()
+  try {
+    assert.equal(await awaitConverged({ socket }, context, 2, { changed: USERS }), 0)
+  } finally {
+    await server.close()
+    rmSync(folder, { recursive: true })
+  }
+  assert.equal(said.stdout, '')
+  assert.deepEqual(
+    said.stderr
+      .replaceAll(/^ *\d+ s +/gm, '')
+      .trimEnd()
+      .split('\n'),
+    [
+      'users: 0/1 ready',
+      'web: 0/1 ready',
+      'the change to users is in effect; still waiting for web',
+      'users: 1/1 up to date, 1/1 ready',
+      'web: 1/1 up to date, 1/1 ready',
+    ],
+  )
+})
+
+test.run()
