@@ -76,6 +76,21 @@ test('a member that gives its details as late as it can holds up others for 20 s
   assert.ok(ms <= 20_000, `${ms} ms`)
 })
 
+test('details that are replaced during their fetch are not waited for', () => {
+  const bench = new BlobBench()
+  const member = bench.member(1)
+  const details = { digest: digestOf(blobOf(3)), size: SIZE }
+  Object.assign(member, { record: { ...member.record, body: { ...member.record.body, details } } })
+  bench.blobs.noticed(member)
+  assert.equal(bench.told.at(-1)?.member, bench.member(2))
+  bench.msUntilOther(() => undefined)
+  assert.deepEqual(bench.told.at(-1)?.message, {
+    type: 'blob-get',
+    digest: details.digest,
+    offset: 0,
+  })
+})
+
 test('who asks for the same piece without end is given it within its budget', () => {
   const bench = new BlobBench()
   const { digest } = bench.blobs.setOwn(bench.member(0).id, blobOf(0))

@@ -75,9 +75,11 @@ export class DetailsFetcher {
   noticed(member: Member): void {
     const { details } = member.record.body
     if (member.isSelf || details === undefined) return
-    if (this.#held.get(member.id)?.digest === details.digest) return
-    this.#wanted.add(member.id)
-    this.#next()
+    if (this.#held.get(member.id)?.digest !== details.digest) this.#wanted.add(member.id)
+    // A member serves only its newest details, and all others would wait for these to time out.
+    const fetching = this.#fetching
+    if (fetching?.member === member && fetching.digest !== details.digest) this.#end(fetching)
+    else this.#next()
   }
 
   /** Machines of one kind have the same details: false when nobody's are those wanted. */
