@@ -28,6 +28,8 @@ export interface LocalPlay {
   readonly resume?: Journal | undefined
   /** Events hold secrets as they are. `run-end` comes before the journal is closed. */
   readonly onEvent: (event: RunEvent) => void
+  /** Gets the name of each variable that the play looks up. Any use of another host is `hostvars`. */
+  readonly onRead?: ((name: string) => void) | undefined
 }
 
 /** Returns the exit code that `cluster-os run` would have. */
@@ -44,7 +46,12 @@ export async function runLocalPlay(request: LocalPlay, caller: CommandContext): 
     ...(await inventoryOf(flags, context, keyring)),
     onMissing: () => undefined,
   }
-  const options = { ...(await runOptions(flags, context, inventory, keyring)), isLocalNear: true }
+  const onRead = (name: string, host = request.host): void => {
+    request.onRead?.(name)
+    if (host !== request.host && inventory.hosts.has(host)) request.onRead?.('hostvars')
+  }
+  const given = await runOptions(flags, context, inventory, keyring)
+  const options = { ...given, isLocalNear: true, onRead }
   checkPatterns(playbook, options)
   const run = {
     files: [file],

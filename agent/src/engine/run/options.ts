@@ -62,6 +62,8 @@ export interface RunOptions {
   readonly step?: (id: string, title: string) => Promise<boolean>
   /** Sees what is asked and done; see engine/run/events/observer.ts. */
   readonly watch?: Watch | undefined
+  /** Gets the name of each variable that is looked up here, defined or not. */
+  readonly onRead?: ((name: string, host?: string) => void) | undefined
   /** Which commands check mode runs after all; none unless given. */
   readonly probes?: Probes | undefined
   /** Has hosts walk a play by themselves that have this program; none are asked unless given. */

@@ -110,8 +110,10 @@ export class World {
       managed: options.managed,
       folder: playFolder,
       random: randomFraction,
-      hostsOf: (patterns, at) =>
-        matchPattern({ ...options.inventory, onMissing: () => undefined }, patterns, at),
+      hostsOf: (patterns, at) => {
+        options.onRead?.('groups')
+        return matchPattern({ ...options.inventory, onMissing: () => undefined }, patterns, at)
+      },
     }
   }
 
@@ -175,7 +177,9 @@ export class World {
     mayReadOthers: boolean,
   ): VariableScope {
     const variables = this.variables(host)
-    const { extraVars, isCheck, watch } = this.options
+    const { extraVars, isCheck, watch, onRead } = this.options
+    // Connection variables are read without a lookup.
+    onRead?.('ansible_host', host)
     const play = place?.layers ?? NO_PLAY
     const scope: VariableScope = new VariableScope({
       host,
@@ -187,10 +191,11 @@ export class World {
       },
       special,
       magicNames: MAGIC,
-      magic: (name) =>
-        MAGIC.has(name)
-          ? this.#magic(name, host, place, task, mayReadOthers, () => scope)
-          : undefined,
+      magic: (name) => {
+        onRead?.(name, host)
+        if (!MAGIC.has(name)) return undefined
+        return this.#magic(name, host, place, task, mayReadOthers, () => scope)
+      },
       isMissingFact: (name) =>
         variables.wereFactsGathered &&
         !variables.areFactsComplete &&
