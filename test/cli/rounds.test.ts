@@ -78,9 +78,6 @@ async function resume(_: 'resume', role: string): Promise<string | undefined> {
   return role === 'motd' ? undefined : 'nobody coordinates it'
 }
 
-/** What a round that was begun ahead is told. */
-let isElected = false
-
 /** The command line beside an agent that has this role to run. */
 async function callWith(
   words: string,
@@ -99,7 +96,7 @@ async function callWith(
   const server = await serveUnix(socket, (line, answer) =>
     answerRequest(line, answer, {
       overview,
-      coordinating: { work: () => work, turn: () => Promise.resolve(isElected), tell: resume },
+      coordinating: { work: () => work, tell: resume },
     } as unknown as ControlPort),
   )
   try {
@@ -123,13 +120,9 @@ test('nobody begins anything for a role that is paused', async () => {
   assert.match(stdout, /"reason":"paused"/)
 })
 
-test('a round that was begun ahead goes on only where this node was elected', async () => {
-  const told: boolean[] = []
-  for (isElected of [false, true]) {
-    const { stdout } = await callWith('coordinate motd --prepared --check', { token })
-    told.push(stdout !== '')
-  }
-  assert.deepEqual(told, [false, true])
+test('a round that an older agent has prepared does nothing, and does not count as done', async () => {
+  const { exitCode, stdout } = await callWith('coordinate motd --prepared --check', { token })
+  assert.deepEqual([exitCode, stdout], [75, ''])
 })
 
 test('a coordinator that only looks tells it, also while its role is paused', async () => {

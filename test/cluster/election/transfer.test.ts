@@ -180,7 +180,7 @@ test('a role that nobody can do does not go round, and is there once somebody ca
   const { world, nodes } = settled(5)
   let changes = 0
   world.onEvent = (_, event) => {
-    if ('role' in event && event.role === 'mesh' && event.kind !== 'expected') changes += 1
+    if ('role' in event && event.role === 'mesh') changes += 1
   }
   setAble(world, [])
   world.run(world.nowMs + 120_000)
@@ -237,22 +237,6 @@ test('who follows a coordinator that died says so, and the first that there was 
   world.kill(first)
   world.run(40_000)
   assert.deepEqual(reasons, ['vacant', 'lost'])
-})
-
-test('the two that would stand first expect it when a coordinator falls silent, and never before', () => {
-  const { world, nodes } = settled(5)
-  const expecting = new Set<number>()
-  world.onEvent = ({ index }, event) => {
-    if (event.kind === 'expected' && event.role === 'mesh') expecting.add(index)
-  }
-  world.run(80_000)
-  assert.equal(expecting.size, 0)
-  world.kill(nodes[0])
-  world.run(82_500)
-  assert.equal(expecting.size, 2)
-  world.run(90_000)
-  const next = world.nodes.find((node) => world.holds(node, 'mesh'))
-  assert.ok(next !== undefined && expecting.has(next.index))
 })
 
 test('who wanted another coordinator renews the lease of the one that was elected', () => {

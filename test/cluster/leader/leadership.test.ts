@@ -20,6 +20,7 @@ interface Node {
   readonly id: NodeId
   readonly leadership: Leadership
   isPresent: boolean
+  signs?: { silenceMs: number; isSuspect: boolean }
   isApplied: boolean
   failure: string | undefined
   isRunning: boolean
@@ -86,8 +87,8 @@ class World {
         ? { term: this.#term, untilMs: clock.now() + HOLD_MS, wasMoved: false }
         : undefined
     const claims = () =>
-      this.nodes.flatMap(({ id: other, leadership: { claim }, isPresent }) =>
-        other === id || claim === undefined ? [] : [{ ...claim, id: other, isPresent }],
+      this.nodes.flatMap(({ id: other, leadership: { claim }, isPresent, signs }) =>
+        other === id || claim === undefined ? [] : [{ ...claim, id: other, isPresent, ...signs }],
       )
     const leadership = new Leadership({
       clock,
@@ -232,6 +233,18 @@ test('under leases that move at random, with wrong views of who is up, one node 
     starts += world.starts.length
   }
   assert.ok(starts > 100, `${starts} starts`)
+})
+
+test('the role is offered back to a silent leader only if it stays unsuspected', async () => {
+  for (const isSuspect of [true, false]) {
+    const world = await led()
+    world.nodes[0].signs = { silenceMs: 60_000, isSuspect }
+    world.elect(world.nodes[1])
+    await world.clock.pass(1500)
+    assert.equal(world.moves.length, 0)
+    await world.clock.pass(1000)
+    assert.equal(world.moves[0], isSuspect ? undefined : 'b>a')
+  }
 })
 
 test.run()

@@ -154,6 +154,7 @@ export const CLUSTER_OPTIONS = {
   act: [
     ['--play <number>', 'index of the play, from 0'],
     ['--basis <digest>', "the coordinator's input digest"],
+    ['--agreed <version>', "the role's version, if the agent has compared the views"],
     ['--here', 'apply all plays without a coordinator'],
     ['--remove', 'with --here: the removal playbook of a role that is off'],
     ['--preview', 'dry run of the configuration on standard input'],
@@ -165,7 +166,7 @@ export const CLUSTER_OPTIONS = {
   coordinate: [
     ['-C, --check', 'dry run on all members'],
     PRESSING,
-    ['--prepared', 'wait until this node is elected'],
+    ['--prepared', 'exit at once; only older agents pass it'],
     SOCKET,
   ],
   runs: FOLLOWING,

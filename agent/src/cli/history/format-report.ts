@@ -50,7 +50,12 @@ export function sumOf({ run, lines, isSigned }: Told) {
     failed: hostsOf(isFailure),
     missed: hostsOf(({ event }) => event === 'lost'),
     state: end === undefined ? OPEN : isSigned ? ended : `${ended}, NOT SIGNED`,
+    reasons: [...new Set(lines.flatMap(reasonsOf))],
   }
+}
+
+function reasonsOf(line: ReportLine): readonly string[] {
+  return line.kind === 'event' && line.event === 'started' ? (line.reasons ?? []) : []
 }
 
 function isEnding(line: ReportLine | undefined): boolean {
@@ -113,7 +118,7 @@ export function tellEvent(event: ReportEvent): string {
     case 'again':
       return event.command ? `may have run before: ${event.task}` : `checking again: ${event.task}`
     case 'started':
-      return 'started'
+      return event.reasons === undefined ? 'started' : `started: ${event.reasons.join(', ')}`
     case 'owed':
       return `pending handlers: ${event.handlers.join(', ')}`
     case 'lost':

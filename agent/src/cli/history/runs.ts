@@ -7,6 +7,7 @@ import type { ReportLine } from '../../cluster/reconciler/reports/parse.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeText } from '../../engine/output/escape.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { firstNames } from '../../shared/text/first-names.ts'
 import { table } from '../common/table.ts'
 import { rolesRun } from '../node/roles.ts'
 import { type Kept, openRounds, type Rounds, unknownRun } from './fetch-reports.ts'
@@ -70,18 +71,21 @@ async function list(rounds: Rounds, flags: RunsFlags, context: CommandContext): 
     return one.state === OPEN && isOver ? { ...one, state: 'broken off' } : one
   })
   if (flags.json === true) return context.write(`${escapeJson(JSON.stringify(told, null, 2))}\n`)
-  const rows = told.map(({ run, role, coordinator, term, changed, failed, missed, state }) => [
-    run,
-    role,
-    coordinator,
-    term === 0 ? 'local' : String(term),
-    String(changed),
-    failed.join(' ') || '-',
-    missed.join(' ') || '-',
-    STATES_SHOWN[state] ?? state,
-  ])
+  const rows = told.map(
+    ({ run, role, coordinator, term, changed, failed, missed, state, reasons }) => [
+      run,
+      role,
+      coordinator,
+      term === 0 ? 'local' : String(term),
+      String(changed),
+      failed.join(' ') || '-',
+      missed.join(' ') || '-',
+      STATES_SHOWN[state] ?? state,
+      firstNames(reasons, 3) || '-',
+    ],
+  )
   const head = ['RUN', 'ROLE', 'COORDINATOR', 'TERM', 'CHANGED', 'FAILED', 'NOT REACHED', 'STATE']
-  context.write(`${table([head, ...rows])}\n`)
+  context.write(`${table([[...head, 'REASON'], ...rows])}\n`)
 }
 
 /** Rounds line by line, each line once. */

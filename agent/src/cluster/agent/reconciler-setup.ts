@@ -25,6 +25,7 @@ import type { AdmissionStatement } from '../protocol/statement.ts'
 import {
   type Able,
   electedRoles,
+  hasReceipts,
   type RoleWork,
   removalWork,
   roleWorks,
@@ -32,7 +33,6 @@ import {
 import { answerSecrets, RoleSecrets, revokedName } from '../reconciler/role-secrets.ts'
 import { answerApplyRequests, SYSTEMD_UNITS } from '../reconciler/scheduler/apply-handler.ts'
 import { Watches } from '../reconciler/scheduler/drift-watches.ts'
-import { InSyncPlays, inputsOf } from '../reconciler/scheduler/in-sync.ts'
 import { RoundScheduler, type RoundSchedulerPort } from '../reconciler/scheduler/rounds.ts'
 import { SystemdRoles } from '../reconciler/scheduler/units.ts'
 import type { Preview } from '../rollout/preview.ts'
@@ -56,6 +56,7 @@ type Own =
   | 'secrecy'
   | 'services'
   | 'members'
+  | 'counters'
 
 export interface ReconcilerPort extends Omit<RoundSchedulerPort, Own> {
   readonly clock: Clock
@@ -76,7 +77,6 @@ export class Reconciler {
   readonly #mesh: RetryLoop
   readonly #cutOff: CutOff
   readonly #watches: Watches
-  readonly #settled = new InSyncPlays()
   readonly #clock: Clock
   readonly #cancels = new Set<() => void>()
   #isClosed = false
@@ -110,7 +110,7 @@ export class Reconciler {
       mode,
       isRevoked,
       known,
-      run,
+      run: run && (() => this.#playMesh(run)),
       more: () => this.services.meshInputs(),
     })
     const builtIn = run === undefined ? undefined : readBuiltIn()
@@ -126,17 +126,20 @@ export class Reconciler {
     answerApplyRequests(port.gate.calls, {
       ...SYSTEMD_UNITS,
       secrets,
-      settled: this.#settled,
-      stateOf: (role) => {
-        const work = this.coordinating.work(role)
-        const waiting = work?.pausedUntilMs === undefined ? work?.waiting : undefined
-        return { inputs: inputsOf(work), isReady: this.services.isReady(role), waiting }
-      },
+      work: (role) => this.coordinating.work(role),
+      isReady: (work) => this.services.isReady(work),
+      receipt: (role) => this.services.work.receipts.of(role),
+      counters: this.services.counters,
       folder: triedFolder(settings),
       onLate: (role) => void this.#tellLate(role),
     })
     this.#watches = new Watches(triedFolder(settings))
     this.#clock = clock
+  }
+
+  #playMesh(run: () => Promise<boolean>): Promise<boolean> {
+    this.services.counters.add('units', { role: MESH, kind: 'play' })
+    return run().finally(() => this.services.changed())
   }
 
   #makeServices(port: ReconcilerPort, secrets: RoleSecrets, able: () => Able): Services {
@@ -147,6 +150,7 @@ export class Reconciler {
       desired,
       works: this.#works,
       token: (role) => this.coordinating.token(role),
+      isPlayingAlone: (role) => role === MESH && this.#mesh.isBusy,
       removalOf: (role) => {
         if (!this.bundles.hasLooked) return null
         // A built-in role has its files also when the configuration no longer names it.
@@ -166,12 +170,14 @@ export class Reconciler {
       self: port.network.gossip.record.body.nodeId,
       members: () => this.services.members(),
       services: this.services,
+      counters: this.services.counters,
       work: () => this.services.works(),
       roles: () =>
         electedRoles(port.desired.effective.desired, able()).map((role) =>
           this.services.withPreference(role),
         ),
       onUnpaused: (role) => {
+        this.services.work.receipts.of(role).mark('periodic check')
         if (role === MESH) this.#mesh.look()
       },
       secrecy: (role) => secrets.of(role),
@@ -237,20 +243,20 @@ export class Reconciler {
   }
 
   /** This machine is not as the role has left it; false where nobody could be told. */
-  drifted(role: string): Promise<boolean> {
-    this.#settled.forget(role)
-    return this.#askForRound(role, false)
-  }
-
-  async #askForRound(role: string, isLate: boolean): Promise<boolean> {
+  async drifted(role: string): Promise<boolean> {
+    const work = this.#works().find((each) => each.role === role)
+    if (work !== undefined) this.services.work.receipts.of(role).mark('drift')
     // Where the tunnels are gone nobody else can come to mend them.
     if (role === MESH) this.#mesh.again()
-    return (await this.coordinating.tell('drifted', role, isLate)) === undefined
+    // A role of single nodes is also repaired while it has no coordinator.
+    if (work !== undefined && hasReceipts(work) && (work.scope !== 'node' || role === MESH))
+      return true
+    return (await this.coordinating.tell('drifted', role)) === undefined
   }
 
   /** What the coordinator did not wait for is over: it is to look at it. */
   async #tellLate(role: string): Promise<void> {
-    if (await this.#askForRound(role, true)) return
+    if ((await this.coordinating.tell('drifted', role, true)) === undefined) return
     this.#after(LATE_AGAIN_MS, () => void this.#tellLate(role))
   }
 

@@ -23,6 +23,7 @@ export interface ServicesPort {
   readonly works: () => readonly RoleWork[]
   /** Null while it is not known yet whether the role has a removal playbook. */
   readonly removalOf: (role: string) => RoleWork | undefined | null
+  readonly isPlayingAlone: (role: string) => boolean
   readonly publish: (published: Published | undefined) => void
   /** Something that rounds, elections or the mesh rest on may have changed. */
   readonly onChange: () => void

@@ -14,12 +14,12 @@ import { isUpgrading, type MemberView, memberViews } from '../node/member-view.t
 import type { RoleReport, Targets } from '../node/published.ts'
 import { rolesView } from '../node/role-view.ts'
 import { Directory } from '../placement/directory.ts'
-import { type Placement, place } from '../placement/placement.ts'
+import { type Placement, place, selfIn } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import type { Able, PlaybookView, RoleStatus, RoleWork } from '../reconciler/assignment.ts'
+import { type Able, type RoleSpec, type RoleWork, type Work } from '../reconciler/assignment.ts'
+import { Counters } from '../reconciler/counters.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
 import * as inputs from '../rollout/inputs.ts'
-import { type Obstacle, obstacleOf } from '../rollout/obstacle.ts'
 import { type Preview, previewOf } from '../rollout/preview.ts'
 import { NodeProgress } from '../rollout/progress.ts'
 import { probeByUnit } from '../rollout/readiness.ts'
@@ -29,6 +29,7 @@ import { roundInputs } from '../rollout/round-inputs.ts'
 import * as summary from '../rollout/summary.ts'
 import { SHARED_FOLDER } from '../services/builtin-roles.ts'
 import { Sleep } from '../sleep/sleep.ts'
+import { LocalWork } from './local-work.ts'
 import { RoleInputs } from './role-inputs.ts'
 import type { ServicesPort } from './services-port.ts'
 
@@ -40,6 +41,8 @@ const CHOICES_AGAIN_MS = 2000
 export class Services {
   readonly progress: NodeProgress
   readonly sleep: Sleep
+  readonly work: LocalWork
+  readonly counters = new Counters()
   readonly #port: ServicesPort
   readonly #self: NodeId
   readonly #directory: Directory
@@ -94,6 +97,7 @@ export class Services {
         run: join(dirname(settings.socket), 'leaders'),
       },
       placement: () => this.placement,
+      silenceMs: (id) => clock.now() - (network.gossip.roster.get(id)?.heardMs ?? 0),
       isOn: (role) => this.#isOn(role),
       isApplied: ({ role, version, bundle, pausedUntilMs }) => {
         const entry = this.progress.of(role)
@@ -107,6 +111,7 @@ export class Services {
       isRevoked,
       onChange,
     })
+    this.work = this.#makeWork()
     this.#controllers = this.#makeControllers(isRevoked)
     const due = (role: string): string | undefined => {
       const isDue = this.progress.of(role) !== undefined && this.#leaders.of(role) === undefined
@@ -114,6 +119,24 @@ export class Services {
     }
     const after = (role: string): readonly string[] => this.removal(role)?.after ?? []
     this.#removals = new Removals({ clock, log, due, after, run: removeByUnit })
+  }
+
+  #makeWork(): LocalWork {
+    return new LocalWork({
+      ...this.#port,
+      counters: this.counters,
+      progress: this.progress,
+      inputs: this.#inputs,
+      works: () => this.works(),
+      view: () => this.#view(),
+      isReady: (work) => this.isReady(work),
+      cluster: () => ({
+        ...this.placement,
+        self: selfIn(this.placement),
+        works: this.#port.works(),
+      }),
+      onChange: () => this.changed(),
+    })
   }
 
   #makeControllers(isRevoked: (id: NodeId) => boolean): Controllers {
@@ -166,7 +189,7 @@ export class Services {
 
   event(event: ElectionEvent): void {
     if (event.kind === 'ended') this.#leaders.of(event.role)?.leaseEnded()
-    if (event.kind !== 'expected') this.changed()
+    this.changed()
   }
 
   get placement(): Placement {
@@ -212,13 +235,8 @@ export class Services {
     return work?.service?.leader ? { ...role, preferred: this.#leaders.candidates(work) } : role
   }
 
-  local(work: RoleWork): PlaybookView & RoleStatus {
-    const waiting = this.#obstacle(work)?.message
-    return {
-      ...inputs.localData(work, this.#view(), this.#inputs.variables(work)),
-      isHere: this.progress.of(work.role)?.hasSucceeded === true,
-      ...(waiting === undefined ? {} : { waiting }),
-    }
+  local(role: RoleWork): Work {
+    return { ...this.work.of(role), program: this.#program ?? '' }
   }
 
   preview(desired: Desired, works: readonly RoleWork[], able: Able): Preview {
@@ -229,8 +247,8 @@ export class Services {
   }
 
   /** On this node. */
-  isReady(role: string): boolean {
-    const work = this.works().find((each) => each.role === role)
+  isReady(work: RoleSpec): boolean {
+    const { role } = work
     return this.#controllers.report(role, this.progress.report(role, work)).isReady === true
   }
 
@@ -290,6 +308,7 @@ export class Services {
     this.sleep.close()
     this.#controllers.close()
     this.progress.close()
+    this.work.receipts.keep([])
     this.#inputs.close()
     return isLeading ? stopped : undefined
   }
@@ -308,10 +327,8 @@ export class Services {
     placement = this.placement,
   ): inputs.LocalView {
     const { members } = placement
-    const self = members.find(({ isSelf }) => isSelf)
-    if (self === undefined) throw new Error('a node is among its own members')
     return {
-      self,
+      self: selfIn(placement),
       placement,
       desired,
       nodes: this.#directory.nodes(members),
@@ -320,10 +337,6 @@ export class Services {
       secrets: this.#port.secrets,
       open: inputs.opener(desired, this.#port.network.network.discoverySecret),
     }
-  }
-
-  #obstacle(work: RoleWork, works: readonly RoleWork[] = this.works()): Obstacle | undefined {
-    return obstacleOf(work, works, this.#view(), this.progress) ?? this.#inputs.obstacle(work)
   }
 
   #look(): void {
@@ -344,6 +357,7 @@ export class Services {
       if (!this.#isOn(role) && removalOf(role) === undefined) this.progress.forget(role)
     }
     if (isUpgrading(this.placement.members)) this.progress.dropInterruptedRuns(works)
+    this.work.update(works)
     this.progress.watch(works)
     this.#inputs.look(works)
     this.#leaders.look(works)
@@ -356,16 +370,18 @@ export class Services {
   }
 
   #publish(works: readonly RoleWork[]): void {
+    const view = this.#view()
     const names = new Set([...works.map(({ role }) => role), ...this.progress.roles()])
     const roles = [...names].toSorted().map((role): [string, RoleReport] => {
       const work = works.find((each) => each.role === role)
       const targets = this.#port.token(role) && this.#targets.get(role)
-      const obstacle = work && this.#obstacle(work, works)
+      const obstacle = work && this.work.obstacle(work, works, view)
       const applied = this.#controllers.report(role, this.progress.report(role, work))
       // What is already applied may be ready while the next version waits: `upgrade` reads that.
       const own = obstacle ? { ...applied, version: work.version ?? '', ...obstacle } : applied
       const full = work ? this.#inputs.report(work, own, works) : own
-      return [role, { ...full, ...this.#leaders.report(role), ...(targets ? { targets } : {}) }]
+      const more = { ...this.work.report(role), ...this.#leaders.report(role) }
+      return [role, { ...full, ...more, ...(targets ? { targets } : {}) }]
     })
     const all = {
       ...this.#directory.published(this.placement.members),

@@ -59,6 +59,9 @@ export function parseRoleFile(text: string, file: string): RoleFile {
     if (service.servers) throw fields.fail('scope', 'servers needs scope: cluster')
     if (service.isSerialStrict) throw fields.fail('scope', 'strict_serial needs scope: cluster')
   }
+  if (service?.hasReceipts && service.isSerialStrict) {
+    throw fields.fail('receipts', 'receipts cannot be combined with strict_serial')
+  }
   return service === undefined ? role : { ...role, service }
 }
 

@@ -1,8 +1,9 @@
 // The requests of the agent's control socket, shared by its server and its clients.
 import type { Card } from '../node/published.ts'
+import type { NodeId } from '../protocol/encoding/node-id.ts'
 
 /** What is asked about one role. */
-export const ROLE_QUESTIONS = ['work', 'turn', 'drifted', 'resume', 'removal', 'refresh'] as const
+export const ROLE_QUESTIONS = ['work', 'drifted', 'resume', 'removal', 'refresh'] as const
 type RoleQuestion = (typeof ROLE_QUESTIONS)[number]
 
 /** How far this node has come with a version of a role. */
@@ -12,6 +13,15 @@ export interface Progress {
   readonly message?: string
   /** The playbook saw this node as the role's leader. */
   readonly isLeader?: boolean
+  /** With `applying`: why the play runs. */
+  readonly reasons?: readonly string[]
+  /** With `ok`. */
+  readonly receipt?: {
+    readonly inputs: Readonly<Record<string, string>>
+    /** The inputs that the play has read; undefined for all. */
+    readonly reads: readonly string[] | undefined
+    readonly isDry: boolean
+  }
 }
 
 export interface SleepRequest {
@@ -40,6 +50,7 @@ export type Request =
       readonly version: string
       readonly nodes: readonly string[]
     }
+  | { readonly ask: 'due'; readonly role: string; readonly nodes: readonly NodeId[] }
   | { readonly ask: RoleQuestion; readonly role: string }
   | { readonly ask: 'move'; readonly role: string; readonly to: string }
   | { readonly ask: 'preview'; readonly document: string }

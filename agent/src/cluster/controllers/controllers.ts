@@ -1,8 +1,9 @@
 // The controllers of this node's roles, and the view that each gets: docs/cluster/controllers.md.
 import { join } from 'node:path'
+import { tunnelHosts } from '../node/live-inventory.ts'
 import type { RoleReport } from '../node/published.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
-import { type LocalView, secretsOf } from '../rollout/inputs.ts'
+import { type LocalView, secretsOf, usersOf } from '../rollout/inputs.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import type { PublishedValues } from '../rollout/values.ts'
 import { Controller } from './controller.ts'
@@ -21,6 +22,8 @@ export interface ControllersPort extends Omit<ServersPort, 'file'> {
 export class Controllers {
   readonly #port: ControllersPort
   readonly #running = new Map<string, Controller>()
+  /** By role: the users of the version that was last applied here, so `after` and pauses hold. */
+  readonly #users = new Map<string, ReturnType<typeof usersOf>>()
   readonly #stopping = new Set<string>()
   readonly #servers = new Map<string, Servers>()
 
@@ -50,7 +53,7 @@ export class Controllers {
       const name = controllerUnit ?? `cluster-os-controller-${role}.service`
       const controller = this.#running.get(role) ?? this.#add(role)
       controller.run({ role, name, program, files: bundle ?? builtIn }, applied === work.version)
-      controller.send(view, applied)
+      controller.send({ ...view, users: this.#usersOf(work, applied, cluster) }, applied)
     }
   }
 
@@ -81,7 +84,9 @@ export class Controllers {
     const nodes = cluster.nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1))
     const roles = [role, ...(service?.after ?? []).filter(isOn)]
     const groups = Object.entries(cluster.groups)
-    const inMaintenance = cluster.placement.members.filter(({ details }) => details?.maintenance)
+    const { members } = cluster.placement
+    const lan = new Map(members.map(({ id, addresses }) => [id, tunnelHosts(addresses)[0]]))
+    const inMaintenance = members.filter(({ details }) => details?.maintenance)
     return {
       role,
       node: cluster.self.id,
@@ -94,15 +99,24 @@ export class Controllers {
         ipv4,
         state,
         asleep,
+        lan_address: lan.get(id),
       })),
       maintenance: inMaintenance.map(({ id }) => id),
       groups: Object.fromEntries(
-        groups.map(([name, members]) => [name, members.map(({ id }) => id).toSorted()]),
+        groups.map(([name, inside]) => [name, inside.map(({ id }) => id).toSorted()]),
       ),
       published: Object.fromEntries(roles.map((each) => [each, values.byId(each)])),
       local: Object.fromEntries(roles.map((each) => [each, values.local(each)])),
       servers: this.#serversOf(work, { ...cluster, nodes }),
     }
+  }
+
+  #usersOf({ role, service, version }: RoleWork, applied: string | undefined, cluster: LocalView) {
+    if (service?.hasUsers !== true) return undefined
+    if (applied === version) this.#users.set(role, usersOf(cluster))
+    return this.#users.get(role)?.map(({ name, uid, former_uids, groups, email, expires }) => {
+      return { name, uid, former_uids, groups, email, expires }
+    })
   }
 
   /** Also on a node that does not run the role: it may be the coordinator. */

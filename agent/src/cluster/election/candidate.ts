@@ -7,7 +7,6 @@ import type { ElectionReason } from '../protocol/mandate.ts'
 import {
   AGAIN_AFTER_MS,
   BACK_OFF_MOST_MS,
-  EXPECT_MS,
   HOPELESS_CHECKS,
   hopelessAfterChecks,
   ROUND_MS,
@@ -124,11 +123,7 @@ export class Campaign {
     const lease = voter.leaseOf(this.#role)
     // A moment later, so that it is over when it is looked at.
     const untilMs = Math.max(lease?.untilMs ?? 0, voter.silentUntilMs) + 1
-    if (untilMs > moment.nowMs) {
-      const isDue = untilMs - EXPECT_MS <= moment.nowMs
-      if (isDue) this.#expect(lease?.holder)
-      return agenda.set(name, isDue ? untilMs : untilMs - EXPECT_MS, () => this.look())
-    }
+    if (untilMs > moment.nowMs) return agenda.set(name, untilMs, () => this.look())
     agenda.set(name, moment.nowMs + VACANCY_CHECK_MS, () => this.look())
     this.#vacantMs = sinceMs
     const candidates = this.#candidates()
@@ -158,19 +153,12 @@ export class Campaign {
     }
   }
 
-  /** Its coordinator does not renew its lease. Where the first is busy the second is elected. */
-  #expect(holder: NodeId | undefined): void {
-    const { self } = this.#runtime
-    if (holder === undefined || !this.#port.isReady(this.#role)) return
-    if (!this.#candidates(holder).slice(0, 2).includes(self)) return
-    this.#runtime.emit({ kind: 'event', event: { kind: 'expected', role: this.#role } })
-  }
-
   get #standing(): string {
     return `stand ${this.#role}`
   }
 
-  #candidates(loser = this.#port.voter.loserOf(this.#role)): NodeId[] {
+  #candidates(): NodeId[] {
+    const loser = this.#port.voter.loserOf(this.#role)
     const { peers, moment } = this.#runtime
     const all = peers.candidates(this.#role, moment.nowMs)
     const others = all.filter((id) => id !== loser)

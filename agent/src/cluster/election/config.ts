@@ -18,11 +18,6 @@ export const LEASE_SLOWNESS_MOST = 4
 export const HOLD_MS = 0.8 * LEASE_MS
 /** Two renewals fail before a lease is lost. */
 export const RENEW_MS = 1000
-/**
- * A lease that has no more than this left was not renewed when it was due: who may be elected next
- * gets ready.
- */
-export const EXPECT_MS = LEASE_MS - 1.5 * RENEW_MS
 /** Who has not answered is asked again after each of these: at 25 % loss one in 12 stays silent. */
 export const AGAIN_AFTER_MS: readonly number[] = [150, 200]
 /** A round that has no majority after this time has failed. */

@@ -108,8 +108,6 @@ export type ElectionEvent =
       readonly role: string
       readonly mandate: QuorumCertificateStatement
     }
-  /** Its coordinator may be gone, and this node would be one of the first to stand then. */
-  | { readonly kind: 'expected'; readonly role: string }
   /** It does so no more. */
   | { readonly kind: 'ended'; readonly role: string; readonly reason: ElectionReason }
   /** A majority has elected somebody. */

@@ -28,6 +28,8 @@ export interface LeadersPort {
   readonly placement: () => Placement
   readonly isOn: (role: string) => boolean
   readonly isApplied: (work: RoleSpec) => boolean
+  /** Since this node last heard from that one. */
+  readonly silenceMs: (id: NodeId) => number
   readonly isRevoked: (id: NodeId) => boolean
   readonly onChange: () => void
 }
@@ -110,9 +112,16 @@ export class Leaders {
       isRunning(member) ? 0 : reportOf(member, role)?.hasState === true ? 1 : 2
     const working = eligible.filter((each) => !hasFailed(each))
     const inService = working.filter(({ details }) => details?.maintenance !== true)
-    return ([inService, working].find((each) => each.length > 0) ?? eligible)
-      .toSorted((a, b) => rank(a) - rank(b) || (a.id < b.id ? -1 : 1))
-      .map(({ id }) => id)
+    const best = [inService, working].find((each) => each.length > 0) ?? eligible
+    // Among equals, each role that has state starts at another node, so that one death stops few.
+    const stateful = [...this.#entries].filter(
+      ([, each]) => each.work?.service?.leader?.state.length,
+    )
+    const turn = stateful.filter(([name]) => name > role).length
+    return [0, 1, 2].flatMap((wanted) => {
+      const ids = best.flatMap((each) => (rank(each) === wanted ? [each.id] : [])).toSorted()
+      return [...ids.splice(turn % ids.length), ...ids]
+    })
   }
 
   get isLeading(): boolean {
@@ -198,7 +207,10 @@ export class Leaders {
     const claims = members.flatMap((member) => {
       const claim =
         member.isSelf || !member.mayCoordinate ? undefined : reportOf(member, work.role)?.lead
-      return claim === undefined ? [] : [{ ...claim, id: member.id, isPresent: isPresent(member) }]
+      if (claim === undefined) return []
+      const { id, state } = member
+      const signs = { silenceMs: this.#port.silenceMs(id), isSuspect: state === 'suspect' }
+      return [{ ...claim, id, isPresent: isPresent(member), ...signs }]
     })
     return {
       spec: { units, state, address: addresses.get(work.role) },

@@ -19,6 +19,14 @@ export interface Lease {
   readonly wasMoved: boolean
 }
 
+interface MemberClaim extends LeaderClaim {
+  readonly id: NodeId
+  readonly isPresent: boolean
+  readonly isSuspect?: boolean
+  /** Since this node last heard from it. */
+  readonly silenceMs?: number
+}
+
 export interface LeaderView {
   readonly spec: GuardSpec
   readonly failoverAfterMs: number
@@ -26,7 +34,7 @@ export interface LeaderView {
   /** The nodes that may lead, the best first. */
   readonly candidates: readonly NodeId[]
   /** What other members claim, whether they are up or not. */
-  readonly claims: readonly (LeaderClaim & { readonly id: NodeId; readonly isPresent: boolean })[]
+  readonly claims: readonly MemberClaim[]
   /** The role's playbook has succeeded here with this node as the leader. */
   readonly isApplied: boolean
 }
@@ -70,6 +78,15 @@ const UNHEALTHY_MS = 60_000
 const QUIET_MS = 20_000
 const REST_MS = 3000
 const PREPARE_AGAIN_MS = 1000
+
+/** A dead leader is under suspicion by then, and a live one still has time to take the role back. */
+const SUSPECTED_MS = 2000
+
+/** To offer the role to a dead leader would break the lease, and the wait would begin again. */
+function mayBeDead(leader: MemberClaim | undefined, heldMs: number): boolean {
+  const { silenceMs = 0, isSuspect = false } = leader ?? {}
+  return silenceMs > heldMs + LEASE_MS / 2 && (isSuspect || heldMs < SUSPECTED_MS)
+}
 
 interface Starting {
   readonly phase: 'starting'
@@ -220,10 +237,10 @@ export class Leadership {
     const { self, move } = this.#port
     const heldMs = nowMs - (this.#held?.sinceMs ?? nowMs)
     const incumbent = this.#incumbent(nowMs, view)
-    const next = incumbent ?? (view.candidates.includes(self) ? self : view.candidates[0])
+    const next = incumbent?.id ?? (view.candidates.includes(self) ? self : view.candidates[0])
     if (next !== self || nowMs < this.#restUntilMs) {
       this.#stage = undefined
-      const isEarly = lease.wasMoved && heldMs < MOVED_PATIENCE_MS
+      const isEarly = (lease.wasMoved && heldMs < MOVED_PATIENCE_MS) || mayBeDead(incumbent, heldMs)
       if (next !== undefined && next !== self && !isEarly) move(next)
       return
     }
@@ -243,14 +260,14 @@ export class Leadership {
   /**
    * Another node that still runs the service. One that never takes the role back counts no more.
    */
-  #incumbent(nowMs: number, { claims, failoverAfterMs }: LeaderView): NodeId | undefined {
+  #incumbent(nowMs: number, { claims, failoverAfterMs }: LeaderView): MemberClaim | undefined {
     const [found] = claims
       .filter(({ phase, isPresent }) => phase === 'running' && isPresent)
       .toSorted((a, b) => b.term - a.term)
     if (found === undefined) return undefined
     const claim = `${found.id} ${found.term}`
     if (this.#yielded?.claim !== claim) this.#yielded = { claim, sinceMs: nowMs }
-    return nowMs - this.#yielded.sinceMs < 2 * failoverAfterMs ? found.id : undefined
+    return nowMs - this.#yielded.sinceMs < 2 * failoverAfterMs ? found : undefined
   }
 
   /** No wait where no node can be running: in the first term, or after an orderly stop. */

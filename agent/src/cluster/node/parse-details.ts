@@ -144,6 +144,8 @@ const ROLE_REPORT = fields<RoleReport>({
   status: text,
   nodeRoles: listOf(text),
   inputs: text,
+  isDue: flag,
+  secrets: namesOf(text),
   servers: readServerSet,
   lead: having(
     ['term', 'phase', 'failoverAfterMs'],

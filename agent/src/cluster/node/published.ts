@@ -69,8 +69,12 @@ export interface RoleReport extends Protection {
   readonly status?: string
   /** Its `node_roles`; only those that role.yml allows count. */
   readonly nodeRoles?: readonly string[]
-  /** Digest of what this node would give the playbook now; a change of it starts a round. */
+  /** Changes with what this node would give the playbook; a change of it starts a round. */
   readonly inputs?: string
+  /** Of a role with receipts: the node needs a visit. */
+  readonly isDue?: boolean
+  /** Of a role with receipts: fingerprints of the generated secrets that it holds, by name. */
+  readonly secrets?: Readonly<Record<string, string>>
   readonly lead?: LeaderClaim
   /** From the leader, about the snapshots of the role's state. */
   readonly snapshots?: Protection

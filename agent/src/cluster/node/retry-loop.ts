@@ -53,6 +53,11 @@ export class RetryLoop {
     return this.#isRunning
   }
 
+  /** It runs, or has a change that it has not tried yet. */
+  get isBusy(): boolean {
+    return this.#isRunning || ![undefined, this.#done, this.#failed].includes(this.#port.wanted())
+  }
+
   /** What the run under way rests on is not all any more. */
   get isMoreDue(): boolean {
     return this.#isRunning && this.#port.wanted() !== this.#done

@@ -40,6 +40,12 @@ export interface PlacementInput {
 export const reportOf = ({ details }: MemberView, role: string): RoleReport | undefined =>
   details?.cluster?.roles?.[role]
 
+export function selfIn({ members }: Placement): PlacedMember {
+  const self = members.find(({ isSelf }) => isSelf)
+  if (self === undefined) throw new Error('a node is among its own members')
+  return self
+}
+
 export const selectable = ({ id, name, details }: PlacedMember): Selectable => ({
   id,
   name,

@@ -55,13 +55,32 @@ export interface PlaybookView {
   readonly without?: string
 }
 
-/** The role's status on this node. Only its coordinator has the last three fields. */
+/** What the agent finds by the role's receipt. An older agent has none of it. */
+export interface PlayStatus {
+  readonly inputs?: Readonly<Record<string, string>>
+  /** Why the play has to run here; empty if it need not. */
+  readonly reasons?: readonly string[]
+  /** Digest of what coordinator and member must agree on. There is none during an upgrade. */
+  readonly agreement?: string
+}
+
+/** The role's status on this node. Only its coordinator has the fields from `token` on. */
 export interface RoleStatus {
   /** The playbook has succeeded here. */
   readonly isHere?: boolean
+  /** It has succeeded here in its present version. */
+  readonly isApplied?: boolean
   /** Why this node does not apply the role yet. */
   readonly waiting?: string
+  /** This node is the role's new leader, and the service waits for this play alone. */
+  readonly isTakeover?: boolean
+  /** Digest of the package's playbooks when the agent started. */
+  readonly program?: string
   readonly token?: TokenView
+  /** The round visits only members that are due. */
+  readonly isDueOnly?: boolean
+  /** Secrets for which the round need ask no other member; '' is the unnamed one. */
+  readonly agreedSecrets?: readonly string[]
   /** Inputs have changed during the current round, so another follows. */
   readonly isMoreDue?: boolean
   /** Members that have just joined, and may not have their tunnels and gates yet. */
@@ -69,7 +88,10 @@ export interface RoleStatus {
 }
 
 /** The answer to the `work` request. It is flat because older daemons read it during an upgrade. */
-export type Work = RoleSpec & PlaybookView & RoleStatus
+export type Work = RoleSpec & PlaybookView & RoleStatus & PlayStatus
+
+export const hasReceipts = ({ role, service }: RoleSpec): boolean =>
+  role === MESH || service?.hasReceipts === true
 
 /** A role inside the agent: its specification, and what elections and rounds depend on. */
 export interface RoleWork extends RoleSpec, Pick<PlaybookView, 'data'> {

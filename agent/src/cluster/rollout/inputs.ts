@@ -135,6 +135,7 @@ export function localData(
     ...(work.service === undefined ? {} : ownData(view)),
     ...(Object.keys(values).length === 0 ? {} : { cluster_os_secrets: values }),
     ...(users === undefined ? {} : { cluster_os_users: users }),
+    ...(work.service?.hasReceipts && namesOf(view)),
   }
   if (Object.keys(data).length === 0) return {}
   const hidden = [
@@ -143,6 +144,14 @@ export function localData(
     ...(users ?? []).map((each) => each.password),
   ]
   return { localData: data, hidden, without: view.secrets.of(work.role).without }
+}
+
+/** These change less often than the lists that they come from. */
+function namesOf({ groups, desired: { users = [] } }: LocalView): Record<string, unknown> {
+  return {
+    cluster_os_group_names: Object.keys(groups),
+    cluster_os_user_groups: [...new Set(users.flatMap((user) => user.groups))].toSorted(),
+  }
 }
 
 function ownData({ self, desired }: LocalView): Record<string, unknown> {
@@ -179,7 +188,17 @@ export function secretsOf(
   return { values, earlier }
 }
 
-function usersOf({ desired, open }: LocalView) {
+const listed = new WeakMap<object, ReturnType<typeof listUsers>>()
+
+/** The same list for all roles, until the configuration changes. */
+export function usersOf(view: LocalView): ReturnType<typeof listUsers> {
+  const { users: key = [] } = view.desired
+  const users = listed.get(key) ?? listUsers(view)
+  listed.set(key, users)
+  return users
+}
+
+function listUsers({ desired, open }: LocalView) {
   const removed = uidsByName(desired.removedUsers ?? new Map())
   const present = new Set(desired.users?.map(({ uid }) => uid))
   // Earlier releases gave out the name's default uid, and recorded no removal.

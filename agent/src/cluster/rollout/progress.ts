@@ -60,7 +60,7 @@ export class NodeProgress {
   }
 
   /** From a run. A routine check of the same version changes nothing until it has a result. */
-  take(role: string, { message, ...progress }: Progress): void {
+  take(role: string, { message, reasons: _why, receipt: _receipt, ...progress }: Progress): void {
     const before = this.of(role)
     this.#inherited.delete(role)
     if (progress.state === 'applying' && before?.version === progress.version) return
@@ -70,6 +70,13 @@ export class NodeProgress {
     this.#set(role, { ...progress, ...said, hasSucceeded })
     if (progress.state === 'ok') this.#probes.get(role)?.probe.start()
     if (progress.state !== 'applying') this.#port.onRun(role)
+  }
+
+  /** The last play has read nothing that this version changes. */
+  advance({ role, version }: RoleSpec): void {
+    const entry = this.of(role)
+    if (version === undefined || entry?.state !== 'ok' || entry.version === version) return
+    this.#set(role, { ...entry, version })
   }
 
   refresh(role: string): void {

@@ -80,6 +80,8 @@ export interface ServiceSpec {
   readonly publish?: string
   /** Services and paths: `ready` and `publish` have the same answer while these are unchanged. */
   readonly recheckOn?: readonly string[]
+  /** The play runs again only where an input that it has read has changed. */
+  readonly hasReceipts?: boolean
   /** False: a change of published values starts no round. */
   readonly isRerunOnPublish?: boolean
   /** False: the playbook reads no group that a node's roles or a leader make. */

@@ -3,11 +3,16 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { metricsText } from '../../../../agent/src/cluster/agent/control/metrics.ts'
+import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
 import { suite } from '../../../harness.ts'
 
 const test = suite('cluster/agent/control/metrics')
 
+const counters = new Counters()
+for (const reason of ['vars', 'drift', 'vars']) counters.add('plays', { role: 'web', reason })
+
 const text = metricsText({
+  counters,
   members: { alive: 3, dead: 1 },
   ignored: new Map([['replay', 2]]),
   failures: new Map(),
@@ -30,13 +35,14 @@ test('each figure has its help, its type and its values', () => {
   assert.ok(lines.includes('cluster_os_sent_messages_total{type="ping"} 7'))
   assert.ok(lines.includes('cluster_os_sent_statements_total{kind="record"} 4'))
   assert.ok(lines.includes('cluster_os_uptime_seconds 61'))
+  assert.ok(lines.includes('cluster_os_plays_total{role="web",reason="vars"} 2'))
   assert.ok(lines.includes('cluster_os_risks{source="web"} 1'))
   assert.ok(lines.includes('cluster_os_last_good_age_seconds{copy="web/dump"} 100'))
 })
 
 test('every line is one that Prometheus reads', () => {
   const line =
-    /^(# (HELP|TYPE) cluster_os_[a-z_]+ .+|cluster_os_[a-z_]+(\{[a-z]+="[^"\\\n]*"\})? \d+)$/
+    /^(# (HELP|TYPE) cluster_os_[a-z_]+ .+|cluster_os_[a-z_]+(\{([a-z]+="[^"\\\n]*",?)+\})? \d+)$/
   for (const one of text.trimEnd().split('\n')) assert.match(one, line)
   assert.ok(text.endsWith('\n'))
 })

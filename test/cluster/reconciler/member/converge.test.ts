@@ -21,6 +21,7 @@ import {
   type ConvergeMode,
   Convergence,
 } from '../../../../agent/src/cluster/reconciler/member/converge.ts'
+import { Reads } from '../../../../agent/src/cluster/reconciler/member/reads.ts'
 import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import type { RunEvent } from '../../../../agent/src/engine/run/events/events.ts'
 import { serveUnix, type UnixServer } from '../../../../agent/src/shared/net/unix.ts'
@@ -49,6 +50,7 @@ const PLAYBOOK = `
 let folder: string
 let agent: UnixServer
 let work: Work
+let reads: Reads
 /** What members say of themselves. */
 let details: object
 const environment = (name: string): string | undefined =>
@@ -97,7 +99,8 @@ async function settle(
   const events: ApplyEvent[] = []
   const say = (event: ApplyEvent): void => void events.unshift(event)
   const own = { ...(await view(context)), folder: join(folder, 'state'), context, watch: WATCH }
-  await new Convergence({ ...own, play, say, onEvent }).settle(wishes)
+  reads = new Reads()
+  await new Convergence({ ...own, play, say, onEvent, reads }).settle(wishes)
   rmSync(unreportedFile(own.folder, play), { force: true })
   return events
 }
@@ -382,6 +385,43 @@ test('labels and names of members are data for the plays of a role, whatever the
   await settle(0)
   assert.match(read('file'), /^\{"good": ?"x1"\} /)
   assert.doesNotMatch(read('file'), /49|id|proto/)
+})
+
+const RECEIPTS = { after: [], secrets: {}, hasUsers: true, hasReceipts: true }
+const INVENTORY = ['members', 'groups']
+const READ_CASES: readonly [task: string, reads: readonly string[] | undefined][] = [
+  ['{debug: {msg: "{{ indirect }}"}}', ['cluster_os_users']],
+  ['{debug: {msg: "{{ indirect }}"}, when: false}', []],
+  ['{debug: {}, when: cluster_os_leader is defined}', ['cluster_os_leader']],
+  [`{debug: {msg: "{{ lookup('vars', 'cluster_os_' ~ 'users') }}"}}`, ['cluster_os_users']],
+  ['{debug: {var: group_names}}', ['group_names']],
+  ['{debug: {var: groups.all}}', INVENTORY],
+  ['{debug: {var: hostvars.b.ansible_host}}', INVENTORY],
+  [`{debug: {msg: "{{ query('inventory_hostnames', 'all') }}"}}`, INVENTORY],
+  ['{debug: {msg: "{{ vars.text }}"}}', undefined],
+]
+
+for (const [task, wanted] of READ_CASES) {
+  test(`a receipt has what this task reads: ${task}`, async () => {
+    const vars = '{indirect: "{{ cluster_os_users }}"}'
+    writeFileSync(
+      work.playbook,
+      `- {hosts: all, gather_facts: false, vars: ${vars}, tasks: [${task}]}`,
+    )
+    work = { ...work, service: RECEIPTS, inputs: {}, localData: { cluster_os_users: [] } }
+    assert.ok(!('failure' in ((await settle(0))[0] ?? {})))
+    assert.deepEqual(reads.receipt(work).receipt?.reads, wanted)
+  })
+}
+
+test('with receipts, a command runs again for a changed input, and not for a check', async () => {
+  const started: unknown[] = []
+  for (const reason of ['first play', 'periodic check', 'drift', 'members']) {
+    work = { ...work, service: RECEIPTS, reasons: [reason], localData: { unread: reason } }
+    for (const event of await settle(1)) if (event.event === 'started') started.push(event.reasons)
+  }
+  assert.deepEqual(started, [['first play'], ['members']])
+  assert.equal(readFileSync(join(folder, 'log'), 'utf8'), 'ran\nran\n')
 })
 
 test.run()

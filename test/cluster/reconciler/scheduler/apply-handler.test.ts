@@ -9,14 +9,13 @@ import { join } from 'node:path'
 import type { Mux } from '../../../../agent/src/cluster/gate/mux.ts'
 import { type GateStream, type Head, LATER } from '../../../../agent/src/cluster/gate/stream.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import type { Work } from '../../../../agent/src/cluster/reconciler/assignment.ts'
 import { unreportedFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
-import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
+import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
 import {
   answerApplyRequests,
-  type RoleState,
   type UnitPort,
 } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
-import { InSyncPlays } from '../../../../agent/src/cluster/reconciler/scheduler/in-sync.ts'
 import { isAlive, processStamp } from '../../../../agent/src/shared/sys/process.ts'
 import { suite } from '../../../harness.ts'
 import { memberAt, openRoom, type Room, type TestGate, wireTo } from '../../gate/gates.ts'
@@ -28,7 +27,6 @@ const [FIRST, SECOND] = [72, 73].map((place) => memberAt(place).member.id) as [N
 const BASIS = 'a'.repeat(64)
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-acting-'))
-const settled = new InSyncPlays()
 
 let room: Room
 let gate: TestGate
@@ -42,14 +40,16 @@ let done: string[]
 let quiet: boolean[]
 let clock: HandClock
 let stop: UnitPort['stop']
-let state: RoleState
+let state: Partial<Work> & { isReady?: boolean; ageMs?: number }
 
 test.before(async () => {
   room = await openRoom(71, 72, 73)
   gate = await room.gate(71, { judge: () => undefined })
   answerApplyRequests(gate.gate.calls, {
-    settled,
-    stateOf: () => state,
+    work: () => state as Work,
+    isReady: () => state.isReady ?? true,
+    receipt: () => ({ ageMs: state.ageMs ?? 0, beginVisit: () => () => undefined }),
+    counters: new Counters(),
     folder,
     clock: {
       now: () => clock.now(),
@@ -82,7 +82,7 @@ test.after(async () => {
 test.before.each(() => {
   script = 'echo "$0 $*"'
   done = []
-  state = { inputs: undefined, isReady: true }
+  state = {}
   quiet = []
   clock = handClock()
   stop = (unit) => {
@@ -113,36 +113,34 @@ test('a role that waits for another is refused without a unit', async () => {
   state = { ...state, waiting: 'waiting for the role users' }
   const refusal = { event: 'refused', reason: 'waiting', message: state.waiting }
   assert.deepEqual(JSON.parse(await read(act())), refusal)
-  assert.deepEqual(done, [`stop ${UNIT}`])
+  assert.deepEqual(done, [])
 })
 
-test('a visit soon after one that changed nothing starts no unit, unless anything differs', async () => {
-  const end = { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 3 }
-  const starts = async (ask: Head = {}, said = end): Promise<boolean> => {
-    script = `echo '${JSON.stringify(said)}'`
-    done = []
-    assert.deepEqual(JSON.parse(await read(act(ask))), said)
-    return done.includes(`start ${UNIT}`)
+const CURRENT = { agreement: 'same', version: 'v1', reasons: [], isApplied: true }
+
+test('another view is refused without a unit, and the same is passed on to the unit', async () => {
+  state = { ...CURRENT, reasons: ['vars'] }
+  assert.match(await read(act({ agreement: 'other' })), /"differs".*same here, other at/)
+  assert.deepEqual(done, [])
+  assert.match(await read(act({ agreement: 'same', pressing: true })), / --agreed v1 --pressing$/m)
+})
+
+const starts = async (own: typeof state, ask: Head = {}): Promise<boolean> => {
+  state = { ...CURRENT, ...own }
+  return !(await read(act({ agreement: 'same', ...ask }))).includes('"settled"')
+}
+
+test('a current receipt answers a visit: always with `receipts`, else while it is fresh', async () => {
+  const service = { after: [], secrets: {}, hasUsers: false, hasReceipts: true }
+  assert.equal(await starts({}), false)
+  for (const own of [{ ageMs: 300_000 }, { isReady: false }, { isApplied: false }]) {
+    assert.deepEqual([await starts(own), await starts({ ...own, service })], [true, false])
   }
-  state = { ...state, inputs: 'first' }
-  assert.deepEqual([await starts(), await starts()], [true, false])
-  const changes: (() => unknown)[] = [
-    () => Object.assign(state, { inputs: 'second' }),
-    () => settled.forget('web'),
-    () => clock.pass(300_000),
-    () => starts({ pressing: true }, { ...end, changed: 1 }),
-    () => starts({ basis: 'b'.repeat(64) }),
-  ]
-  for (const change of changes) {
-    await change()
-    assert.deepEqual([await starts(), await starts()], [true, false], String(change))
+  assert.ok(await starts({ service, reasons: ['drift'] }))
+  const asks = [{ check: true }, { pressing: true }, { more: true }, { play: 1 }]
+  for (const ask of [...asks, { agreement: undefined }]) {
+    assert.ok(await starts({ service }, ask), JSON.stringify(ask))
   }
-  for (const ask of [{ check: true }, { more: true }, { play: 1 }, { play: 1 }]) {
-    assert.ok(await starts(ask), JSON.stringify(ask))
-  }
-  state = { ...state, isReady: false }
-  assert.ok(await starts())
-  settled.forget('web')
 })
 
 test('a coordinator hears what the unit says, which has been told the play and its basis', async () => {
@@ -156,41 +154,18 @@ test('a coordinator hears what the unit says, which has been told the play and i
 test('its agent has the secret of the role before a unit starts, whose words do not tell it', async () => {
   const secret = { value: 'c'.repeat(64), without: BASIS }
   assert.equal(await read(act({ secret })), `act web --play 0 --basis ${BASIS}\n`)
-  assert.deepEqual(done, [`stop ${UNIT}`, 'web keeps cc', `start ${UNIT}`])
+  assert.deepEqual(done, ['web keeps cc', `stop ${UNIT}`, `start ${UNIT}`])
   await read(act({ secret, check: true }))
-  assert.equal(done.at(-2), 'web is lent cc')
+  assert.equal(done.at(-3), 'web is lent cc')
 })
 
-const WELL = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 3 } as const
-
-const saying = (event: ApplyEvent): string => `echo '${JSON.stringify(event)}'`
-
-test('journals hear of what follows a refusal, a failure, a rest or a drift', async () => {
-  const ends: ApplyEvent[] = [
-    { event: 'refused', reason: 'differs', message: 'another view' },
-    { ...WELL, failure: 'no disk' },
-    { event: 'settled', did: 'rested', isQuarantined: false, untilMs: 1, failure: 'no disk' },
-    WELL,
-    WELL,
-  ]
-  for (const end of ends) {
-    script = saying(end)
-    await read(act({ play: 8 }))
+test('only routine checks and dry runs are kept out of the journal', async () => {
+  for (const reasons of [[], ['periodic check'], ['drift'], ['retry']]) {
+    state = { reasons }
+    await read(act())
   }
-  settled.forget('web')
-  await read(act({ play: 8 }))
-  assert.deepEqual(quiet, [false, false, false, false, true, false])
-})
-
-test('what came to its end before is gone through quietly, until it is by something else', async () => {
-  script = saying(WELL)
-  const other = 'b'.repeat(64)
-  for (const basis of [other, other, BASIS, BASIS]) await read(act({ basis, play: 7 }))
-  script = 'exit 3'
-  await read(act({ play: 7 })).catch(() => undefined)
-  await read(act({ play: 7 })).catch(() => undefined)
-  await read(act({ play: 7, check: true })).catch(() => undefined)
-  assert.deepEqual(quiet, [false, true, false, true, true, false, true])
+  await read(act({ check: true }))
+  assert.deepEqual(quiet, [true, true, false, false, true])
 })
 
 test('a unit that fails is told with its last words', async () => {

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import type { Handler } from '../../../../agent/src/cluster/gate/handlers.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { RoleWork } from '../../../../agent/src/cluster/reconciler/assignment.ts'
+import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
 import {
   RoundScheduler,
   type RoundSchedulerPort,
@@ -41,6 +42,8 @@ function bench(run = async () => true) {
     roles: () => [],
     log: () => undefined,
     canElect: () => true,
+    counters: new Counters(),
+    services: { local: (work: unknown) => work, roundInputs: () => [] },
     onUnpaused: (role: string) => unpaused.push(role),
     units: {
       run: async (_role: string, isPressing: boolean) => {

@@ -12,6 +12,7 @@ import type { MemberView } from '../../../../agent/src/cluster/node/member-view.
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { QuorumCertificateStatement } from '../../../../agent/src/cluster/protocol/statement.ts'
 import type { RoleWork } from '../../../../agent/src/cluster/reconciler/assignment.ts'
+import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
 import { SYSTEMD_UNITS } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
 import { RoundScheduler } from '../../../../agent/src/cluster/reconciler/scheduler/rounds.ts'
 import type { RoundEnd } from '../../../../agent/src/cluster/reconciler/scheduler/units.ts'
@@ -82,6 +83,8 @@ class Bench {
     secrecy: () => ({ without: this.revoked, earlier: [] }),
     canElect: () => this.canElect,
     onUnpaused: () => undefined,
+    counters: new Counters(),
+    services: { local: (work) => work, roundInputs: () => [] },
     looks: SYSTEMD_UNITS,
     log: (line) => void this.logged.push(line),
     units: {
@@ -97,8 +100,6 @@ class Bench {
         this.units.push(`${role} is stopped`)
         return Promise.resolve()
       },
-      prepare: (role) => void this.units.push(`${role} is prepared`),
-      turn: () => Promise.resolve(true),
     },
   })
 
@@ -137,18 +138,12 @@ test('a round begins with the election, and the election knows of it', async () 
 
 test('the mesh, which members make by themselves, is gone round after all else', async () => {
   bench.work.push(workOf('mesh'))
+  const details = { cluster: { roles: { mesh: { isDue: true } } } }
+  Object.assign(bench.members[0] ?? {}, { details })
   await bench.elected('mesh', 'web')
   assert.deepEqual(bench.units, ['web runs'])
   await bench.clock.pass(8000)
   assert.deepEqual(bench.units, ['web runs', 'mesh runs'])
-})
-
-test('who would be elected next has a round prepared, but for the mesh and what rests', () => {
-  bench.work.push(workOf('mesh'), { ...workOf('idle'), pausedUntilMs: 1e15 })
-  for (const role of ['mesh', 'idle', 'unknown', 'web']) {
-    bench.coordinating.event({ kind: 'expected', role })
-  }
-  assert.deepEqual(bench.units, ['web is prepared'])
 })
 
 const CHANGES: readonly [string, () => void][] = [
@@ -238,12 +233,6 @@ test('a member that finishes late gets another round, but does not hurry the run
   assert.deepEqual(bench.units, ['web runs', 'web runs'])
   await bench.cries(THIRD, 'web', true)
   assert.equal(bench.units.length, 3)
-})
-
-test('of a role whose machines share a secret a round is told it, and of no other', async () => {
-  bench.work[0] = { ...workOf('web'), hasSecret: true }
-  assert.equal(bench.coordinating.work('web')?.secrecy?.without, 'nobody')
-  assert.equal(bench.coordinating.work('db')?.secrecy, undefined)
 })
 
 test('when a node is revoked there is a round for roles with a secret, though it was long gone', async () => {

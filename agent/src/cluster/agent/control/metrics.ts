@@ -1,5 +1,6 @@
 // The agent's figures as Prometheus reads them. Names follow its rules: a prefix, the unit last,
 // `_total` for what only rises. Not here: who may read them.
+import { COUNTERS, type CounterName, type Counters } from '../../reconciler/counters.ts'
 import type { LastGood, Risk } from './protection.ts'
 
 export interface Metrics {
@@ -16,6 +17,7 @@ export interface Metrics {
   readonly sentDatagrams: number
   readonly rumours: number
   readonly uptimeMs: number
+  readonly counters: Counters
 }
 
 export function metricsText(figures: Metrics): string {
@@ -47,6 +49,12 @@ export function metricsText(figures: Metrics): string {
     ]),
     ...metric('risks', 'gauge', 'Warnings about data and keys', 'source', counts),
     ...metric('last_good_age_seconds', 'gauge', 'Age of the last good copy', 'copy', ages),
+    ...Object.entries(COUNTERS).flatMap(([name, about]) => [
+      ...metric(`${name}_total`, 'counter', about, '', []),
+      ...[...figures.counters.of(name as CounterName)].map(
+        ([labels, count]) => `cluster_os_${name}_total{${labels}} ${count}`,
+      ),
+    ]),
     '',
   ].join('\n')
 }

@@ -56,18 +56,18 @@ export interface ControlPort {
   readonly coordinating: {
     /** What this node is to do for a role; undefined for one that is unknown or switched off. */
     work(role: string): Work | undefined
-    /** Whether a round that was begun ahead is to go on: yes once it is, no after some seconds. */
-    turn(role: string): Promise<boolean>
+    /** Those of the nodes that the running round is to visit now. */
+    takeDue(role: string, nodes: readonly NodeId[]): readonly NodeId[]
     /** Has a role's coordinator make a round now; says why not. */
     tell(kind: 'resume', role: string): Promise<string | undefined>
   }
   readonly services: {
     readonly sleep: Pick<Sleep, 'answer' | 'wake'>
     readonly progress: {
-      take(role: string, progress: Progress): void
       /** Runs the role's `ready` and `publish` now. */
       refresh(role: string): void
     }
+    readonly work: { take(role: string, progress: Progress): void }
     setTargets(role: string, version: string, nodes: readonly string[]): void
     /** The removal playbook of a role that is switched off. */
     removal(role: string): Work | undefined
@@ -145,7 +145,7 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
     case 'work':
     case 'removal':
     case 'refresh':
-    case 'turn':
+    case 'due':
     case 'resume':
     case 'drifted':
     case 'move':
@@ -199,8 +199,8 @@ async function answerRole(
       if (port.coordinating.work(role) === undefined) return { error: `there is no role ${role}` }
       port.services.progress.refresh(role)
       return { taken: true }
-    case 'turn':
-      return { isOurs: await port.coordinating.turn(role) }
+    case 'due':
+      return { nodes: port.coordinating.takeDue(role, request.nodes) }
     case 'resume':
       return unless(await port.coordinating.tell('resume', role), { resumed: true })
     case 'drifted':
@@ -210,7 +210,7 @@ async function answerRole(
     case 'move':
       return unless(port.move(role, request.to), { moved: true })
     case 'progress':
-      port.services.progress.take(role, request.progress)
+      port.services.work.take(role, request.progress)
       return { taken: true }
     case 'targets':
       port.services.setTargets(role, request.version, request.nodes)
@@ -243,6 +243,7 @@ const WORDS = [
   'move',
   'progress',
   'targets',
+  'due',
   'add',
   'preview',
 ]
@@ -262,24 +263,22 @@ function parse(line: string): Request | undefined {
     if (ask === 'move') {
       return typeof role === 'string' && typeof to === 'string' ? { ask, role, to } : undefined
     }
-    if (ask === 'progress' || ask === 'targets') {
-      const { progress, version, nodes } = value as {
-        progress?: Progress
-        version?: unknown
-        nodes?: unknown
-      }
-      const isWhole =
-        ask === 'targets'
-          ? typeof version === 'string' && Array.isArray(nodes)
-          : typeof progress?.version === 'string'
-      return typeof role === 'string' && isWhole ? (value as Request) : undefined
-    }
+    if (ask === 'progress' || ask === 'targets' || ask === 'due') return parseFromUnit(value)
     if (ask !== 'add') return { ask } as Request
     const isGood = Array.isArray(statements) && statements.every((one) => typeof one === 'string')
     return isGood ? { ask, statements } : undefined
   } catch {
     return undefined
   }
+}
+
+function parseFromUnit(value: Readonly<Record<string, unknown>>): Request | undefined {
+  const { ask, role, progress, version, nodes } = value
+  const isWhole =
+    ask === 'progress'
+      ? typeof (progress as Progress | undefined)?.version === 'string'
+      : Array.isArray(nodes) && (ask === 'due' || typeof version === 'string')
+  return typeof role === 'string' && isWhole ? (value as Request) : undefined
 }
 
 function parseSleep(value: Readonly<Record<string, unknown>>): Request | undefined {

@@ -18,6 +18,7 @@ import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
 import { type AgentSettings, triedFolder } from '../../node/settings.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
+import type { Counters } from '../../reconciler/counters.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
 import { sleptSeconds } from '../../sleep/sleepers.ts'
 import { certificateSymptoms, type Diagnosis, diagnose } from './doctor.ts'
@@ -52,6 +53,7 @@ export interface StatusSources {
   readonly desired: DesiredState
   readonly bundles: Pick<RoleBundles, 'floors' | 'warnings'>
   readonly services: {
+    readonly counters: Counters
     readonly placement: { readonly groups: readonly string[] }
     members(): MemberView[]
     summaries(): ServiceStatus[]
@@ -146,6 +148,7 @@ export class Overview {
       sentDatagrams: datagrams,
       rumours: gossip.held.rumours,
       uptimeMs: this.#uptimeMs(),
+      counters: this.#parts.services.counters,
     })
   }
 

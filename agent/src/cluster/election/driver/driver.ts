@@ -239,8 +239,6 @@ export class Elections {
   /** Nothing of what may come to nothing. */
   #lineOf(event: ElectionEvent): string | undefined {
     switch (event.kind) {
-      case 'expected':
-        return undefined
       case 'elected':
         return `election: this node coordinates ${event.role} term=${event.mandate.body.term}`
       case 'ended':

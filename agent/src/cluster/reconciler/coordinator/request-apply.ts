@@ -29,6 +29,7 @@ export type ApplyRequestEnd =
 export interface RoundView {
   readonly token: TokenView
   readonly basis: string
+  readonly agreement?: string | undefined
   /** Of a role whose machines share one. */
   readonly secret?: RoleSecret | undefined
   /** Something has changed since the round began, so that the next one is due. */
@@ -97,7 +98,7 @@ interface Refused {
 
 async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
   const { peers, node, play, isCheck: check, isPressing: pressing, onEvent } = options
-  const { token, basis, secret, isMoreDue, newcomers } = await options.view()
+  const { token, basis, agreement, secret, isMoreDue, newcomers } = await options.view()
   let lane: GateStream | undefined
   let settled: ApplyResult | undefined
   let refused: Refused | undefined
@@ -112,6 +113,7 @@ async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
   })
   try {
     const shared = {
+      ...(agreement === undefined ? {} : { agreement }),
       ...(secret === undefined ? {} : { secret }),
       ...(options.secrets === undefined ? {} : { secrets: options.secrets }),
       ...(options.hasMore === true ? { more: true } : {}),

@@ -5,7 +5,7 @@ import { systemClock } from '../../../shared/sys/clock.ts'
 import { nodeIn } from '../../client/gate-client.ts'
 import type { Peers } from '../../gate/client.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import type { PlaybookView, RoleSpec, TokenView } from '../assignment.ts'
+import type { TokenView, Work } from '../assignment.ts'
 import { NEVER_ROTATED, type RoleSecret } from '../role-secrets.ts'
 import { chooseSharedSecret } from './shared-secret.ts'
 
@@ -17,7 +17,7 @@ export interface RoundSecrets {
 }
 
 interface Round {
-  readonly work: RoleSpec & PlaybookView
+  readonly work: Work
   readonly token: TokenView
   readonly inventory: Inventory
 }
@@ -36,7 +36,8 @@ export async function roundSecrets(
       lane.destroy()
       return head['secret']
     }
-    const machines = among.map((host) => nodeIn(inventory, host))
+    const isAgreed = work.agreedSecrets?.includes(name ?? '') === true
+    const machines = isAgreed ? [token.coordinator] : among.map((host) => nodeIn(inventory, host))
     return chooseSharedSecret({
       clock: systemClock,
       role: work.role,

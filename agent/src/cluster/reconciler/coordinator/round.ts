@@ -12,15 +12,14 @@ import { type Stage, stagesOf } from '../../../engine/run/play-hosts.ts'
 import { ClusterError, ERROR_CODES, formatWhere } from '../../../shared/errors.ts'
 import { systemClock } from '../../../shared/sys/clock.ts'
 import { hostName } from '../../../shared/sys/env.ts'
-import { withEach } from '../../../shared/sys/semaphore.ts'
 import { ask, askOnce, membersReader } from '../../client/control-client.ts'
 import { nodeIn } from '../../client/gate-client.ts'
 import type { MemberView } from '../../node/member-view.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import { hasReceipts } from '../assignment.ts'
 import { fromEverywhere } from '../input-digest.ts'
 import { type RoleFlags, refusePaused, routesTo, type View, viewOf } from '../member/apply.ts'
 import { publishTargets } from '../member/progress.ts'
-import type { ApplyEvent } from '../reports/member-report.ts'
 import {
   openReport,
   type Report,
@@ -28,29 +27,22 @@ import {
   writtenReport,
 } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
-import {
-  type ApplyRequest,
-  type ApplyRequestEnd,
-  type RoundView,
-  requestApply,
-} from './request-apply.ts'
-import { type NamedSecrets, roundSecrets } from './round-secrets.ts'
+import type { RoundView } from './request-apply.ts'
+import { roundSecrets } from './round-secrets.ts'
 import { addDownNodes, type RoundStage, strictStages } from './strict-serial.ts'
+import { EXIT_CODES, machinesOf, Round, type TakeDue } from './visits.ts'
 
 export interface CoordinateFlags extends RoleFlags {
   /** Its lines go to standard output, and nobody keeps them. */
   readonly check?: boolean
   /** Also members that rest after failures. */
   readonly pressing?: boolean
-  /** Begun ahead: it waits for the agent's word, and ends where this node is not elected. */
+  /** From an older agent during an upgrade, before its election. There is no round then. */
   readonly prepared?: boolean
 }
 
 /** What all members of a round go by is looked at again after this. */
 const VIEW_MS = 400
-
-/** Members that are at work at the same time. */
-const FORKS = 20
 
 /** Answers 0, 2 when a member failed, 4 when one was not reached, 6 for both, 75 when fenced. */
 export async function coordinateCommand(
@@ -61,12 +53,7 @@ export async function coordinateCommand(
   if (role === undefined) {
     throw new ClusterError('USAGE', 'coordinate needs a role', { hint: 'see: cluster-os roles' })
   }
-  if (flags.prepared === true) {
-    // What was gone through once takes little time when it counts.
-    await stagesFor(await viewOf(role, flags, context), context).catch(() => undefined)
-    const { isOurs } = await askOnce<{ isOurs: boolean }>({ ask: 'turn', role }, flags, context)
-    if (!isOurs) return 0
-  }
+  if (flags.prepared === true) return ERROR_CODES.FENCED
   const isCheck = flags.check === true
   const isPressing = flags.pressing === true
   let secret: RoleSecret | undefined
@@ -112,12 +99,30 @@ export async function coordinateCommand(
     view: viewBy(look, secret === undefined ? first : await look()),
     isCheck,
     isPressing,
+    takeDue: isCheck ? undefined : dueTaker(first, machines, flags, context),
   })
   try {
     return await round.go(await withStrictness(stages, first, flags, context), context.signal)
   } finally {
     await report.end(round.exitCode || (round.isFinished ? 0 : ERROR_CODES.FENCED))
     peers.close()
+  }
+}
+
+/** Undefined where the round visits all members. */
+function dueTaker(
+  { work: { role, isDueOnly }, inventory }: View,
+  machines: readonly string[],
+  flags: RoleFlags,
+  context: CommandContext,
+): TakeDue | undefined {
+  if (isDueOnly !== true) return undefined
+  // A member cannot know that the play's `hosts` leave it out.
+  const outside = [...inventory.hosts.keys()].filter((host) => !machines.includes(host))
+  return async (hosts) => {
+    const nodes = [...hosts, ...outside.splice(0)].map((host) => nodeIn(inventory, host))
+    const due = await askOnce<{ nodes: NodeId[] }>({ ask: 'due', role, nodes }, flags, context)
+    return hosts.filter((host) => due.nodes.includes(nodeIn(inventory, host)))
   }
 }
 
@@ -164,6 +169,11 @@ async function stagesFor(
 ): Promise<readonly Stage[]> {
   const keyring = await keyringOf({ verbosity: 0 }, context)
   const playbook = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, keyring))
+  if (hasReceipts(work) && playbook.plays.length > 1) {
+    throw new ClusterError('USAGE', 'a role with receipts can have only one play', {
+      hint: 'join the plays, or remove receipts from role.yml',
+    })
+  }
   const everywhere = { ...fromEverywhere(inventory), onMissing }
   const options = await runOptions({ verbosity: 0 }, context, everywhere, keyring)
   const stages = stagesOf(playbook, { ...options, report: () => undefined })
@@ -192,10 +202,6 @@ async function withStrictness(
   return strictStages(stages, await stagesFor({ ...view, inventory }, context), work.role, members)
 }
 
-const machinesOf = (stages: readonly Stage[]): string[] => [
-  ...new Set(stages.flatMap(({ batches }) => batches.flat())),
-]
-
 /** One answer for all members that are visited at about the same time. */
 function viewBy(look: () => Promise<Seen>, first: Seen): () => Promise<RoundView> {
   let seen = { atMs: systemClock.now(), view: Promise.resolve(roundView(first)) }
@@ -210,114 +216,6 @@ type Seen = View & Pick<RoundView, 'token'>
 
 function roundView({ token, basis, work, inventory }: Seen): RoundView {
   const nodes = new Set([...inventory.hosts.keys()].map((host) => nodeIn(inventory, host)))
-  const { isMoreDue = false, newcomers = [], secrecy } = work
-  return { token, basis, secret: secrecy?.secret, isMoreDue, nodes, newcomers }
-}
-
-interface RoundOptions extends Omit<ApplyRequest, 'node' | 'play' | 'onEvent'> {
-  readonly nodeOf: (host: string) => NodeId
-  readonly report: Report
-  readonly namedFor?: (host: string) => NamedSecrets | undefined
-}
-
-/** What became of a host that takes no further part; `cut`: it may be in the midst of it. */
-const EXIT_CODES = { failed: 2, quarantined: 2, lost: 4, cut: 4, working: 0, waiting: 0 } as const
-type Fate = keyof typeof EXIT_CODES
-
-export class Round {
-  readonly #options: RoundOptions
-  /** Hosts that take no further part. */
-  readonly #lost = new Map<string, Fate>()
-  #isAborted = false
-
-  constructor(options: RoundOptions) {
-    this.#options = options
-  }
-
-  get exitCode(): number {
-    let code = 0
-    for (const fate of this.#lost.values()) code |= EXIT_CODES[fate]
-    return code
-  }
-
-  /** False where it was stopped, or did not wait for a member that is still at work. */
-  get isFinished(): boolean {
-    return !this.#isAborted && ![...this.#lost.values()].includes('working')
-  }
-
-  async go(stages: readonly RoundStage[], signal: AbortSignal): Promise<number> {
-    this.#isAborted = true
-    await this.#goThrough(stages, signal)
-    this.#isAborted = signal.aborted
-    return this.exitCode
-  }
-
-  async #goThrough(stages: readonly RoundStage[], signal: AbortSignal): Promise<void> {
-    for (const [at, stage] of stages.entries()) {
-      const { play, batches } = stage
-      const later = new Set(machinesOf(stages.slice(at + 1)))
-      for (const batch of batches) {
-        if (await this.#isHeldUp(stage)) return
-        const hosts = batch.filter((host) => !this.#lost.has(host))
-        const visitOne = (host: string) => this.#visit(host, play.index, later.has(host))
-        await withEach(hosts, FORKS, visitOne, () => signal.aborted)
-        if (signal.aborted || this.#hasBroken(hosts)) return
-      }
-      if (await this.#isHeldUp(stage)) return
-    }
-  }
-
-  /** A strict play goes on only while all of its hosts are up and none has dropped out. */
-  async #isHeldUp({ strict, batches }: RoundStage): Promise<boolean> {
-    if (strict === undefined) return false
-    const { view, nodeOf, report } = this.#options
-    const hosts = batches.flat()
-    if (hosts.some((host) => this.#lost.has(host))) return true
-    const { nodes } = await view()
-    const down = [...strict.down, ...hosts.filter((host) => !nodes.has(nodeOf(host)))]
-    for (const host of down) {
-      this.#lost.set(host, 'lost')
-      report.note(host, { event: 'lost', message: 'it is down, so strict_serial stops the round' })
-    }
-    return down.length > 0
-  }
-
-  /**
-   * As in Ansible what one batch has broken is kept from the next; so it is while that one may be
-   * at it still. But no machine keeps a role from the others for good: one in quarantine has failed
-   * so often that it tells nothing new, and on one that was not reached nothing was done. Who rests
-   * after its first failures does hold them up, or a mistake would be on all machines in seconds.
-   */
-  #hasBroken(batch: readonly string[]): boolean {
-    const fates = batch.map((host) => this.#lost.get(host))
-    const telling = fates.filter(
-      (fate) => fate !== 'quarantined' && fate !== 'lost' && fate !== 'waiting',
-    )
-    return telling.length > 0 && !telling.includes(undefined)
-  }
-
-  async #visit(host: string, play: number, hasMore: boolean): Promise<void> {
-    const { nodeOf, report, isCheck, namedFor } = this.#options
-    const onEvent = (event: ApplyEvent): void => report.note(host, event)
-    const own = { node: nodeOf(host), play, hasMore, secrets: namedFor?.(host), onEvent }
-    const end = await requestApply({ ...this.#options, ...own })
-    const fate = fateOf(end)
-    if (fate !== undefined) this.#lost.set(host, fate)
-    if ('lost' in end) report.note(host, { event: 'lost', message: end.lost })
-    else if ('settled' in end) {
-      const isNews = isCheck || fate !== undefined || end.settled.did === 'ran'
-      if (isNews) report.note(host, end.settled)
-    } else if ('waiting' in end) {
-      if (isCheck) report.note(host, { event: 'refused', reason: 'waiting', message: end.waiting })
-    } else if (end.isNew) report.note(host, { event: 'working' })
-  }
-}
-
-function fateOf(end: ApplyRequestEnd): Fate | undefined {
-  if ('lost' in end) return end.isCut ? 'cut' : 'lost'
-  if ('isWorking' in end) return 'working'
-  if ('waiting' in end) return 'waiting'
-  const { failure, isQuarantined = false } = end.settled
-  if (failure === undefined) return undefined
-  return isQuarantined ? 'quarantined' : 'failed'
+  const { isMoreDue = false, newcomers = [], secrecy, agreement } = work
+  return { token, basis, agreement, secret: secrecy?.secret, isMoreDue, nodes, newcomers }
 }

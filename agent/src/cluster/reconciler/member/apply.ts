@@ -18,18 +18,21 @@ import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH, SHARED_FOLDER } from '../../services/builtin-roles.ts'
 import type { RoleSpec, Work } from '../assignment.ts'
 import { dataWords, folderDigest, inputDigestOf, localInputDigestOf } from '../input-digest.ts'
-import type { ApplyEvent } from '../reports/member-report.ts'
+import { type ApplyEvent, differs } from '../reports/member-report.ts'
 import { openReport } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
 import { convergeUntilReady } from './await-ready.ts'
 import { Convergence, extraVarsOfWork, playsOf } from './converge.ts'
 import { previewCommand } from './preview.ts'
 import { publishProgress } from './progress.ts'
+import { Reads, reasonsOf } from './reads.ts'
 
 export interface ActFlags {
   readonly play?: string
   /** What the coordinator has come to; see cluster/reconciler/input-digest.ts. */
   readonly basis?: string
+  /** The role's version when the agent found that it had the coordinator's view. */
+  readonly agreed?: string
   readonly check?: boolean
   /** Also where it has failed a moment ago. */
   readonly pressing?: boolean
@@ -73,24 +76,25 @@ export async function actCommand(
     say({ event: 'refused', reason: 'waiting', message: view.work.waiting })
     return 0
   }
-  if (view.basis !== flags.basis) {
-    const [here, there] = [view.basis, flags.basis ?? ''].map((digest) => digest.slice(0, 12))
-    const message = `another view of the cluster: ${here} here, ${there} at the coordinator`
-    say({ event: 'refused', reason: 'differs', message })
+  // Members may change while the play is queued, but not its files or settings.
+  const { version, bundle = view.work.program } = view.work
+  const isAgreed = flags.agreed !== undefined && flags.agreed === version && view.files === bundle
+  if (!isAgreed && view.basis !== flags.basis) {
+    say(differs(view.basis, flags.basis ?? ''))
     return 0
   }
   const folder = join(context.stateFolder, 'roles', role)
+  const reads = new Reads()
+  const isPressing = flags.pressing === true
+  const options = { ...view, folder, play: Number(flags.play), reads, context }
   const settle = (heard: typeof say): Promise<void> =>
-    new Convergence({ ...view, folder, play: Number(flags.play), say: heard, context }).settle({
-      isCheck,
-      isPressing: flags.pressing === true,
-    })
+    new Convergence({ ...options, say: heard }).settle({ isCheck, isPressing })
   const program = isCheck ? undefined : gateOf(view.work, Number(flags.play))
   const gated = (heard: typeof say): Promise<void> =>
     program === undefined
       ? settle(heard)
       : convergeUntilReady(settle, heard, { program, clock: systemClock, signal: context.signal })
-  await (isCheck ? settle(say) : withProgress(view, flags, context, say, gated))
+  await (isCheck ? settle(say) : withProgress({ ...view, reads }, flags, context, say, gated))
   return 0
 }
 
@@ -102,7 +106,7 @@ function gateOf(work: RoleSpec, play: number): string | undefined {
 
 /** Runs one play, and reports to the agent that it has begun and how it has ended. */
 async function withProgress(
-  { work, host }: View,
+  { work, host, reads }: View & { readonly reads: Reads },
   flags: ActFlags,
   context: CommandContext,
   say: (event: ApplyEvent) => void,
@@ -111,7 +115,7 @@ async function withProgress(
   const report = (progress: Parameters<typeof publishProgress>[1]): Promise<void> =>
     publishProgress(work, progress, flags, context)
   let end: { readonly failure?: string } | undefined
-  await report({ state: 'applying' })
+  await report({ state: 'applying', reasons: reasonsOf(work, flags.pressing === true) })
   try {
     await settle((event) => {
       if (event.event === 'settled') end = event
@@ -125,7 +129,8 @@ async function withProgress(
   }
   if (end?.failure !== undefined) await report({ state: 'failed', message: end.failure })
   else if (end !== undefined && flags.more !== true) {
-    await report({ state: 'ok', isLeader: work.data?.['cluster_os_leader'] === host })
+    const isLeader = work.data?.['cluster_os_leader'] === host
+    await report({ state: 'ok', isLeader, ...reads.receipt(work) })
   }
 }
 
@@ -157,10 +162,11 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
     context.writeError(`${role} has failed: ${escapeLine(event.failure)}\n`)
   }
   const plays = playsOf(work)
+  const reads = new Reads()
   for (const { index: play } of plays) {
     const more = play < plays.length - 1 || exitCode !== 0
-    await withProgress(view, { ...flags, more }, context, say, (heard) =>
-      new Convergence({ ...view, folder, play, say: heard, context }).settle({
+    await withProgress({ ...view, reads }, { ...flags, more }, context, say, (heard) =>
+      new Convergence({ ...view, folder, play, reads, say: heard, context }).settle({
         isPressing: true,
         isHere: true,
       }),
@@ -197,9 +203,13 @@ export interface View {
   readonly inventory: Inventory
   /** This machine's name in it. */
   readonly host: string
+  /** Digest of the role's files. */
+  readonly files: string
   readonly basis: string
   readonly ownBasis: string
 }
+
+let packageDigest: string | undefined
 
 /**
  * What this machine's agent knows: the work, its members, and the digest of both. `secret`: the
@@ -229,7 +239,7 @@ export async function viewOf(
     context.secrets.add(value)
   }
   const inventory = await loadInventory([LIVE], undefined, membersReader(flags, context))
-  const bundle = work.bundle ?? folderDigest(SHARED_FOLDER)
+  const bundle = work.bundle ?? (packageDigest ??= folderDigest(SHARED_FOLDER))
   const inputs = { bundle, vars: [...extraVarsOfWork(work), ...dataWords(work.data)], inventory }
   const basis = inputDigestOf(inputs)
   const host = inventory.groups.get('this_node')?.hosts[0] ?? ''
@@ -240,6 +250,7 @@ export async function viewOf(
     work,
     inventory,
     host,
+    files: bundle,
     basis,
     ownBasis: localInputDigestOf({ ...inputs, vars: own }, host),
   }

@@ -1,5 +1,5 @@
-// Applies one play of a role to this node. A dry run comes first; the play runs only if something
-// would change, is unknown, or was left unfinished. The outcome is stored for the next request.
+// Applies one play of a role to this node. Unless a receipt shows changed inputs, a dry run comes
+// first, and the play runs only if something would change, is unknown, or was left unfinished.
 
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
@@ -26,7 +26,7 @@ import { runProgram } from '../../../shared/sys/process.ts'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { membersReader } from '../../client/control-client.ts'
 import { MESH } from '../../services/builtin-roles.ts'
-import type { PlaybookView, RoleSpec } from '../assignment.ts'
+import { hasReceipts, type PlaybookView, type RoleSpec } from '../assignment.ts'
 import {
   activeBackoff,
   afterRun,
@@ -36,6 +36,7 @@ import {
   writeRunHistory,
 } from '../backoff.ts'
 import { dataWords } from '../input-digest.ts'
+import { isSuspicion } from '../receipts/receipt.ts'
 import {
   type ApplyEvent,
   ApplyReport,
@@ -43,12 +44,15 @@ import {
   type WatchedResources,
 } from '../reports/member-report.ts'
 import type { View } from './apply.ts'
+import { type Reads, reasonsOf } from './reads.ts'
 import { UnreportedChanges } from './unreported-changes.ts'
 
 /** Roles queue for the machine: another role's long task is no failure of this one. */
 const LOCK_WAIT_SECONDS = 86_400
 /** The mesh has a host lock of its own, so that no other role delays its repair. */
 const MESH_LOCK_FOLDER = '/run/cluster-os-mesh'
+/** So has a new leader's play, which changes only what depends on the leader. */
+const TAKEOVER_LOCK_FOLDER = '/run/cluster-os-takeover'
 const WATCH = '/usr/lib/cluster-os/watch'
 const WATCH_LIMIT_MS = 30_000
 
@@ -89,6 +93,7 @@ export interface ConvergenceOptions extends Pick<View, 'work' | 'host' | 'basis'
   readonly say: (event: ApplyEvent) => void
   /** Sees each event of the engine before the report does. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined
+  readonly reads?: Reads
   /** Replaces the live inventory. */
   readonly readMembers?: LocalPlay['readInventory']
   readonly context: CommandContext
@@ -119,7 +124,7 @@ export class Convergence {
     isPressing = false,
     isHere = false,
   }: ConvergeMode): Promise<void> {
-    const { basis, ownBasis, folder, say } = this.#options
+    const { work, basis, ownBasis, folder, say } = this.#options
     if (!isCheck && !isHere) this.#untold.retell()
     const play = String(this.#options.play)
     const tried = readRunHistory(folder)
@@ -135,26 +140,39 @@ export class Convergence {
     }
     // A play that this machine never had changes something.
     const isKnown = tried.good[play] !== undefined && left === undefined && !this.#owes()
-    if (isCheck || isKnown) {
-      if (!isCheck) await this.#tellWatch('before')
-      const found: ApplyEvent[] = []
-      const look = await this.#run(true, isCheck ? say : (event) => found.push(event))
-      // Of one that was broken off nobody knows what it would have found.
-      if (!look.isThrough) return
-      const { tally, things } = look
-      const isSure = tally.unknown === 0 || tried.good[play] === ownBasis
-      const isSettled = tally.changed === 0 && tally.failure === undefined && isSure
-      if (isSettled && !isCheck) await this.#watch('still', things)
-      if (isCheck || isSettled) return say({ event: 'settled', did: 'looked', ...tally })
-      this.#untold.foresee(found)
+    const reasons = hasReceipts(work) ? work.reasons : undefined
+    if (isCheck || (isKnown && (reasons?.every(isSuspicion) ?? true))) {
+      const areInputsSame = reasons !== undefined || tried.good[play] === ownBasis
+      if (await this.#endsWithDryRun(isCheck, areInputsSame)) return
     }
-    say({ event: 'started' })
+    say({
+      event: 'started',
+      ...(work.reasons && { reasons: reasonsOf(work, isPressing && !isHere) }),
+    })
+    // The watcher would report the run's own changes as drift.
+    removeFile(join(this.#watched, 'good'))
     const { tally, things, isThrough } = await this.#finish(left)
     if (!isThrough) return
     this.#forget(unfinished.filter((journal) => journal !== left))
     if (tally.failure === undefined) await this.#watch('keep', things)
     const often = isQuarantined(readRunHistory(folder).failing[play]) ? { isQuarantined: true } : {}
     say({ event: 'settled', did: 'ran', ...tally, ...often })
+  }
+
+  async #endsWithDryRun(isCheck: boolean, areInputsSame: boolean): Promise<boolean> {
+    const { say } = this.#options
+    if (!isCheck) await this.#tellWatch('before')
+    const found: ApplyEvent[] = []
+    const look = await this.#run(true, isCheck ? say : (event) => found.push(event))
+    // Of one that was broken off nobody knows what it would have found.
+    if (!look.isThrough) return true
+    const { tally, things } = look
+    const isSure = tally.unknown === 0 || areInputsSame
+    const isSettled = tally.changed === 0 && tally.failure === undefined && isSure
+    if (isSettled && !isCheck) await this.#watch('still', things)
+    if (isCheck || isSettled) say({ event: 'settled', did: 'looked', ...tally })
+    else this.#untold.foresee(found)
+    return isCheck || isSettled
   }
 
   /**
@@ -245,7 +263,8 @@ export class Convergence {
       report.take(event)
       if (report.isThrough && !isCheck) this.#remember(report.tally)
     }
-    const lockFolder = work.role === MESH ? MESH_LOCK_FOLDER : undefined
+    const takeover = work.isTakeover === true ? TAKEOVER_LOCK_FOLDER : undefined
+    const lockFolder = work.role === MESH ? MESH_LOCK_FOLDER : takeover
     const request = {
       playbook: work.playbook,
       play,
@@ -256,6 +275,7 @@ export class Convergence {
       stateFolder: folder,
       lock: { waitSeconds: LOCK_WAIT_SECONDS, folder: lockFolder },
       resume: left,
+      onRead: this.#options.reads?.begin(isCheck, left !== undefined),
       onEvent,
     }
     await runLocalPlay(request, context)

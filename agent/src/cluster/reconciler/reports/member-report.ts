@@ -41,8 +41,14 @@ export type ApplyEvent =
       readonly command: boolean
     }
   /** The play has something to do on this machine, and begins. */
-  | { readonly event: 'started' }
+  | { readonly event: 'started'; readonly reasons?: readonly string[] }
   | { readonly event: 'owed'; readonly handlers: readonly string[] }
+
+/** The refusal of a member whose digest is not the coordinator's. */
+export function differs(here: string, there: string): ApplyEvent {
+  const digests = `${here.slice(0, 12)} here, ${there.slice(0, 12)} at the coordinator`
+  return { event: 'refused', reason: 'differs', message: `another view of the cluster: ${digests}` }
+}
 
 export interface Tally {
   readonly changed: number
@@ -80,6 +86,7 @@ interface Result {
   readonly path?: unknown
   readonly dest?: unknown
   readonly name?: unknown
+  readonly state?: unknown
   /** Of a loop. */
   readonly results?: readonly Result[]
 }
@@ -152,9 +159,11 @@ export class ApplyReport {
     })
   }
 
-  #meet(action: string, { path, dest, name, results = [] }: Result): void {
+  #meet(action: string, { path, dest, name, state, results = [] }: Result): void {
+    // `FOLDER/.` stands for its mode and owner: others may write into a folder that a task made.
+    const ending = state === 'directory' && /(?:^|\.)file$/.test(action) ? '/.' : ''
     for (const place of [path, dest]) {
-      if (typeof place === 'string' && PATH.test(place)) this.#files.add(place)
+      if (typeof place === 'string' && PATH.test(place)) this.#files.add(place + ending)
     }
     if (OF_UNITS.test(action) && typeof name === 'string' && UNIT.test(name)) this.#units.add(name)
     for (const one of results) this.#meet(action, one)

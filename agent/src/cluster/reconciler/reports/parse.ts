@@ -47,7 +47,7 @@ const ACT_EVENTS = [
     message: z.string().optional(),
   }),
   z.object({ event: z.literal('again'), task: z.string(), command: z.boolean() }),
-  z.object({ event: z.literal('started') }),
+  z.object({ event: z.literal('started'), reasons: z.array(z.string()).optional() }),
   z.object({ event: z.literal('owed'), handlers: z.array(z.string()) }),
 ] as const
 

@@ -9,10 +9,14 @@ import { streamProgram } from '../../../shared/sys/pipe.ts'
 import type { Calls, CoordinatorCall } from '../../gate/handlers.ts'
 import { GateRefusal, type GateStream, isLeft } from '../../gate/stream.ts'
 import { asUnit, QUIET, stopUnit } from '../../node/transient-unit.ts'
+import { MESH } from '../../services/builtin-roles.ts'
+import { hasReceipts, type Work } from '../assignment.ts'
 import { unreportedFile } from '../backoff.ts'
-import type { ApplyEvent } from '../reports/member-report.ts'
+import type { Counters } from '../counters.ts'
+import type { Receipt } from '../receipts/receipt.ts'
+import { type ApplyEvent, differs } from '../reports/member-report.ts'
 import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
-import type { InSyncPlays, Repeat } from './in-sync.ts'
+import { PlayQueue } from './play-queue.ts'
 
 /** What a task is doing is ended first; see shared/sys/pipe.ts for programs. */
 const STOP_MS = 30_000
@@ -27,6 +31,9 @@ const UNREAD_MS = 60_000
 const HEARD_MS = 5000
 /** One that was cut off comes again by itself, but ever later while other members fail. */
 const UNVISITED_MS = 10_000
+/** A role without `receipts` may depend on anything, so its last play stands only this long. */
+const FRESH_MS = 5 * 60_000
+const UP_TO_DATE: ApplyEvent = { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 0 }
 
 export interface UnitPort {
   readonly clock: Clock
@@ -43,38 +50,35 @@ export interface UnitPort {
   readonly stop: (unit: string) => Promise<void>
 }
 
-/** Of a role on this node. */
-export interface RoleState {
-  /** The digest of what the node gives the playbook. */
-  readonly inputs: string | undefined
-  readonly isReady: boolean
-  /** Why it is not applied yet. */
-  readonly waiting?: string | undefined
-}
-
 export interface ApplyHandlerPort extends UnitPort {
   readonly secrets: Pick<RoleSecrets, 'take' | 'giveBack'>
-  readonly settled: InSyncPlays
-  readonly stateOf?: (role: string) => RoleState
+  readonly work: (role: string) => Work | undefined
+  readonly isReady: (work: Work) => boolean
+  readonly receipt: (role: string) => Pick<Receipt, 'ageMs' | 'beginVisit'>
+  readonly counters: Counters
   /** Where each role has a folder for what is remembered of it. */
   readonly folder: string
   /** What its coordinator had not waited for, or was cut off from, has come to its end. */
   readonly onLate: (role: string) => void
 }
 
-/** `{ play, basis, check, secret }`; answers with lines of JSON. */
+/** `{ play, basis, agreement, check, secret }`; answers with lines of JSON. */
 export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void {
   /** By role: over once all is that it had started. */
   const last = new Map<string, Promise<void>>()
+  const queue = new PlayQueue(port.clock)
   const answer = async (call: CoordinatorCall): Promise<void> => {
     const { role } = call.token
     // Its own end stops the unit, and is not to stop that of the next.
     const before = last.get(role)?.catch(() => undefined)
-    const own = Promise.resolve(before).then(() => act(call, port))
+    const endVisit = port.receipt(role).beginVisit()
+    const own = Promise.resolve(before).then(() => act(call, port, queue))
     last.set(role, own)
     try {
       await own
     } finally {
+      endVisit()
+      port.secrets.giveBack(role)
       if (isLeft(call.lane) && !call.fenced.aborted) port.onLate(role)
       else if (call.lane.destroyed && hasUntold(call, port)) {
         port.clock.after(UNVISITED_MS, () => last.get(role) === own && port.onLate(role))
@@ -84,8 +88,8 @@ export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void 
   calls.add('act', { for: 'coordinators', answer })
 }
 
-async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void> {
-  const { ask, lane, token, fenced } = call
+async function act(call: CoordinatorCall, port: ApplyHandlerPort, queue: PlayQueue): Promise<void> {
+  const { ask, lane, token } = call
   const { play, basis } = ask
   const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < PLAY_MOST
   const secret = readRoleSecret(ask['secret'])
@@ -100,52 +104,75 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort): Promise<void>
   ) {
     throw new GateRefusal({ refused: 'unknown', message: 'that is not a play of a role' })
   }
-  const unit = `cluster-os-act-${token.role}`
-  await port.stop(unit)
   if (lane.destroyed) return
   const isCheck = ask['check'] === true
   const bringing = { by: token.coordinator, isLent: isCheck }
   if (secret !== undefined) port.secrets.take(token.role, secret, bringing)
   for (const [name, each] of named) port.secrets.take(secretKey(token.role, name), each, bringing)
   lane.begin({ term: token.term })
-  const state = port.stateOf?.(token.role)
-  // A unit would only say the same.
-  if (state?.waiting !== undefined) {
-    port.secrets.giveBack(token.role)
-    const refusal: ApplyEvent = { event: 'refused', reason: 'waiting', message: state.waiting }
-    return void lane.write(`${JSON.stringify(refusal)}\n`)
+  const work = port.work(token.role)
+  const known = work && answerWithoutUnit(call, port, work)
+  const outcome = known?.event === 'refused' ? known.reason : known && 'up to date'
+  port.counters.add('visits', { role: token.role, outcome: outcome ?? (isCheck ? 'plan' : 'play') })
+  if (known !== undefined) return void lane.write(`${JSON.stringify(known)}\n`)
+  // Without an agreement the unit compares the basis, which must not grow stale in the queue.
+  const version = isAgreed(call, work) ? work?.version : undefined
+  const isQueued = version !== undefined && !isCheck && token.role !== MESH
+  const unwanted = whenUnwanted(call)
+  const endTurn = isQueued ? await queue.enter(work?.isTakeover === true, unwanted) : undefined
+  try {
+    await playByUnit(call, port, version, unwanted)
+  } finally {
+    endTurn?.()
   }
-  const flags = ['--play', String(play), '--basis', basis]
-  if (isCheck) flags.push('--check')
-  if (ask['pressing'] === true) flags.push('--pressing')
-  if (ask['more'] === true) flags.push('--more')
-  const look = isCheck
-    ? undefined
-    : port.settled.begin(
-        token.role,
-        Number(play),
-        `${token.term} ${basis}`,
-        repeatOf(call, port, state),
-      )
-  if (look?.answer !== undefined) return void lane.write(look.answer)
-  const words = ['act', token.role, ...flags]
-  const answering = answerByUnit(lane, unit, words, port, {
-    signal: fenced,
-    isQuiet: look?.isAgain ?? true,
-    onOutput: look?.hear,
-  })
-  const end = await answering.finally(() => port.secrets.giveBack(token.role))
-  if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
   if (hasUntold(call, port) && (await isHeard(lane, port.clock))) removeFile(untoldOf(call, port))
 }
 
-/** A role with several plays always runs, as one may read what another has done elsewhere. */
-function repeatOf(call: CoordinatorCall, port: ApplyHandlerPort, state?: RoleState): Repeat {
-  const { play, more, pressing } = call.ask
-  const { inputs, isReady = false } = state ?? {}
-  const isOnlyPlay = play === 0 && more !== true
-  const isAllowed = isReady && isOnlyPlay && pressing !== true && !hasUntold(call, port)
-  return { inputs, isAllowed, nowMs: port.clock.now() }
+const isAgreed = ({ ask }: CoordinatorCall, work: Work | undefined): boolean =>
+  work?.agreement !== undefined && work.agreement === ask['agreement']
+
+function answerWithoutUnit(
+  call: CoordinatorCall,
+  port: ApplyHandlerPort,
+  work: Work,
+): ApplyEvent | undefined {
+  const { agreement, play, more, check, pressing } = call.ask
+  const { role, waiting, reasons } = work
+  if (work.pausedUntilMs !== undefined) return undefined
+  if (waiting !== undefined) return { event: 'refused', reason: 'waiting', message: waiting }
+  if (typeof agreement !== 'string' || work.agreement === undefined) return undefined
+  if (!isAgreed(call, work)) return differs(work.agreement, agreement)
+  // One play of several may read what another has done elsewhere.
+  const isOnlyPlay = play === 0 && more !== true && work.service?.isSerialStrict !== true
+  if (!isOnlyPlay || check === true || pressing === true || hasUntold(call, port)) return undefined
+  const isFresh = work.isApplied && port.isReady(work) && port.receipt(role).ageMs < FRESH_MS
+  return (hasReceipts(work) || isFresh) && reasons?.length === 0 ? UP_TO_DATE : undefined
+}
+
+/** A coordinator that has stopped waiting still wants the play; one that is gone does not. */
+function whenUnwanted({ lane, fenced }: CoordinatorCall): AbortSignal {
+  const gone = new AbortController()
+  lane.once('close', () => isLeft(lane) || gone.abort())
+  return AbortSignal.any([gone.signal, fenced])
+}
+
+async function playByUnit(
+  { ask, lane, token: { role }, fenced }: CoordinatorCall,
+  port: ApplyHandlerPort,
+  version: string | undefined,
+  unwanted: AbortSignal,
+): Promise<void> {
+  const unit = `cluster-os-act-${role}`
+  await port.stop(unit)
+  if (unwanted.aborted) return
+  const words = ['act', role, '--play', String(ask['play']), '--basis', String(ask['basis'])]
+  if (version !== undefined) words.push('--agreed', version)
+  for (const flag of ['check', 'pressing', 'more']) if (ask[flag] === true) words.push(`--${flag}`)
+  const isRoutine = port.work(role)?.reasons?.every((reason) => reason === 'periodic check')
+  const isQuiet = ask['check'] === true || isRoutine === true
+  port.counters.add('units', { role, kind: 'play' })
+  const end = await answerByUnit(lane, unit, words, port, { signal: fenced, isQuiet })
+  if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
 }
 
 const untoldOf = ({ token, ask }: CoordinatorCall, { folder }: ApplyHandlerPort): string =>
@@ -174,7 +201,6 @@ function isHeard(lane: GateStream, clock: Clock): Promise<boolean> {
 interface AnswerOptions {
   readonly signal?: AbortSignal
   readonly isQuiet?: boolean
-  readonly onOutput?: ((bytes: Buffer) => void) | undefined
 }
 
 /**
@@ -186,7 +212,7 @@ export async function answerByUnit(
   unit: string,
   words: readonly string[],
   port: UnitPort,
-  { signal, isQuiet = false, onOutput }: AnswerOptions = {},
+  { signal, isQuiet = false }: AnswerOptions = {},
 ): Promise<string> {
   const { input, output, ending, kill } = streamProgram(port.command(unit, words, isQuiet))
   const isWanted = (): boolean => !lane.destroyed || (isLeft(lane) && signal?.aborted === false)
@@ -198,7 +224,6 @@ export async function answerByUnit(
   let end: string | undefined
   try {
     for await (const bytes of input) {
-      onOutput?.(bytes)
       if (lane.destroyed) continue
       if (!lane.write(bytes)) await withLimit(port.clock, lane.drained(), UNREAD_MS, isUnread)
     }

@@ -1,8 +1,6 @@
-// The roles that this node coordinates: whenever members, the desired state or a machine's own
-// state have changed, a unit goes one round over all of them
-// (cluster/reconciler/coordinator/round.ts), and again while something fails. Nothing is kept from
-// round to round, so that whoever is elected next goes on. Not here: elections, and what a round
-// does.
+// Starts the rounds of the roles that this node coordinates (coordinator/round.ts). A role with
+// receipts has a round when a member is due. Any other role, and every role during an upgrade, has
+// one over all members whenever anything has changed that it could read.
 import { createHash } from 'node:crypto'
 import type { Clock } from '../../../shared/sys/clock.ts'
 import type { Elections } from '../../election/driver/driver.ts'
@@ -11,14 +9,16 @@ import type { Gate } from '../../gate/gate.ts'
 import type { Call } from '../../gate/handlers.ts'
 import { RateLimit, TOO_SOON } from '../../gate/rate-limit.ts'
 import { GateRefusal, type Refusal } from '../../gate/stream.ts'
-import type { MemberView } from '../../node/member-view.ts'
+import { isUpgrading, type MemberView } from '../../node/member-view.ts'
 import { RetryLoop } from '../../node/retry-loop.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH } from '../../services/builtin-roles.ts'
-import type { PlaybookView, RoleStatus, RoleWork, TokenView, Work } from '../assignment.ts'
+import { hasReceipts, type RoleWork, type TokenView, type Work } from '../assignment.ts'
+import type { Counters } from '../counters.ts'
 import type { Secrecy } from '../role-secrets.ts'
 import type { UnitPort } from './apply-handler.ts'
 import { BUSY, DryRuns } from './dry-runs.ts'
+import { DueMembers } from './due-members.ts'
 import type { RoleUnits } from './units.ts'
 
 export interface RoundSchedulerPort {
@@ -41,9 +41,10 @@ export interface RoundSchedulerPort {
   readonly canElect: () => boolean
   /** Where members are had to look, for a plan. */
   readonly looks: UnitPort
-  readonly services?: {
-    /** What this node adds to a role's work from its own view. */
-    local(work: RoleWork): PlaybookView & RoleStatus
+  readonly counters: Counters
+  readonly services: {
+    /** The role's work, with what this node adds from its own view. */
+    local(work: RoleWork): Work
     /** What else a round of the role rests on; undefined while none is to begin. */
     roundInputs(work: RoleWork): unknown
   }
@@ -69,6 +70,7 @@ const PAUSED: Refusal = { refused: 'paused', message: 'it is paused: cluster-os 
 export class RoundScheduler {
   readonly #port: RoundSchedulerPort
   readonly #rounds = new Map<string, RetryLoop>()
+  readonly #due = new Map<string, DueMembers>()
   /** What this machine does by itself while nobody can be elected: roles of single nodes. */
   readonly #lonely = new Map<string, RetryLoop>()
   /** Rises with each word that a machine is not as its role has left it. */
@@ -81,7 +83,7 @@ export class RoundScheduler {
   readonly #pressing = new Set<string>()
   readonly #planning: DryRuns
   /** During a look at all roles, which then share one listing. */
-  #members: readonly MemberView[] | undefined
+  #listing: { members?: readonly MemberView[] } | undefined
   #audits = 0
   #roles = ''
   #cancelAudit: () => void = () => undefined
@@ -151,12 +153,21 @@ export class RoundScheduler {
   }
 
   membersChanged(): void {
-    this.#members = this.#port.members()
+    this.#withMembers(() => this.#lookAtRoles())
+  }
+
+  #withMembers<T>(action: () => T): T {
+    this.#listing = {}
     try {
-      this.#lookAtRoles()
+      return action()
     } finally {
-      this.#members = undefined
+      this.#listing = undefined
     }
+  }
+
+  #listMembers(): readonly MemberView[] {
+    if (this.#listing === undefined) return this.#port.members()
+    return (this.#listing.members ??= this.#port.members())
   }
 
   #lookAtRoles(): void {
@@ -215,6 +226,7 @@ export class RoundScheduler {
     // members would keep each other's rounds going for ever.
     if (call.ask['isLate'] === true && round.isRunning) this.#late.add(role)
     else this.#countDrift(role)
+    this.#dueOf(role)?.ask([call.from])
     round.look()
     call.lane.begin({})
   }
@@ -228,6 +240,7 @@ export class RoundScheduler {
     if (this.work(role)?.pausedUntilMs !== undefined) throw new GateRefusal(PAUSED)
     if (!this.#heard.isDue(call.from, 'resume', role)) throw new GateRefusal(TOO_SOON)
     this.#pressing.add(role)
+    this.#dueOf(role)?.ask(this.#listMembers().map(({ id }) => id))
     round.again()
     call.lane.begin({})
   }
@@ -246,22 +259,36 @@ export class RoundScheduler {
   }
 
   event(event: ElectionEvent): void {
-    if (event.kind === 'expected') this.#expect(event.role)
     if (event.kind === 'elected') this.#begin(event.role)
-    if (event.kind === 'ended') this.#end(event.role)
+    if (event.kind !== 'ended') return
+    if (event.reason === 'lost') this.#port.counters.add('lost_leases', { role: event.role })
+    this.#end(event.role)
   }
 
   /** What this node is to do for a role, with its token where it coordinates it. */
   work(role: string): Work | undefined {
     const found = this.#port.work().find((each) => each.role === role)
     if (found === undefined) return undefined
-    const { isStateful: _, hasSecret, ...plain } = found
-    const secrecy = hasSecret === true ? { secrecy: this.#port.secrecy(role) } : {}
-    const work = { ...plain, ...secrecy, ...this.#port.services?.local(found) }
+    const work = this.#port.services.local(found)
     const token = this.token(role)
     if (token === undefined) return work
-    const isMoreDue = this.#rounds.get(role)?.isMoreDue === true
-    return { ...work, token, isMoreDue, newcomers: this.#port.elections()?.newcomers() ?? [] }
+    const round = this.#withMembers(() => {
+      const due = this.#dueOf(role)
+      if (due === undefined) return { isMoreDue: this.#rounds.get(role)?.isMoreDue === true }
+      return { isMoreDue: due.hasNews, isDueOnly: true, agreedSecrets: due.agreedSecrets }
+    })
+    return { ...work, token, ...round, newcomers: this.#port.elections()?.newcomers() ?? [] }
+  }
+
+  /** Those of the nodes that the running round is to visit now. */
+  takeDue(role: string, nodes: readonly NodeId[]): readonly NodeId[] {
+    return this.#due.get(role)?.take(nodes) ?? []
+  }
+
+  /** Undefined where each round visits all members. Those of older releases are never due. */
+  #dueOf(role: string): DueMembers | undefined {
+    const isOn = this.#port.work().some((each) => each.role === role && hasReceipts(each))
+    return isOn && !isUpgrading(this.#listMembers()) ? this.#due.get(role) : undefined
   }
 
   /** Undefined unless this node holds the role's lease. */
@@ -274,32 +301,29 @@ export class RoundScheduler {
     return { role, term, coordinator, certificate: Buffer.from(mandate.bytes).toString('base64') }
   }
 
-  #expect(role: string): void {
-    const isSoon = role !== MESH && !this.#rounds.has(role) && this.#basis(role) !== undefined
-    if (isSoon && !this.#isClosed) this.#port.units.prepare(role)
-  }
-
-  /** Asked by the unit of a round that was begun ahead; see RoleUnits. */
-  turn(role: string): Promise<boolean> {
-    return this.#port.units.turn(role)
-  }
-
   #begin(role: string): void {
     // With another term, or anew.
     this.#rounds.get(role)?.look()
     if (this.#isClosed || this.#rounds.has(role)) return
-    const { clock, log, units, elections } = this.#port
+    const { clock, log, units, elections, counters } = this.#port
+    const members = (): readonly MemberView[] => this.#listMembers()
+    const due = new DueMembers(role, clock, members, () => round.look())
     const busy = (isBusy: boolean): void => elections()?.input({ kind: 'busy', role, isBusy })
-    const round = new RetryLoop({
+    const round: RetryLoop = new RetryLoop({
       clock,
       wanted: () => this.#wanted(role),
       run: async () => {
         busy(true)
         this.#planning.end(role)
+        const startMs = clock.now()
+        const scope = this.#dueOf(role) === undefined ? 'all members' : 'due members'
+        counters.add('rounds', { role, reason: this.#pressing.has(role) ? 'resume' : scope })
+        counters.add('units', { role, kind: 'round' })
         try {
           const end = await this.#told(role, units.run(role, this.#pressing.delete(role)))
           return end === 'off' ? undefined : end === 'done'
         } finally {
+          due.roundEnded(clock.now() - startMs)
           if (this.#late.delete(role)) this.#countDrift(role)
           // The role may have been lost and won again.
           if ((this.#rounds.get(role) ?? round) === round) busy(false)
@@ -311,6 +335,7 @@ export class RoundScheduler {
       againMostMs: AGAIN_MOST_MS,
     })
     this.#rounds.set(role, round)
+    this.#due.set(role, due)
     if (role === MESH) round.look()
     else round.again()
   }
@@ -328,6 +353,8 @@ export class RoundScheduler {
     if (round === undefined) return
     this.#rounds.delete(role)
     round.close()
+    this.#due.get(role)?.close()
+    this.#due.delete(role)
     if (!round.isRunning) return
     this.#port.units.stop(role).catch((error: unknown) => {
       this.#port.log(`${role}: its round does not end error=${String(error)}`)
@@ -337,19 +364,26 @@ export class RoundScheduler {
   /** A name of all that a round rests on. */
   #wanted(role: string): string | undefined {
     const token = this.token(role)
-    // The role of voters is a matter of the elections alone.
-    const basis = this.#basis(role)
-    return token === undefined || basis === undefined ? undefined : `${token.term} ${basis}`
+    if (token === undefined) return undefined
+    const due = this.#dueOf(role)
+    const basis = due === undefined ? this.#basis(role) : this.#inputsOf(role) && due.wanted
+    return basis && `${token.term} ${basis}`
+  }
+
+  /** Undefined while no round is to begin. The role of voters has none. */
+  #inputsOf(role: string): { work: RoleWork; inputs: unknown } | undefined {
+    const work = this.#port.work().find((each) => each.role === role)
+    if (work === undefined || work.pausedUntilMs !== undefined) return undefined
+    const inputs = this.#port.services.roundInputs(work)
+    return inputs === undefined ? undefined : { work, inputs }
   }
 
   #basis(role: string): string | undefined {
-    const work = this.#port.work().find((each) => each.role === role)
-    if (work === undefined || work.pausedUntilMs !== undefined) return undefined
-    const inputs = this.#port.services === undefined ? [] : this.#port.services.roundInputs(work)
-    if (inputs === undefined) return undefined
+    const { work, inputs } = this.#inputsOf(role) ?? {}
+    if (work === undefined) return undefined
     const ignoresRoles = role === MESH || work.service?.isRerunOnRoles === false
     const isRolesRead = !ignoresRoles || work.group !== undefined
-    const members = (this.#members ?? this.#port.members()).map((member) => {
+    const members = this.#listMembers().map((member) => {
       const { id, state, hostname, addresses, roles, wireguardKey, overlayIpv4, details } = member
       const { gpus, labels } = details ?? {}
       const own = [member.name, labels, isRolesRead ? [roles, member.groups] : []]

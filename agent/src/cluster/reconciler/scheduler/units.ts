@@ -1,6 +1,5 @@
 // The units of systemd's in which this machine goes round as a role's coordinator, and does its own
-// part. A busy machine takes seconds to start a program: who may be elected soon starts it ahead,
-// and it waits for its turn. Not here: when there is a round (rounds.ts).
+// part. Not here: when there is a round (rounds.ts).
 import { ClusterError, ERROR_CODES } from '../../../shared/errors.ts'
 import { runProgram } from '../../../shared/sys/process.ts'
 import { asUnit } from '../../node/transient-unit.ts'
@@ -18,24 +17,11 @@ export interface RoleUnits {
   stop(role: string): Promise<void>
   /** Has this machine do its own part by itself. */
   runHere(role: string): Promise<boolean>
-  /** There may be a round soon. */
-  prepare(role: string): void
-  /** Asked by what was prepared: resolves when it is to go on, or after some seconds to false. */
-  turn(role: string): Promise<boolean>
-}
-
-interface Prepared {
-  readonly end: Promise<RoundEnd>
-  readonly turn: PromiseWithResolvers<boolean>
-  /** It was told whether to go on. */
-  isTold: boolean
 }
 
 const unitOf = (role: string): string => `cluster-os-role-${role}`
 /** Longer than any task; a fence ends it when it must. */
 const LIMIT_MS = 24 * 3_600_000
-/** What is left of a lease, and an election with some failures. */
-const PREPARED_MS = 6000
 
 /** What they say is for the journal. */
 const UNITS: UnitPort = {
@@ -43,62 +29,24 @@ const UNITS: UnitPort = {
   command: (unit, words) => asUnit(unit, [], words),
 }
 
-function tell(prepared: Prepared, isElected: boolean): void {
-  prepared.isTold = true
-  prepared.turn.resolve(isElected)
-}
-
 export class SystemdRoles implements RoleUnits {
   readonly #port: UnitPort
-  readonly #prepared = new Map<string, Prepared>()
-  /** What is stopped goes by its name, and the next one has the same. */
-  readonly #stopping = new Map<string, Promise<unknown>>()
 
   constructor(port = UNITS) {
     this.#port = port
   }
 
   async run(role: string, isPressing: boolean): Promise<RoundEnd> {
-    const prepared = this.#prepared.get(role)
-    if (prepared !== undefined && !prepared.isTold && !isPressing) {
-      tell(prepared, true)
-      return prepared.end
-    }
     // One that was fenced, or took too long, may not be through.
     await this.stop(role)
-    return this.#round(role, isPressing ? ['--pressing'] : [])
-  }
-
-  async #round(role: string, flags: readonly string[]): Promise<RoundEnd> {
+    const flags = isPressing ? ['--pressing'] : []
     const code = await this.#codeOf(unitOf(role), ['coordinate', role, ...flags])
     if (code === 0) return 'done'
     return code === ERROR_CODES.FENCED ? 'off' : 'failed'
   }
 
-  prepare(role: string): void {
-    if (this.#prepared.has(role)) return
-    const begin = (): Promise<RoundEnd> => this.#round(role, ['--prepared'])
-    const end = (this.#stopping.get(role)?.then(begin) ?? begin()).finally(() => {
-      cancel()
-      tell(prepared, false)
-      this.#prepared.delete(role)
-    })
-    const prepared = { end, turn: Promise.withResolvers<boolean>(), isTold: false }
-    const cancel = this.#port.clock.after(PREPARED_MS, () => tell(prepared, false))
-    // Who takes it hears of its failure.
-    end.catch(() => undefined)
-    this.#prepared.set(role, prepared)
-  }
-
-  async turn(role: string): Promise<boolean> {
-    return (await this.#prepared.get(role)?.turn.promise) === true
-  }
-
   stop(role: string): Promise<void> {
-    const stopped = this.#port.stop(unitOf(role))
-    const over = stopped.finally(() => this.#stopping.delete(role)).catch(() => undefined)
-    this.#stopping.set(role, over)
-    return stopped
+    return this.#port.stop(unitOf(role))
   }
 
   async runHere(role: string): Promise<boolean> {

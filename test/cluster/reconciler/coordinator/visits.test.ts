@@ -5,14 +5,14 @@ import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import type { Peers } from '../../../../agent/src/cluster/gate/client.ts'
 import { GateRefusal } from '../../../../agent/src/cluster/gate/stream.ts'
-import { Round } from '../../../../agent/src/cluster/reconciler/coordinator/round.ts'
 import type { RoundStage } from '../../../../agent/src/cluster/reconciler/coordinator/strict-serial.ts'
+import { Round, type TakeDue } from '../../../../agent/src/cluster/reconciler/coordinator/visits.ts'
 import type { Stage } from '../../../../agent/src/engine/run/play-hosts.ts'
 import { ClusterError } from '../../../../agent/src/shared/errors.ts'
 import { systemClock } from '../../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../../harness.ts'
 
-const test = suite('cluster/reconciler/coordinator/round')
+const test = suite('cluster/reconciler/coordinator/visits')
 
 const HOSTS = ['a', 'b', 'c']
 const GOOD = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 0 }
@@ -24,6 +24,7 @@ async function roundWith(
   answer: object,
   more: Partial<RoundStage> = {},
   up = HOSTS,
+  takeDue?: TakeDue,
 ): Promise<readonly [string, number]> {
   let asked = ''
   const ask = async (node: string): Promise<unknown> => {
@@ -41,6 +42,7 @@ async function roundWith(
     nodeOf: (host) => host,
     report: { note: () => undefined, end: () => Promise.resolve() },
     view: () => Promise.resolve(view),
+    takeDue,
     isCheck: false,
     isPressing: false,
   })
@@ -91,6 +93,13 @@ test('strict_serial: no batch starts while a host of the play is down, or has di
   assert.deepEqual(await roundWith(GOOD, { strict: { down: ['d'] } }), ['', 4])
   assert.deepEqual(await roundWith(GOOD, { strict: { down: ['d'] }, batches: [] }), ['', 4])
   assert.deepEqual(await roundWith(GOOD, STRICT, ['a', 'b']), ['', 4])
+})
+
+test('with receipts, only members that are or become due are visited, but all under serial', async () => {
+  const turns = [['c'], ['a']]
+  const takeDue = async () => turns.shift() ?? []
+  assert.deepEqual(await roundWith(GOOD, { batches: [HOSTS] }, HOSTS, takeDue), ['ca', 0])
+  assert.deepEqual(await roundWith(GOOD, {}, HOSTS, takeDue), ['abc', 0])
 })
 
 test.run()

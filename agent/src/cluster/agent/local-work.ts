@@ -1,0 +1,84 @@
+// Each role's work on this node: what its playbook gets, why it waits, and whether it is due.
+import type { Progress } from '../client/requests.ts'
+import type { RoleReport } from '../node/published.ts'
+import { hasReceipts, type RoleSpec, type RoleWork, type Work } from '../reconciler/assignment.ts'
+import { NodeReceipts, type NodeReceiptsPort } from '../reconciler/receipts/node-receipts.ts'
+import { type LocalView, localData } from '../rollout/inputs.ts'
+import { type Obstacle, obstacleOf } from '../rollout/obstacle.ts'
+import type { NodeProgress } from '../rollout/progress.ts'
+import type { RoleInputs } from './role-inputs.ts'
+
+export interface LocalWorkPort extends NodeReceiptsPort {
+  readonly progress: NodeProgress
+  readonly inputs: Pick<RoleInputs, 'variables' | 'obstacle'>
+  readonly works: () => readonly RoleWork[]
+  readonly view: () => LocalView
+  readonly isReady: (work: RoleSpec) => boolean
+}
+
+export class LocalWork {
+  readonly receipts: NodeReceipts
+  readonly #port: LocalWorkPort
+  readonly #reports = new Map<string, RoleReport>()
+
+  constructor(port: LocalWorkPort) {
+    this.#port = port
+    this.receipts = new NodeReceipts(port)
+  }
+
+  of(role: RoleWork): Work {
+    const view = this.#port.view()
+    const work = this.#withView(role, this.#port.works(), view)
+    const {
+      hasSucceeded = false,
+      state,
+      version,
+      isLeader,
+    } = this.#port.progress.of(role.role) ?? {}
+    const isApplied = state === 'ok' && version === role.version
+    const isNewLeader = !isLeader && role.data?.['cluster_os_leader'] === view.self.name
+    const isTakeover = hasReceipts(role) && isApplied && isNewLeader
+    return { ...work, isHere: hasSucceeded, isApplied, isTakeover, ...this.receipts.status(work) }
+  }
+
+  /** From a play on this node. */
+  take(name: string, progress: Progress): void {
+    const works = this.#port.works()
+    const role = works.find((each) => each.role === name)
+    if (role) this.receipts.take(this.#withView(role, works, this.#port.view()), progress)
+    this.#port.progress.take(name, progress)
+  }
+
+  /** Compares the receipts with the view. Call it whenever that may have changed. */
+  update(works: readonly RoleWork[]): void {
+    const view = this.#port.view()
+    this.receipts.keep(works.map(({ role }) => role))
+    this.#reports.clear()
+    for (const role of works.filter(hasReceipts)) {
+      const work = this.#withView(role, works, view)
+      const { report, isCurrent } = this.receipts.update(work, this.#port.isReady(role))
+      if (isCurrent) this.#port.progress.advance(role)
+      this.#reports.set(role.role, report)
+    }
+  }
+
+  /** What the last `update` has found. */
+  report(role: string): RoleReport | undefined {
+    return this.#reports.get(role)
+  }
+
+  obstacle(role: RoleWork, works: readonly RoleWork[], view: LocalView): Obstacle | undefined {
+    return obstacleOf(role, works, view, this.#port.progress) ?? this.#port.inputs.obstacle(role)
+  }
+
+  #withView(role: RoleWork, works: readonly RoleWork[], view: LocalView): Work {
+    const { isStateful: _, hasSecret, ...spec } = role
+    const obstacle = this.obstacle(role, works, view)
+    return {
+      ...spec,
+      ...(hasSecret && { secrecy: this.#port.secrets.of(role.role) }),
+      ...localData(role, view, this.#port.inputs.variables(role)),
+      ...(obstacle && { waiting: obstacle.message }),
+    }
+  }
+}

@@ -1,0 +1,166 @@
+// The order of a round's visits: play by play and batch by batch, until a batch has failed.
+import type { Stage } from '../../../engine/run/play-hosts.ts'
+import { Slots, withEach } from '../../../shared/sys/semaphore.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
+import type { Report } from '../reports/round-report.ts'
+import { type ApplyRequest, type ApplyRequestEnd, requestApply } from './request-apply.ts'
+import type { NamedSecrets } from './round-secrets.ts'
+import type { RoundStage } from './strict-serial.ts'
+
+/** Members that are at work at the same time. */
+const FORKS = 20
+/** While visits run, the round asks this often whether further members have become due. */
+const DUE_MS = 400
+
+/** Resolves to those of the hosts that are due, and tells the agent that they get their visit. */
+export type TakeDue = (hosts: readonly string[]) => Promise<readonly string[]>
+
+export const machinesOf = (stages: readonly Stage[]): string[] => [
+  ...new Set(stages.flatMap(({ batches }) => batches.flat())),
+]
+
+interface RoundOptions extends Omit<ApplyRequest, 'node' | 'play' | 'onEvent'> {
+  readonly nodeOf: (host: string) => NodeId
+  readonly report: Report
+  readonly namedFor?: (host: string) => NamedSecrets | undefined
+  readonly takeDue?: TakeDue | undefined
+}
+
+/** What became of a host that takes no further part; `cut`: it may be in the midst of it. */
+export const EXIT_CODES = {
+  failed: 2,
+  quarantined: 2,
+  lost: 4,
+  cut: 4,
+  working: 0,
+  waiting: 0,
+} as const
+type Fate = keyof typeof EXIT_CODES
+
+export class Round {
+  readonly #options: RoundOptions
+  /** Hosts that take no further part. */
+  readonly #lost = new Map<string, Fate>()
+  #isAborted = false
+
+  constructor(options: RoundOptions) {
+    this.#options = options
+  }
+
+  get exitCode(): number {
+    let code = 0
+    for (const fate of this.#lost.values()) code |= EXIT_CODES[fate]
+    return code
+  }
+
+  /** False where it was stopped, or did not wait for a member that is still at work. */
+  get isFinished(): boolean {
+    return !this.#isAborted && ![...this.#lost.values()].includes('working')
+  }
+
+  async go(stages: readonly RoundStage[], signal: AbortSignal): Promise<number> {
+    this.#isAborted = true
+    const { takeDue } = this.#options
+    const hosts = machinesOf(stages)
+    if (takeDue !== undefined && stages[0]?.batches.length === 1) {
+      await this.#visitDue(hosts, takeDue, signal)
+    } else {
+      // With `serial`, a member that is not known to be due yet must still come first.
+      await takeDue?.(hosts)
+      await this.#goThrough(stages, signal)
+    }
+    this.#isAborted = signal.aborted
+    return this.exitCode
+  }
+
+  async #visitDue(hosts: readonly string[], takeDue: TakeDue, signal: AbortSignal): Promise<void> {
+    const forks = new Slots(FORKS)
+    const visitOne = async (host: string): Promise<void> => {
+      await forks.take()
+      await (signal.aborted ? Promise.resolve() : this.#visit(host, 0, false))
+      forks.give()
+    }
+    let left = hosts
+    let visits: Promise<unknown> = Promise.resolve()
+    for (let isIdle = true; !signal.aborted; ) {
+      const due = await takeDue(left)
+      left = left.filter((host) => !due.includes(host))
+      visits = Promise.all([visits, ...due.map(visitOne)])
+      if (left.length === 0 || (isIdle && due.length === 0)) break
+      const tick = Promise.withResolvers<boolean>()
+      const cancel = this.#options.clock.after(DUE_MS, () => tick.resolve(false))
+      isIdle = await Promise.race([visits.then(() => true), tick.promise]).finally(cancel)
+    }
+    await visits
+  }
+
+  async #goThrough(stages: readonly RoundStage[], signal: AbortSignal): Promise<void> {
+    for (const [at, stage] of stages.entries()) {
+      const { play, batches } = stage
+      const later = new Set(machinesOf(stages.slice(at + 1)))
+      for (const batch of batches) {
+        if (await this.#isHeldUp(stage)) return
+        const hosts = batch.filter((host) => !this.#lost.has(host))
+        const visitOne = (host: string) => this.#visit(host, play.index, later.has(host))
+        await withEach(hosts, FORKS, visitOne, () => signal.aborted)
+        if (signal.aborted || this.#hasBroken(hosts)) return
+      }
+      if (await this.#isHeldUp(stage)) return
+    }
+  }
+
+  /** A strict play goes on only while all of its hosts are up and none has dropped out. */
+  async #isHeldUp({ strict, batches }: RoundStage): Promise<boolean> {
+    if (strict === undefined) return false
+    const { view, nodeOf, report } = this.#options
+    const hosts = batches.flat()
+    if (hosts.some((host) => this.#lost.has(host))) return true
+    const { nodes } = await view()
+    const down = [...strict.down, ...hosts.filter((host) => !nodes.has(nodeOf(host)))]
+    for (const host of down) {
+      this.#lost.set(host, 'lost')
+      report.note(host, { event: 'lost', message: 'it is down, so strict_serial stops the round' })
+    }
+    return down.length > 0
+  }
+
+  /**
+   * As in Ansible what one batch has broken is kept from the next; so it is while that one may be
+   * at it still. But no machine keeps a role from the others for good: one in quarantine has failed
+   * so often that it tells nothing new, and on one that was not reached nothing was done. Who rests
+   * after its first failures does hold them up, or a mistake would be on all machines in seconds.
+   */
+  #hasBroken(batch: readonly string[]): boolean {
+    const fates = batch.map((host) => this.#lost.get(host))
+    const telling = fates.filter(
+      (fate) => fate !== 'quarantined' && fate !== 'lost' && fate !== 'waiting',
+    )
+    return telling.length > 0 && !telling.includes(undefined)
+  }
+
+  async #visit(host: string, play: number, hasMore: boolean): Promise<void> {
+    const { nodeOf, report, isCheck, namedFor } = this.#options
+    const onEvent = (event: ApplyEvent): void => report.note(host, event)
+    const own = { node: nodeOf(host), play, hasMore, secrets: namedFor?.(host), onEvent }
+    const end = await requestApply({ ...this.#options, ...own })
+    const fate = fateOf(end)
+    if (fate !== undefined) this.#lost.set(host, fate)
+    if ('lost' in end) report.note(host, { event: 'lost', message: end.lost })
+    else if ('settled' in end) {
+      const isNews = isCheck || fate !== undefined || end.settled.did === 'ran'
+      if (isNews) report.note(host, end.settled)
+    } else if ('waiting' in end) {
+      if (isCheck) report.note(host, { event: 'refused', reason: 'waiting', message: end.waiting })
+    } else if (end.isNew) report.note(host, { event: 'working' })
+  }
+}
+
+function fateOf(end: ApplyRequestEnd): Fate | undefined {
+  if ('lost' in end) return end.isCut ? 'cut' : 'lost'
+  if ('isWorking' in end) return 'working'
+  if ('waiting' in end) return 'waiting'
+  const { failure, isQuarantined = false } = end.settled
+  if (failure === undefined) return undefined
+  return isQuarantined ? 'quarantined' : 'failed'
+}

@@ -1,0 +1,101 @@
+// The inputs of a role's play on this node, each with a name and a digest. A receipt holds those
+// that the play has read (receipt.ts). `runs` shows the names.
+import { hash } from 'node:crypto'
+import { tunnelHosts } from '../../node/live-inventory.ts'
+import { isPresent, type MemberView } from '../../node/member-view.ts'
+import type { PlaybookView, RoleSpec } from '../assignment.ts'
+
+/** Digests by name. */
+export type Inputs = Readonly<Record<string, string>>
+
+export interface ClusterInputs {
+  readonly self: MemberView
+  readonly members: readonly MemberView[]
+  /** The groups of the configuration and of services. */
+  readonly groups: readonly string[]
+  readonly works: readonly RoleSpec[]
+}
+
+const known = new WeakMap<object, string>()
+
+/** Several roles share a long list, such as that of the users. */
+function digestOf(value: unknown): string {
+  const make = (): string => hash('sha256', JSON.stringify(value ?? null)).slice(0, 16)
+  if (typeof value !== 'object' || value === null) return make()
+  const digest = known.get(value) ?? make()
+  known.set(value, digest)
+  return digest
+}
+
+const digestsOf = (values: object): Inputs =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, digestOf(value)]))
+
+const hasGpu = ({ details }: MemberView): boolean => (details?.gpus?.length ?? 0) > 0
+
+// The next three cover what node/live-inventory.ts takes from a member.
+const tunnelOf = (member: MemberView): unknown => [
+  member.id,
+  member.wireguardKey,
+  member.overlayIpv4,
+  tunnelHosts(member.addresses),
+]
+const hostOf = (member: MemberView): unknown => [
+  tunnelOf(member),
+  member.name,
+  member.details?.labels ?? {},
+  hasGpu(member),
+]
+const groupsOf = ({ roles, groups }: MemberView): unknown => [roles, groups]
+
+/** The inputs that come from the inventory. They are the same for all roles. */
+export function inventoryInputs({ self, members, groups }: ClusterInputs): Inputs {
+  const sorted = members.toSorted((a, b) => (a.id < b.id ? -1 : 1))
+  const peers = sorted.filter((each) => isPresent(each) || ['dead', 'asleep'].includes(each.state))
+  return digestsOf({
+    'this node': hostOf(self),
+    group_names: groupsOf(self),
+    groups,
+    members: sorted.filter(isPresent).map((each) => [hostOf(each), groupsOf(each)]),
+    cluster_os_peers: peers.map(tunnelOf),
+    cluster_os_service_addresses: sorted.flatMap(({ id, serviceAddresses: own }) =>
+      own ? [[id, own]] : [],
+    ),
+  })
+}
+
+export function roleInputs(work: RoleSpec & PlaybookView, { self, works }: ClusterInputs): Inputs {
+  const { cluster_os_secrets: secrets, ...local }: Record<string, unknown> = work.localData ?? {}
+  if (work.service?.isRerunOnPublish === false) delete local['cluster_os_published']
+  const earlier = (work.service?.after ?? []).map((name) => {
+    const { bundle, vars, group } = works.find(({ role }) => role === name) ?? {}
+    return [`role ${name}`, [bundle, vars, group]]
+  })
+  return digestsOf({
+    ...work.data,
+    ...local,
+    ...Object.fromEntries(earlier),
+    files: [work.bundle, local['cluster_os_artifacts']],
+    vars: work.vars,
+    // Only a visit brings them, and controllers need them too.
+    secrets: [secrets, work.secrecy?.secret, work.secrecy?.without],
+    leadership: work.data?.['cluster_os_leader'] === self.name,
+  })
+}
+
+/** What a coordinator and a member must agree on before a play. */
+export const agreementOf = (work: RoleSpec & PlaybookView, inventory: Inputs): string =>
+  digestOf([work.version, work.data, inventory['members'], inventory['cluster_os_peers']])
+
+const VARIABLE = /^(?:cluster_os_|group_names$|groups$|members$)/
+
+/** An input that no variable stands for counts as read by every play. */
+export const isAlwaysRead = (input: string): boolean => !VARIABLE.test(input)
+
+/** The inputs behind the variables that a play has looked up, whether they were defined or not. */
+export function inputsRead(variables: Iterable<string>): string[] {
+  const names = [...variables].flatMap((name) => {
+    if (name === 'groups' || name === 'hostvars') return ['members', 'groups']
+    return name.startsWith('cluster_os_') || name === 'group_names' ? [name] : []
+  })
+  return [...new Set(names)]
+}

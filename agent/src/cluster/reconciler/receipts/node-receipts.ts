@@ -1,0 +1,113 @@
+// Compares the receipts of this node's roles with its view of the cluster. It starts no process.
+import { hash } from 'node:crypto'
+import type { Clock } from '../../../shared/sys/clock.ts'
+import type { Progress } from '../../client/requests.ts'
+import { isPresent, isUpgrading } from '../../node/member-view.ts'
+import type { RoleReport } from '../../node/published.ts'
+import { isInGroup } from '../../placement/groups.ts'
+import { isTarget } from '../../rollout/summary.ts'
+import type { PlayStatus, Work } from '../assignment.ts'
+import type { Counters } from '../counters.ts'
+import { NEVER_ROTATED, type RoleSecrets, secretKey } from '../role-secrets.ts'
+import {
+  agreementOf,
+  type ClusterInputs,
+  type Inputs,
+  inventoryInputs,
+  roleInputs,
+} from './inputs.ts'
+import { Receipt } from './receipt.ts'
+
+export interface NodeReceiptsPort {
+  readonly clock: Clock
+  readonly cluster: () => ClusterInputs
+  readonly secrets: Pick<RoleSecrets, 'of'>
+  readonly counters: Counters
+  /** The node is about to play the role without a coordinator. */
+  readonly isPlayingAlone: (role: string) => boolean
+  readonly onChange: () => void
+}
+
+export class NodeReceipts {
+  readonly #port: NodeReceiptsPort
+  readonly #receipts = new Map<string, Receipt>()
+  readonly #inventories = new WeakMap<object, Inputs>()
+
+  constructor(port: NodeReceiptsPort) {
+    this.#port = port
+  }
+
+  of(role: string): Receipt {
+    const { clock, onChange } = this.#port
+    const receipt = this.#receipts.get(role) ?? new Receipt(role, clock, onChange)
+    this.#receipts.set(role, receipt)
+    return receipt
+  }
+
+  /** Forgets all other roles. */
+  keep(roles: readonly string[]): void {
+    for (const [role, receipt] of this.#receipts) {
+      if (roles.includes(role)) continue
+      receipt.close()
+      this.#receipts.delete(role)
+    }
+  }
+
+  status(work: Work): Required<Omit<PlayStatus, 'agreement'>> & PlayStatus {
+    const cluster = this.#port.cluster()
+    const inventory = this.#inventories.get(cluster.members) ?? inventoryInputs(cluster)
+    this.#inventories.set(cluster.members, inventory)
+    const receipt = this.of(work.role)
+    const inputs = receipt.withMarks({ ...inventory, ...roleInputs(work, cluster) })
+    // Another release may compute it in another way.
+    const agreed = isUpgrading(cluster.members) ? {} : { agreement: agreementOf(work, inventory) }
+    return { inputs, reasons: receipt.reasons(inputs), ...agreed }
+  }
+
+  take(work: Work, progress: Progress): void {
+    const { role } = work
+    const reason = progress.reasons?.[0]
+    if (reason !== undefined) this.#port.counters.add('plays', { role, reason })
+    this.of(role).take(progress, this.status(work).inputs)
+    this.#port.onChange()
+  }
+
+  /** For a role with `receipts`. `isCurrent`: the last play stands for the role's present version too. */
+  update(work: Work, isReady: boolean): { report: RoleReport; isCurrent: boolean } {
+    const { self, members } = this.#port.cluster()
+    const receipt = this.of(work.role)
+    const isFor = isTarget(self, work, members)
+    if (!isFor) receipt.drop('first play')
+    const { inputs, reasons } = this.status(work)
+    const isBlocked = (work.waiting ?? work.pausedUntilMs) !== undefined
+    const down = members.filter(({ state }) => state === 'dead').length
+    // Only a round finds out whether the play's `hosts` have a node, for each version.
+    const due = receipt.report(isFor ? inputs : { ...inputs, version: work.version ?? '' }, {
+      isReady,
+      isWaiting: isBlocked || !isInGroup(self, work.group) || this.#port.isPlayingAlone(work.role),
+      isLeaderStarting:
+        work.data?.['cluster_os_leader_ready'] === false &&
+        work.data['cluster_os_leader'] !== self.name,
+      areManyDown: down > 2 && 2 * down >= members.filter(isPresent).length,
+    })
+    const secrets = isFor ? this.#fingerprints(work) : []
+    const report = { ...due, ...(secrets.length > 0 && { secrets: Object.fromEntries(secrets) }) }
+    return { report, isCurrent: !isBlocked && reasons.length === 0 }
+  }
+
+  /** Of generated secrets only, which are too long to guess. The unnamed one has the name ''. */
+  #fingerprints({ role, service, secrecy }: Work): [name: string, fingerprint: string][] {
+    const { self } = this.#port.cluster()
+    const named = Object.entries(service?.secrets ?? {})
+      .filter(([, { group }]) => isInGroup(self, group))
+      .map(([name, { rotate }]) => {
+        const held = this.#port.secrets.of(secretKey(role, name))
+        return [name, rotate === 'never' ? { ...held, without: NEVER_ROTATED } : held] as const
+      })
+    return [...named, ['', secrecy] as const].flatMap(([name, held]) =>
+      held?.secret !== undefined && held.secret.without === held.without
+        ? [[name, hash('sha256', `fingerprint ${held.secret.value}`).slice(0, 8)]]
+        : [],
+    )
+  }
+}

@@ -1,0 +1,168 @@
+// What a role's last good play on this node has read, and so whether the node is due for another:
+// docs/development/decisions/0032-receipts.md. An agent that starts has none, and plays each role.
+import type { Clock } from '../../../shared/sys/clock.ts'
+import type { Progress } from '../../client/requests.ts'
+import type { RoleReport } from '../../node/published.ts'
+import { type Inputs, isAlwaysRead } from './inputs.ts'
+
+/** Reasons for a play that no variable shows. Each is an input that counts up. */
+export type Mark = 'drift' | 'periodic check' | 'not ready'
+
+/** After these, a dry run decides whether the play runs. */
+export const isSuspicion = (reason: string): boolean =>
+  reason === 'drift' || reason === 'periodic check'
+
+const CHECK_MS = 15 * 60_000
+/** Checks fall on this grid, so that members share a round. Each role has its own offset. */
+const CHECK_GRID_MS = 5 * 60_000
+/** Doubled each time. It is longer than a role takes to be overdue. */
+const NOT_READY_MS = 120_000
+
+/** Changes of these inputs alone wait while the cluster is in that condition, up to a limit. */
+const HOLDS = {
+  isLeaderStarting: { limitMs: 30_000, inputs: /^cluster_os_leader/ },
+  areManyDown: { limitMs: 60_000, inputs: /^(?:members|cluster_os_groups)$/ },
+} as const
+
+export interface Situation extends Readonly<Record<keyof typeof HOLDS, boolean>> {
+  /** It cannot take a visit yet, or needs none as it is about to play by itself. */
+  readonly isWaiting: boolean
+  readonly isReady: boolean
+}
+
+export class Receipt {
+  readonly #clock: Clock
+  readonly #offsetMs: number
+  readonly #onChange: () => void
+  readonly #marks: Partial<Record<Mark, string>> = {}
+  /** All inputs of the last good play, and the names of those that it has read. */
+  #last: { inputs: Inputs; reads: ReadonlySet<string> | undefined; atMs: number } | undefined
+  #whyNone = 'first play'
+  #isOpen = false
+  #visits = 0
+  #serial: number
+  /** What it was last due for. */
+  #due: string | undefined
+  #heldSinceMs: number | undefined
+  #notReadyMs = NOT_READY_MS
+  readonly #timers = new Map<string, () => void>()
+
+  constructor(role: string, clock: Clock, onChange: () => void) {
+    this.#clock = clock
+    this.#onChange = onChange
+    this.#offsetMs = Buffer.from(role).reduce((sum, byte) => (sum * 7919 + byte) % CHECK_GRID_MS, 0)
+    this.#serial = Math.floor(clock.wall())
+  }
+
+  get ageMs(): number {
+    return this.#clock.now() - (this.#last?.atMs ?? Number.NEGATIVE_INFINITY)
+  }
+
+  withMarks(inputs: Inputs): Inputs {
+    return { ...inputs, ...this.#marks }
+  }
+
+  mark(mark: Mark): void {
+    this.#marks[mark] = String(Number(this.#marks[mark] ?? 0) + 1)
+    this.#onChange()
+  }
+
+  /** Why a play is needed: mostly the names of inputs that have changed. */
+  reasons(inputs: Inputs): string[] {
+    if (this.#last === undefined) return [this.#whyNone]
+    const { inputs: before, reads } = this.#last
+    const changed = Object.keys({ ...before, ...inputs }).filter(
+      (name) => before[name] !== inputs[name] && (isAlwaysRead(name) || (reads?.has(name) ?? true)),
+    )
+    return this.#isOpen && changed.every(isSuspicion) ? ['unfinished play'] : changed
+  }
+
+  /** From a play. `inputs`: as they are now. */
+  take({ state, receipt }: Progress, inputs: Inputs): void {
+    this.#isOpen = state === 'applying'
+    if (this.#isOpen) return
+    if (state === 'failed' || receipt === undefined) return this.drop('retry')
+    // A dry run does not reach the tasks that depend on a command's result.
+    const kept = receipt.isDry ? this.#last?.reads : []
+    const reads = receipt.reads && kept && new Set([...kept, ...receipt.reads])
+    // The play may have seen either value of an input that changed meanwhile.
+    const sure = Object.entries(receipt.inputs).map(([name, digest]) => [
+      name,
+      digest === inputs[name] ? digest : '',
+    ])
+    this.#last = { inputs: Object.fromEntries(sure), reads, atMs: this.#clock.now() }
+    const pastGridMs = (this.#clock.wall() + this.#offsetMs) % CHECK_GRID_MS
+    // A second late, as a timer may fire early by the wall clock.
+    this.#after('check', CHECK_MS - pastGridMs + 1000, () => this.mark('periodic check'))
+  }
+
+  drop(reason: string): void {
+    this.#last = undefined
+    this.#whyNone = reason
+  }
+
+  /** Until the returned function is called, the node asks for no further visit. */
+  beginVisit(): () => void {
+    this.#visits++
+    return () => {
+      this.#visits--
+      this.#onChange()
+    }
+  }
+
+  /** What the node publishes. `inputs` there changes whenever it is due anew. */
+  report(inputs: Inputs, now: Situation): Pick<RoleReport, 'isDue' | 'inputs'> {
+    this.#watchReadiness(now.isReady || now.isWaiting || this.#last === undefined)
+    const reasons = this.reasons(inputs)
+    if (this.#isHeld(reasons, now) || now.isWaiting || reasons.length === 0) this.#due = undefined
+    else if (this.#visits === 0) {
+      const values = this.#last === undefined ? inputs : reasons.map((name) => [name, inputs[name]])
+      const due = JSON.stringify([this.#last?.atMs, values])
+      if (due !== this.#due) this.#serial++
+      this.#due = due
+    }
+    return { inputs: this.#serial.toString(36), ...(this.#due !== undefined && { isDue: true }) }
+  }
+
+  close(): void {
+    for (const name of this.#timers.keys()) this.#cancel(name)
+  }
+
+  #isHeld(reasons: readonly string[], now: Situation): boolean {
+    const limitOf = (reason: string): number =>
+      Object.entries(HOLDS).find(
+        ([name, { inputs }]) => now[name as keyof typeof HOLDS] && inputs.test(reason),
+      )?.[1].limitMs ?? 0
+    const nowMs = this.#clock.now()
+    this.#heldSinceMs = reasons.length === 0 ? undefined : (this.#heldSinceMs ?? nowMs)
+    if (this.#heldSinceMs === undefined) return false
+    const leftMs = this.#heldSinceMs + Math.min(...reasons.map(limitOf)) - nowMs
+    if (leftMs > 0) this.#after('hold', leftMs, this.#onChange)
+    return leftMs > 0
+  }
+
+  /** A play may have skipped a step because a service did not answer. */
+  #watchReadiness(isFine: boolean): void {
+    if (isFine) {
+      this.#notReadyMs = NOT_READY_MS
+      this.#cancel('ready')
+    } else if (!this.#timers.has('ready')) {
+      this.#after('ready', this.#notReadyMs, () => this.mark('not ready'))
+      this.#notReadyMs = Math.min(2 * this.#notReadyMs, CHECK_MS)
+    }
+  }
+
+  #after(name: string, delayMs: number, action: () => void): void {
+    this.#cancel(name)
+    const cancel = this.#clock.after(delayMs, () => {
+      this.#timers.delete(name)
+      action()
+    })
+    this.#timers.set(name, cancel)
+  }
+
+  #cancel(name: string): void {
+    this.#timers.get(name)?.()
+    this.#timers.delete(name)
+  }
+}

@@ -1,0 +1,135 @@
+// The members that a coordinator has to visit for a role with receipts, from what they publish.
+import type { Clock } from '../../../shared/sys/clock.ts'
+import { isPresent, type MemberView } from '../../node/member-view.ts'
+import { reportOf } from '../../placement/placement.ts'
+import type { NodeId } from '../../protocol/encoding/node-id.ts'
+
+/** A member that stays due after its visit gets another after this, doubled each time. */
+const AGAIN_MS = 4000
+const AGAIN_MOST_MS = 10 * 60_000
+/** After a slow round, the news that a member is done is slow too. */
+const REST_MOST_MS = 30_000
+
+interface Visit {
+  readonly stamp: string
+  readonly count: number
+  /** Undefined while its round runs. */
+  againMs?: number
+}
+
+export class DueMembers {
+  readonly #role: string
+  readonly #clock: Clock
+  readonly #members: () => readonly MemberView[]
+  readonly #onChange: () => void
+  readonly #visits = new Map<NodeId, Visit>()
+  /** Members that get a visit although they are not due. */
+  readonly #asked = new Set<NodeId>()
+  #changes = 0
+  #cancel: () => void = () => undefined
+
+  constructor(
+    role: string,
+    clock: Clock,
+    members: () => readonly MemberView[],
+    onChange: () => void,
+  ) {
+    this.#role = role
+    this.#clock = clock
+    this.#members = members
+    this.#onChange = onChange
+  }
+
+  ask(ids: readonly NodeId[]): void {
+    for (const id of ids) this.#asked.add(id)
+    this.#changes++
+  }
+
+  /** Changes with the visits that are needed; undefined when there are none. */
+  get wanted(): string | undefined {
+    const due = this.#due()
+    return due.size + this.#asked.size === 0 ? undefined : JSON.stringify([this.#changes, ...due])
+  }
+
+  /** A member has become due that the running round has not taken. Retries hurry no round. */
+  get hasNews(): boolean {
+    return [...this.#due().values()].some(({ count }) => count === 0)
+  }
+
+  /** Those of `ids` that need a visit, which the caller now makes. */
+  take(ids: readonly NodeId[]): NodeId[] {
+    const due = this.#due()
+    this.#changes++
+    return ids.filter((id) => {
+      const visit = due.get(id)
+      if (visit !== undefined) this.#visits.set(id, visit)
+      return this.#asked.delete(id) || visit !== undefined
+    })
+  }
+
+  roundEnded(tookMs: number): void {
+    const restMs = Math.min(tookMs / 2, REST_MOST_MS)
+    for (const visit of this.#visits.values()) {
+      const delayMs = Math.min(AGAIN_MS * 2 ** visit.count, AGAIN_MOST_MS)
+      visit.againMs ??= this.#clock.now() + Math.max(delayMs, restMs)
+    }
+    this.#wake()
+  }
+
+  /** The secrets that this node holds and on which no member differs. */
+  get agreedSecrets(): string[] {
+    const members = this.#members().filter(isPresent)
+    const self = members.find(({ isSelf }) => isSelf)
+    const disputed = this.#disputed(members)
+    const held = Object.keys((self && reportOf(self, this.#role)?.secrets) ?? {})
+    return held.filter((name) => !disputed.includes(name))
+  }
+
+  close(): void {
+    this.#visits.clear()
+    this.#cancel()
+  }
+
+  /** Two coordinators have each made a secret, as after a partition. */
+  #disputed(members: readonly MemberView[]): string[] {
+    const all = members.flatMap((each) => Object.entries(reportOf(each, this.#role)?.secrets ?? {}))
+    const last = new Map(all)
+    const names = all.filter(([name, held]) => last.get(name) !== held).map(([name]) => name)
+    return [...new Set(names)].toSorted()
+  }
+
+  #due(): Map<NodeId, Visit> {
+    const members = this.#members().filter(isPresent)
+    const disputed = this.#disputed(members)
+    const stamps = new Map(
+      members.flatMap((member) => {
+        const { isDue = false, inputs } = reportOf(member, this.#role) ?? {}
+        return isDue || disputed.length > 0 ? [[member.id, [inputs, ...disputed].join()]] : []
+      }),
+    )
+    const present = new Set(members.map(({ id }) => id))
+    for (const id of this.#asked) if (!present.has(id)) this.#asked.delete(id)
+    for (const id of this.#visits.keys()) if (!stamps.has(id)) this.#visits.delete(id)
+    const due = new Map<NodeId, Visit>()
+    for (const [id, stamp] of stamps) {
+      const last = this.#visits.get(id)
+      if (last?.stamp !== stamp) due.set(id, { stamp, count: 0 })
+      else if (last.againMs !== undefined && last.againMs <= this.#clock.now()) {
+        due.set(id, { stamp, count: last.count + 1 })
+      }
+    }
+    return due
+  }
+
+  #wake(): void {
+    this.#cancel()
+    const delays = [...this.#visits.values()]
+      .map(({ againMs = 0 }) => againMs - this.#clock.now())
+      .filter((delayMs) => delayMs > 0)
+    if (delays.length === 0) return
+    this.#cancel = this.#clock.after(Math.min(...delays), () => {
+      this.#wake()
+      this.#onChange()
+    })
+  }
+}

@@ -1,0 +1,49 @@
+// A receipt never stands for a play that may have seen other inputs.
+import assert from 'node:assert/strict'
+import { Receipt } from '../../../../agent/src/cluster/reconciler/receipts/receipt.ts'
+import { suite } from '../../../harness.ts'
+import { handClock } from '../../manual-clock.ts'
+
+const test = suite('cluster/reconciler/receipts/receipt')
+const INPUTS = { vars: '1', cluster_os_users: '1', members: '1' }
+const OTHERS = { vars: '2', cluster_os_users: '2', members: '2', cluster_os_address: '2' }
+
+let receipt: Receipt
+test.before.each(() => {
+  receipt = new Receipt('web', handClock(), () => undefined)
+})
+
+function play(reads: string[] | undefined, isDry = false, atEnd = INPUTS): void {
+  receipt.take({ version: '', state: 'ok', receipt: { inputs: INPUTS, reads, isDry } }, atEnd)
+}
+
+test('it names the changed inputs that were read, also one that was undefined', () => {
+  play(['members', 'cluster_os_address'])
+  assert.deepEqual(receipt.reasons(INPUTS), [])
+  assert.deepEqual(receipt.reasons(OTHERS), ['vars', 'members', 'cluster_os_address'])
+  play(undefined)
+  assert.deepEqual(receipt.reasons(OTHERS), Object.keys(OTHERS))
+})
+
+test('a dry run adds to what was read, and a real run replaces it', () => {
+  play(['members'])
+  play(['cluster_os_users'], true)
+  assert.deepEqual(receipt.reasons(OTHERS), ['vars', 'cluster_os_users', 'members'])
+  play([])
+  assert.deepEqual(receipt.reasons(OTHERS), ['vars'])
+})
+
+test('an input that changed during the play counts as changed, even when it is back', () => {
+  play(['members'], false, { ...INPUTS, members: '2' })
+  assert.deepEqual(receipt.reasons(INPUTS), ['members'])
+})
+
+test('it is void after a play that was interrupted or failed', () => {
+  play([])
+  receipt.take({ version: '', state: 'applying' }, OTHERS)
+  assert.deepEqual(receipt.reasons(INPUTS), ['unfinished play'])
+  receipt.take({ version: '', state: 'failed' }, OTHERS)
+  assert.deepEqual(receipt.reasons(INPUTS), ['retry'])
+})
+
+test.run()

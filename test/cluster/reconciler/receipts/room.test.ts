@@ -1,0 +1,100 @@
+// A change starts the plays that have read it, and no others. Counted in a simulated room.
+import assert from 'node:assert/strict'
+import { suite } from '../../../harness.ts'
+import { LEADER, Room } from './room.ts'
+
+const test = suite('cluster/reconciler/receipts/room', { timeoutMs: 300_000 })
+const ROLES = ['mesh', 'shared', 'slurm', 'users']
+const nothing = (): void => undefined
+
+const onAll = (room: Room, ...roles: string[]): string[] =>
+  [...room.nodes.keys()].flatMap((id) => roles.map((role) => `${id} ${role}`)).toSorted()
+
+async function converged(size: number, seed?: number): Promise<Room> {
+  const room = new Room(size, seed)
+  assert.deepEqual(await room.after(nothing, 60), onAll(room, ...ROLES))
+  return room
+}
+
+for (const size of [3, 10, 300]) {
+  test(`each change costs the same plays at ${size} members, with delays and lost leases`, async () => {
+    const room = await converged(size, Number(process.env['SEED'] ?? 7))
+    const after = (change: () => unknown) => room.after(change, 60, 15)
+    assert.deepEqual(await after(() => room.users.push('ann')), onAll(room, 'users'))
+    const joined = [...onAll(room, 'mesh'), `${LEADER} slurm`, ...ROLES.map((r) => `n${size} ${r}`)]
+    assert.deepEqual(await after(() => room.join()), joined.toSorted())
+    assert.deepEqual([await after(() => room.loseLeases()), room.rounds], [[], 0])
+    for (const state of ['dead', 'alive'] as const) {
+      assert.deepEqual(await after(() => room.set(['n2'], { state })), [`${LEADER} slurm`])
+      assert.deepEqual(new Set(room.visits), new Set(room.plays))
+    }
+    const changeVars = () => Object.assign(room.vars, { shared: { reserve: 1 } })
+    assert.deepEqual(await after(changeVars), onAll(room, 'shared', 'slurm'))
+    assert.deepEqual(new Set(room.visits), new Set(room.plays))
+    assert.ok(room.interrupted > 0)
+  })
+}
+
+test('drift makes one member due', async () => {
+  const room = await converged(5)
+  await room.after(() => room.nodes.get('n3')?.receipts.of('shared').mark('drift'))
+  assert.deepEqual([room.plays, room.visits], [['n3 shared'], ['n3 shared']])
+})
+
+test('each role is checked once in 15 minutes', async () => {
+  const room = await converged(5)
+  assert.deepEqual(await room.after(nothing, 500), [])
+  assert.deepEqual(await room.after(nothing, 420), onAll(room, ...ROLES))
+  assert.deepEqual(await room.after(nothing, 900), onAll(room, ...ROLES))
+})
+
+test('a member that fails is retried ever more rarely, and nobody else is visited', async () => {
+  const room = await converged(5)
+  room.failing.add('n1')
+  await room.after(() => room.users.push('ann'), 100)
+  assert.deepEqual(await room.after(nothing, 250), ['n1 users', 'n1 users'])
+  assert.deepEqual(room.visits, room.plays)
+  room.failing.clear()
+  assert.deepEqual(await room.after(() => room.users.push('bob')), onAll(room, 'users'))
+})
+
+test('a role that stays unready plays again', async () => {
+  const room = await converged(3)
+  assert.deepEqual(await room.after(() => room.unready.add('n1 shared'), 110), [])
+  assert.deepEqual(await room.after(nothing, 200), ['n1 shared'])
+})
+
+test('many deaths at once start nothing for a minute', async () => {
+  const room = await converged(9)
+  const set = (state: 'dead' | 'alive') => () => room.set(['n6', 'n7', 'n8'], { state })
+  assert.deepEqual(await room.after(set('dead'), 50), [])
+  assert.deepEqual(await room.after(set('alive')), [])
+  assert.deepEqual(await room.after(set('dead'), 80), [`${LEADER} slurm`])
+})
+
+test('a leader that is unready for a moment starts no play on the others', async () => {
+  const room = await converged(5)
+  for (const isLeaderReady of [false, true]) {
+    const plays = await room.after(() => Object.assign(room, { isLeaderReady }), 20)
+    assert.deepEqual(plays, [`${LEADER} slurm`])
+  }
+})
+
+test('a member with another secret gets a visit, although it is not due', async () => {
+  const room = await converged(3)
+  const agreed = () => room.scheduler.work('slurm')?.agreedSecrets
+  assert.deepEqual(agreed(), [''])
+  Object.assign(room.nodes.get('n2')?.reports['slurm'] ?? {}, { secrets: { '': 'another' } })
+  assert.deepEqual(agreed(), [])
+  assert.deepEqual(room.scheduler.takeDue('slurm', ['n2']), ['n2'])
+})
+
+test('during an upgrade, rounds are for all members', async () => {
+  const room = await converged(3)
+  assert.equal(room.scheduler.work('users')?.isDueOnly, true)
+  await room.after(() => room.set(['n1'], { agentDigest: 'older' }))
+  assert.equal(room.rounds, ROLES.length)
+  assert.equal(room.scheduler.work('users')?.isDueOnly, undefined)
+})
+
+test.run()
