@@ -70,7 +70,7 @@
 
 - name: Write the accounts and their limits
   copy:
-    content: "{{ accounting_plan | to_nice_json }}\n"
+    content: "{{ accounting_plan | combine({'has_users': accounting_has_users}) | to_nice_json }}\n"
     dest: /etc/cluster-os-accounting/plan.json
     mode: '0644'
 

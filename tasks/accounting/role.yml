@@ -1,5 +1,6 @@
 name: accounting
 version: 1.0.0
+receipts: true
 selftest: {rows: [accounting]}
 remove: remove.yml
 after: [users, slurm]

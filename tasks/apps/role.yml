@@ -1,5 +1,6 @@
 name: apps
 version: 1.0.0
+receipts: true
 opt_in: true
 selftest: {rows: [Kubernetes volume, ingress]}
 remove: remove.yml

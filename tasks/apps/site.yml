@@ -16,7 +16,7 @@
         that:
           - apps_user_group is match('([a-z_][a-z0-9_.-]*)?\Z')
           - apps_settings.lan_address | string is match('((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](?!\Z)|\Z)){4}\Z|\Z')
-          - apps_settings.lan_address not in groups.all | map('extract', hostvars, 'ansible_host')
+          - not apps_settings.lan_address or apps_settings.lan_address not in groups.all | map('extract', hostvars, 'ansible_host')
           - apps_settings.lan_name | string is match('([a-z0-9][a-z0-9-]{0,62}[.]local)?\Z')
         fail_msg: >-
           apps_group is the name of a group of users; lan_address is a free IPv4 address of the nodes' network;

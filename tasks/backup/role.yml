@@ -1,5 +1,6 @@
 name: backup
 version: 1.0.0
+receipts: true
 opt_in: true
 controller: run
 rerun_on_roles: false

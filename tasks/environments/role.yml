@@ -1,5 +1,6 @@
 name: environments
 version: 1.0.0
+receipts: true
 selftest: {rows: [environments], timeout: 60m}
 remove: remove.yml
 controller: cluster-os-env

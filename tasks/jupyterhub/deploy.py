@@ -19,10 +19,12 @@ from typing import Any
 
 from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, read_json, run
-from cluster_os.view import Values, View
+from cluster_os.view import Node, Values, View
+
+sys.path.insert(0, str(Path(__file__).parent))
+from accounts import SETTINGS, read_settings, write_accounts  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
-SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
 UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 SOURCES = sorted([*HERE.glob("hub/*.py"), *HERE.glob("hub/templates/*")])
 PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, SOURCES))).hexdigest()
@@ -169,6 +171,20 @@ def protection(settings: dict[str, Any], environment: Values) -> Values:
     return {"warnings": warnings, "last_good": last_good}
 
 
+def kubernetes_nodes(view: View) -> list[Node]:
+    """Also those that are down, so that a death is no reason to deploy."""
+    reported = view.published.get("kubernetes", {})
+    nodes = [node for node in view.nodes.values() if node.lan_address]
+    return [node for node in nodes if reported.get(node.id, {}).get("node_roles")]
+
+
+def url_of(settings: dict[str, Any], view: View) -> str | None:
+    host = next((node.lan_address for node in kubernetes_nodes(view) if node.is_up), None)
+    if not settings or settings["url"] or not host:
+        return settings.get("url") or None
+    return f"https://{f'[{host}]' if ':' in host else host}:{settings['port']}"
+
+
 class Hub(Controller):
     interval_s = 30
     max_retry_s = 5
@@ -184,7 +200,11 @@ class Hub(Controller):
             if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
                 raise Waiting("the hub is being installed")
             return
-        prefix = view.environment("jupyter")
+        if view.users is not None and "homes" in settings:
+            write_accounts(view.users, settings["homes"])
+        settings, prefix = read_settings(), view.environment("jupyter")
+        for node in kubernetes_nodes(view):
+            settings["names"] += [node.name, node.lan_address]
         now, inputs = time.monotonic(), (settings, prefix, kubernetes)
         if inputs != self.inputs:
             self.inputs, self.changed_at, self.deployed_at = inputs, now, 0
@@ -211,7 +231,7 @@ class Hub(Controller):
     def values(self, view: View) -> Values:
         settings = read_json(SETTINGS) or {}
         environment = view.local.get("environments", {}).get("jupyter", {})
-        status = (url := settings.get("url")) and f"{url}, or the same port of any node"
+        status = (url := url_of(settings, view)) and f"{url}, or the same port of any node"
         return {
             "program": PROGRAM,
             "status": status,

@@ -1,17 +1,14 @@
 """The cluster's users, for the gate: their accounts, and programs that run as them."""
 
-import json
 import os
 import pwd
 import subprocess
 import time
-from pathlib import Path
 from typing import Any
 
+from accounts import LAST_DAYS, read_settings
 from cluster_os.system import read_json
 
-SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
-LAST_DAYS = SETTINGS.parent / "accounts/last-days-v1.json"
 Account = pwd.struct_passwd
 
 
@@ -20,7 +17,7 @@ class Refusal(Exception):
 
 
 def settings() -> dict[str, Any]:
-    return dict(json.loads(SETTINGS.read_text()))
+    return read_settings()
 
 
 def last_day_of(name: str) -> str:

@@ -1,5 +1,6 @@
 name: monitoring
 version: 1.0.0
+receipts: true
 selftest: {rows: [monitoring]}
 remove: remove.yml
 controller: run

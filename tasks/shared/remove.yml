@@ -37,4 +37,5 @@
       blockinfile: {path: /etc/gitconfig, marker: "# {mark} handouts of the role {{ shared_name }}", state: absent, create: true, mode: "0644"}
 
     - name: Remove the settings
-      file: {path: "{{ shared_state }}/view.json", state: absent}
+      file: {path: "{{ shared_state }}/{{ item }}", state: absent}
+      loop: [users-v1.json, view.json]

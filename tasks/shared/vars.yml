@@ -21,7 +21,6 @@ shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
 shared_is_nfs: "{{ shared_nfs | default('') != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
-shared_groups: "{{ cluster_os_users | map(attribute='groups') | flatten | items2dict(key_name='name', value_name='gid') }}"
 shared_machine: "{{ shared_inspected.stdout | from_json }}"
 
 # They keep the nodes' views of a file the same: docs/development/decisions/0029-coherent-homes.md.
@@ -56,9 +55,6 @@ shared_files: "{{ {} if shared_machine.obstacle else shared_mount_files | combin
 # controller/view.py checks them.
 shared_settings:
   address: "{{ cluster_os_ipv4 }}"
-  users: "{{ dict(cluster_os_users | map(attribute='name') | zip(cluster_os_users | map(attribute='uid'))) }}"
-  former_uids: "{{ cluster_os_users | selectattr('former_uids', 'defined') | list | items2dict(key_name='name', value_name='former_uids') }}"
-  groups: "{{ shared_groups }}"
   homes: "{{ shared_name == 'shared' and shared_homes | default(true) | bool }}"
   brick_folder: "{{ shared_brick_folder | default('/srv/' ~ shared_unit) }}"
   replace_after: "{{ shared_replace_after | default('30m') }}"

@@ -67,7 +67,9 @@ slurm_host: "{{ slurm_probe.stdout | from_json }}"
 share_cpus: "{{ slurm_host.cores | default(1) }}"
 share_memory_mb: "{{ slurm_host.memory_mb }}"
 slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
-slurm_groups: "{{ cluster_os_groups | list | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
+slurm_groups: "{{ cluster_os_group_names | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
+# Reading `groups` would run the play again whenever a node comes or goes.
+slurm_known_groups: "{{ ['all'] if slurm_compute_group | default('all') in slurm_groups + ['all'] else groups | list }}"
 slurm_features: "{{ (group_names | select('in', slurm_groups) | list + group_names | select('match', 'label_') | list) | unique | sort }}"
 # `gpu:rtx_3090:2,gpu:t4:1`, or `gpu:3`. In the order of the devices, as SLURM numbers the GPUs by it.
 slurm_gpu_kinds: "{{ slurm_host.gpus | map('regex_replace', '^[^:]*', 'gpu') | list }}"
@@ -93,7 +95,7 @@ slurm_checks:
   - {name: slurm_mail_relay, value: "{{ slurm_mail.relay }}", pattern: '([A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?)?\Z'}
   - {name: slurm_mail_from, value: "{{ slurm_mail.sender }}", pattern: "{{ '[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+$' if slurm_mail.relay else '' }}"}
   - {name: slurm_mail_domain, value: "{{ slurm_mail.domain }}", pattern: '[A-Za-z0-9.-]{0,253}\Z'}
-  - {name: slurm_compute_group, value: "{{ slurm_compute_group | default('all') }}", pattern: "({{ (groups | list + slurm_groups) | map('regex_escape') | join('|') }})$"}
+  - {name: slurm_compute_group, value: "{{ slurm_compute_group | default('all') }}", pattern: "({{ (slurm_known_groups + slurm_groups) | map('regex_escape') | join('|') }})$"}
   - {name: slurm_sleep_after, value: "{{ slurm_sleep_times[0] }}", pattern: '(off|[1-9][0-9]{0,3}[smh])\Z', forms: 'off, or one number with s, m or h, such as 30m'}
   - {name: slurm_wake_timeout, value: "{{ slurm_sleep_times[1] }}", pattern: '([1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m|1h)\Z', forms: '10s to 999s, 1m to 60m, or 1h'}
   - {name: slurm_user_jobs, value: "{{ slurm_max_user_jobs }}", pattern: '(unlimited|[1-9][0-9]{0,7})\Z', forms: 'a number from 1 on, or unlimited'}

@@ -1,5 +1,6 @@
 name: system
 version: 1.0.0
+receipts: true
 controller: run
 rerun_on_roles: false
 remove: remove.yml

@@ -1,13 +1,8 @@
 """The users' cache folders on the local disk. Only root can create one, so no user can take
-another's name.
+another's name. As a program, it deletes the caches that are no longer used."""
 
-`sync` makes the folders those of the users on stdin, a JSON object of uids by name. `pending` only
-lists the changes. `clean` deletes the caches that are no longer used."""
-
-import json
 import os
 import subprocess
-import sys
 import time
 from pathlib import Path
 
@@ -20,21 +15,19 @@ def delete(path: Path) -> None:
     subprocess.run(["rm", "-rf", "--one-file-system", "--", path], check=False)
 
 
-def sync(root: Path, uids: dict[str, int], is_dry: bool) -> None:
+def sync(root: Path, uids: dict[str, int]) -> None:
     owners = {folder.name: folder.lstat().st_uid for folder in root.glob("*")}
     stale = [name for name, uid in owners.items() if uids.get(name) != uid and uid != 0]
     missing = [name for name, uid in uids.items() if owners.get(name) != uid]
     for name in stale:
         print(f"delete the cache of {name}")
-        if not is_dry:
-            delete(root / name)
+        delete(root / name)
     for name in missing:
         print(f"create the cache of {name}")
-        if not is_dry:
-            root.mkdir(exist_ok=True)
-            root.chmod(0o755)
-            (root / name).mkdir(mode=0o700, exist_ok=True)
-            os.chown(root / name, uids[name], -1)
+        root.mkdir(exist_ok=True)
+        root.chmod(0o755)
+        (root / name).mkdir(mode=0o700, exist_ok=True)
+        os.chown(root / name, uids[name], -1)
 
 
 def is_used(cache: Path, since: float) -> bool:
@@ -52,7 +45,4 @@ def clean(root: Path, now: float) -> None:
 
 
 if __name__ == "__main__":
-    if sys.argv[1] == "clean":
-        clean(ROOT, time.time())
-    else:
-        sync(ROOT, json.load(sys.stdin), is_dry=sys.argv[1] == "pending")
+    clean(ROOT, time.time())

@@ -1,5 +1,4 @@
-"""Reports on the environment role.tools: `prefix` prints its path, and `publish` the line that
-`cluster-os status` shows while it is missing."""
+"""Prints the path of the environment role.tools, or fails with the reason why it is missing."""
 
 import json
 import os
@@ -27,15 +26,8 @@ def locate() -> tuple[str, str]:
     return "", f"{WAITING} the environment role.tools ({note}){advice}"
 
 
-def main(verb: str) -> None:
-    prefix, reason = locate()
-    if verb == "publish":
-        print(json.dumps({"status": f"the compilers work; {reason}"} if reason else {}))
-    elif reason:
-        sys.exit(reason)
-    else:
-        print(prefix)
-
-
 if __name__ == "__main__":
-    main(sys.argv[1])
+    prefix, reason = locate()
+    if reason:
+        sys.exit(reason)
+    print(prefix)

@@ -28,15 +28,6 @@
     creates: /usr/local/bin/{{ item }}
   loop: "{{ tools_commands }}"
 
-- name: Give each user a cache folder on the local disk
-  command:
-    argv: [/usr/bin/python3, -IB, "{{ tools_folder }}/caches.py", "{{ 'pending' if ansible_check_mode else 'sync' }}"]
-    stdin: "{{ dict(cluster_os_users | map(attribute='name') | zip(cluster_os_users | map(attribute='uid'))) | to_json }}"
-  register: tools_caches
-  check_mode: false
-  changed_when: tools_caches.stdout != ''
-  when: tools_missing.stdout == '' or not ansible_check_mode
-
 - name: Apply the changes
   meta: flush_handlers
 

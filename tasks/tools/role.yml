@@ -1,10 +1,8 @@
 name: tools
 version: 1.0.0
+receipts: true
 selftest: {rows: [compilers]}
 remove: remove.yml
 users: true
-# There is no `ready`: a cluster without internet converges, and `publish` says what is missing.
-publish: publish
-recheck_on: [/run/cluster-os-environments/roles.json, cluster-os-environments.service]
-rerun_on_publish: false
+controller: run
 rerun_on_roles: false

@@ -28,6 +28,7 @@
       ({{ mesh_claims | selectattr('ipv4', 'equalto', mesh_ipv4) | map(attribute='name') | join(', ') }});
       give one of them a cos0_host of its own in the inventory
     quiet: true
+  when: cluster_os_peers is undefined
 
 # A machine that has all it needs asks no archive. The kernel is tried in a throw-away namespace.
 - name: Find the programs that are missing

@@ -25,6 +25,10 @@ def read_plan() -> Plan:
 
 def sync() -> None:
     """Prints what it has changed."""
+    # While the role is paused or upgraded, a node takes over without a play. The dump has the users.
+    if not read_plan().get("has_users", True):
+        report()
+        return
     UNFINISHED.touch()
     done, is_finished = Slurmdbd().sync(read_plan())
     if is_finished:

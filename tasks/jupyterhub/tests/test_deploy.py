@@ -3,7 +3,8 @@ import socket
 
 import pytest
 from cluster_os.system import run
-from deploy import LOCKED, is_answering, protection
+from cluster_os.view import Node, View
+from deploy import LOCKED, is_answering, kubernetes_nodes, protection, url_of
 
 
 @pytest.mark.parametrize(("days", "count"), [(29, 1), (31, 0)])
@@ -37,3 +38,17 @@ def test_an_old_hub_warns_unless_the_new_one_is_being_built(tmp_path, version, s
     (tmp_path / f"lib/python3.12/site-packages/jupyterhub-{version}.dist-info").mkdir(parents=True)
     warnings = protection({}, {"prefix": str(tmp_path), **state})["warnings"]
     assert [f"JupyterHub {version}," in each["what"] for each in warnings] == [True] * count
+
+
+def test_the_url_follows_a_death_and_the_certificates_names_do_not():
+    nodes = [
+        Node("a", "a", "", lan_address="10.0.0.1"),
+        Node("b", "b", "", "down", lan_address="10.0.0.2"),
+        Node("c", "c", "", lan_address="fd00::3"),
+    ]
+    inside = {name: {"node_roles": ["k8s-node"]} for name in "bc"}
+    view = View(nodes[0], {node.id: node for node in nodes}, published={"kubernetes": inside})
+    assert kubernetes_nodes(view) == nodes[1:]
+    assert url_of({"url": "", "port": 30443}, view) == "https://[fd00::3]:30443"
+    assert url_of({"url": "https://hub:30443"}, view) == "https://hub:30443"
+    assert url_of({}, view) is None

@@ -23,6 +23,8 @@ class Node:
     values: Values = field(default_factory=dict)
     # It is down to save power.
     asleep: bool = False
+    # Outside the mesh. Empty for a node that has long been gone.
+    lan_address: str = ""
 
     @property
     def is_up(self) -> bool:
@@ -71,6 +73,8 @@ class View:
     maintenance: list[str] = field(default_factory=list)
     # For every role that is on: the path of each of its hooks.
     hooks: dict[str, dict[str, str]] = field(default_factory=dict)
+    # With `users: true`. None until the role's present version is applied, after the agent's start.
+    users: list[Values] | None = None
     # Changes after each run of the role's playbook on this node.
     revision: int = 0
 

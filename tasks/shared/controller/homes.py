@@ -14,7 +14,7 @@ import group_folders
 from cluster_os.system import Failure, run
 from home_files import SKELETON, entries
 from namesakes import swap_home
-from system import MOUNT, PROGRAM, RUN, SETTINGS, STATE, read_object, succeeds, write_json
+from system import MOUNT, PROGRAM, RUN, STATE, read_object, read_settings, succeeds, write_json
 from units import answers, mounted_source
 from view import View, view_of
 
@@ -64,7 +64,7 @@ def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
     """The users whose home is not where it belongs."""
     records = read_object(RECORDS)
     # The role users gives a new account its shared home at once, and this role may not know it yet.
-    is_off = is_off or not read_object(SETTINGS).get("homes", True)
+    is_off = is_off or not read_settings().get("homes", True)
     names = [each.name for each in MANAGED.glob("*")] if is_off else users
     found = []
     for name in sorted(names):
@@ -198,7 +198,7 @@ def work(node: str) -> None:
 
     write_json(DELAYS, delays)
     while True:
-        view, source = view_of(read_object(SETTINGS)), mounted_source()
+        view, source = view_of(read_settings()), mounted_source()
         names = due(view.users, source)
         has_groups = not group_folders.are_due(view, source)
         if source and is_prepared(source) and has_groups and not names:

@@ -9,12 +9,12 @@ import units
 from cluster_os.system import Failure, log, run, write_file
 from cluster_os.view import read_view
 from node import MOVING, brick_folder, read_state
-from system import MOUNT, NAME, SETTINGS, read_object
+from system import MOUNT, NAME, SETTINGS, read_settings
 from view import View, view_of
 
 
 def current_view() -> View:
-    return view_of(read_object(SETTINGS), read_view(NAME))
+    return view_of(read_settings(), read_view(NAME))
 
 
 def await_healed() -> None:
@@ -41,7 +41,7 @@ def is_needed() -> bool:
     if not SETTINGS.exists():
         return False
     cluster = read_view(NAME)
-    state = read_state(view := view_of(read_object(SETTINGS), cluster))
+    state = read_state(view := view_of(read_settings(), cluster))
     if view.nfs or not state.is_server or state.volume is None:
         return False
     out = (cluster.me.id, *cluster.maintenance)

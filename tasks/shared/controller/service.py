@@ -7,14 +7,14 @@ import report
 import units
 from changes import UNCHANGED_MAX_S
 from cluster_os.controller import Controller
-from cluster_os.system import Failure, log
+from cluster_os.system import Failure, Waiting, log
 from cluster_os.view import Values
 from cluster_os.view import View as AgentView
 from node import obstacle
 from protection import Protection
 from space import write_notices
 from steps import START_BRICK, due_steps
-from system import SETTINGS, read_object
+from system import read_settings, write_users
 from view import View, Volume, view_of
 
 # glusterd starts its brick by itself once it has reached its peers.
@@ -38,6 +38,10 @@ class Shared(Controller):
     def reconcile(self, cluster: AgentView) -> None:
         if cluster != self.cluster:
             self.cluster, self.changed_at, self.healed = cluster, time.monotonic(), None
+        if cluster.users is not None:
+            write_users(cluster.users)
+        elif "users" not in read_settings():
+            raise Waiting("waiting for the list of users")
         # Copies and mounts follow a change without any event.
         is_eventful = time.monotonic() - self.changed_at < 30 or self.protection.space.is_low
         view, reason = load(cluster)
@@ -89,7 +93,7 @@ class Shared(Controller):
 
 def load(cluster: AgentView) -> tuple[View, str]:
     """With the reason why this node cannot take part, if there is one."""
-    settings = read_object(SETTINGS)
+    settings = read_settings()
     view = view_of(settings, cluster)
     has_units = settings.get("has_units", True) and units.are_installed()
     return view, obstacle(view) or ("" if has_units else "the playbook has not written the units")

@@ -17,6 +17,8 @@ STATE = Path(f"/var/lib/cluster-os-{NAME}")
 RUN = Path(f"/run/cluster-os-{NAME}")
 # Written by the playbook, after the units.
 SETTINGS = STATE / "view.json"
+# Written by the controller, from the agent's view.
+USERS = STATE / "users-v1.json"
 
 
 def succeeds(*argv: str, timeout: float = 60) -> bool:
@@ -49,3 +51,16 @@ def read_object(path: Path) -> dict[str, Any]:
 
 def write_json(path: Path, value: object) -> None:
     write_file(path, json.dumps(value, sort_keys=True))
+
+
+def write_users(users: list[dict[str, Any]]) -> None:
+    uids = {user["name"]: user["uid"] for user in users}
+    former_uids = {user["name"]: user["former_uids"] for user in users}
+    groups = {group["name"]: group["gid"] for user in users for group in user["groups"]}
+    write_json(USERS, {"users": uids, "former_uids": former_uids, "groups": groups})
+
+
+def read_settings() -> dict[str, Any]:
+    """With the users. The playbooks of earlier releases wrote those into the settings."""
+    settings = read_object(SETTINGS)
+    return settings and read_object(USERS) | settings

@@ -180,7 +180,7 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         f"an absolute path outside {MOUNT}, without spaces or a last slash",
     )
     abandon = given["abandon"] if isinstance(given["abandon"], list) else [given["abandon"]]
-    users = given["users"] if given["homes"] else {}
+    users = given.get("users", {}) if given["homes"] else {}
     return View(
         address=own,
         nodes=nodes_of(cluster, own) if cluster else {},

@@ -40,6 +40,7 @@ async function render(version: string, host: object = {}, vars: object = {}) {
     cluster_os_leader: 'one',
     cluster_os_address: '10.7.0.9',
     cluster_os_groups: { all: [], big: [] },
+    cluster_os_group_names: ['all', 'big'],
     slurm_available: { stdout: version },
     slurm_probe: { stdout: ` ${JSON.stringify({ ...HOST, ...host })}` },
     ...vars,

@@ -17,7 +17,8 @@ test.after(() => fs.rmSync(top, { recursive: true }))
 
 /** Runs Python with the role's modules, and `root` as a path. */
 function python(root: string, code: string): string {
-  const start = 'import caches, environment, pathlib, sys; root = pathlib.Path(sys.argv[1])'
+  const start =
+    'import caches, environment, pathlib, sys; sys.path.append("../lib"); root = pathlib.Path(sys.argv[1])'
   const options = { cwd: ROLE, encoding: 'utf8' } as const
   return execFileSync('/usr/bin/python3', ['-Bc', `${start}\n${code}`, root], options).trim()
 }
@@ -39,7 +40,8 @@ test('the images have every package of the role, so it needs no archive', () => 
 test('status says what waits and why, until the environment is there', () => {
   const root = join(top, 'status')
   const paths = 'environment.REPORT = environment.SERVICE = root'
-  const published = () => python(root, `${paths}; environment.main("publish")`)
+  const published = () =>
+    python(root, `${paths}; import controller; print(controller.Tools().values(None))`)
   assert.match(published(), /compilers work; conda.* wait for the role environments/)
   write(root, JSON.stringify({ tools: { failed: true, note: 'no route' } }))
   assert.match(published(), /role\.tools \(no route\); without internet, add it as a packed file/)
@@ -49,17 +51,16 @@ test('status says what waits and why, until the environment is there', () => {
 
 test('a cache folder is private, is made once, and goes with its user', () => {
   const root = join(top, 'users')
-  const sync = (users: string, isDry = 'False') =>
-    python(root, `caches.sync(root, ${users}, ${isDry})`)
+  const sync = (users: string) => python(root, `caches.sync(root, ${users})`)
   // Only root can give a folder away.
   const uid = process.getuid?.() || 20_001
-  assert.equal(sync(`{"ann": ${uid}}`, 'True'), 'create the cache of ann')
-  assert.ok(!fs.existsSync(root))
-  sync(`{"ann": ${uid}}`)
+  assert.equal(sync(`{"ann": ${uid}}`), 'create the cache of ann')
   const made = fs.statSync(join(root, 'ann'))
   assert.deepEqual([made.uid, made.mode & 0o777], [uid, 0o700])
   assert.equal(sync(`{"ann": ${uid}}`), '')
-  assert.match(sync(`{"ann": ${uid + 1}}`, 'True'), /^delete the cache of ann\ncreate/)
+  if (process.getuid?.() === 0) {
+    assert.match(sync(`{"ann": ${uid + 1}}`), /^delete the cache of ann\ncreate/)
+  }
   sync('{}')
   assert.deepEqual(fs.readdirSync(root), [])
 })

@@ -1,0 +1,33 @@
+"""The cluster's users as files, which the controller writes for the gate and for the hub's pod."""
+
+import json
+from pathlib import Path
+
+from cluster_os.system import read_json, write_file
+from cluster_os.view import Values
+
+SETTINGS = Path("/var/lib/cluster-os-jupyterhub/settings.json")
+USERS = SETTINGS.with_name("users-v1.json")
+# The pod mounts this folder.
+ACCOUNTS = SETTINGS.with_name("accounts")
+LAST_DAYS = ACCOUNTS / "last-days-v1.json"
+
+
+def read_settings() -> Values:
+    """With the users. The playbooks of earlier releases wrote those into the settings."""
+    users = read_json(USERS) or {"users": {}, "emails": {}}
+    return {**users, **json.loads(SETTINGS.read_text())}
+
+
+def write_accounts(users: list[Values], homes: str) -> None:
+    uids = {user["name"]: user["uid"] for user in users}
+    gids = {group["name"]: group["gid"] for user in users for group in user["groups"]}
+    passwd = ["root:x:0:0::/root:/bin/sh", "hub:x:60900:60900::/state:/bin/sh"]
+    passwd += [f"{name}:x:{uid}:{uid}::{homes}/{name}:/bin/bash" for name, uid in uids.items()]
+    groups = [("root", 0), ("hub", 60900), *uids.items(), *gids.items()]
+    last_days = {user["name"]: user.get("expires", "9999-12-31") for user in users}
+    emails = {user["name"]: user.get("email", "") for user in users}
+    write_file(ACCOUNTS / "passwd", "".join(f"{line}\n" for line in passwd), 0o644)
+    write_file(ACCOUNTS / "group", "".join(f"{name}:x:{gid}:\n" for name, gid in groups), 0o644)
+    write_file(LAST_DAYS, json.dumps(last_days) + "\n", 0o644)
+    write_file(USERS, json.dumps({"users": uids, "emails": emails}))
