@@ -15,7 +15,11 @@ import { seed } from './seed.ts'
 const LIMIT_SECONDS = 10_800
 
 /** Clusters of each earlier release are upgraded to this checkout. */
-const UPGRADE_FILES = ['test/lab/upgrade-services.test.ts', 'test/lab/upgrade.test.ts']
+const UPGRADE_FILES = [
+  'test/lab/upgrade-receipts.test.ts',
+  'test/lab/upgrade-services.test.ts',
+  'test/lab/upgrade.test.ts',
+]
 
 const PAGE = join(ROOT, 'docs/development/benchmarks/campaigns.md')
 const HEADING = '## Campaigns'

@@ -22,6 +22,7 @@ import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
 import { portTests } from './acceptance/ports.ts'
 import { workflowTests } from './acceptance/workflows.ts'
+import { assertNothingPending } from './costs.ts'
 import { selftest } from './health.ts'
 
 const test = labSuite('lab/all-services', {
@@ -79,5 +80,9 @@ workflowTests(test, lab)
 accountingFaultTests(test, lab)
 
 lostNodeTests(test, lab)
+
+test('at the end, a dry run of all roles would change nothing', async () => {
+  await assertNothingPending(lab.cluster.first)
+})
 
 test.run()

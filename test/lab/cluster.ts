@@ -4,7 +4,7 @@ import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import type { ServiceStatus } from '../../agent/src/cluster/rollout/summary.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
-import { put, until } from './agents.ts'
+import { put, rolesOn, until } from './agents.ts'
 import { Desired } from './desired.ts'
 import { type NodesOptions, type Started, startNodes, type TestNode } from './nodes.ts'
 
@@ -113,6 +113,20 @@ export class Cluster {
     return found
   }
 
+  async coordinatorOf(role: string): Promise<TestNode | undefined> {
+    const found = (await rolesOn(this.first))?.roles.find((each) => each.role === role)
+    return this.up.find(({ name }) => name === found?.coordinator?.hostname)
+  }
+
+  /** Makes a node the role's coordinator. */
+  async coordinate(role: string, to: TestNode): Promise<void> {
+    await untilSlowly(`${to.name} coordinates ${role}`, async () => {
+      const from = await this.coordinatorOf(role)
+      if (from !== to) await from?.sh(`cluster-os role ${role} move ${to.name}`)
+      return from === to
+    })
+  }
+
   /** The names of the nodes that are up and run a unit. */
   async running(unit: string, nodes = this.up): Promise<string[]> {
     const asked = await Promise.all(nodes.map((node) => node.sh(`systemctl -q is-active ${unit}`)))
@@ -121,11 +135,16 @@ export class Cluster {
 }
 
 /** Straight from the socket: the command line takes ten times as long to start. */
-export async function statusOn(node: Pick<TestNode, 'sh'>): Promise<Status | undefined> {
+export async function askOn<T>(node: Pick<TestNode, 'sh'>, question: string): Promise<T[]> {
   const ask = `socket(S, 1, 1, 0); connect(S, pack "Sa*", 1, "/run/cluster-os/agent.sock") or exit 1;
-    alarm 10; syswrite S, qq({"ask":"status"}\\n); print <S>`
+    alarm 10; syswrite S, qq({"ask":"${question}"}\\n); print <S>`
   const { exitCode, stdout } = await node.sh(`perl -e '${ask}'`)
-  return exitCode === 0 && stdout !== '' ? (JSON.parse(stdout) as Status) : undefined
+  const lines = exitCode === 0 ? stdout.split('\n').filter(Boolean) : []
+  return lines.map((line) => JSON.parse(line) as T)
+}
+
+export async function statusOn(node: Pick<TestNode, 'sh'>): Promise<Status | undefined> {
+  return (await askOn<Status>(node, 'status'))[0]
 }
 
 /** Looks twice a second, which leaves the processors to what is waited for. */

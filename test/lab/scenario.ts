@@ -1,7 +1,9 @@
 // Several scenarios share one lab. A scenario is a series of tests that may build on each other,
-// but not on another scenario, so `NAME='apps:'` runs one alone. It leaves the cluster healthy.
+// but not on another scenario, so `NAME='apps:'` runs one alone. It leaves the cluster healthy,
+// with nothing that a dry run would change.
 import type { Suite } from '../harness.ts'
 import type { Cluster } from './cluster.ts'
+import { assertNothingPending } from './costs.ts'
 import { converge } from './kubernetes.ts'
 
 type Step = () => Promise<void>
@@ -31,6 +33,7 @@ export function scenario<Lab extends { readonly cluster: Cluster }>(
         if (at < steps.length - 1) return
         for (const cleanUp of cleanUps) await cleanUp()
         await converge(lab.cluster.first)
+        await assertNothingPending(lab.cluster.first)
       })
     }
   }

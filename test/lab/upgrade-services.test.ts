@@ -14,6 +14,7 @@ import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { selftest, untilHealthy, untilPrinted } from './health.ts'
+import { askHub } from './hub-login.ts'
 import { assertStartedOnce, release, submit, untilState } from './jobs.ts'
 import * as kubernetes from './kubernetes.ts'
 import { startNodes, type TestNode } from './nodes.ts'
@@ -33,25 +34,6 @@ const ENVIRONMENTS = {
   'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
 }
 
-/** Logs in with the password, and prints an API token. With a token, prints whose it is. */
-const HUB = `import http.cookiejar, json, re, ssl, sys, urllib.parse, urllib.request as web
-jar = http.cookiejar.CookieJar()
-tls = web.HTTPSHandler(context=ssl._create_unverified_context())
-hub = web.build_opener(tls, web.HTTPCookieProcessor(jar))
-def ask(path, body=None, headers={}):
-    return hub.open(web.Request(sys.argv[1] + path, body, headers)).read()
-xsrf = lambda: next(cookie.value for cookie in jar if cookie.name == "_xsrf")
-if token := sys.stdin.read().strip():
-    print(json.loads(ask("/hub/api/user", None, {"Authorization": "token " + token}))["name"])
-else:
-    ask("/hub/login")
-    form = {"username": "demo", "password": "correct horse", "_xsrf": xsrf()}
-    ask("/hub/login?next=/hub/home", urllib.parse.urlencode(form).encode())
-    page = ask("/hub/token", None, {"Sec-Fetch-Mode": "navigate"}).decode()
-    headers = {"X-XSRFToken": re.search('xsrf_token: "(.*)"', page)[1]}
-    headers["Content-Type"] = "application/json"
-    print(json.loads(ask("/hub/api/users/demo/tokens", b"{}", headers))["token"])`
-
 /** Until it is released. It fails if its open file, or the home, goes away for a moment. */
 const WRITE_ON = `set -e; exec 3>~demo/open
 until test -e /tmp/upgraded; do date >&3; date >~demo/reopened; sleep 1; done`
@@ -66,9 +48,6 @@ let before: Record<string, unknown>
 
 const asDemo = (script: string, on = node): Promise<string> =>
   on.read(`runuser -l demo -c ${quoteWord(`set -e; ${script}`)}`)
-
-const askHub = (input: string): Promise<string> =>
-  node.read(`echo ${input} | python3 -c ${quoteWord(HUB)} https://${node.ipv4}:30443`)
 
 /** What an upgrade must leave as it is. */
 async function contents(): Promise<Record<string, unknown>> {
@@ -131,7 +110,7 @@ test.before(async () => {
   await untilState(node, running, 'RUNNING')
   jobs = { finished, running, queued, later }
   await node.read('kubectl create configmap kept --from-literal=key=value')
-  token = await askHub('')
+  token = await askHub(node)
   before = await contents()
 })
 
@@ -156,8 +135,8 @@ test('idle nodes get coherent homes at once, and status names the node whose job
 })
 
 test('the hub knows the earlier login, and takes the password', async () => {
-  assert.equal(await askHub(token), 'demo')
-  assert.equal(await askHub(await askHub('')), 'demo')
+  assert.equal(await askHub(node, token), 'demo')
+  assert.equal(await askHub(node, await askHub(node)), 'demo')
 })
 
 test('status names the old JupyterHub, and the new one takes over its database', async () => {
@@ -169,8 +148,8 @@ test('status names the old JupyterHub, and the new one takes over its database',
   const isNew = `python3 -c '${asked}' 2>/dev/null | grep -qF ${version} || ! sleep 2`
   await untilThere(node, 2 * CONVERGED_MS, isNew)
   await kubernetes.converge(node)
-  assert.equal(await askHub(token), 'demo')
-  assert.equal(await askHub(await askHub('')), 'demo')
+  assert.equal(await askHub(node, token), 'demo')
+  assert.equal(await askHub(node, await askHub(node)), 'demo')
 })
 
 test('the history and the queue are as before, and the selftest passes', async () => {
