@@ -1,26 +1,24 @@
 // `make bench SUITE=room`: one lab grows from 3 to 30 nodes. ROWS='3 10' chooses the sizes.
 //
 //   node test/bench/room/bench.ts ROUNDS SIZES [--write]
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir, totalmem } from 'node:os'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { totalmem } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { $ } from '../../../lab/command.ts'
 import { until } from '../../lab/agents.ts'
 import { Cluster, statusOn } from '../../lab/cluster.ts'
+import { countsOn } from '../../lab/costs.ts'
 import { Environments } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { seconds, timed } from '../ratios.ts'
 import { machine, median, pageWith, writeSection } from '../report.ts'
-import { takeTurns } from './turns.ts'
 import { usageOf } from './usage.ts'
 
 const HEADING = '## From 3 to 30 nodes'
 const NODE_BYTES = 2 ** 29
-/** Only these vote and lead, and they get the cores first: a lease lasts 3 s. */
+/** Only these vote and lead. */
 const VOTERS = 3
-const IDLE_S = 100
-const IDLE_STEP_S = 10
+const IDLE_S = 50
 const LIMIT_MS = 3_600_000
 /** All roles stay ready, without a round, for this long, and the CPU of that time counts. */
 const CALM_MS = 15_000
@@ -29,7 +27,8 @@ const COLUMNS = [
   'the last nodes converge',
   'CPU for each of them',
   'one more node',
-  'its CPU, for each member',
+  'its own CPU',
+  'its CPU, for each old member',
   'one more user',
   'its CPU, for each member',
   'idle CPU',
@@ -37,16 +36,14 @@ const COLUMNS = [
   'idle processes',
   'memory',
   '`srun` on all',
+  'leases lost so far',
 ]
 
 const sizes = (process.argv[3] || '3 10 20 30')
   .split(' ')
   .map(Number)
   .filter((size) => size * NODE_BYTES < totalmem())
-const shared = mkdtempSync(join(tmpdir(), 'cluster-os-bench-'))
-const cluster = await Cluster.start(Math.max(...sizes) + 1, 'users,shared,slurm,accounting', {
-  shared,
-})
+const cluster = await Cluster.start(Math.max(...sizes) + 1, 'users,shared,slurm,accounting')
 const { nodes } = cluster.started
 
 /** Asked of Docker, so that it starts no process on a node. */
@@ -65,13 +62,23 @@ async function isReady(): Promise<boolean> {
   )
 }
 
-/** Seconds until all is ready, and the CPU seconds of all members. */
+const cpu = async (of: readonly TestNode[]): Promise<number> => (await usageOf(of)).cpuS
+
+interface Cost {
+  /** Until all is ready. */
+  readonly readyS: number
+  /** Over which the CPU was counted. */
+  readonly totalS: number
+  readonly oldCpuS: number
+  readonly newCpuS: number
+}
+
 async function cost(
   change: () => Promise<unknown>,
   joining: readonly TestNode[] = [],
-): Promise<[number, number]> {
-  const members = [...cluster.up, ...joining]
-  const before = await usageOf(members)
+): Promise<Cost> {
+  const old = [...cluster.up]
+  const [oldS, newS] = [await cpu(old), await cpu(joining)]
   let calmMs = 0
   const isCalm = async (): Promise<boolean> => {
     await sleep(2500)
@@ -82,10 +89,11 @@ async function cost(
     await change()
     await until('all roles', LIMIT_MS, isCalm, () => cluster.first.read('cluster-os status'))
   })
-  return [totalS - CALM_MS / 1000, (await usageOf(members)).cpuS - before.cpuS]
+  const used = { oldCpuS: (await cpu(old)) - oldS, newCpuS: (await cpu(joining)) - newS }
+  return { readyS: totalS - CALM_MS / 1000, totalS, ...used }
 }
 
-function grow(size: number): Promise<[number, number]> {
+function grow(size: number): Promise<Cost> {
   const joining = nodes.slice(cluster.up.length, size)
   const isFirst = cluster.up.length === 0
   return cost(async () => {
@@ -102,19 +110,24 @@ async function started(): Promise<number> {
   return ids.reduce((sum, id) => sum + Number(id), 0)
 }
 
+async function counted(counter: string): Promise<number> {
+  const counts = Object.entries(await countsOn(nodes.slice(0, VOTERS)))
+  return counts.reduce((sum, [key, count]) => sum + (key.includes(` ${counter} `) ? count : 0), 0)
+}
+
 const shown = (value: number, unit: string): string => `${Number(value.toPrecision(3))} ${unit}`
 
-async function idle(size: number): Promise<string[]> {
-  await sleep(30_000)
+/** With the cores that one idle node uses. */
+async function idle(size: number): Promise<[cores: number, ...cells: string[]]> {
+  const rounds = await counted('rounds')
   const [processes, before] = [await started(), await usageOf(cluster.up)]
-  for (let waitedS = 0; waitedS < IDLE_S; waitedS += IDLE_STEP_S) {
-    await sleep(IDLE_STEP_S * 1000)
-    // The check of all members, every 15 minutes.
-    if (await isRoundRunning()) return idle(size)
-  }
+  await sleep(IDLE_S * 1000)
   const after = await usageOf(cluster.up)
+  // A periodic check has fallen into it.
+  if ((await counted('rounds')) > rounds) return idle(size)
   const rate = (change: number): number => change / size / IDLE_S
   return [
+    rate(after.cpuS - before.cpuS),
     shown(1000 * rate(after.cpuS - before.cpuS), 'ms/s'),
     shown(rate(after.sentBytes - before.sentBytes) / 1000, 'kB/s'),
     shown(60 * rate((await started()) - processes), 'a minute'),
@@ -126,26 +139,35 @@ let operator: Environments | undefined
 
 async function measure(size: number): Promise<string> {
   const added = size - cluster.up.length
-  const [grownS, grownCpuS] = await grow(size)
+  const grown = await grow(size)
   const own = (operator ??= await Environments.on(cluster.first, cluster))
-  const [userS, userCpuS] = await cost(() => own.operated(`user add user${size}`))
+  const user = await cost(() => own.operated(`user add user${size}`))
   const runs: number[] = []
   for (const _ of [1, 2, 3]) runs.push(await timed(cluster.first, `srun -N${size} hostname`))
-  const idling = await idle(size)
-  const [nodeS, nodeCpuS] = await grow(size + 1)
-  const times = [grownS, grownCpuS / added, nodeS, nodeCpuS / (size + 1), userS, userCpuS / size]
+  const [cores, ...idling] = await idle(size)
+  const node = await grow(size + 1)
+  const aboveIdle = ({ oldCpuS, totalS }: Cost, old: number): number =>
+    oldCpuS - old * cores * totalS
+  const times = [
+    grown.readyS,
+    (aboveIdle(grown, size - added) + grown.newCpuS) / added,
+    node.readyS,
+    node.newCpuS,
+    aboveIdle(node, size) / size,
+    user.readyS,
+    aboveIdle(user, size) / size,
+  ]
   const cells = [
     size,
     ...times.map((each) => shown(each, 's')),
     ...idling,
     shown(median(runs), 's'),
+    await counted('lost_leases'),
   ]
   return `| ${cells.join(' | ')} |`
 }
 
 try {
-  for (const [index, node] of nodes.entries()) await takeTurns(node, index)
-  await $`docker update --cpu-shares 32768 ${nodes.slice(0, VOTERS).map((node) => node.container)}`
   const lines = [`| ${COLUMNS.join(' | ')} |`, `${'|---'.repeat(COLUMNS.length)}|`]
   console.log(lines[0])
   for (const size of sizes) {
@@ -160,5 +182,4 @@ try {
   }
 } finally {
   await cluster.started.remove()
-  rmSync(shared, { recursive: true, force: true })
 }
