@@ -89,6 +89,13 @@ test('a member with another secret gets a visit, although it is not due', async 
   assert.deepEqual(room.scheduler.takeDue('slurm', ['n2']), ['n2'])
 })
 
+test('a member that has played without a valid secret is due again', async () => {
+  const room = await converged(3)
+  room.voidedLate.add('n1')
+  assert.deepEqual(await room.after(() => room.voided.add('n1')), ['n1 slurm', 'n1 slurm'])
+  assert.equal(room.voided.size, 0)
+})
+
 test('during an upgrade, rounds are for all members', async () => {
   const room = await converged(3)
   assert.equal(room.scheduler.work('users')?.isDueOnly, true)

@@ -43,8 +43,10 @@ export class Room {
   isLeaderReady = true
   readonly failing = new Set<string>()
   readonly unready = new Set<string>()
-  /** By node, if it is not the common one. */
-  readonly secrets = new Map<string, string>()
+  /** Nodes whose secret for slurm a revocation has made void. A visit brings the next. */
+  readonly voided = new Set<string>()
+  /** Nodes on which that happens between a visit and its play. */
+  readonly voidedLate = new Set<string>()
   /** `NODE ROLE`, since the last change. Plays that a lost lease has ended are not among `plays`. */
   plays: string[] = []
   visits: string[] = []
@@ -160,7 +162,7 @@ export class Room {
   }
 
   #work(id: string, role: string): Work {
-    const secret = { value: this.secrets.get(id) ?? 'common', without: '' }
+    const secret = { value: 'common', without: this.voided.has(id) ? 'earlier' : '' }
     const data = { cluster_os_leader: LEADER, cluster_os_leader_ready: this.isLeaderReady }
     return {
       ...(this.#works().find((each) => each.role === role) as RoleWork),
@@ -181,7 +183,8 @@ export class Room {
   async #visit({ id, receipts }: Node, role: string): Promise<void> {
     const term = this.#term
     this.visits.push(`${id} ${role}`)
-    if (role === 'slurm') this.secrets.delete(id)
+    if (role === 'slurm') this.voided.delete(id)
+    if (this.voidedLate.delete(id)) this.voided.add(id)
     const { inputs, reasons } = receipts.status(this.#work(id, role))
     if (reasons.length === 0) return
     const endVisit = receipts.of(role).beginVisit()

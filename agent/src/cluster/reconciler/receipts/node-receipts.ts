@@ -16,7 +16,7 @@ import {
   inventoryInputs,
   roleInputs,
 } from './inputs.ts'
-import { Receipt } from './receipt.ts'
+import { LACKING, Receipt } from './receipt.ts'
 
 export interface NodeReceiptsPort {
   readonly clock: Clock
@@ -58,7 +58,8 @@ export class NodeReceipts {
     const inventory = this.#inventories.get(cluster.members) ?? inventoryInputs(cluster)
     this.#inventories.set(cluster.members, inventory)
     const receipt = this.of(work.role)
-    const inputs = receipt.withMarks({ ...inventory, ...roleInputs(work, cluster) })
+    const lacking = this.#fingerprints(work).some(([, held]) => held === '') && { secrets: LACKING }
+    const inputs = receipt.withMarks({ ...inventory, ...roleInputs(work, cluster), ...lacking })
     // Another release may compute it in another way.
     const agreed = isUpgrading(cluster.members) ? {} : { agreement: agreementOf(work, inventory) }
     return { inputs, reasons: receipt.reasons(inputs), ...agreed }
@@ -90,12 +91,15 @@ export class NodeReceipts {
         work.data['cluster_os_leader'] !== self.name,
       areManyDown: down > 2 && 2 * down >= members.filter(isPresent).length,
     })
-    const secrets = isFor ? this.#fingerprints(work) : []
+    const secrets = this.#fingerprints(work).filter(([, held]) => isFor && held !== '')
     const report = { ...due, ...(secrets.length > 0 && { secrets: Object.fromEntries(secrets) }) }
     return { report, isCurrent: !isBlocked && reasons.length === 0 }
   }
 
-  /** Of generated secrets only, which are too long to guess. The unnamed one has the name ''. */
+  /**
+   * Of generated secrets only, which are too long to guess; empty for one that this node lacks.
+   * The unnamed secret has the name ''.
+   */
   #fingerprints({ role, service, secrecy }: Work): [name: string, fingerprint: string][] {
     const { self } = this.#port.cluster()
     const named = Object.entries(service?.secrets ?? {})
@@ -104,10 +108,10 @@ export class NodeReceipts {
         const held = this.#port.secrets.of(secretKey(role, name))
         return [name, rotate === 'never' ? { ...held, without: NEVER_ROTATED } : held] as const
       })
-    return [...named, ['', secrecy] as const].flatMap(([name, held]) =>
-      held?.secret !== undefined && held.secret.without === held.without
-        ? [[name, hash('sha256', `fingerprint ${held.secret.value}`).slice(0, 8)]]
-        : [],
-    )
+    const all = secrecy === undefined ? named : [...named, ['', secrecy] as const]
+    return all.map(([name, { secret, without }]) => [
+      name,
+      secret?.without === without ? hash('sha256', `fingerprint ${secret.value}`).slice(0, 8) : '',
+    ])
   }
 }

@@ -12,6 +12,9 @@ export type Mark = 'drift' | 'periodic check' | 'not ready'
 export const isSuspicion = (reason: string): boolean =>
   reason === 'drift' || reason === 'periodic check'
 
+/** In place of a digest: only a visit brings this input, so the node stays due. */
+export const LACKING = 'lacking'
+
 const CHECK_MS = 15 * 60_000
 /** Checks fall on this grid, so that members share a round. Each role has its own offset. */
 const CHECK_GRID_MS = 5 * 60_000
@@ -88,7 +91,7 @@ export class Receipt {
     // The play may have seen either value of an input that changed meanwhile.
     const sure = Object.entries(receipt.inputs).map(([name, digest]) => [
       name,
-      digest === inputs[name] ? digest : '',
+      digest === inputs[name] && digest !== LACKING ? digest : '',
     ])
     this.#last = { inputs: Object.fromEntries(sure), reads, atMs: this.#clock.now() }
     const pastGridMs = (this.#clock.wall() + this.#offsetMs) % CHECK_GRID_MS
