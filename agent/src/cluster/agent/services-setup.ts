@@ -34,7 +34,7 @@ import { RoleInputs } from './role-inputs.ts'
 import type { ServicesPort } from './services-port.ts'
 
 /** Each member's change costs a pass over all members, so a larger cluster takes more together. */
-const togetherMs = (members: number): number => Math.min(Math.max(5 * members, 50), 1000)
+const togetherMs = (members: number): number => Math.min(Math.max(15 * members, 50), 1000)
 /** While a node that was chosen by count is down. */
 const CHOICES_AGAIN_MS = 2000
 
