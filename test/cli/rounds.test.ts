@@ -265,10 +265,10 @@ test('logs that follow go on with the next round, though the last one has no end
 })
 
 test('a round without an end is broken off once its role has another', async () => {
-  assert.match((await callWith('runs')).stdout, /motd-b .* {2}running or aborted$/m)
+  assert.match((await callWith('runs')).stdout, /motd-b .* {2}running or aborted +-$/m)
   const next = named('motd-b', 3)
   keep(next, begin(next, 'motd-b'), END)
-  assert.match((await callWith('runs')).stdout, /motd-b .* {2}aborted$/m)
+  assert.match((await callWith('runs')).stdout, /motd-b .* {2}aborted +-$/m)
 })
 
 test('lines that no coordinator writes break nothing', async () => {

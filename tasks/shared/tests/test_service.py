@@ -2,11 +2,13 @@
 
 from dataclasses import dataclass, field, replace
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 import pytest
 import service
 from cluster_os.system import Failure
+from system import read_settings
 from views import agent_view, make_view
 
 
@@ -24,14 +26,17 @@ class Machine:
             raise Failure("refused")
 
     def run(self, **view: Any) -> list[str]:
-        self.taken = []
+        self.taken, view = [], {"users": [], **view}
         self.status = self.controller.status(replace(agent_view("up", {}), **view))
         return self.taken
 
 
 @pytest.fixture
-def machine(monkeypatch: pytest.MonkeyPatch) -> Machine:
+def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Machine:
     own = Machine()
+    (tmp_path / "view.json").write_text('{"homes": true}')
+    monkeypatch.setattr("system.SETTINGS", tmp_path / "view.json")
+    monkeypatch.setattr("system.USERS", tmp_path / "users.json")
     monkeypatch.setattr("time.monotonic", lambda: own.now)
     monkeypatch.setattr("service.load", lambda _: (make_view("up", {}), ""))
     monkeypatch.setattr("service.due_steps", lambda _: [(s, partial(own.take, s)) for s in own.due])
@@ -43,6 +48,14 @@ def machine(monkeypatch: pytest.MonkeyPatch) -> Machine:
 def test_a_paused_role_only_reports(machine: Machine) -> None:
     assert machine.run(paused=True) == []
     assert machine.status["state"] == "ready"
+
+
+def test_steps_wait_for_the_users_and_keep_the_last_list(machine: Machine) -> None:
+    assert machine.run(users=None) == []
+    ann = {"name": "ann", "uid": 7, "former_uids": [6], "groups": [{"name": "lab", "gid": 9}]}
+    assert machine.run(users=[ann]) == machine.run(users=None) == ["mount"]
+    lists = {"users": {"ann": 7}, "former_uids": {"ann": [6]}, "groups": {"lab": 9}}
+    assert read_settings() == {"homes": True, **lists}
 
 
 def test_steps_wait_for_the_playbook_to_write_a_new_brick_folder(machine: Machine) -> None:

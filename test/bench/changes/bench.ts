@@ -58,7 +58,11 @@ async function addUsers({ cluster: { up }, home }: ReleaseLab, checkout: string)
 async function usersOfRelease(): ReturnType<typeof addUsers> {
   const release = await releasedCheckout(RELEASE)
   const old = await startRelease(release)
-  return addUsers(old, release.folder).finally(() => old.cluster.started.remove())
+  try {
+    return await addUsers(old, release.folder)
+  } finally {
+    await old.cluster.started.remove()
+  }
 }
 
 const theirs = rounds === 0 ? undefined : await usersOfRelease()

@@ -75,6 +75,7 @@ test('a round is summed up, and each of its lines is told', () => {
     changed: 1,
     failed: ['b'],
     missed: [],
+    reasons: [],
     state: 'ended',
   })
   assert.deepEqual(told.lines.map(tellLine), [

@@ -94,7 +94,7 @@ const CHANGED = { event: 'task', task: 'Do it', status: 'changed' }
 test('rounds are listed, and each is shown by its name', async () => {
   keeps(textOf(CHANGED))
   const listed = await runs()
-  assert.match(listed.stdout, new RegExp(`\n${RUN} +web +a +3 +1 +- +- +ended\n$`))
+  assert.match(listed.stdout, new RegExp(`\n${RUN} +web +a +3 +1 +- +- +ended +-\n$`))
   const shown = await runs(RUN)
   assert.match(shown.stdout, /\n03:04:05 b changed: Do it\n03:04:05 end, exit code 0\n$/)
   assert.equal(shown.stderr, '')
@@ -102,7 +102,7 @@ test('rounds are listed, and each is shown by its name', async () => {
 
 test('a report that its coordinator has not signed is told as such', async () => {
   keeps(textOf(CHANGED), false)
-  assert.match((await runs()).stdout, /ended, NOT SIGNED\n$/)
+  assert.match((await runs()).stdout, /ended, NOT SIGNED +-\n$/)
   assert.match((await runs(RUN)).stderr, /not signed by its coordinator/)
 })
 

@@ -2,6 +2,7 @@
 // node of a simulated cluster, and a clock by hand.
 import assert from 'node:assert/strict'
 import { Overview, type StatusSources } from '../../../../agent/src/cluster/agent/control/status.ts'
+import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
 import { suite } from '../../../harness.ts'
 import { Stage } from '../../gossip/stage.ts'
 
@@ -17,7 +18,7 @@ test('a date that is set after the start makes no agent older', () => {
     clock,
     gossip,
     sent,
-    services: { members: () => [] },
+    services: { members: () => [], counters: new Counters() },
     book: { statements: () => [] },
   } as unknown as StatusSources)
   nowMs += 20_000
