@@ -81,7 +81,7 @@ export class Desk {
       env: this.environment(),
       timeout: STEP_LIMIT_MS,
     })
-    const answers = [...step.answers]
+    const answers = step.answers.map((text) => (text === '$password' ? this.password : text))
     let [raw, answered, isRunning] = ['', 0, true]
     const plain = (): string => stripVTControlCharacters(raw).replaceAll('\r', '')
     child.stdin.on('error', () => undefined)

@@ -4,6 +4,7 @@
 //   $ LINE               is typed on the workstation; `node2$` is root there, `ada@node2$` that user
 //   > LINE               is one more line for the same shell
 //   < TEXT               is typed at the next prompt; other password prompts get the usual password
+//   < $password          is the usual password, where a later prompt needs an answer
 //     PATTERN            is a regular expression that the output must match
 //   ? exit 2             is the exit code, if not 0
 //   ? ctrl-c             is pressed once the output matches
