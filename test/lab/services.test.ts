@@ -167,7 +167,7 @@ test('site role: a long task shows as started, holds back the role after it, and
   await untilThere(
     cluster.first,
     CONVERGED_MS,
-    "cluster-os logs first --diff | grep -q ' started$'",
+    "cluster-os logs first --diff | grep -q ' started: '",
   )
   await cluster.first.read('ip link delete cos0')
   // A start joins a run that is under way, which may have checked the interface already.
