@@ -8,6 +8,7 @@ import { digestOf } from '../../engine/journal/journal.ts'
 import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
 import { toExact } from '../../shared/value/lossless-json.ts'
 import type { Value } from '../../shared/value/value.ts'
+import type { ApplyEvent } from './reports/member-report.ts'
 
 const THIS_NODE = 'this_node'
 
@@ -71,6 +72,12 @@ function textOf({ name, vars }: VarLayer, without: readonly string[]): string {
   const told = [...vars].filter(([key]) => !without.includes(key))
   const values = new Map<Value, Value>(told.map(([key, { value }]) => [key, value]))
   return `${name} ${JSON.stringify(toExact(values))}`
+}
+
+/** The refusal of a member whose digest is not the coordinator's. */
+export function differs(here: string, there: string): ApplyEvent {
+  const digests = `${here.slice(0, 12)} here, ${there.slice(0, 12)} at the coordinator`
+  return { event: 'refused', reason: 'differs', message: `another view of the cluster: ${digests}` }
 }
 
 /** The variables as one more word for a digest; none where there are none. */

@@ -12,6 +12,7 @@ import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/nod
 import type { Work } from '../../../../agent/src/cluster/reconciler/assignment.ts'
 import { unreportedFile } from '../../../../agent/src/cluster/reconciler/backoff.ts'
 import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
+import { differs } from '../../../../agent/src/cluster/reconciler/input-digest.ts'
 import {
   answerApplyRequests,
   type UnitPort,
@@ -140,6 +141,23 @@ test('a current receipt answers a visit: always with `receipts`, else while it i
   const asks = [{ check: true }, { pressing: true }, { more: true }, { play: 1 }]
   for (const ask of [...asks, { agreement: undefined }]) {
     assert.ok(await starts({ service }, ask), JSON.stringify(ask))
+  }
+})
+
+test("during an upgrade, a unit's refusal stands until either side changes", async () => {
+  const refusal = JSON.stringify(differs('here', 'there'))
+  const ask = { basis: 'c'.repeat(64) }
+  script = `echo '${refusal}'`
+  const changes = [
+    () => undefined,
+    () => Object.assign(state, { inputs: { members: 'more' } }),
+    () => Object.assign(ask, { basis: 'd'.repeat(64) }),
+    () => clock.pass(30_000),
+  ]
+  for (const [at, change] of changes.entries()) {
+    await change()
+    for (const _ of [1, 2]) assert.equal(await read(act(ask)), `${refusal}\n`)
+    assert.equal(quiet.length, at + 1)
   }
 })
 

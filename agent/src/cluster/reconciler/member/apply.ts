@@ -17,8 +17,14 @@ import { utcText } from '../../identity/dates.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { MESH, SHARED_FOLDER } from '../../services/builtin-roles.ts'
 import type { RoleSpec, Work } from '../assignment.ts'
-import { dataWords, folderDigest, inputDigestOf, localInputDigestOf } from '../input-digest.ts'
-import { type ApplyEvent, differs } from '../reports/member-report.ts'
+import {
+  dataWords,
+  differs,
+  folderDigest,
+  inputDigestOf,
+  localInputDigestOf,
+} from '../input-digest.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
 import { openReport } from '../reports/round-report.ts'
 import type { RoleSecret } from '../role-secrets.ts'
 import { convergeUntilReady } from './await-ready.ts'

@@ -44,12 +44,6 @@ export type ApplyEvent =
   | { readonly event: 'started'; readonly reasons?: readonly string[] }
   | { readonly event: 'owed'; readonly handlers: readonly string[] }
 
-/** The refusal of a member whose digest is not the coordinator's. */
-export function differs(here: string, there: string): ApplyEvent {
-  const digests = `${here.slice(0, 12)} here, ${there.slice(0, 12)} at the coordinator`
-  return { event: 'refused', reason: 'differs', message: `another view of the cluster: ${digests}` }
-}
-
 export interface Tally {
   readonly changed: number
   readonly unknown: number

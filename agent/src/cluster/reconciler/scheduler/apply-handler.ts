@@ -13,10 +13,12 @@ import { MESH } from '../../services/builtin-roles.ts'
 import { hasReceipts, type Work } from '../assignment.ts'
 import { unreportedFile } from '../backoff.ts'
 import type { Counters } from '../counters.ts'
+import { differs } from '../input-digest.ts'
 import type { Receipt } from '../receipts/receipt.ts'
-import { type ApplyEvent, differs } from '../reports/member-report.ts'
+import type { ApplyEvent } from '../reports/member-report.ts'
 import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
 import { PlayQueue } from './play-queue.ts'
+import { Refusals } from './refusals.ts'
 
 /** What a task is doing is ended first; see shared/sys/pipe.ts for programs. */
 const STOP_MS = 30_000
@@ -62,17 +64,22 @@ export interface ApplyHandlerPort extends UnitPort {
   readonly onLate: (role: string) => void
 }
 
+interface Parts extends ApplyHandlerPort {
+  readonly queue: PlayQueue
+  readonly refusals: Refusals
+}
+
 /** `{ play, basis, agreement, check, secret }`; answers with lines of JSON. */
 export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void {
   /** By role: over once all is that it had started. */
   const last = new Map<string, Promise<void>>()
-  const queue = new PlayQueue(port.clock)
+  const parts = { ...port, queue: new PlayQueue(port.clock), refusals: new Refusals(port.clock) }
   const answer = async (call: CoordinatorCall): Promise<void> => {
     const { role } = call.token
     // Its own end stops the unit, and is not to stop that of the next.
     const before = last.get(role)?.catch(() => undefined)
     const endVisit = port.receipt(role).beginVisit()
-    const own = Promise.resolve(before).then(() => act(call, port, queue))
+    const own = Promise.resolve(before).then(() => act(call, parts))
     last.set(role, own)
     try {
       await own
@@ -88,7 +95,7 @@ export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void 
   calls.add('act', { for: 'coordinators', answer })
 }
 
-async function act(call: CoordinatorCall, port: ApplyHandlerPort, queue: PlayQueue): Promise<void> {
+async function act(call: CoordinatorCall, port: Parts): Promise<void> {
   const { ask, lane, token } = call
   const { play, basis } = ask
   const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < PLAY_MOST
@@ -119,7 +126,7 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort, queue: PlayQue
   const version = isAgreed(call, work) ? work?.version : undefined
   const isQueued = version !== undefined && !isCheck && token.role !== MESH
   const unwanted = whenUnwanted(call)
-  const endTurn = isQueued ? await queue.enter(work?.isTakeover === true, unwanted) : undefined
+  const endTurn = isQueued ? await port.queue.enter(work?.isTakeover === true, unwanted) : undefined
   try {
     await playByUnit(call, port, version, unwanted)
   } finally {
@@ -131,16 +138,14 @@ async function act(call: CoordinatorCall, port: ApplyHandlerPort, queue: PlayQue
 const isAgreed = ({ ask }: CoordinatorCall, work: Work | undefined): boolean =>
   work?.agreement !== undefined && work.agreement === ask['agreement']
 
-function answerWithoutUnit(
-  call: CoordinatorCall,
-  port: ApplyHandlerPort,
-  work: Work,
-): ApplyEvent | undefined {
+function answerWithoutUnit(call: CoordinatorCall, port: Parts, work: Work): ApplyEvent | undefined {
   const { agreement, play, more, check, pressing } = call.ask
   const { role, waiting, reasons } = work
   if (work.pausedUntilMs !== undefined) return undefined
   if (waiting !== undefined) return { event: 'refused', reason: 'waiting', message: waiting }
-  if (typeof agreement !== 'string' || work.agreement === undefined) return undefined
+  if (typeof agreement !== 'string' || work.agreement === undefined) {
+    return port.refusals.of(work, String(call.ask['basis']))
+  }
   if (!isAgreed(call, work)) return differs(work.agreement, agreement)
   // One play of several may read what another has done elsewhere.
   const isOnlyPlay = play === 0 && more !== true && work.service?.isSerialStrict !== true
@@ -158,7 +163,7 @@ function whenUnwanted({ lane, fenced }: CoordinatorCall): AbortSignal {
 
 async function playByUnit(
   { ask, lane, token: { role }, fenced }: CoordinatorCall,
-  port: ApplyHandlerPort,
+  port: Parts,
   version: string | undefined,
   unwanted: AbortSignal,
 ): Promise<void> {
@@ -168,10 +173,13 @@ async function playByUnit(
   const words = ['act', role, '--play', String(ask['play']), '--basis', String(ask['basis'])]
   if (version !== undefined) words.push('--agreed', version)
   for (const flag of ['check', 'pressing', 'more']) if (ask[flag] === true) words.push(`--${flag}`)
-  const isRoutine = port.work(role)?.reasons?.every((reason) => reason === 'periodic check')
+  const work = port.work(role)
+  const onOutput = (bytes: Buffer) =>
+    work && port.refusals.note(work, String(ask['basis']), String(bytes))
+  const isRoutine = work?.reasons?.every((reason) => reason === 'periodic check')
   const isQuiet = ask['check'] === true || isRoutine === true
   port.counters.add('units', { role, kind: 'play' })
-  const end = await answerByUnit(lane, unit, words, port, { signal: fenced, isQuiet })
+  const end = await answerByUnit(lane, unit, words, port, { signal: fenced, isQuiet, onOutput })
   if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
 }
 
@@ -201,6 +209,7 @@ function isHeard(lane: GateStream, clock: Clock): Promise<boolean> {
 interface AnswerOptions {
   readonly signal?: AbortSignal
   readonly isQuiet?: boolean
+  readonly onOutput?: (bytes: Buffer) => void
 }
 
 /**
@@ -212,7 +221,7 @@ export async function answerByUnit(
   unit: string,
   words: readonly string[],
   port: UnitPort,
-  { signal, isQuiet = false }: AnswerOptions = {},
+  { signal, isQuiet = false, onOutput }: AnswerOptions = {},
 ): Promise<string> {
   const { input, output, ending, kill } = streamProgram(port.command(unit, words, isQuiet))
   const isWanted = (): boolean => !lane.destroyed || (isLeft(lane) && signal?.aborted === false)
@@ -224,6 +233,7 @@ export async function answerByUnit(
   let end: string | undefined
   try {
     for await (const bytes of input) {
+      onOutput?.(bytes)
       if (lane.destroyed) continue
       if (!lane.write(bytes)) await withLimit(port.clock, lane.drained(), UNREAD_MS, isUnread)
     }
