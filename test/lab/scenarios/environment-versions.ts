@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
-import { untilThere } from '../agents.ts'
+import { untilAllList, untilThere } from '../agents.ts'
 import { type Cluster, CONVERGED_MS } from '../cluster.ts'
 import { batch, type Environments, type EnvironmentsLab, outputOf } from '../environments.ts'
 import { heldBy, release } from '../jobs.ts'
@@ -91,6 +91,8 @@ test('a late node gets them from its peers, without builder, channel or loop dev
   renameSync(join(shared, 'channel'), join(shared, 'away'))
   await late.read('rm /dev/loop*')
   await cluster.join(late)
+  // Until then, the dead builder counts among the three that are ready.
+  await untilAllList([cluster.first], cluster.up, CONVERGED_MS)
   for (const role of ['users', 'environments']) await cluster.ready(role)
   assert.match(await loaded(late, 'greet'), /^greet 1 /)
   await late.read('test ! -e /var/cache/cluster-os-environments')
