@@ -180,7 +180,7 @@ def kubernetes_nodes(view: View) -> list[Node]:
 
 def url_of(settings: dict[str, Any], view: View) -> str | None:
     host = next((node.lan_address for node in kubernetes_nodes(view) if node.is_up), None)
-    if not settings or settings["url"] or not host:
+    if not settings or settings.get("url") or not host:
         return settings.get("url") or None
     return f"https://{f'[{host}]' if ':' in host else host}:{settings['port']}"
 
