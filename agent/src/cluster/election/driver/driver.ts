@@ -228,16 +228,13 @@ export class Elections {
         return undefined
       case 'released':
         return this.#release()
-      case 'event': {
-        const line = this.#lineOf(effect.event)
-        if (line !== undefined) log(line)
+      case 'event':
+        log(this.#lineOf(effect.event))
         return this.#port.event(effect.event)
-      }
     }
   }
 
-  /** Nothing of what may come to nothing. */
-  #lineOf(event: ElectionEvent): string | undefined {
+  #lineOf(event: ElectionEvent): string {
     switch (event.kind) {
       case 'elected':
         return `election: this node coordinates ${event.role} term=${event.mandate.body.term}`
