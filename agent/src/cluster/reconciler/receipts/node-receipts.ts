@@ -28,6 +28,9 @@ export interface NodeReceiptsPort {
   readonly onChange: () => void
 }
 
+type Status = Required<Omit<PlayStatus, 'agreement'>> & PlayStatus
+type Fingerprints = [name: string, fingerprint: string][]
+
 export class NodeReceipts {
   readonly #port: NodeReceiptsPort
   readonly #receipts = new Map<string, Receipt>()
@@ -53,12 +56,16 @@ export class NodeReceipts {
     }
   }
 
-  status(work: Work): Required<Omit<PlayStatus, 'agreement'>> & PlayStatus {
+  status(work: Work): Status {
     const cluster = this.#port.cluster()
+    return this.#status(work, cluster, this.#fingerprints(work, cluster))
+  }
+
+  #status(work: Work, cluster: ClusterInputs, fingerprints: Fingerprints): Status {
     const inventory = this.#inventories.get(cluster.members) ?? inventoryInputs(cluster)
     this.#inventories.set(cluster.members, inventory)
     const receipt = this.of(work.role)
-    const lacking = this.#fingerprints(work).some(([, held]) => held === '') && { secrets: LACKING }
+    const lacking = fingerprints.some(([, held]) => held === '') && { secrets: LACKING }
     const inputs = receipt.withMarks({ ...inventory, ...roleInputs(work, cluster), ...lacking })
     // Another release may compute it in another way.
     const agreed = isUpgrading(cluster.members) ? {} : { agreement: agreementOf(work, inventory) }
@@ -75,11 +82,13 @@ export class NodeReceipts {
 
   /** For a role with `receipts`. `isCurrent`: the last play stands for the role's present version too. */
   update(work: Work, isReady: boolean): { report: RoleReport; isCurrent: boolean } {
-    const { self, members } = this.#port.cluster()
+    const cluster = this.#port.cluster()
+    const { self, members } = cluster
+    const fingerprints = this.#fingerprints(work, cluster)
     const receipt = this.of(work.role)
     const isFor = isTarget(self, work, members)
     if (!isFor) receipt.drop('first play')
-    const { inputs, reasons } = this.status(work)
+    const { inputs, reasons } = this.#status(work, cluster, fingerprints)
     const isBlocked = (work.waiting ?? work.pausedUntilMs) !== undefined
     const down = members.filter(({ state }) => state === 'dead').length
     // Only a round finds out whether the play's `hosts` have a node, for each version.
@@ -91,7 +100,7 @@ export class NodeReceipts {
         work.data['cluster_os_leader'] !== self.name,
       areManyDown: down > 2 && 2 * down >= members.filter(isPresent).length,
     })
-    const secrets = this.#fingerprints(work).filter(([, held]) => isFor && held !== '')
+    const secrets = fingerprints.filter(([, held]) => isFor && held !== '')
     const report = { ...due, ...(secrets.length > 0 && { secrets: Object.fromEntries(secrets) }) }
     return { report, isCurrent: !isBlocked && reasons.length === 0 }
   }
@@ -100,8 +109,7 @@ export class NodeReceipts {
    * Of generated secrets only, which are too long to guess; empty for one that this node lacks.
    * The unnamed secret has the name ''.
    */
-  #fingerprints({ role, service, secrecy }: Work): [name: string, fingerprint: string][] {
-    const { self } = this.#port.cluster()
+  #fingerprints({ role, service, secrecy }: Work, { self }: ClusterInputs): Fingerprints {
     const named = Object.entries(service?.secrets ?? {})
       .filter(([, { group }]) => isInGroup(self, group))
       .map(([name, { rotate }]) => {

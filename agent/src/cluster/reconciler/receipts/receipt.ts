@@ -113,7 +113,7 @@ export class Receipt {
     }
   }
 
-  /** What the node publishes. `inputs` there changes whenever it is due anew. */
+  /** What the node publishes. `inputs` there changes whenever it becomes due again. */
   report(inputs: Inputs, now: Situation): Pick<RoleReport, 'isDue' | 'inputs'> {
     this.#watchReadiness(now.isReady || now.isWaiting || this.#last === undefined)
     const reasons = this.reasons(inputs)

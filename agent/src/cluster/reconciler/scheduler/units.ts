@@ -1,5 +1,4 @@
-// The units of systemd's in which this machine goes round as a role's coordinator, and does its own
-// part. Not here: when there is a round (rounds.ts).
+// Runs a coordinator's rounds, and plays without a coordinator, as systemd units.
 import { ClusterError, ERROR_CODES } from '../../../shared/errors.ts'
 import { runProgram } from '../../../shared/sys/process.ts'
 import { asUnit } from '../../node/transient-unit.ts'
