@@ -1,4 +1,4 @@
-# The four tools of docs/cluster/workflows.md.
+# The four tools of docs/use/jobs.md.
 name: workflows
 channels:
   - conda-forge

@@ -1,4 +1,4 @@
-# SLURM's accounting, fair share and limits: docs/cluster/accounting.md. Every node gets slurmdbd and
+# SLURM's accounting, fair share and limits: docs/operate/slurm.md. Every node gets slurmdbd and
 # MariaDB, and the agent starts them on the role's leader. Variables: vars.yml.
 - name: Accounting
   hosts: all

@@ -1,4 +1,4 @@
-# The configuration's vars may set these (docs/cluster/accounting.md):
+# The configuration's vars may set these (docs/operate/slurm.md):
 #
 #   accounting_default_time   the time limit of a job that names none, such as 12h
 #   accounting_max_time       the longest time limit

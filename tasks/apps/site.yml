@@ -1,4 +1,4 @@
-# Volumes, load balancers, ingress and users' namespaces for Kubernetes: docs/cluster/apps.md.
+# Volumes, load balancers, ingress and users' namespaces for Kubernetes: docs/operate/kubernetes.md.
 - name: Applications in Kubernetes
   hosts: all
   become: true

@@ -1,4 +1,4 @@
-# Backups with restic: docs/cluster/backup.md. The controller takes its settings from the view.
+# Backups with restic: docs/operate/backup.md. The controller takes its settings from the view.
 - name: Backup
   hosts: all
   become: true

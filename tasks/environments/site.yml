@@ -1,4 +1,4 @@
-# Conda environments on every node: docs/cluster/environments.md. The playbook writes the list of
+# Conda environments on every node: docs/operate/software.md. The playbook writes the list of
 # environments. The controller builds and mounts them, so that no long work holds the node's lock.
 - name: Environments
   hosts: all

@@ -1,4 +1,4 @@
-# Kubernetes that assembles itself: docs/cluster/kubernetes.md. The playbook installs packages and
+# Kubernetes that assembles itself: docs/operate/kubernetes.md. The playbook installs packages and
 # units. The controller then founds or joins the cluster, and starts them.
 # Variables: vars.yml.
 - name: Kubernetes

@@ -1,4 +1,4 @@
-# Prometheus, its node exporter and Alertmanager on the mesh: docs/cluster/monitoring.md. Settings: vars.yml.
+# Prometheus, its node exporter and Alertmanager on the mesh: docs/operate/monitoring.md. Settings: vars.yml.
 - name: Monitoring
   hosts: all
   become: true

@@ -1,4 +1,4 @@
-# The configuration's vars may set (docs/cluster/monitoring.md):
+# The configuration's vars may set (docs/operate/monitoring.md):
 #
 #   monitoring_mail_to      a list of addresses that get the alerts
 #   monitoring_mail_relay   HOST or HOST:PORT of the SMTP server

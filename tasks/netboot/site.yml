@@ -1,4 +1,4 @@
-# What `cluster-os netboot` needs: docs/cluster/netboot.md. The node image has it already, so the role
+# What `cluster-os netboot` needs: docs/operate/install.md. The node image has it already, so the role
 # can stay off there. It starts nothing.
 - name: Network boot
   hosts: all

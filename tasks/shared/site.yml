@@ -1,4 +1,4 @@
-# /shared on every node, with the users' homes: docs/cluster/shared.md. It needs the variables that a
+# /shared on every node, with the users' homes: docs/operate/storage.md. It needs the variables that a
 # cluster's agents provide. Settings: vars.yml.
 - name: Shared folder
   hosts: all

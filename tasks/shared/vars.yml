@@ -1,4 +1,4 @@
-# The configuration's vars may set (docs/cluster/shared.md):
+# The configuration's vars may set (docs/operate/storage.md):
 #
 #   shared_homes          false keeps the users' homes on each node (default: true)
 #   shared_brick_folder   where a server keeps its copy (default: /srv/cluster-os-shared)

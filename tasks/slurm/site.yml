@@ -1,4 +1,4 @@
-# SLURM with munge and Open MPI: docs/cluster/jobs.md. Every host is a worker. In a cluster the agent
+# SLURM with munge and Open MPI: docs/operate/slurm.md. Every host is a worker. In a cluster the agent
 # starts slurmctld on the role's leader; by hand it runs on the first host of the group
 # slurm_controller. Variables: vars.yml.
 - name: SLURM

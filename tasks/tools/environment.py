@@ -7,7 +7,7 @@ import sys
 REPORT = "/run/cluster-os-environments/roles.json"
 SERVICE = "/etc/systemd/system/cluster-os-environments.service"
 WAITING = "conda, micromamba and Apptainer wait for"
-OFFLINE = "without internet, add it as a packed file: docs/cluster/software.md"
+OFFLINE = "without internet, add it as a packed file: docs/operate/software.md"
 
 
 def locate() -> tuple[str, str]:

@@ -1,4 +1,4 @@
-# Compilers, everyday programs, conda and Apptainer on every node: docs/cluster/software.md.
+# Compilers, everyday programs, conda and Apptainer on every node: docs/operate/software.md.
 - name: Tools
   hosts: all
   become: true

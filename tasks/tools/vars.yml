@@ -1,4 +1,4 @@
-# The configuration's vars may set (docs/cluster/software.md):
+# The configuration's vars may set (docs/operate/software.md):
 #
 #   tools_extra_packages  a list of further packages from the distribution
 tools_folder: "{{ playbook_dir }}"

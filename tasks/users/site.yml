@@ -1,4 +1,4 @@
-# The cluster's accounts, with the same ids on every node: docs/cluster/users.md.
+# The cluster's accounts, with the same ids on every node: docs/operate/users.md.
 - name: Users
   hosts: all
   become: true

@@ -78,7 +78,7 @@ export async function runCell(page: Page, line: string): Promise<string> {
 export async function screenshot(page: Page, name: string, fullPage = false): Promise<void> {
   if (process.env['SCREENSHOTS'] === '1') {
     await page.addStyleTag({ content: '.Toastify { display: none }' })
-    await page.screenshot({ path: join(ROOT, 'docs/cluster', name), fullPage })
+    await page.screenshot({ path: join(ROOT, 'docs/use/images', name), fullPage })
   }
 }
 

@@ -1,7 +1,7 @@
 // Goal: our modules do what ansible-core's do, and check mode says beforehand what they will do.
 // Method: the oracle's playbooks run on a fresh node, first in check mode; the answers that
 // ansible-core gave on such a node are data. Known differences are data too, with reasons in
-// docs/playbooks/ansible-differences.md; a difference that is gone has to leave the list.
+// docs/reference/playbooks/ansible-differences.md; a difference that is gone has to leave the list.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

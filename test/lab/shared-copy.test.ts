@@ -1,4 +1,4 @@
-// A copy of tasks/shared under another name is a site's bundle, as docs/cluster/shared.md describes.
+// A copy of tasks/shared under another name is a site's bundle, as in docs/extend/services.md.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'

@@ -5,7 +5,12 @@ import { linesOf } from '../tidy/manual.ts'
 import type { SourceFile } from '../tidy/source.ts'
 import type { Step } from './story.ts'
 
-export const PAGES = ['README.md', 'docs/onboarding.md', 'docs/teaching.md', 'docs/students.md']
+export const PAGES = [
+  'README.md',
+  'docs/onboarding.md',
+  'docs/operate/teaching.md',
+  'docs/use/README.md',
+]
 
 /** The flags without which an action does not work. */
 const NEEDED_FLAGS: Readonly<Record<string, readonly string[]>> = {

@@ -1,4 +1,4 @@
-// The commands that roles add with `commands` in role.yml: docs/cluster/selftests-and-commands.md.
+// The commands that roles add with `commands` in role.yml: docs/extend/hooks.md.
 import { resolve } from 'node:path'
 import { SHARED_FOLDER } from '../cluster/services/builtin-roles.ts'
 import type { CommandSpec } from '../cluster/services/service-keys.ts'

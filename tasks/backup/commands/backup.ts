@@ -1,4 +1,4 @@
-// cluster-os backup: docs/cluster/backup.md. The role's controller does the work, and checks who asks.
+// cluster-os backup: docs/operate/backup.md. The role's controller does the work, and checks who asks.
 import { resolve } from 'node:path'
 import { table } from '../../../agent/src/cli/common/table.ts'
 import { counted } from '../../../agent/src/cli/selftest/check.ts'

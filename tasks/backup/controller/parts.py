@@ -1,5 +1,5 @@
 """The roles' parts of a backup. Each is made and loaded by the role's `backup` hook, on a node that
-has its data, and travels as a tar file: docs/cluster/hooks.md."""
+has its data, and travels as a tar file: docs/extend/hooks.md."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""The hooks `backup`, `maintenance` and `sleep`: docs/cluster/hooks.md."""
+"""The hooks `backup`, `maintenance` and `sleep`: docs/extend/hooks.md."""
 
 import json
 import shutil

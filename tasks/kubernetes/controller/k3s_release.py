@@ -14,7 +14,7 @@ from typing import Any
 from cluster_os.system import Failure
 
 WAYS_OUT = (
-    "supply the files as artifacts (docs/cluster/kubernetes.md), "
+    "supply the files as artifacts (docs/operate/kubernetes.md), "
     "or set kubernetes_distribution: upstream"
 )
 

@@ -1,1 +1,1 @@
-"""The library of Cluster-OS services: docs/cluster/controllers.md."""
+"""The library of Cluster-OS services: docs/extend/services.md."""

@@ -1,4 +1,4 @@
-"""A role's rows of `cluster-os selftest`: docs/cluster/selftests-and-commands.md."""
+"""A role's rows of `cluster-os selftest`: docs/extend/hooks.md."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""`drain`, and the hooks `backup`, `disk`, `maintenance` and `sleep`: docs/cluster/hooks.md."""
+"""`drain`, and the hooks `backup`, `disk`, `maintenance` and `sleep`: docs/extend/hooks.md."""
 
 import json
 import time
@@ -52,7 +52,7 @@ def is_needed() -> bool:
 def drain() -> None:
     await_healed()
     if is_needed():
-        log(f"{MOUNT} stops without this node; see docs/cluster/shared.md")
+        log(f"{MOUNT} stops without this node; see docs/operate/storage.md")
 
 
 def maintenance(step: str, scope: str) -> None:

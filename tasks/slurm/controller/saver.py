@@ -17,7 +17,7 @@ from cluster_os.system import Failure, run
 
 JOB_STATE = Path("/var/lib/slurm/slurmctld/job_state")
 # With SLURM's 5 s between saves of the queue, and 2 s for the copy, this is within the 10 s of
-# docs/cluster/jobs.md.
+# docs/operate/slurm.md.
 BUSY_S = 1
 # Accounts are saved at once. No job can start while none is pending.
 IDLE_S = 5

@@ -13,7 +13,7 @@ const SEEDS = Array.from({ length: 12 }, (_, index) => SEED + index)
 /** Of so many members, from none on. */
 const VOTERS = [0, 1, 1, 3, 3, 5]
 /**
- * docs/cluster/coordinators.md has it. The longest time without a coordinator in 1,200 seeds was
+ * docs/operate/nodes.md has it. The longest time without a coordinator in 1,200 seeds was
  * 3.1 s where members left, each the moment after another, and 6.5 s where they died.
  */
 const VACANT_MOST_MS = 8000

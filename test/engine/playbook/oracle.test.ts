@@ -1,8 +1,8 @@
 // Goal: playbooks mean what they mean to ansible-core. Method: its answers to the playbooks of
 // oracle/books, kept as data by oracle/generate.py, are compared with ours: every result, what is
 // returned, the recap, the exit code and the files in the end. What differs is named in
-// oracle/divergences.json with its reason, and docs/playbooks/ansible-differences.md has the
-// reasons.
+// oracle/divergences.json with its reason, and docs/reference/playbooks/ansible-differences.md has
+// the reasons.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

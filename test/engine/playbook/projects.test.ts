@@ -1,5 +1,5 @@
 // Where the variables and files of a project are found. The values are those of ansible-core 2.19,
-// but for the leniencies that docs/playbooks/ansible-differences.md names.
+// but for the leniencies that docs/reference/playbooks/ansible-differences.md names.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { afterTasks, runTasks, say, spoken } from './by-hand.ts'

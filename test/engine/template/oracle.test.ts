@@ -149,9 +149,9 @@ test('at least 99 % of at least 1,000 probes have the value of ansible-core, whe
   assert.ok(share >= EQUAL_SHARE, `${other.length} of ${result.total} differ`)
 })
 
-test('every reason for a difference is a sentence in docs/playbooks/ansible-differences.md', () => {
+test('every reason for a difference is a sentence in docs/reference/playbooks/ansible-differences.md', () => {
   const text = readFileSync(
-    `${here}/../../../docs/playbooks/ansible-differences.md`,
+    `${here}/../../../docs/reference/playbooks/ansible-differences.md`,
     'utf8',
   ).replace(/\s+/g, ' ')
   for (const reason of new Set(Object.values(listed))) assert.ok(text.includes(reason), reason)

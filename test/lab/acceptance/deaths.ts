@@ -11,7 +11,7 @@ import type { TestNode } from '../nodes.ts'
 import { on, takeTurns } from '../turns.ts'
 import type { ServicesLab } from './lab.ts'
 
-/** docs/cluster/jobs.md: a job that has run for this long is never disturbed. */
+/** docs/operate/slurm.md: a job that has run for this long is never disturbed. */
 const WINDOW_S = 10
 
 type Scheduler = 'Main' | 'Backfill'

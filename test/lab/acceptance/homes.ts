@@ -1,4 +1,4 @@
-// A home is coherent: docs/cluster/shared.md#what-other-nodes-see.
+// A home is coherent: docs/use/files.md#what-other-nodes-see.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'

@@ -16,7 +16,7 @@ const FIRST_EPHEMERAL = 32_768
 /** The rows of the table for the roles that are on, as `doctor` writes them. */
 async function documented(node: TestNode): Promise<string[]> {
   const roles = (await statusOn(node))?.services?.map(({ role }) => role) ?? []
-  const page = readFileSync(join(ROOT, 'docs/cluster/networking.md'), 'utf8')
+  const page = readFileSync(join(ROOT, 'docs/operate/networking.md'), 'utf8')
   return [...page.matchAll(/^\| (\d.*?) \| (.*?) \|/gm)].flatMap(([, ports = '', owners = '']) =>
     (owners.match(/\w+/g) ?? [])
       .filter((owner) => ['SSH', 'agent', ...roles].includes(owner))

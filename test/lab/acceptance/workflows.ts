@@ -1,4 +1,4 @@
-// The programs of examples/workflows, run by demo as docs/cluster/workflows.md says.
+// The programs of examples/workflows, run by demo as docs/use/jobs.md says.
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

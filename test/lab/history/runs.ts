@@ -13,7 +13,7 @@ export interface Fault {
   readonly endMs: number
 }
 
-/** docs/cluster/jobs.md: before the leader fails, and while one that is cut off still runs. */
+/** docs/operate/slurm.md: before the leader fails, and while one that is cut off still runs. */
 const [BEFORE_MS, AFTER_MS] = [10_000, 10_000]
 /** Until SLURM has a node back that has returned, it may requeue that node's jobs. */
 const RETURN_MS = 60_000

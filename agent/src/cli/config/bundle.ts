@@ -83,7 +83,7 @@ function build(folder: string, flags: BundleFlags, context: CommandContext): num
       'BUNDLE',
       `members cannot run ${role.name}: ${findings.length === 1 ? '1 error' : `${findings.length} errors`}`,
       {
-        hint: 'fix the errors above; docs/cluster/roles.md lists what a role may do',
+        hint: 'fix the errors above; docs/extend/roles.md lists what a role may do',
       },
     )
   }

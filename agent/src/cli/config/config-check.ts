@@ -91,7 +91,7 @@ function refuseLowerFloor({ name, floor }: DesiredRole, { floors }: ConfigView):
     'DESIRED',
     `the floor (minimum version) of ${name} is ${before}, and the document has ${now}`,
     {
-      hint: `write "floor: ${before}"; to roll back, release the older files under a higher version: docs/cluster/roles.md`,
+      hint: `write "floor: ${before}"; to roll back, release the older files under a higher version: docs/extend/roles.md`,
     },
   )
 }

@@ -106,7 +106,7 @@ function pack(source: RoleSource, version: string, to: string, context?: Command
       )
     }
     throw new ClusterError('BUNDLE', `members cannot run ${role.name}; nothing was changed`, {
-      hint: 'fix the errors above; docs/cluster/roles.md lists what a role may do',
+      hint: 'fix the errors above; docs/extend/roles.md lists what a role may do',
     })
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error

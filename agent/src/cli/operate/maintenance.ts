@@ -1,5 +1,5 @@
 // cluster-os shutdown and maintenance. The roles do the work, in the steps of their `maintenance`
-// hook: docs/cluster/hooks.md. A step ends on all nodes before the next begins.
+// hook: docs/extend/hooks.md. A step ends on all nodes before the next begins.
 import { currentContact } from '../../cluster/client/contact.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import { hasMajority } from '../../cluster/election/quorum.ts'

@@ -1,4 +1,4 @@
-// The rows that roles add with `selftest` in role.yml: docs/cluster/selftests-and-commands.md.
+// The rows that roles add with `selftest` in role.yml: docs/extend/hooks.md.
 import { resolve } from 'node:path'
 import { readBuiltIn } from '../../cluster/bundles/builtin.ts'
 import { agentSocket } from '../../cluster/client/control-client.ts'

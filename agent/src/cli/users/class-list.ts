@@ -1,4 +1,4 @@
-// Reads a class list as spreadsheets, Moodle and Canvas save it: docs/cluster/class-lists.md.
+// Reads a class list as spreadsheets, Moodle and Canvas save it: docs/operate/users.md.
 import { parse } from 'csv-parse/sync'
 import { EMAIL, FULL_NAME, LOGIN_NAME } from '../../cluster/config/users.ts'
 import { ClusterError } from '../../shared/errors.ts'

@@ -67,7 +67,7 @@ function roleOf(files: readonly TreeFile[], place: string): RoleFile {
   const file = find(ROLE_FILE)
   if (file === undefined) {
     throw new ClusterError('BUNDLE', `there is no ${place}`, {
-      hint: 'it needs at least the name and version of the role: docs/cluster/roles.md',
+      hint: 'it needs at least the name and version of the role: docs/extend/roles.md',
     })
   }
   const role = parseRoleFile(Buffer.from(file.content).toString('utf8'), place)

@@ -33,7 +33,7 @@ const MOST_CHARACTERS = 16_384
 const KIND: FileKind = {
   code: 'BUNDLE',
   what: 'role file',
-  hint: 'docs/cluster/roles.md lists the keys of a role file',
+  hint: 'docs/extend/roles.md lists the keys of a role file',
   names: ['name', 'version', 'playbook', 'scope', 'stateful', 'watch', 'secret', ...SERVICE_KEYS],
 }
 

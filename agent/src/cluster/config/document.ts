@@ -1,5 +1,5 @@
 // The desired state of a cluster: a document of an operator that says which roles there are and
-// with which variables; all of it optional. Its words: docs/cluster/configuration.md. Not here: who
+// with which variables; all of it optional. Its words: docs/operate/configuration.md. Not here: who
 // signed it and how members get it (active-config.ts), and bundles.
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'

@@ -17,7 +17,7 @@ export function withPause(text: string, role: string, until: string | undefined)
     'DESIRED',
     `the document has ${role} in a form that this command cannot edit`,
     {
-      hint: `${until === undefined ? 'remove' : 'write'} ${line} yourself, and apply it: docs/cluster/configuration.md`,
+      hint: `${until === undefined ? 'remove' : 'write'} ${line} yourself, and apply it: docs/operate/configuration.md`,
     },
   )
 }

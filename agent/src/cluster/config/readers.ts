@@ -42,7 +42,7 @@ export function entriesOf(node: YamlNode | undefined, what: string): readonly Ma
 export function bad(
   where: Position,
   message: string,
-  hint = 'see docs/cluster/configuration.md',
+  hint = 'see docs/operate/configuration.md',
 ): ClusterError {
   return new ClusterError('DESIRED', message, { where, hint })
 }

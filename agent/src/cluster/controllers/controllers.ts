@@ -1,4 +1,4 @@
-// The controllers of this node's roles, and the view that each gets: docs/cluster/controllers.md.
+// The controllers of this node's roles, and the view that each gets: docs/extend/services.md.
 import { join } from 'node:path'
 import { tunnelHosts } from '../node/live-inventory.ts'
 import type { RoleReport } from '../node/published.ts'

@@ -10,7 +10,7 @@ export const FENCE_TABLE = 'cluster_os_gate'
 
 /** For `nft -f`: in the place of the one that is there, in one step. */
 export function fenceRules({ clusterId, ipv4 }: MeshNetwork, interfaceName: string): string {
-  return `# Written by the agent of Cluster-OS; see docs/cluster/gate.md.
+  return `# Written by the agent of Cluster-OS; see docs/reference/gate.md.
 table inet ${FENCE_TABLE}
 delete table inet ${FENCE_TABLE}
 table inet ${FENCE_TABLE} {

@@ -31,7 +31,7 @@ export function sshdConfig(options: SshdOptions, hasPenalties: boolean): string 
   const { folder, addresses, port, interfaceName, account } = options
   const scope = interfaceName === undefined ? '' : ` rdomain ${interfaceName}`
   return [
-    '# Written by the agent of Cluster-OS; see docs/cluster/gate.md.',
+    '# Written by the agent of Cluster-OS; see docs/reference/gate.md.',
     ...addresses.map((address) => `ListenAddress [${address}]:${port}${scope}`),
     `HostKey ${folder}/${HOST_KEY}`,
     `AuthorizedKeysFile ${folder}/${AUTHORIZED_KEYS}`,

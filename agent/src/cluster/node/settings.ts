@@ -255,6 +255,6 @@ export async function bySetting<T>(name: string, act: () => Promise<T>): Promise
 }
 
 function bad(where: Position, message: string, close?: string): ClusterError {
-  const hint = close === undefined ? 'see docs/cluster/nodes.md' : `did you mean ${close}?`
+  const hint = close === undefined ? 'see docs/operate/nodes.md' : `did you mean ${close}?`
   return new ClusterError('SETTINGS', message, { where, hint })
 }

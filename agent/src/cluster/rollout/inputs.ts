@@ -1,4 +1,4 @@
-// The variables that the agent gives a role's playbook: docs/cluster/services.md lists them. All
+// The variables that the agent gives a role's playbook: docs/extend/roles.md lists them. All
 // are data, so nothing that a user or another node has written is rendered as a template.
 import { createHash } from 'node:crypto'
 import type { Desired } from '../config/document.ts'

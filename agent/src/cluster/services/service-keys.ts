@@ -1,5 +1,5 @@
 // What a role needs beyond its playbook to carry a service. Built-in roles and a site's own roles
-// state it with the same keys of role.yml: docs/cluster/services.md.
+// state it with the same keys of role.yml: docs/extend/roles.md.
 
 export interface SecretSpec {
   /** Only members of this group get it. */
@@ -88,7 +88,7 @@ export interface ServiceSpec {
   readonly isRerunOnRoles?: boolean
   /** A program that returns when this node has no more work. */
   readonly drain?: string
-  /** Programs by name, which commands and other roles call: docs/cluster/hooks.md. */
+  /** Programs by name, which commands and other roles call: docs/extend/hooks.md. */
   readonly hooks?: Readonly<Record<string, string>>
   /** A built-in role that a new cluster has only if it asks for it. */
   readonly isOptIn?: boolean

@@ -1,4 +1,4 @@
-// When a node may sleep, and when one that has woken has caught up: docs/cluster/sleep.md.
+// When a node may sleep, and when one that has woken has caught up: docs/operate/power.md.
 import { isPresent, isUpgrading } from '../node/member-view.ts'
 import { briefOf, type Card } from '../node/published.ts'
 import { isInGroup } from '../placement/groups.ts'

@@ -120,7 +120,7 @@ export function readOnlyHint(path: string, error: unknown): string | undefined {
   const folder = nearestFolder(dirname(path))
   return (
     `let the service write there: systemctl edit cluster-os, [Service] ReadWritePaths=${folder}, ` +
-    'see docs/cluster/nodes.md; or mount it for writing'
+    'see docs/operate/nodes.md; or mount it for writing'
   )
 }
 

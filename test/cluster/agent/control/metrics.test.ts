@@ -49,7 +49,7 @@ test('every line is one that Prometheus reads', () => {
 
 test('the documentation names every figure', () => {
   const docs = readFileSync(
-    resolve(import.meta.dirname, '../../../../docs/cluster/nodes.md'),
+    resolve(import.meta.dirname, '../../../../docs/operate/monitoring.md'),
     'utf8',
   )
   const figures = [...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name = '']) => name)

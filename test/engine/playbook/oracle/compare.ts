@@ -26,7 +26,7 @@ export interface Case {
   readonly playbook: string
   readonly inventory?: string
   readonly args?: readonly string[]
-  /** Our exit code where it is not theirs by design (docs/playbooks/ansible-differences.md). */
+  /** Our exit code where it is not theirs by design (docs/reference/playbooks/ansible-differences.md). */
   readonly exitCode?: number
   /** Hosts do not wait for each other: their results are compared host by host. */
   readonly isFree?: boolean

@@ -1,5 +1,5 @@
 // Playbooks whose meaning here is not ansible-core's, with the reason; it stands at length in
-// docs/playbooks/ansible-differences.md.
+// docs/reference/playbooks/ansible-differences.md.
 
 export const divergences: ReadonlyMap<string, string> = new Map([
   ['check_mode_command', 'a command that check mode does not run is unknown, not skipped'],

@@ -1,8 +1,8 @@
 // Random plays out of the keyword table: structure (blocks, rescue, always, handlers, includes,
 // roles), who it is for (serial, run_once, delegate_to), what fails where, and which tags are asked
 // for. Each is plain YAML, so that ansible-core and we read the very same text. Left out is what
-// docs/playbooks/ansible-differences.md names, with a sentence here. Not here: single tasks
-// (tasks.ts), and comparing what became of the plays (both.ts).
+// docs/reference/playbooks/ansible-differences.md names, with a sentence here. Not here: single
+// tasks (tasks.ts), and comparing what became of the plays (both.ts).
 import fc from 'fast-check'
 import { condition, defined, host, type Json, loop, names, rarely, tag, task } from './tasks.ts'
 
