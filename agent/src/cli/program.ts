@@ -61,8 +61,9 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
   addAgentRows(add, flagsOf, context)
   addOperatorRows(add, flagsOf, context)
   addAuthoring(add, context, () => cli.commands)
-  add('help [command]', 'List the commands, or explain one', [], ([name]) =>
-    help(name, cli, context),
+  const all: Option = ['--all', 'list every command, not only the daily ones']
+  add('help [command]', 'List the commands, or explain one', [all], ([name], values) =>
+    help(name, cli, context, values['all'] === true),
   )
   const isKnown = (name = ''): boolean => cli.commands.some((each) => each.name === name)
   await addRoleCommands(add, argv, isKnown, context)
@@ -75,7 +76,8 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
   cli.version(versionText())
   const words = normalise(argv, cli)
   if (words.includes('--help') || words.includes('-h')) {
-    return help(words[0]?.startsWith('-') ? undefined : words[0], cli, context)
+    const name = words[0]?.startsWith('-') ? undefined : words[0]
+    return help(name, cli, context, words.includes('--all'))
   }
   try {
     cli.parse(['node', 'cluster-os', ...words], { run: true })
@@ -112,11 +114,21 @@ async function addRoleCommands(
   }
 }
 
-async function help(name: string | undefined, cli: CAC, context: CommandContext): Promise<number> {
+async function help(
+  name: string | undefined,
+  cli: CAC,
+  context: CommandContext,
+  isAll = false,
+): Promise<number> {
   const command = cli.commands.find((each) => each.name === name)
   if (name !== undefined && command === undefined) throw unknownCommand(name, cli)
-  const { commandHelp, overview } = await import('./tools/help.ts')
-  context.write(command === undefined ? overview(cli.commands) : commandHelp(command))
+  const { commandHelp, overview, userOverview } = await import('./tools/help.ts')
+  if (command !== undefined) {
+    context.write(commandHelp(command))
+    return 0
+  }
+  const { isUserOnNode } = await import('./tools/help-reader.ts')
+  context.write(!isAll && isUserOnNode(context) ? userOverview() : overview(cli.commands, isAll))
   return 0
 }
 

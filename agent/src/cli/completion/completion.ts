@@ -117,7 +117,7 @@ async function candidates(
   context: CommandContext,
 ): Promise<readonly string[]> {
   const command = commands.find(({ name }) => name === before[0])
-  if (command === undefined || command.name === 'help') {
+  if (command === undefined || (command.name === 'help' && !begun.startsWith('-'))) {
     return commands
       .map(({ name }) => name)
       .filter((name) => !INTERNAL.includes(name) && name !== '')

@@ -1,9 +1,30 @@
 // What `cluster-os help` says beyond the table of commands: groups, actions and examples.
 import { RELEASED } from '../../cluster/services/released.ts'
 
-/** By job. A command that is in none of them is listed under "Other". */
+/** The short overview. It also lists the commands of a site's roles, under "Other". */
+export const DAILY: Readonly<Record<string, readonly string[]>> = {
+  'Set up a cluster': ['cluster', 'join', 'seed', 'usb'],
+  'See how it is doing': ['status', 'members', 'logs', 'doctor', 'selftest'],
+  'Change what it runs': ['user', 'env', 'config', 'deploy'],
+  'Maintain it': ['backup', 'upgrade', 'maintenance', 'shutdown', 'remove'],
+  'Run playbooks': ['run', 'exec'],
+}
+
+/** The cluster's commands that need neither root nor an operator key. */
+export const FOR_USERS = [
+  ['env add NAME FILE', 'Put a conda environment of your own on every node'],
+  ['env list', 'List the environments'],
+  ['env show NAME', 'Show the state of one on each node'],
+  ['env rollback NAME', 'Return yours to its previous version'],
+  ['env remove NAME', 'Remove one of yours'],
+  ['du', 'Show the size of your home'],
+  ['backup list [FOLDER]', 'List the backups, or your files in one'],
+  ['backup restore PATH', 'Restore a file or a folder of your home'],
+] as const
+
+/** `help --all`, by job. A command that is in none of them is listed under "Other". */
 export const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Set up a cluster': ['cluster', 'join', 'seed', 'usb', 'selftest'],
+  'Set up a cluster': ['cluster', 'join', 'seed', 'usb'],
   'See how it is doing': [
     'status',
     'members',
@@ -12,20 +33,11 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'runs',
     'events',
     'doctor',
-    'du',
+    'selftest',
     'metrics',
   ],
-  'Change what it runs': [
-    'deploy',
-    'config',
-    'user',
-    'env',
-    'artifact',
-    'image',
-    'bundle',
-    'pause',
-    'unpause',
-  ],
+  'Users and their software': ['user', 'env', 'du'],
+  'Change what it runs': ['deploy', 'config', 'artifact', 'bundle', 'pause', 'unpause'],
   'Maintain nodes': [
     'upgrade',
     'maintenance',
@@ -40,7 +52,8 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'id',
   ],
   ...RELEASED.helpGroups,
-  'Keys and elections': ['operator', 'statement', 'roles', 'role', 'voters'],
+  Keys: ['operator', 'statement'],
+  'Leaders and elections': ['roles', 'role', 'voters'],
   'Run playbooks': ['run', 'plan', 'apply', 'resume', 'exec', 'facts', 'inventory'],
   'Write playbooks': ['lint', 'doc', 'explain', 'vault', 'schema'],
   'This program': ['help', 'version', 'completion'],
@@ -174,7 +187,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   explain: ['var http_port --host web1 -i hosts.ini site.yml'],
   vault: ['edit secrets.yml'],
   schema: ['playbook > playbook.json'],
-  help: ['deploy'],
+  help: ['deploy', '--all'],
   version: ['--digest'],
   completion: ['bash'],
 }

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import type { CommandSpec } from '../../cluster/services/service-keys.ts'
 import { installationFolder } from '../common/installed-program.ts'
-import { ACTIONS, ALIASES, EXAMPLES, GROUPS, INTERNAL } from './help-topics.ts'
+import { ACTIONS, ALIASES, DAILY, EXAMPLES, FOR_USERS, GROUPS, INTERNAL } from './help-topics.ts'
 
 export interface HelpRow {
   /** Of a role's command. */
@@ -13,6 +13,9 @@ export interface HelpRow {
   readonly description: string
   readonly options: readonly { readonly rawName: string; readonly description: string }[]
 }
+
+const USAGE = 'Usage: cluster-os COMMAND [FLAGS]\n'
+const MORE = 'The actions, flags and examples of a command: cluster-os help COMMAND\n'
 
 const FIRST_STEPS = [
   ['cluster-os cluster init', 'create the keys'],
@@ -27,12 +30,23 @@ function section(title: string, rows: readonly (readonly [string, string])[], le
   return rows.length === 0 ? '' : `\n${title}:\n${lines.join('\n')}\n`
 }
 
-export function overview(commands: readonly HelpRow[]): string {
+export function userOverview(): string {
+  return [
+    USAGE,
+    section('Commands', FOR_USERS),
+    '\nJobs have commands of their own: sbatch, srun, squeue and scancel.\n',
+    MORE,
+    'The commands for operators and for playbooks: cluster-os help --all\n',
+  ].join('')
+}
+
+export function overview(commands: readonly HelpRow[], isAll: boolean): string {
   const shown = commands.filter(({ name }) => !INTERNAL.includes(name) && !(name in ALIASES))
   const grouped = Object.values(GROUPS).flat()
   const other = shown.map(({ name }) => name).filter((name) => !grouped.includes(name))
   const width = Math.max(...shown.map(({ name }) => name.length))
-  const groups = Object.entries({ ...GROUPS, Other: other }).map(([title, names]) => {
+  const listed = isAll ? GROUPS : DAILY
+  const groups = Object.entries({ ...listed, Other: other }).map(([title, names]) => {
     const rows = names.flatMap((name) => shown.filter((command) => command.name === name))
     return section(
       title,
@@ -41,11 +55,12 @@ export function overview(commands: readonly HelpRow[]): string {
     )
   })
   return [
-    'Usage: cluster-os COMMAND [FLAGS]\n',
+    USAGE,
     section('First steps', FIRST_STEPS),
     ...groups,
     '\nFrom outside the cluster, name a member once with --via HOST; join does that for you.\n',
-    'The actions, flags and examples of a command: cluster-os help COMMAND\n',
+    MORE,
+    isAll ? '' : 'All commands: cluster-os help --all\n',
     `The shipped playbooks are in ${join(installationFolder(), 'playbooks')}\n`,
   ].join('')
 }

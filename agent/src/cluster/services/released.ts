@@ -23,7 +23,7 @@ export const RELEASED = {
   helpGroups: {
     'Network boot': ['netboot'],
     'Backups and alerts': ['backup', 'monitoring'],
-    Kubernetes: ['kubeconfig', 'kubernetes'],
+    Kubernetes: ['kubeconfig', 'kubernetes', 'image'],
   },
   exampleRole: 'slurm',
 } as const
