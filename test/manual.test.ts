@@ -80,4 +80,10 @@ for (const [sentence, rule, good, bad] of RULES) {
   })
 }
 
+test('docs/use links to nothing outside it, so that it can be served alone', () => {
+  const own = [...repository, ...pictures].filter(({ path }) => path.startsWith('docs/use/'))
+  assert.ok(own.length > 0)
+  assert.deepEqual(links(own), [])
+})
+
 test.run()

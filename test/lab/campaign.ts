@@ -24,7 +24,7 @@ export const TRIALS: readonly Trial[] = [
     suite: 'engine',
     file: 'test/lab/resume.test.ts',
     row: ({ kills, steps, again }) =>
-      `${kills} kills at ${steps} steps of a run on 5 hosts; ${again} tasks of hosts were under way`,
+      `${kills} kills at ${steps} steps of a run on 5 hosts; ${again} tasks were interrupted`,
   },
   {
     name: 'random plays',
@@ -49,7 +49,7 @@ export const TRIALS: readonly Trial[] = [
     environment: (count) => ({ COUNT: count === 'all' ? '4096' : count, TICKS: '2000' }),
     row: ({ count, ticks, faults, elections, accepted, seconds }) =>
       `${count} seeds of ${ticks} ticks with ${faults} faults, ${elections} elections and ${accepted} ` +
-      `actions obeyed, in ${seconds} s of processor time`,
+      `actions accepted, in ${seconds} s of processor time`,
   },
   ...[5, 10, 25, 40].map((percent): Trial => {
     return {
@@ -102,7 +102,7 @@ export const TRIALS: readonly Trial[] = [
     }),
     row: ({ count, through, middle, slowest, meshSeconds, idlePercent }) =>
       `${count} coordinators lost in the middle of a run, in four ways: the next one acted after ` +
-      `${middle} s, the slowest after ${slowest} s; ${through} runs came to their end with no ping ` +
+      `${middle} s, the slowest after ${slowest} s; ${through} runs finished with no ping ` +
       `between the others lost; the five had their mesh ${meshSeconds} s after the last start; with ` +
       `nothing to do an agent and its checks took ${idlePercent} % of a core`,
   },
@@ -112,7 +112,7 @@ export const TRIALS: readonly Trial[] = [
     file: 'test/lab/growth.test.ts',
     environment: () => ({ COUNT: '5' }),
     row: ({ nodes }) =>
-      `${nodes} machines came one by one, and left, always one that decides; a role was gone through ` +
+      `${nodes} machines joined one by one, then left, each time a voter; a role was applied ` +
       'after each',
   },
   {
@@ -131,7 +131,7 @@ export const TRIALS: readonly Trial[] = [
     row: ({ kills, working, steps, missed }) =>
       `${working} of ${kills} were working members at the next start, as the same nodes; killed by ` +
       `SIGKILL before, in or after ${steps} steps of a first and a later start; ${missed} more ` +
-      'moments did not come, as starts differ',
+      'kill points were not reached, as starts differ',
   },
   {
     name: 'fuzz of the decoders',
@@ -157,7 +157,7 @@ export const TRIALS: readonly Trial[] = [
     file: 'test/cluster/gossip/fuzz.test.ts',
     environment: (count) => ({ COUNT: count === 'all' ? '1000000' : count }),
     row: ({ datagrams }) =>
-      `${datagrams} datagrams of strangers, invited nodes and members at the socket, no byte answered ` +
+      `${datagrams} datagrams of strangers, invited nodes and members at the socket, no byte sent ` +
       'to a stranger',
   },
 ]
