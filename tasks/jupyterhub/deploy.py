@@ -149,7 +149,7 @@ def outdated(environment: Values) -> list[dict[str, str]]:
         version = found.stem.partition("-")[2]
         if numbers_of(version) < numbers_of(LOCKED):
             what = f"it runs JupyterHub {version}, without the security fixes of {LOCKED}"
-            fix = 'add a new role.jupyter with cluster-os env add: see docs/operate/updates.md'
+            fix = "add a new role.jupyter with cluster-os env add: see docs/operate/updates.md"
             return [{"what": what, "fix": fix}]
     return []
 
