@@ -13,7 +13,7 @@ export const DAILY: Readonly<Record<string, readonly string[]>> = {
 /** The cluster's commands that need neither root nor an operator key. */
 export const FOR_USERS = [
   ['env add NAME FILE', 'Put a conda environment of your own on every node'],
-  ['env list', 'List the environments'],
+  ['env list', 'List each environment with its versions'],
   ['env show NAME', 'Show the state of one on each node'],
   ['env rollback NAME', 'Return yours to its previous version'],
   ['env remove NAME', 'Remove one of yours'],
