@@ -1,6 +1,5 @@
-// The agent: one process a node, from its identity to a member of its cluster that serves until it
-// is told to end. This file puts the parts together and knows the stages of its life. Not here:
-// what the parts do, and systemd's side of it (agent/package).
+// The agent: one process per node. It loads the node's identity, joins the cluster and serves until
+// it is stopped. This file wires the parts together and tracks the lifecycle stage.
 
 import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
 import { openUdp, type UdpAddress, type UdpPort } from '../../shared/net/udp.ts'
@@ -43,25 +42,27 @@ export type Stage = 'init' | 'join' | 'converge' | 'serve' | 'reconfigure' | 'le
 
 export interface AgentPort {
   readonly log: (line: string) => void
-  /** Ends the agent. */
+  /** Aborting it stops the agent. */
   readonly signal: AbortSignal
-  /** The settings as they are now. */
+  /** Reads the current settings. */
   readonly settings: () => AgentSettings
-  /** First boot: gets this node its papers, or says what is missing. */
+  /**
+   * On first boot, obtains this node's credentials, or throws an error that names what is missing.
+   */
   readonly join: (store: Store) => Membership
   /** SHA-256 of the program. */
   readonly digest: Uint8Array
 }
 
-/** Of the links, which are looked at once a second. */
+/** Health is measured on every fifth poll of the interfaces, which are polled once a second. */
 const VITALS_EVERY_LOOKS = 5
-/** A view that stays so long is the cluster's. */
+/** Membership counts as converged once it has not changed for this long. */
 const CONVERGED_MS = 2000
-/** Datagrams of a good-bye are on their way before the process ends. */
+/** Time to send the leave announcement before the process exits. */
 const GOODBYE_MS = 300
 const LISTENERS_MOST = 256
 
-/** Runs until the signal comes or the node leaves, and says which. */
+/** Runs until the signal aborts or the node leaves the cluster. */
 export async function runAgent(port: AgentPort): Promise<'stopped' | 'left'> {
   const agent = new Agent(port.settings(), port)
   try {
@@ -176,7 +177,7 @@ class Agent implements ControlPort {
     })
   }
 
-  /** A signal that came meanwhile ends it before anybody has heard of it. */
+  /** If the signal aborts during startup, the agent closes without announcing itself. */
   async start(): Promise<void> {
     const { signal } = this.#port
     if (!signal.aborted) await this.#openUdp()
@@ -261,7 +262,10 @@ class Agent implements ControlPort {
     this.#driver?.input({ kind: 'publish', particulars: this.#gossip.particulars, details })
   }
 
-  /** Roles, labels, interfaces and advertised addresses; the others at the next start. */
+  /**
+   * Applies roles, labels, interfaces and advertised addresses. Returns the changed settings that
+   * need a restart.
+   */
   reload(): readonly string[] {
     this.#gate.shareAgain()
     const settings = this.#port.settings()
@@ -287,7 +291,7 @@ class Agent implements ControlPort {
     this.#driver?.input({ kind: 'leave' })
     this.#stage = 'left'
     await new Promise<void>((resolve) => this.#clock.after(GOODBYE_MS, resolve))
-    // Once who asked has its answer.
+    // Deferred, so that the caller gets its reply first.
     this.#clock.after(0, () => void this.close())
   }
 
@@ -297,7 +301,7 @@ class Agent implements ControlPort {
     const answers = statements.map((text) =>
       addStatement(new Uint8Array(Buffer.from(text, 'base64')), this.#book, take),
     )
-    // Who hears that a node is revoked counts on it, though the power may go everywhere now.
+    // Write before replying: a confirmed revocation must survive a power cut on all nodes.
     const failure = this.#memory.write()
     if (failure === undefined) return answers
     return answers.map((word) =>
@@ -387,7 +391,7 @@ class Agent implements ControlPort {
     storePeerAddresses(this.#settings.state, 'peers', addressesOfMembers(this.#gossip.roster))
   }
 
-  /** A signal may come while who has left ends already, or its start fails. */
+  /** Idempotent: a signal may arrive while the agent closes after a leave or a failed start. */
   async close(): Promise<void> {
     if (this.#isClosing) return
     this.#isClosing = true

@@ -1,6 +1,5 @@
-// The desired state as part of the agent, and the bundles that it names: both are blobs of members,
-// whose gates are asked for them. Not here: which is in force (cluster/config/active-config.ts,
-// cluster/bundles/installed.ts).
+// Wires the desired state and its role bundles into the agent. Both are blobs, fetched from other
+// members through their gates.
 import { join } from 'node:path'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { randomBelow } from '../../shared/sys/random.ts'
@@ -18,13 +17,13 @@ import type { AgentSettings } from '../node/settings.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { Network } from './gate-setup.ts'
 
-/** Small blobs: ours, and how to come to those of members. */
+/** Access to small blobs, local and on other members. */
 export interface BlobSource {
-  /** Members that may have one, in the order in which to ask them. */
+  /** Members that may have a blob, in the order in which to ask them. */
   readonly others: () => readonly NodeId[]
-  /** One that is here; undefined where it is not. */
+  /** Reads a local blob; undefined if it is missing. */
   readonly read: (digest: string) => Promise<Uint8Array | undefined>
-  /** Has one put among ours, from a member; fails where the member has it not. */
+  /** Copies a member's blob into the local store; rejects if the member lacks it. */
   readonly fetchFrom: (from: NodeId, digest: string, mostBytes: number) => Promise<void>
   readonly keep: (digest: string, bytes: Uint8Array) => Promise<void>
 }
@@ -64,7 +63,6 @@ export function makeDesired(
   })
 }
 
-/** Of the roles that the desired state names. */
 export function makeRoleBundles(
   settings: Pick<AgentSettings, 'state'>,
   { book, network }: Network,
@@ -84,7 +82,7 @@ export function makeRoleBundles(
   })
 }
 
-/** As large as one that is built may be, packed. */
+/** Size limit of a packed bundle; it matches the limit for building one. */
 const BUNDLE_MOST_BYTES = 64 * 2 ** 20
 
 function operatorName(book: TrustStore, key: Uint8Array): string {

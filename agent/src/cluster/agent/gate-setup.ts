@@ -1,6 +1,6 @@
-// The gate as part of the agent: where its files lie, which interface the overlay is, and systemd,
-// which runs its sshd (agent/package/cluster-os-gate.service). With it come blobs, and the desired
-// state that is one of them. Not here: what the gate does (gate/).
+// Wires the gate into the agent: its files, the mesh interface, and the systemd unit of its sshd
+// (agent/package/cluster-os-gate.service). Also sets up the blob store, and the desired state,
+// which is stored as a blob.
 
 import { join } from 'node:path'
 import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
@@ -32,15 +32,15 @@ import { claimIpv4 } from '../services/mesh/address-claim.ts'
 import { type BlobSource, blobSourceOf, makeDesired } from './config-setup.ts'
 import { answerLogins, sshdFor } from './operator-login.ts'
 
-/** Of playbooks/wireguard.yml. */
+/** Created by playbooks/wireguard.yml. */
 const OVERLAY_INTERFACE = 'cos0'
 const RELAY = '/usr/lib/cluster-os/gate'
 const UNIT = 'cluster-os-gate.service'
 const SYSTEMCTL_MS = 10_000
-/** One member may fill a quarter of what there is for all. */
+/** One member may use a quarter of the blob store. */
 const MEMBERS_SHARE = 4
 
-/** A token's certificate is the mandate: who acts by it is judged by the elections of this node. */
+/** Checks the quorum certificate in a coordinator's token against this node's election state. */
 export function judgeBy(elections: () => Pick<Elections, 'judge'> | undefined): Judge {
   return ({ role, term, coordinator, certificate }) => {
     const mandate = decodeStatement(certificate, suite)
@@ -59,7 +59,7 @@ export function judgeBy(elections: () => Pick<Elections, 'judge'> | undefined): 
 
 const UNPROVEN = { refused: 'unproven', message: 'this node has no proof that it was elected' }
 
-/** Who is in the cluster, and which addresses its overlay has. */
+/** The cluster's members and the address ranges of its mesh. */
 export interface Network {
   readonly gossip: Gossip
   readonly book: TrustStore
@@ -111,7 +111,7 @@ export function makeGate(
   return { gate, papers, desired }
 }
 
-/** Addresses of this node in the overlay: none before there is one. */
+/** This node's mesh addresses; empty until the mesh is up. */
 export function meshAddresses(found: readonly InterfaceAddress[]): string[] {
   return found
     .filter(({ interfaceName, host }) => interfaceName === OVERLAY_INTERFACE && !isLinkLocal(host))
@@ -121,7 +121,7 @@ export function meshAddresses(found: readonly InterfaceAddress[]): string[] {
 
 export const meshInterfaceIndex = (): number => interfaceNumber(OVERLAY_INTERFACE)
 
-/** With the IPv4 address that this node claims there. */
+/** The local fields of this node's record, with the IPv4 address that it claims in the mesh. */
 export function withMesh(
   { gossip, book, network }: Network,
   found: readonly InterfaceAddress[],
@@ -132,7 +132,7 @@ export function withMesh(
   return own === particulars.overlayIpv4 ? particulars : { ...particulars, overlayIpv4: own }
 }
 
-/** It ends with the agent by itself (BindsTo=). */
+/** systemd stops the gate together with the agent (BindsTo=). */
 const SYSTEMD: SshdService = {
   start: () => systemctl('restart'),
   reload: () => systemctl('reload-or-restart'),
@@ -145,10 +145,10 @@ const SYSTEMD: SshdService = {
     ),
 }
 
-/** Or the gate's start would ask for the agent's, and so cancel a stop that somebody waits for. */
+/** Without this, starting the gate would also start the agent, and cancel a pending stop of it. */
 const GATE_ALONE = '--job-mode=ignore-requirements'
 
-/** Does not wait for what it asks for: systemd tries again where sshd does not start. */
+/** Does not wait for the job: systemd retries if sshd fails to start. */
 async function systemctl(verb: string): Promise<void> {
   const asked = await runProgram(['systemctl', '--no-block', GATE_ALONE, verb, UNIT], {
     timeoutMs: SYSTEMCTL_MS,

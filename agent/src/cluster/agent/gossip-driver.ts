@@ -1,7 +1,6 @@
-// The core on a real machine: its datagrams on sockets, its timers on the clock, its inputs one at
-// a time. A timer that fires waits one turn of the event loop, for Node runs timers before it reads
-// the socket: after a pause the answers that are there would else be overlooked. Not here: what the
-// core does (gossip/) and where its statements are kept (store).
+// Connects the gossip state machine to real sockets and timers, and feeds it one input at a time.
+// An expired timer waits one turn of the event loop, because Node runs timers before it reads
+// sockets: after a pause, replies that have already arrived would otherwise count as missing.
 
 import type { UdpAddress, UdpPort } from '../../shared/net/udp.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
@@ -19,13 +18,13 @@ export interface DriverPort {
   keepBoot(boot: number): void
   keep(statements: readonly AdmissionStatement[]): void
   event(event: GossipEvent): void
-  /** Something for elections. */
+  /** Forwards an input to the election driver. */
   elections(input: ForElections): void
 }
 
 export type ForElections = Extract<Effect, { readonly kind: 'message' | 'offered' }>
 
-/** Never early: a timer of Node may fire up to a millisecond before its time. */
+/** Added to deadlines, because a Node timer may fire up to a millisecond early. */
 const ROUNDING_MS = 1
 
 export class Driver {
@@ -50,7 +49,7 @@ export class Driver {
     )
   }
 
-  /** False once it is closed, and then nothing has become of the input. */
+  /** Returns false, and drops the input, once the driver is closed. */
   input(input: Input): boolean {
     if (this.#isClosed) return false
     for (const effect of this.#gossip.handle(input, this.#moment())) this.#carryOut(effect)

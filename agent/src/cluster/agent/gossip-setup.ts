@@ -1,5 +1,4 @@
-// The core of gossip as this node starts with it: its keys, its papers, and where members were. Not
-// here: what drives it (gossip-driver.ts).
+// Creates the gossip state machine from this node's keys, credentials and known peer addresses.
 
 import type { Clock } from '../../shared/sys/clock.ts'
 import { randomBuffer } from '../../shared/sys/random.ts'
@@ -20,14 +19,14 @@ interface Beginning {
   readonly book: TrustStore
   readonly membership: Membership
   readonly settings: AgentSettings
-  /** Where members may be. */
+  /** Addresses at which to try to reach members. */
   readonly places: readonly Address[]
   /** SHA-256 of the program. */
   readonly digest: Uint8Array
   readonly clock: Clock
 }
 
-/** Where members may be, as this node was told or has seen. */
+/** Candidate addresses of members: the hints, and the cached addresses of past peers. */
 export function peerAddressesOf({ hints, state }: AgentSettings): readonly Address[] {
   return [...hints, ...storedPeerAddresses(state, 'peers'), ...storedPeerAddresses(state, 'hints')]
 }

@@ -1,24 +1,23 @@
-// Notices when this machine's addresses or its overlay interface have changed. Node cannot be told
-// of that by the kernel, so it looks. Not here: which addresses members may use
-// (cluster/node/interfaces.ts).
+// Detects changes to this machine's addresses and its mesh interface. It polls, because Node cannot
+// subscribe to the kernel's notifications.
 
 import { type InterfaceAddress, interfaceAddresses } from '../../shared/net/interfaces.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 import { Alarm } from '../../shared/sys/timer.ts'
 import { meshInterfaceIndex } from './gate-setup.ts'
 
-/** A new address is known to all a second or two after it is there. */
+/** All members learn of a new address within a second or two. */
 const INTERVAL_MS = 1000
-/** Gossip wakes once a second too: a look may be so early or so late to share that waking. */
+/** A poll may be this much early or late, to share gossip's wake-up, also once a second. */
 const SLACK_MS = 150
 
 export interface LinkWatchPort {
   readonly clock: Clock
-  /** What else decides which addresses are used: its change counts as theirs. */
+  /** The settings that select addresses. A change to them also triggers `changed`. */
   readonly choice: () => unknown
-  /** At the first look too; `overlay` is the number of that interface. */
+  /** Also called on the first poll. `overlay` is the index of the mesh interface. */
   readonly changed: (found: readonly InterfaceAddress[], overlay: number) => void
-  /** At each look, after `changed`: for what is to share its waking. */
+  /** Called on every poll, after `changed`, for work that shares this wake-up. */
   readonly looked: (found: readonly InterfaceAddress[]) => void
 }
 
@@ -33,7 +32,7 @@ export class LinkWatch {
     this.#alarm = new Alarm(port.clock, () => this.look())
   }
 
-  /** Now, and from now on. */
+  /** Polls now, and schedules the next poll. */
   look(): void {
     const found = interfaceAddresses()
     const overlay = meshInterfaceIndex()
@@ -45,7 +44,7 @@ export class LinkWatch {
     this.#port.looked(found)
   }
 
-  /** For whoever is awake anyway. */
+  /** Call this when the process is awake anyway, to save a wake-up. */
   lookIfDue(): void {
     if (this.#port.clock.now() >= this.#dueMs - SLACK_MS) this.look()
   }

@@ -1,10 +1,10 @@
-// Behind which interface a link-local address is, which a record cannot name. What a datagram says
-// of it is believed once a member has sealed that datagram; what others say serves for the answers
-// to them, and is soon forgotten. Not here: which addresses are used (cluster/node/interfaces.ts).
+// Maps link-local addresses to local interfaces, which a member's record cannot name. A mapping is
+// trusted once it comes from a member's authenticated datagram. Other mappings serve only for
+// replies, and are soon evicted.
 
-/** Sources that nobody has vouched for; an answer to a beacon follows it within 60 ms. */
+/** Limit on unauthenticated sources. They are needed briefly: a beacon is answered within 60 ms. */
 export const HEARD_MOST = 256
-/** Above so many those that no member uses are dropped first. */
+/** Limit on authenticated sources. Those that no member uses are evicted first. */
 export const PROVEN_MOST = 1024
 
 export class Scopes {
@@ -29,7 +29,7 @@ export class Scopes {
     if (this.#heard.size > HEARD_MOST) dropFirst(this.#heard)
   }
 
-  /** A member has sealed what came from there. */
+  /** Records that a member's authenticated datagram came from this address and interface. */
   prove(host: string, scope: string): void {
     this.#heard.delete(host)
     putLast(this.#proven, host, scope)

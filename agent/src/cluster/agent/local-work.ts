@@ -41,7 +41,7 @@ export class LocalWork {
     return { ...work, isHere: hasSucceeded, isApplied, isTakeover, ...this.receipts.status(work) }
   }
 
-  /** From a play on this node. */
+  /** Records the progress that a play on this node reports. */
   take(name: string, progress: Progress): void {
     const works = this.#port.works()
     const role = works.find((each) => each.role === name)

@@ -1,7 +1,6 @@
-// Operators log in on this machine by its gate, as on any that has an SSH server: sshd speaks on
-// the connection that is there, and lets in one key that was made for it. So playbooks and commands
-// of people need no account and no key of their own on members. Not here: who is an operator
-// (cluster/gate/operator-auth.ts), and the operator's side (cli/common/operator-login.ts).
+// Lets operators log in over SSH through the gate. An sshd runs on the existing connection and
+// accepts one key, generated for this login. So operators need no account or key of their own on
+// members to run playbooks and commands.
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { Clock } from '../../shared/sys/clock.ts'
@@ -14,19 +13,19 @@ import { LEAVES_RUNNING, newUnitName, rootUnit } from '../node/transient-unit.ts
 
 export interface LoginsPort {
   readonly clock: Clock
-  /** Whether who asked is an operator now. */
+  /** Whether the caller is currently a valid operator. */
   readonly isByOperator: (call: Call) => boolean
-  /** An SSH server on standard input and output, for that key alone. */
+  /** The command for an SSH server on standard input and output that accepts only this key. */
   readonly command: (key: string) => [string, ...string[]]
   readonly log: (line: string) => void
 }
 
-/** What stands behind `ssh-ed25519` in a line of authorized_keys. */
+/** The field after `ssh-ed25519` in a line of authorized_keys. */
 const KEY = /^[A-Za-z0-9+/]{68}$/
-/** An operator who was taken back is out within this, whatever is under way. */
+/** A revoked operator's session is closed within this time, even in the middle of a command. */
 const LOOK_MS = 5000
 
-/** `{ key }`; then the connection is one of SSH, for whatever account. */
+/** The request is `{ key }`. The stream then carries SSH, with a login to any account. */
 export function answerLogins(calls: Calls, port: LoginsPort): void {
   calls.add('login', { for: 'operators', answer: (call) => login(call, port) })
 }
@@ -37,7 +36,7 @@ async function login(call: Call, port: LoginsPort): Promise<void> {
   if (typeof key !== 'string' || !KEY.test(key)) {
     throw new GateRefusal({ refused: 'unknown', message: 'that is not an Ed25519 key' })
   }
-  // Written anew: base64 is read with whatever stands between its signs.
+  // Re-encoded for the log, because base64 decoding skips any invalid characters in the input.
   const operator = Buffer.from(String(ask['operator']), 'base64').toString('base64')
   port.log(`gate: an operator logs in operator=${operator} from=${from}`)
   lane.begin({})
@@ -47,20 +46,20 @@ async function login(call: Call, port: LoginsPort): Promise<void> {
     else lane.refuse({ refused: 'rights', message: 'its operator key is no longer valid' })
   }
   let cancel = port.clock.after(LOOK_MS, look)
-  // Whichever side ends first, the other hears of it.
+  // When either side closes, the other is closed too.
   await Promise.allSettled([pipeline(lane, output), pipeline(input, lane)])
   cancel()
   const end = await ending
-  // 255 is a client that has gone, without a word.
+  // sshd exits with 255 when the client just disconnects.
   if (!/^ended with (?:0|255)$/.test(end)) port.log(`gate: the login of an operator ${end}`)
 }
 
-/** As any SSH host, forwarding too: who may be root may be anybody. See sshd_config(5). */
+/** Allows all accounts and forwarding, since an operator can be root anyway. See sshd_config(5). */
 export function sshdFor(folder: string): LoginsPort['command'] {
   return (key) => {
     const options = {
       HostKey: join(folder, HOST_KEY),
-      // The key in a word, as no file needs to be taken away then.
+      // The key is passed as an argument, so there is no file to clean up.
       AuthorizedKeysFile: 'none',
       AuthorizedKeysCommand: `/usr/bin/echo ${KEY_TYPE} ${key}`,
       AuthorizedKeysCommandUser: 'root',
@@ -72,7 +71,7 @@ export function sshdFor(folder: string): LoginsPort['command'] {
       LogLevel: 'ERROR',
     }
     const words = Object.entries(options).flatMap(([name, value]) => ['-o', `${name}=${value}`])
-    // sshd needs the folder, and the system's own may be using it.
+    // sshd needs /run/sshd. It is preserved, because the system's sshd may be using it.
     const folders = ['RuntimeDirectory=sshd', 'RuntimeDirectoryPreserve=yes']
     const flags = ['--pipe', LEAVES_RUNNING, ...folders.map((word) => `--property=${word}`)]
     const argv = ['/usr/sbin/sshd', '-i', '-f', '/dev/null', ...words]

@@ -1,6 +1,5 @@
-// From what operators wish to what members do, put together: the desired state, the bundles that it
-// names, and the roles that this node coordinates, each looked at when what it rests on has
-// changed. Not here: what each of them does.
+// Wires up reconciliation: the desired state, its bundles, and the roles that this node
+// coordinates. Each is re-evaluated when its inputs change.
 
 import { join } from 'node:path'
 import type { Clock } from '../../shared/sys/clock.ts'
@@ -43,7 +42,7 @@ import { type BlobSource, makeRoleBundles } from './config-setup.ts'
 import type { Network } from './gate-setup.ts'
 import { Services } from './services-setup.ts'
 
-/** Whoever says so too often is not heard for a moment. */
+/** Retry delay for reporting a late run. The coordinator rate-limits such reports. */
 const LATE_AGAIN_MS = 15_000
 
 type Own =
@@ -213,8 +212,8 @@ export class Reconciler {
   }
 
   /**
-   * There are others in the cluster: what an operator wishes, who is one no more, or since when
-   * somebody is, by which addresses are given.
+   * Call when the trust store changes: a new configuration, a revocation, or an admission date,
+   * which decides who gets a mesh address.
    */
   papersChanged(papers: readonly AdmissionStatement[] = []): void {
     if (papers.some(({ kind }) => kind === 'revocation')) this.#cutOff.look()
@@ -235,26 +234,26 @@ export class Reconciler {
     if (this.bundles.hasLooked) this.#watches.keep(this.#works())
   }
 
-  /** This one, or something about ourselves. */
+  /** `id` is the member that changed; undefined for a change to this node. */
   membersChanged(id?: NodeId): void {
     if (id !== undefined) this.#cutOff.look([id])
-    // That takes changes together, and then has the mesh and the rounds look.
+    // This debounces changes, then updates the mesh and the round scheduler.
     this.services.changed()
   }
 
-  /** This machine is not as the role has left it; false where nobody could be told. */
+  /** Reports that this node has drifted from a role; false if no coordinator was reached. */
   async drifted(role: string): Promise<boolean> {
     const work = this.#works().find((each) => each.role === role)
     if (work !== undefined) this.services.work.receipts.of(role).mark('drift')
-    // Where the tunnels are gone nobody else can come to mend them.
+    // Repair the mesh locally: without tunnels, no coordinator can reach this node.
     if (role === MESH) this.#mesh.again()
-    // A role of single nodes is also repaired while it has no coordinator.
+    // A role with `scope: node` is also repaired while it has no coordinator.
     if (work !== undefined && hasReceipts(work) && (work.scope !== 'node' || role === MESH))
       return true
     return (await this.coordinating.tell('drifted', role)) === undefined
   }
 
-  /** What the coordinator did not wait for is over: it is to look at it. */
+  /** Notifies the coordinator that a run which it stopped waiting for has finished. */
   async #tellLate(role: string): Promise<void> {
     if ((await this.coordinating.tell('drifted', role, true)) === undefined) return
     this.#after(LATE_AGAIN_MS, () => void this.#tellLate(role))
@@ -281,7 +280,10 @@ export class Reconciler {
   }
 }
 
-/** Names of what was revoked and may know secrets: of a seed those that it has let in. */
+/**
+ * Names of the revoked keys whose holders may know secrets. A seed counts only if the nodes that it
+ * admitted were revoked with it.
+ */
 function revokedIn(book: TrustStore): string[] {
   return [...book.statements()].flatMap((statement) => {
     if (statement.kind !== 'revocation' || !book.counts(statement)) return []

@@ -25,6 +25,6 @@ export interface ServicesPort {
   readonly removalOf: (role: string) => RoleWork | undefined | null
   readonly isPlayingAlone: (role: string) => boolean
   readonly publish: (published: Published | undefined) => void
-  /** Something that rounds, elections or the mesh rest on may have changed. */
+  /** An input of the rounds, the elections or the mesh may have changed. */
   readonly onChange: () => void
 }

@@ -1,5 +1,5 @@
-// Puts together what roles need to carry services: placement, leaders, this node's progress and
-// removals. It publishes this node's part, and gives the reconciler each role's inputs.
+// Wires up what roles need to run services: placement, leaders, this node's progress and removals.
+// It publishes this node's state, and gives the reconciler each role's inputs.
 import { dirname, join } from 'node:path'
 import { fileStamp } from '../../shared/sys/files.ts'
 import type { Desired } from '../config/document.ts'
@@ -33,9 +33,9 @@ import { LocalWork } from './local-work.ts'
 import { RoleInputs } from './role-inputs.ts'
 import type { ServicesPort } from './services-port.ts'
 
-/** Each member's change costs a pass over all members, so a larger cluster takes more together. */
+/** Debounce delay. It grows with the cluster, as each change costs a pass over all members. */
 const togetherMs = (members: number): number => Math.min(Math.max(15 * members, 50), 1000)
-/** While a node that was chosen by count is down. */
+/** How often to recheck groups with a `count` while one of their nodes is down. */
 const CHOICES_AGAIN_MS = 2000
 
 export class Services {
@@ -197,7 +197,7 @@ export class Services {
     return this.#placement
   }
 
-  /** As they are at this moment; not every change of a record is an event. */
+  /** Always recomputed, because not every change to a record raises an event. */
   members(): MemberView[] {
     this.#placement = undefined
     const { members } = this.placement
@@ -229,7 +229,7 @@ export class Services {
     })
   }
 
-  /** A role with a leader goes to the nodes that may lead it, and first to the one that does. */
+  /** A role with a leader prefers its eligible nodes as coordinator, the current leader first. */
   withPreference(role: Role): Role {
     const work = this.works().find((each) => each.role === role.name)
     return work?.service?.leader ? { ...role, preferred: this.#leaders.candidates(work) } : role
@@ -246,7 +246,7 @@ export class Services {
     return previewOf(this.#view(), this.#view(next, this.#place(next)), port)
   }
 
-  /** On this node. */
+  /** Whether the role is ready on this node. */
   isReady(work: RoleSpec): boolean {
     const { role } = work
     return this.#controllers.report(role, this.progress.report(role, work)).isReady === true
@@ -277,7 +277,7 @@ export class Services {
     this.changed()
   }
 
-  /** Hands a role over; a leader stops its service first. Says why that cannot be. */
+  /** Hands a role over; a leader stops its service first. Returns the reason if it cannot. */
   move(role: string, to: NodeId, elections: Pick<Elections, 'move'>): string | undefined {
     const leadership = this.#leaders.of(role)
     const work = this.works().find((each) => each.role === role)

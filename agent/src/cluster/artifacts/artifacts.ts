@@ -33,17 +33,17 @@ export interface Pending {
   readonly isFault: boolean
 }
 
-/** As nodes publish which artifacts they have. */
+/** The short digest by which nodes publish their artifacts. */
 export const briefOfArtifact = (sha256: string): string => sha256.slice(0, 16)
 
 const AGAIN_MS = 1000
 const AGAIN_MOST_MS = 30_000
 const COLLECT_MS = 5 * 60_000
 const STILL_MS = 60_000
-/** Progress is gossiped, so it is told in coarse steps. */
+/** Progress is gossiped, so it is reported in coarse steps. */
 const STEP_PERCENT = 10
 const PIECE_BYTES = 256 * 1024
-/** So many are named in the node's details, which hold 16 KiB. */
+/** Limit on the artifacts listed in the node's details, which hold 16 KiB. */
 const LISTED_MOST = 128
 const FETCHING_LISTED_MOST = 32
 
@@ -118,7 +118,7 @@ export class Artifacts {
     return { message: `${steps * STEP_PERCENT} % of ${sizeText(part.bytes)}`, isFault: false }
   }
 
-  /** All that this node's roles need now, and those to fetch after them. */
+  /** Sets the artifacts to hold. `needed` ones are fetched before `background` ones. */
   want(needed: readonly string[], background: readonly string[] = []): void {
     const wanted = [...needed, ...background]
     const isNew = wanted.some((each) => !this.#wanted.has(each))
@@ -218,7 +218,7 @@ export class Artifacts {
     const [sha256, index] = [nameIn(ask), Number(ask['index'])]
     const isHere = this.has(sha256) || this.#downloads.get(sha256)?.part?.has.has(index) === true
     if (!isHere || !Number.isSafeInteger(index) || index < 0) throw missing()
-    // The part gets its final name at any moment.
+    // The partial file may be renamed to its final name at any moment.
     const file = await openToRead(this.store.partPath(sha256))
       .catch(() => openToRead(this.store.path(sha256)))
       .catch(() => Promise.reject(missing()))

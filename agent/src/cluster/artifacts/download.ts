@@ -1,6 +1,6 @@
 // Fetches one artifact in chunks from several nodes. Chunks come in random order, and from nodes
-// that are still fetching where they have them, so that the first holder sends little more than
-// one copy. Memory: one buffer for each lane.
+// that are still fetching where they have them, so that the first holder sends little more than one
+// copy. Memory: one buffer for each parallel stream.
 import { type Clock, pause, withLimit } from '../../shared/sys/clock.ts'
 import { randomBelow } from '../../shared/sys/random.ts'
 import type { Peers } from '../gate/client.ts'
@@ -36,7 +36,7 @@ export interface DownloadPort {
   readonly onProgress: () => void
 }
 
-/** What a node that is fetching can already hand on. */
+/** A partial download, whose chunks can already be served to other nodes. */
 export interface Part {
   readonly bytes: number
   readonly list: Buffer
@@ -46,7 +46,7 @@ export interface Part {
 const LANES = 2
 /** Each source costs an SSH connection. */
 const SOURCES_MOST = 6
-/** For one answer: a chunk at about 0.5 Mbit/s. */
+/** Timeout for one answer: enough for a chunk at about 0.5 Mbit/s. */
 const ANSWER_MS = 60_000
 const MAP_MS = 5000
 const TAKEN_MS = 100
@@ -77,7 +77,7 @@ export class Download {
     this.#port = port
   }
 
-  /** One attempt. It throws why it cannot go on; the chunks that it has stay for the next. */
+  /** Makes one attempt, and throws if it gets stuck. The next attempt reuses the fetched chunks. */
   async run(): Promise<void> {
     const { store } = this.#port
     const part = await this.#describe()
@@ -97,7 +97,7 @@ export class Download {
     }
   }
 
-  /** A few of them, the same throughout, and half of each kind where there are enough. */
+  /** A small, stable, random subset of the sources: up to half complete, up to half partial. */
   #sources(): Source[] {
     const all = this.#port.sources(this.#sha256).filter(({ id }) => !this.#failed.has(id))
     for (const { id } of all) if (!this.#ranks.has(id)) this.#ranks.set(id, randomBelow(2 ** 30))
@@ -176,7 +176,7 @@ export class Download {
     })
     const next = oneOf(offers.filter(({ source }) => !source.isWhole)) ?? oneOf(offers)
     if (next !== undefined) this.#taken.add(next.index)
-    // The corrupt chunk may be good at a source that was not among the few.
+    // A source outside the current subset may have an intact copy of the corrupt chunk.
     else if (this.#taken.size === 0 && this.#dropCorrupt(sources)) return this.#next(part)
     return next
   }

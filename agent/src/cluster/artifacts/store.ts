@@ -13,7 +13,7 @@ export const ARTIFACT_MOST_BYTES = 128 * 2 ** 30
 export const DIGEST_BYTES = 32
 /** Left free for the agent's state and the journal. */
 const RESERVE_BYTES = 256 * 2 ** 20
-/** An artifact that no role needs is kept this long, or the shorter time when the disk is full. */
+/** How long an unused artifact is retained: normally, and when the disk is full. */
 const UNUSED_MS = 24 * 3_600_000
 const UNUSED_WHEN_FULL_MS = 10 * 60_000
 
@@ -79,7 +79,7 @@ export class ArtifactStore {
     return files.openToChange(this.partPath(sha256))
   }
 
-  /** Throws DiskError unless so many more bytes fit. */
+  /** Throws DiskError unless `bytes` more bytes fit. */
   makeRoom(bytes: number): void {
     const { folder, freeBytes = files.freeBytes } = this.#options
     const needed = bytes + Math.min(bytes, RESERVE_BYTES)
@@ -89,7 +89,7 @@ export class ArtifactStore {
     throw new DiskError(`the disk is full: ${sizeText(needed)} needed, ${sizeText(free)} free`)
   }
 
-  /** Gives the part its name if it has this SHA-256, and else removes it. */
+  /** Renames the partial file to its final name if its SHA-256 matches; otherwise removes it. */
   async finish(sha256: string, part: OpenFile, bytes: number): Promise<boolean> {
     await part.truncate(bytes)
     const [whole, buffer] = [createHash('sha256'), Buffer.allocUnsafe(CHUNK_BYTES)]
@@ -108,7 +108,7 @@ export class ArtifactStore {
     return true
   }
 
-  /** Removes what has been unwanted for so long. A file's time says when it was last wanted. */
+  /** Removes artifacts unwanted for `unusedMs`. File times record when each was last wanted. */
   collect(unusedMs = UNUSED_MS): void {
     const { folder, clock, isWanted } = this.#options
     const nowMs = clock.wall()

@@ -1,10 +1,10 @@
-// Small blobs of ours as bytes in memory. Not here: how they travel (transfer.ts).
+// Reads, stores and sends blobs that are small enough to hold in memory.
 
 import type { Peers } from '../gate/client.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { Blobs } from './store.ts'
 
-/** Undefined when it is not here. */
+/** Undefined if this node does not have the blob. */
 export async function readBlob(blobs: Blobs, digest: string): Promise<Buffer | undefined> {
   const found = await blobs.open(digest)
   if (found === undefined) return undefined
@@ -15,7 +15,7 @@ export async function readBlob(blobs: Blobs, digest: string): Promise<Buffer | u
   }
 }
 
-/** Counts for `owner`. GateRefusal where there is no room, or the digest is another. */
+/** Stores a blob under `owner`'s quota. Throws GateRefusal for lack of space or a wrong digest. */
 export async function keepBlob(
   blobs: Blobs,
   owner: NodeId,
@@ -28,7 +28,7 @@ export async function keepBlob(
   await draft.finish()
 }
 
-/** Gives a member a blob; resolves once it is kept there. GateRefusal with the member's reason. */
+/** Resolves once the member has stored the blob, or throws GateRefusal with its reason. */
 export async function giveBlob(
   peers: Peers,
   id: NodeId,
@@ -37,6 +37,6 @@ export async function giveBlob(
 ): Promise<void> {
   const { head, lane } = await peers.ask(id, { kind: 'put', sha256: digest, bytes: bytes.length })
   lane.end(bytes.subarray(Number(head['from'])))
-  // Nothing comes but the end, or why it was not kept.
+  // The reply has no body: the stream either ends or fails with the refusal.
   await lane.toArray()
 }

@@ -1,7 +1,6 @@
-// Blobs on this node: files named by their SHA-256, each in the folder of the member that brought
-// it, which it counts for. What is not whole and right yet has another name. When there is no room
-// the one that was used least recently goes, unless something still needs it. Not here: how blobs
-// travel (transfer.ts).
+// This node's blob store. Each file is named by its SHA-256 and lies in the folder of the member
+// that sent it, against whose quota it counts. Until verified, it has the suffix `.part`. When
+// space runs out, the least recently used blob that is not needed is evicted.
 import { createHash, type Hash } from 'node:crypto'
 import { join } from 'node:path'
 import type { Clock } from '../../shared/sys/clock.ts'
@@ -22,32 +21,32 @@ import { type NodeId, shortOf } from '../protocol/encoding/node-id.ts'
 export interface BlobsOptions {
   readonly folder: string
   readonly clock: Clock
-  /** Of all members together, and of what one of them brings. */
+  /** The total quota, and the quota for each member. */
   readonly mostBytes: number
   readonly mostBytesEach: number
-  /** Something on this node still needs it. */
+  /** Whether the blob is in use, and so must not be evicted. */
   readonly isNeeded: (digest: string) => boolean
 }
 
 interface Held {
   readonly path: string
   readonly owner: string
-  /** Of one that is on its way: all that it will have. */
+  /** For a transfer in progress, the final size. */
   readonly bytes: number
   readonly isWhole: boolean
   usedMs: number
 }
 
-/** One that is being written. */
+/** A blob that is being written. */
 export interface Draft {
-  /** What is there already, of a try that was broken off. */
+  /** The number of bytes left by an interrupted attempt. */
   readonly from: number
-  /** Kept, or given up. */
+  /** The draft was finished or abandoned. */
   readonly isOver: boolean
   write(bytes: Buffer): Promise<void>
-  /** Looks at the digest, and keeps it or throws a GateRefusal. */
+  /** Verifies the digest and stores the blob, or throws GateRefusal. */
   finish(): Promise<void>
-  /** What was written stays for the next try. */
+  /** Closes the draft. The next attempt resumes after what was written. */
   leave(): Promise<void>
 }
 
@@ -55,11 +54,11 @@ type FileHandle = Awaited<ReturnType<typeof openToRead>>
 
 const PART = '.part'
 const DIGEST = /^[0-9a-f]{64}$/
-/** The rest of the machine needs some of the disk too. */
+/** Disk space left free for the rest of the machine. */
 const FREE_LEAST_BYTES = 256 * 1024 * 1024
 const PIECE_BYTES = 256 * 1024
 
-/** The digest in a question: also the name of a file, and so nothing else than digits. */
+/** Validates the digest in a request. It becomes a file name, so only hex digits are allowed. */
 export function digestIn(value: unknown): string {
   if (typeof value === 'string' && DIGEST.test(value)) return value
   throw new GateRefusal({ refused: 'digest', message: 'a blob is named by its SHA-256' })
@@ -67,7 +66,7 @@ export function digestIn(value: unknown): string {
 
 export class Blobs {
   readonly #options: BlobsOptions
-  /** By digest; of one that is on its way, by its path. */
+  /** Complete blobs by digest, partial ones by path. */
   readonly #held = new Map<string, Held>()
   readonly #writing = new Set<string>()
 
@@ -88,12 +87,12 @@ export class Blobs {
     return this.#held.has(digest)
   }
 
-  /** A blob to read; undefined when it is not here. */
+  /** Opens a blob for reading; undefined if it is missing. */
   async open(digest: string): Promise<{ file: FileHandle; bytes: number } | undefined> {
     const held = this.#held.get(digest)
     if (held === undefined) return undefined
     if (fileBytes(held.path) !== held.bytes) {
-      // Somebody has cleared the folder.
+      // The file was deleted or changed outside the agent.
       this.#held.delete(digest)
       return undefined
     }
@@ -102,12 +101,12 @@ export class Blobs {
     return { file: await openToRead(held.path), bytes: held.bytes }
   }
 
-  /** Bytes that are there of a blob that is not whole. */
+  /** The number of bytes already received of a partial blob. */
   begun(owner: NodeId, digest: string): number {
     return fileBytes(join(this.#options.folder, shortOf(owner), digest + PART))
   }
 
-  /** Makes room for a blob that a member brings. GateRefusal where there is none. */
+  /** Makes room for an incoming blob and opens it. Throws GateRefusal if it does not fit. */
   async draft(owner: NodeId, digest: string, bytes: number): Promise<Draft> {
     const folder = join(this.#options.folder, shortOf(owner))
     const path = join(folder, digest)
@@ -119,7 +118,7 @@ export class Blobs {
     const held = { path: part, owner: shortOf(owner), bytes, isWhole: false, usedMs }
     this.#held.set(part, held)
     this.#writing.add(part)
-    // What another try has left may have gone to make room: then it begins anew.
+    // Making room may have evicted an earlier partial file; the transfer then starts over.
     try {
       const file = await openToAppend(part)
       const hash = createHash('sha256')
@@ -166,7 +165,7 @@ export class Blobs {
         try {
           await file.appendFile(bytes)
         } catch (error) {
-          // What is there of it takes the last of the disk.
+          // Remove the partial file, which may be using the last free space.
           await drop()
           throw isFull(error) ? new GateRefusal({ refused: 'full' }) : error
         }
@@ -185,7 +184,7 @@ export class Blobs {
         await close()
         this.#held.delete(held.path)
         const before = this.#held.get(digest)
-        // Another has brought the same meanwhile.
+        // Another member has sent the same blob in the meantime.
         if (before !== undefined && before.path !== path) removeFile(before.path)
         this.#held.set(digest, { ...held, path, isWhole: true })
       },
@@ -193,7 +192,7 @@ export class Blobs {
     }
   }
 
-  /** What the member brought goes first for its own quota, then of all for that of all. */
+  /** Evicts the owner's blobs to meet its quota, then anyone's to meet the total quota. */
   #makeRoom(owner: string, bytes: number): void {
     const { mostBytes, mostBytesEach, folder } = this.#options
     const isOwn = (held: Held): boolean => held.owner === owner
@@ -206,7 +205,7 @@ export class Blobs {
     }
   }
 
-  /** Removes the least recently used of these, so many bytes; nothing where that cannot be. */
+  /** Frees `bytes` from matching blobs, least recently used first. If it cannot, evicts none. */
   #shrink(isMeant: (held: Held) => boolean, bytes: number): boolean {
     if (bytes <= 0) return true
     const { isNeeded } = this.#options
@@ -233,7 +232,9 @@ export class Blobs {
 
 const isAny = (): boolean => true
 
-/** Gives how much is there of a blob; what is more than all of it is of another try. */
+/**
+ * Hashes a partial file and returns its size. One longer than the blob is stale, and is emptied.
+ */
 async function readThrough(file: FileHandle, hash: Hash, most: number): Promise<number> {
   const { size } = await file.stat()
   if (size > most) {

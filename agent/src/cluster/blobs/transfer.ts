@@ -1,5 +1,5 @@
-// Blobs between members: `get` and `put` by SHA-256, each going on where it was broken off. Who
-// stands still is let go. Not here: where blobs lie and what room there is (store.ts).
+// Transfers blobs between members: `get` and `put` by SHA-256. An interrupted transfer resumes, and
+// a stalled one times out.
 import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import type { Peers } from '../gate/client.ts'
 import type { Call, Calls } from '../gate/handlers.ts'
@@ -7,17 +7,17 @@ import { GateRefusal, type GateStream, type Head } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { type Blobs, digestIn } from './store.ts'
 
-/** Without a byte for so long a transfer is over; the other side tries again. */
+/** A transfer that stalls for this long is aborted; the other side retries. */
 const STILL_MS = 60_000
 const PIECE_BYTES = 256 * 1024
 
-/** Members may do this, and nothing else but say hello. */
+/** Registers `get` and `put`, which any member may call. */
 export function answerBlobs(calls: Calls, blobs: Blobs, clock: Clock): void {
   calls.add('get', { for: 'members', answer: (call) => answerGet(call, blobs, clock) })
   calls.add('put', { for: 'members', answer: (call) => answerPut(call, blobs, clock) })
 }
 
-/** `{ sha256, from }`: the head says how many bytes it has, and the rest is those after `from`. */
+/** Request: `{ sha256, from }`. The reply's head has the size, its body the bytes after `from`. */
 async function answerGet({ ask, lane }: Call, blobs: Blobs, clock: Clock): Promise<void> {
   const from = sizeIn(ask['from'] ?? 0)
   const found = await blobs.open(digestIn(ask['sha256']))
@@ -26,7 +26,10 @@ async function answerGet({ ask, lane }: Call, blobs: Blobs, clock: Clock): Promi
   await sendFile(found.file, from, lane, clock)
 }
 
-/** `{ sha256, bytes }`: the head says from where on to send; the end, that it is kept. */
+/**
+ * Request: `{ sha256, bytes }`. The reply's head has the offset to send from; the end of the stream
+ * confirms that the blob is stored.
+ */
 async function answerPut({ from, ask, lane }: Call, blobs: Blobs, clock: Clock): Promise<void> {
   const [digest, bytes] = [digestIn(ask['sha256']), sizeIn(ask['bytes'])]
   if (blobs.has(digest)) return lane.begin({ from: bytes })
@@ -35,10 +38,7 @@ async function answerPut({ from, ask, lane }: Call, blobs: Blobs, clock: Clock):
   await receive(lane, draft, clock)
 }
 
-/**
- * Fetches a blob of a member into our own, of so many bytes at most; resolves once it is whole and
- * right.
- */
+/** Fetches a member's blob into the local store. Resolves once it is complete and verified. */
 export async function fetchBlob(
   { peers, blobs, clock, self }: Ours,
   id: NodeId,
@@ -61,7 +61,9 @@ export async function fetchBlob(
   }
 }
 
-/** Whether a member has a blob whole: asked for what follows its end it sends nothing of it. */
+/**
+ * Whether a member has the complete blob. It requests an offset past the end, so no data is sent.
+ */
 export async function isStoredOn(peers: Peers, id: NodeId, digest: string): Promise<boolean> {
   try {
     const ask = { kind: 'get', sha256: digest, from: Number.MAX_SAFE_INTEGER }
@@ -75,7 +77,7 @@ export async function isStoredOn(peers: Peers, id: NodeId, digest: string): Prom
   }
 }
 
-/** Gives a member a blob of ours; resolves once it has it whole. */
+/** Sends a local blob to a member; resolves once the member has stored it. */
 export async function sendBlob(
   { peers, blobs, clock }: Pick<Ours, 'peers' | 'clock'> & { blobs: Pick<Blobs, 'open'> },
   id: NodeId,
@@ -91,7 +93,7 @@ export async function sendBlob(
   const { head, lane } = asked
   await sendFile(found.file, sizeIn(head['from']), lane, clock)
   lane.end()
-  // Nothing comes but the end, or why it was not kept.
+  // The reply has no body: the stream either ends or fails with the refusal.
   await still(lane, clock).next()
 }
 
@@ -141,7 +143,7 @@ async function receive(lane: GateStream, draft: Draft, clock: Clock): Promise<vo
   await draft.finish()
 }
 
-/** What a lane brings, until it stands still. */
+/** Yields the stream's data, and throws if it stalls. */
 async function* still(lane: GateStream, clock: Clock): AsyncGenerator<Buffer> {
   const pieces = lane.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>
   for (;;) {

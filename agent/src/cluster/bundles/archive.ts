@@ -1,21 +1,21 @@
-// The files of a bundle as one run of bytes: gzip of an index, one line of JSON, and then all the
-// contents. Equal files make equal bytes. Nothing that is read here is trusted: bounds come first,
-// and a path can lead nowhere but below the folder. Not here: who signed it (bundle.ts).
+// The archive format of a bundle: a one-line JSON index followed by the contents of all files,
+// gzipped. The same files always give the same bytes. Input is untrusted: limits are checked first,
+// and no path can escape the folder.
 import { constants, gunzipSync, gzipSync } from 'node:zlib'
 import { ClusterError } from '../../shared/errors.ts'
 import type { TreeFile } from '../../shared/sys/directory-tree.ts'
 
-/** A role is some dozens of texts; what is large is a blob of its own, or a package. */
+/** A role has a few dozen text files. Large files belong in a separate blob or a package. */
 const FILES_MOST = 4096
 const UNPACKED_MOST_BYTES = 64 * 1024 * 1024
 const PATH_MOST = 200
 /** Each file's entry has at most its path and 24 characters more. */
 const INDEX_MOST_BYTES = FILES_MOST * (PATH_MOST + 24)
 
-/** Letters that mean nothing to a shell or a template; no name is `.` or `..`. */
+/** Only characters that are safe in a shell or a template; no component is `.` or `..`. */
 const PATH = /^(?!\.{1,2}(?:\/|$))[\w.@+-]+(?:\/(?!\.{1,2}(?:\/|$))[\w.@+-]+)*$/
 
-/** In the order of their paths. */
+/** Packs the files, sorted by path. */
 export function packFiles(files: readonly TreeFile[]): Buffer {
   const sorted = files.toSorted((a, b) => (a.path < b.path ? -1 : 1))
   checkPaths(sorted.map(({ path }) => path))
@@ -29,7 +29,7 @@ export function packFiles(files: readonly TreeFile[]): Buffer {
   return gzipSync(all, { level: constants.Z_BEST_COMPRESSION })
 }
 
-/** BUNDLE for whatever packFiles would not have made of any files. */
+/** Throws BUNDLE for any input that packFiles could not have produced. */
 export function unpackFiles(packed: Uint8Array): TreeFile[] {
   const all = inflated(packed)
   const end = all.subarray(0, INDEX_MOST_BYTES).indexOf(10)
@@ -47,7 +47,7 @@ export function unpackFiles(packed: Uint8Array): TreeFile[] {
 
 function inflated(packed: Uint8Array): Buffer {
   try {
-    // Ends as soon as there is more, and not once all of it is in memory.
+    // Stops at the limit, instead of first inflating everything into memory.
     return gunzipSync(packed, { maxOutputLength: UNPACKED_MOST_BYTES + INDEX_MOST_BYTES })
   } catch (cause) {
     if ((cause as { code?: string }).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge()
@@ -75,7 +75,7 @@ function isEntry(entry: unknown): entry is Entry {
   return typeof path === 'string' && isFlag && Number.isSafeInteger(bytes) && Number(bytes) >= 0
 }
 
-/** Each path once, in order, and none both a file and the folder of another. */
+/** Paths must be valid, unique and sorted, and none may be both a file and a folder. */
 function checkPaths(paths: readonly string[]): void {
   const folders = new Set<string>()
   for (const [at, path] of paths.entries()) {
@@ -93,7 +93,7 @@ export function isPath(path: string): boolean {
   return path.length <= PATH_MOST && PATH.test(path)
 }
 
-/** Of files that may be in one bundle. */
+/** Throws if a bundle has too many files or bytes. */
 export function checkBounds(files: number, bytes: number): void {
   if (files > FILES_MOST || bytes > UNPACKED_MOST_BYTES) throw tooLarge()
 }

@@ -7,11 +7,11 @@ import { parseRoleFile, ROLE_FILE, type RoleFile } from './manifest.ts'
 
 export interface InstalledRole {
   readonly role: RoleFile
-  /** Where its paths begin. */
+  /** The folder to which the role's paths are relative. */
   readonly folder: string
 }
 
-/** Those whose files are there. */
+/** Reads the built-in roles that are installed. */
 export function readBuiltIn(root = SHARED_FOLDER): ReadonlyMap<string, InstalledRole> {
   const found = SERVICES.flatMap((name) => {
     const folder = join(root, 'tasks', name)

@@ -1,7 +1,6 @@
-// A bundle: a site's own role as one file, signed by an operator. A line of JSON says what it is
-// and who answers for it, and its files follow (archive.ts). Whoever sends one may send anything,
-// so reading it is total: it is as we would have written it, or BUNDLE. Not here: what becomes of a
-// role that runs.
+// A bundle is a site's role in one file, signed by an operator: a line of JSON with its name and
+// signer, followed by its files (archive.ts). Bundles are untrusted input: anything that this code
+// would not have written is rejected with BUNDLE.
 
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
@@ -18,7 +17,7 @@ import { parseRoleFile, ROLE_FILE, type RoleFile } from './manifest.ts'
 export { compareVersions, type RoleFile } from './manifest.ts'
 
 export interface Bundle {
-  /** SHA-256 of the whole file with its signature: its name everywhere. */
+  /** The SHA-256 of the whole file, signature included. It identifies the bundle. */
   readonly digest: string
   readonly header: Header
   readonly role: RoleFile
@@ -41,7 +40,7 @@ export function buildBundle(folder: string): Buffer {
   )
 }
 
-/** What git keeps and what was built here before is no part of the role. */
+/** Excludes `.git` and bundles from earlier builds. */
 const isMeant = (path: string): boolean => path !== '.git' && !/^[^/]*\.bundle$/.test(path)
 
 function filesOf(folder: string): TreeFile[] {
@@ -54,14 +53,14 @@ function filesOf(folder: string): TreeFile[] {
       })
     }
     all += bytes
-    // Before it is read: a wrong folder may be anything.
+    // Check before reading: a folder named by mistake may be huge.
     checkBounds(files.length + 1, all)
     files.push({ path, isExecutable, content: readFile(join(folder, path)) })
   }
   return files
 }
 
-/** `place`: what messages call the role file. */
+/** `place` is the name of the role file in error messages. */
 function roleOf(files: readonly TreeFile[], place: string): RoleFile {
   const find = (path: string | undefined) => files.find((file) => file.path === path)
   const file = find(ROLE_FILE)
@@ -87,7 +86,7 @@ function roleOf(files: readonly TreeFile[], place: string): RoleFile {
   return role
 }
 
-/** Reads a bundle, signed or not: isSignedFor says who answers for it. */
+/** Reads a bundle without verifying its signature; isSignedFor does that. */
 export function readBundle(bytes: Uint8Array): Bundle {
   const { header, packed } = split(bytes)
   const files = unpackFiles(packed)
@@ -98,14 +97,14 @@ export function readBundle(bytes: Uint8Array): Bundle {
   return { digest: sha256(bytes), header, role, files }
 }
 
-/** The same with the signature of an operator's key, in place of any that it had. */
+/** Returns the bundle signed with an operator's key, replacing any earlier signature. */
 export function signBundle(bytes: Uint8Array, operator: SigningKey, dateS: number): Buffer {
   readBundle(bytes)
   const { header, packed } = split(bytes)
   return withHeader(signHeader(header, operator, dateS), packed)
 }
 
-/** `isOperator`: whether a key was an operator's at that date, and is not taken back. */
+/** `isOperator`: whether a key was an operator's at that date, and is not revoked. */
 export function isSignedFor(
   { header }: Pick<Bundle, 'header'>,
   clusterId: Uint8Array,
@@ -117,8 +116,8 @@ export function isSignedFor(
 }
 
 /**
- * Puts the files into a folder of their own, for root alone, complete or not there at all. Name it
- * by the digest: one that is there already stays as it is.
+ * Unpacks the files atomically into a folder that only root can read. Name the folder by the
+ * digest, because one that already has files is left unchanged.
  */
 export function unpackBundle({ files }: Bundle, folder: string): void {
   const there = entryAt(folder)

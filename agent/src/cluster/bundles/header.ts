@@ -1,6 +1,6 @@
-// The first line of a bundle: which role it has, the digest of the files that follow, and the
-// operator who answers for it. Each says one thing in one spelling, so that nothing can be added
-// which the signature does not cover. Not here: the files (archive.ts).
+// The first line of a bundle: the role's name and version, the digest of the archive, and the
+// operator's signature. Only the canonical encoding is accepted, so nothing can be added that the
+// signature does not cover.
 import { ClusterError } from '../../shared/errors.ts'
 import type { SigningKey } from '../identity/issue.ts'
 import { publicKeyOf } from '../identity/keys.ts'
@@ -10,7 +10,7 @@ import { keyOf, nodeIdOf, parseNodeId } from '../protocol/encoding/node-id.ts'
 export interface Header {
   readonly name: string
   readonly version: string
-  /** Of all that follows the line. */
+  /** The digest and size of the archive that follows the header. */
   readonly sha256: string
   readonly bytes: number
   /** Undefined before an operator has signed it. */
@@ -24,12 +24,12 @@ export interface BundleSignature {
   readonly bytes: Uint8Array
 }
 
-/** The longest there can be has some 450. */
+/** The longest valid header has about 450 bytes. */
 export const HEADER_MOST_BYTES = 1024
-/** Nothing that an operator signs elsewhere begins so. */
+/** Domain separation: nothing else that an operator signs has this prefix. */
 const DOMAIN = 'cluster-os/1 bundle\0'
 
-/** The header that bytes begin with, and where what follows it begins. BUNDLE for other bytes. */
+/** Returns the header and the offset of the archive. Throws BUNDLE if there is no valid header. */
 export function readHeader(bytes: Buffer): { header: Header; end: number } {
   const end = Math.max(bytes.subarray(0, HEADER_MOST_BYTES).indexOf(10), 0)
   return { header: headerOf(bytes.toString('utf8', 0, end)), end: end + 1 }
@@ -70,7 +70,7 @@ export function signHeader(
   return { ...header, signature: { ...by, bytes } }
 }
 
-/** Whether its signature is good, in that cluster; not whether it is by an operator. */
+/** Verifies the signature for this cluster. It does not check that the signer is an operator. */
 export function isHeaderSigned(header: Header, clusterId: Uint8Array): boolean {
   const { signature } = header
   if (signature === undefined) return false
@@ -123,7 +123,7 @@ function objectOf(line: string): Record<string, unknown> {
     const said: unknown = JSON.parse(line)
     if (typeof said === 'object' && said !== null) return said as Record<string, unknown>
   } catch {
-    // Told below, as what is no object.
+    // Invalid JSON gets the same error as a value that is not an object.
   }
   throw noBundle()
 }

@@ -1,6 +1,6 @@
-// The bundles of a site's own roles on this node: what the desired state names is fetched from
-// members, looked at and unpacked, before anybody runs anything of it. Until a new one is there the
-// role rests here, and goes on elsewhere. Not here: what a bundle is (bundle.ts).
+// Installs a site's role bundles on this node. Each bundle in the desired state is fetched from
+// members, verified and unpacked before any of it runs. Until then the role waits on this node
+// only.
 import { join } from 'node:path'
 import type { Clock } from '../../shared/sys/clock.ts'
 import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
@@ -23,12 +23,12 @@ export interface RoleBundlesPort {
   readonly folder: string
   readonly log: (line: string) => void
   readonly desired: () => Desired
-  /** Signed for this cluster, by who is an operator. */
+  /** Whether a valid operator signed the bundle for this cluster. */
   readonly isSigned: (bundle: Signed) => boolean
   readonly read: (digest: string) => Promise<Uint8Array | undefined>
   readonly fetchFrom: (from: NodeId, digest: string) => Promise<void>
   readonly others: () => readonly NodeId[]
-  /** Another role can be run; after the start also once it is known which can. */
+  /** Called when a bundle becomes ready, and once after the first check of all bundles. */
   readonly onReady: () => void
 }
 
@@ -43,12 +43,12 @@ export class RoleBundles {
   readonly #failures = new Map<string, string>()
   /** By role the lowest version that may still be activated: it only rises. */
   readonly #floors: Map<string, string>
-  /** The floors as they are on disk. */
+  /** The contents of the floors file on disk. */
   #kept: string
   #cancel: () => void = () => undefined
   #isLooking = false
   #hasLooked = false
-  /** Also while one is under way, which may be about what was in force before. */
+  /** A check was requested. One that is already running may have read an older configuration. */
   #isAsked = false
   #isClosed = false
 
@@ -61,13 +61,12 @@ export class RoleBundles {
     this.#removeOld()
   }
 
-  /** As it counts now: its operator may have been taken back since, or its floor raised. */
+  /** Revalidated on each call: the signer may have been revoked, or the minimum version raised. */
   ready(role: DesiredRole): ReadyRole | undefined {
     const found = this.#ready.get(role.bundle ?? '')
     return found === undefined || this.#problemOf(role, found) !== undefined ? undefined : found
   }
 
-  /** What a person should know. */
   get warnings(): readonly string[] {
     return [...this.#port.desired().roles.values()].flatMap((role) => {
       const found = this.#ready.get(role.bundle ?? '')
@@ -80,12 +79,12 @@ export class RoleBundles {
     return Object.fromEntries(this.#floors)
   }
 
-  /** Those that are good are known: at the start none is. */
+  /** Whether the first check has finished. Until then, a valid bundle may not be ready yet. */
   get hasLooked(): boolean {
     return this.#hasLooked
   }
 
-  /** The desired state may name others; called as often as one likes. */
+  /** Installs any missing bundles of the desired state. Safe to call at any time. */
   look(): void {
     this.#isAsked = true
     if (this.#isLooking || this.#isClosed) return
@@ -119,7 +118,7 @@ export class RoleBundles {
       this.#cancel = this.#port.clock.after(AGAIN_MS, () => this.look())
   }
 
-  /** False when it is to be tried again. */
+  /** Installs the role's bundle. Returns false if that must be retried. */
   async #take(role: DesiredRole): Promise<boolean> {
     const { name, bundle: digest = '' } = role
     try {
@@ -146,7 +145,7 @@ export class RoleBundles {
   async #bytes(digest: string): Promise<Uint8Array> {
     const { read, fetchFrom, others } = this.#port
     for (const id of [undefined, ...others().slice(0, ASKED_AT_ONCE)]) {
-      // Who cannot be reached, or has it not, leaves it to the next.
+      // If a member is unreachable or lacks the bundle, try the next.
       if (id !== undefined) await fetchFrom(id, digest).catch(() => undefined)
       const bytes = await read(digest)
       if (bytes !== undefined) return bytes
@@ -154,7 +153,7 @@ export class RoleBundles {
     throw new Error(`no member has its bundle ${digest.slice(0, 12)}: cluster-os bundle push`)
   }
 
-  /** Why the role may not be run from it. */
+  /** Why the role must not run from this bundle, if there is a reason. */
   #problemOf({ name }: DesiredRole, bundle: Signed): string | undefined {
     const { role } = bundle
     const floor = this.#floors.get(name)
@@ -174,7 +173,9 @@ export class RoleBundles {
     }
   }
 
-  /** Before any role is taken by them: an agent that starts anew is to know them. */
+  /**
+   * Persists the minimum versions before any bundle is accepted, so that they survive a restart.
+   */
   #keepFloors(): void {
     const text = [...this.#floors].map((pair) => `${pair.join(' ')}\n`).join('')
     if (text === this.#kept) return
@@ -182,7 +183,7 @@ export class RoleBundles {
     this.#kept = text
   }
 
-  /** A run may still be at what was in force a moment ago: only a start clears away. */
+  /** Only at startup: later, a run may still be using the previous configuration's bundle. */
   #removeOld(): void {
     const roles = [...this.#port.desired().roles.values()]
     const isOld = (name: string): boolean => !roles.some(({ bundle }) => bundle === name)

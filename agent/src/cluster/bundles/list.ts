@@ -1,5 +1,5 @@
-// Which bundles a node holds, by the first line of each blob. Anybody in the cluster may have put
-// them there, so what a line says counts only with an operator's signature. Not here: showing them.
+// Lists the bundles on a node by reading the first line of each blob. Any member may have stored
+// them, so a header is trusted only if an operator signed it.
 import { basename } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { filesBelow, openToRead } from '../../shared/sys/large-files.ts'
@@ -14,11 +14,11 @@ export interface HeldBundle {
   readonly sha256: string
   readonly bytes: number
   readonly path: string
-  /** The operator's name; undefined where it is signed by none of this cluster. */
+  /** The operator's name; undefined unless an operator of this cluster signed the bundle. */
   readonly signer: string | undefined
 }
 
-/** By name, the newest version first. `folder`: that of the blobs. */
+/** Sorted by name, then newest version first. `folder` is the blob store. */
 export async function heldBundles(
   folder: string,
   store: Store,
@@ -47,7 +47,7 @@ function signerOf({ signature }: Header, store: Store): string | undefined {
   }
 }
 
-/** Undefined for a blob that is no bundle. */
+/** Undefined for a blob that is not a bundle. */
 async function headerAt(path: string): Promise<Header | undefined> {
   const file = await openToRead(path)
   try {

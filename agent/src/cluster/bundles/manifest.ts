@@ -1,5 +1,4 @@
-// role.yml: what a role of a site's own says about itself. Not here: the bundle it is in
-// (bundle.ts), and its playbook.
+// Parses role.yml, the manifest of a role.
 import { ClusterError } from '../../shared/errors.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
@@ -12,17 +11,17 @@ export interface RoleFile {
   readonly name: string
   /** Three numbers with dots. */
   readonly version: string
-  /** A path in the bundle, as is that of `watch`. */
+  /** A path inside the bundle, like `watch`. */
   readonly playbook: string
-  /** A role of each node by itself may go on without a majority. */
+  /** A role with scope `node` concerns each node separately, so it can run without a quorum. */
   readonly scope: 'cluster' | 'node'
-  /** It moves to a better node only when somebody asks for it. */
+  /** The role moves to a better node only on request. */
   readonly isStateful: boolean
-  /** A program that prints what must not change while nobody changes it. */
+  /** A program that detects drift: its output is constant while the node is unchanged. */
   readonly watch: string | undefined
-  /** Its machines share one, which the cluster makes. */
+  /** The cluster generates a secret that the role's nodes share. */
   readonly hasSecret: boolean
-  /** Left out where the file has none of its keys. */
+  /** Absent if the file has no service keys. */
   readonly service?: ServiceSpec
 }
 
@@ -37,7 +36,7 @@ const KIND: FileKind = {
   names: ['name', 'version', 'playbook', 'scope', 'stateful', 'watch', 'secret', ...SERVICE_KEYS],
 }
 
-/** `file`: what messages call it. BUNDLE with the place of a mistake. */
+/** Throws BUNDLE with the location of a mistake. `file` is the name to use in messages. */
 export function parseRoleFile(text: string, file: string): RoleFile {
   const [root, second] = documentsOf(text, file)
   if (root === undefined) throw new Error('a text has a document')
@@ -65,7 +64,7 @@ export function parseRoleFile(text: string, file: string): RoleFile {
   return service === undefined ? role : { ...role, service }
 }
 
-/** It may be of anybody: whatever is wrong with it is the bundle's mistake, and nobody else's. */
+/** The text is untrusted, so its size is limited and YAML errors are reported as BUNDLE. */
 function documentsOf(text: string, file: string): YamlNode[] {
   const top = { file, line: 1, column: 1 }
   const { code, hint } = KIND
@@ -88,7 +87,7 @@ const name: FieldReader<string> = (node, fail) => {
   throw fail('begins with a letter and has lowercase letters, digits and dashes, at most 32')
 }
 
-/** Each number in one spelling. */
+/** No leading zeros, so that each version has one spelling. */
 const VERSION = /^(?:0|[1-9][0-9]{0,8})(?:\.(?:0|[1-9][0-9]{0,8})){2}$/
 
 const version: FieldReader<string> = (node, fail) => {

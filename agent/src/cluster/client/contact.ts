@@ -6,14 +6,14 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { Request } from './requests.ts'
 
 export interface Contact {
-  /** The lines with which its agent answers. `silenceMs`: 0 for an answer without an end. */
+  /** Yields the lines of the agent's answer. A `silenceMs` of 0 disables the idle timeout. */
   ask(request: Request, silenceMs: number): AsyncIterable<string>
   gate(): Promise<GateMachine>
-  /** Changes to a member that fits, unless this one does. UNREACHABLE where none answers. */
+  /** Switches to a member that fits, unless this one does. Throws UNREACHABLE if none answers. */
   choose(fits: (id: NodeId) => boolean): Promise<void>
 }
 
-/** Undefined where the agent of this machine is meant. Connects only when the contact is used. */
+/** Undefined if the command uses the local agent. Connects only when the contact is used. */
 export type FindContact = () => Promise<Contact | undefined>
 
 const finders = new AsyncLocalStorage<FindContact>()
@@ -22,7 +22,7 @@ export function withContact<T>(find: FindContact, work: () => T): T {
   return finders.run(find, work)
 }
 
-/** Of the running command; it stays valid in callbacks that outlive the caller. */
+/** The running command's finder. It stays valid in callbacks that outlive the caller. */
 export function contactFinder(): FindContact | undefined {
   return finders.getStore()
 }

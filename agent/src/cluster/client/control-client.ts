@@ -1,5 +1,5 @@
-// Asking the agent of this machine, or the contact's, by its socket. Every command about the cluster
-// goes through here, so that a missing agent is told of in one way.
+// The client of the control socket, on this machine or on the contact. All cluster commands use it,
+// so a missing agent is always reported in the same way.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Draft } from '../../engine/inventory/builder.ts'
@@ -10,14 +10,12 @@ import { socketOf } from '../node/settings.ts'
 import { currentContact } from './contact.ts'
 import type { Request } from './requests.ts'
 
-/**
- * More than others take to vote in its place, or a coordinator to go on (cluster/gate/client.ts).
- */
+/** Longer than replacing a voter or reaching a coordinator takes (cluster/gate/client.ts). */
 const OTHERS_MS = 180_000
 
 /**
- * How long the agent may say nothing before it counts as one that stands still, milliseconds; 0:
- * for ever. It answers at once, but for what others do first: vote in its place, or go on.
+ * The idle timeout after which the agent counts as hung; 0 for none. The agent answers at once,
+ * except for `leave` and `resume`, which wait for other nodes.
  */
 export function silenceMs({ ask }: Pick<Request, 'ask'>): number {
   if (ask === 'events') return 0
@@ -28,7 +26,7 @@ export interface AskFlags {
   readonly socket?: string
 }
 
-/** Where the agent of this machine listens: as said, as the environment says, as it is set to. */
+/** The local agent's socket: from the flag, else the environment, else the settings. */
 export function agentSocket(flags: AskFlags, context: CommandContext): string {
   return flags.socket ?? context.environment('CLUSTER_OS_SOCKET') ?? socketOf()
 }
@@ -45,9 +43,7 @@ export function membersReader(
   }
 }
 
-/**
- * Each line of the agent's answer, read as JSON. AGENT when there is none or it may not be asked.
- */
+/** Yields each line of the answer as JSON. Throws AGENT if the agent is unreachable or refuses. */
 export async function* ask<T>(
   request: Request,
   flags: AskFlags,
@@ -60,7 +56,7 @@ export async function* ask<T>(
     for await (const line of remote ?? askUnix(path, JSON.stringify(request), options)) {
       const answer: unknown = JSON.parse(line)
       const error = (answer as { error?: unknown }).error
-      // It says itself why; its journal has no more.
+      // The answer has the full reason, so the hint does not point to the journal.
       if (typeof error === 'string') {
         throw new ClusterError('AGENT', `the agent refused: ${error}`, {
           hint:
@@ -76,7 +72,7 @@ export async function* ask<T>(
   }
 }
 
-/** The only line of an answer. */
+/** For requests with a one-line answer. */
 export async function askOnce<T>(
   request: Request,
   flags: AskFlags,
@@ -86,7 +82,7 @@ export async function askOnce<T>(
   throw failed('the agent ended without an answer')
 }
 
-/** The same; undefined where no agent runs. One that may not be asked is none to go without. */
+/** Like askOnce, but undefined if no agent is running. A permission error still throws. */
 export async function askIfThere<T>(
   request: Request,
   flags: AskFlags,
@@ -100,7 +96,7 @@ export async function askIfThere<T>(
   }
 }
 
-/** Whether a question has failed as no agent runs on this machine. */
+/** Whether a request failed because no agent is running on this machine. */
 export function isNoAgent(error: unknown): boolean {
   const { code } = ((error as ClusterError).cause ?? {}) as { code?: string }
   return code === 'ENOENT' || code === 'ECONNREFUSED'

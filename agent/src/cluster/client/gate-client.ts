@@ -1,5 +1,5 @@
-// The way to members' gates for programs that root runs on a member: with the keys and lists that its
-// agent keeps. Not here: what members are asked.
+// Connects root's programs on a member to other members' gates, using the keys and member lists
+// that the local agent maintains.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Inventory } from '../../engine/inventory/inventory.ts'
@@ -11,19 +11,19 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { contactFinder } from './contact.ts'
 import { type AskFlags, askOnce } from './control-client.ts'
 
-/** Which member a host of the inventory is. */
+/** The node id of an inventory host. */
 export function nodeIn(inventory: Inventory, host: string): NodeId {
   return inventory.hosts.get(host)?.vars.get('cluster_os_node')?.value as NodeId
 }
 
-/** To be closed. `folder`: where the agent has its gate. */
+/** The caller must close the result. `folder` is the agent's gate folder. */
 export function peersOf(self: NodeId, folder = GATE_FOLDER): Peers {
   const find = contactFinder()
   const through = find && (async () => (await find())?.gate())
   return new Peers({ clock: systemClock, self, folder, account: GATE_ACCOUNT, through })
 }
 
-/** As the agent here says. */
+/** Like peersOf, but asks the agent for its id and gate folder. */
 export async function peersHere(
   flags: AskFlags,
   context: CommandContext,

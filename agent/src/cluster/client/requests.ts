@@ -2,7 +2,7 @@
 import type { Card } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 
-/** What is asked about one role. */
+/** The requests whose only parameter is a role. */
 export const ROLE_QUESTIONS = ['work', 'drifted', 'resume', 'removal', 'refresh'] as const
 type RoleQuestion = (typeof ROLE_QUESTIONS)[number]
 
@@ -32,7 +32,7 @@ export interface SleepRequest {
 
 export interface WakeRequest {
   readonly ask: 'wake'
-  /** Their ids. */
+  /** Node ids. */
   readonly nodes: readonly string[]
   /** One that is not up after this time counts as down. */
   readonly limitS: number

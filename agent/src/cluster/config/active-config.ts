@@ -1,7 +1,6 @@
-// The desired state that is in force on this node. When an operator has signed a newer one its
-// document is fetched from members, one after the other, looked at and kept; until then, and where
-// nothing counts any more, what was in force stays so. Not here: who may sign one (identity/), how
-// blobs travel (gate/), and what is done about it.
+// The active configuration of this node. When an operator signs a newer version, its document is
+// fetched from one member after another, validated and stored. The previous version stays active
+// until then, and also if no valid signature remains.
 import { createHash } from 'node:crypto'
 import { isDiskFull } from '../../shared/errors.ts'
 import { type Clock, withLimit } from '../../shared/sys/clock.ts'
@@ -23,51 +22,53 @@ export interface ActiveConfig {
 
 export interface DesiredPort {
   readonly clock: Clock
-  /** Where documents are kept. */
+  /** Where documents are stored. */
   readonly folder: string
   readonly cluster: string
   /** The built-in services that are on by default in this cluster. */
   readonly services?: readonly string[]
   readonly log: (line: string) => void
   readonly gate: ConfigView['gate']
-  /** The newest that counts. */
+  /** The newest valid configuration statement. */
   readonly signed: () => ConfigStatement | undefined
-  /** One that was signed as well and does not count beside it. */
+  /** A conflicting statement that is ignored in favour of `signed`. */
   readonly other: () => ConfigStatement | undefined
   /** The name of an operator. */
   readonly nameOf: (key: Uint8Array) => string
   /** Members that may have a document, in the order in which to ask them. */
   readonly others: () => readonly NodeId[]
-  /** A blob that is here; undefined where it is not. */
+  /** Reads a local blob; undefined if it is missing. */
   readonly read: (digest: string) => Promise<Uint8Array | undefined>
-  /** Has a blob put among ours, from a member; fails where the member has it not. */
+  /** Copies a member's blob into the local store; rejects if the member lacks it. */
   readonly fetchFrom: (from: NodeId, digest: string, bytes: number) => Promise<void>
   readonly keep: (digest: string, bytes: Uint8Array) => Promise<void>
 }
 
-/** What the control socket tells. */
+/** The control socket's answer to `config`. */
 export interface ConfigView {
-  /** Undefined while nobody has configured anything. */
+  /** The active version; undefined before the first configuration. */
   readonly version: number | undefined
-  /** The newest that counts; its document may be on its way. */
+  /** The newest validly signed version. Its document may not have arrived yet. */
   readonly signed: number | undefined
   readonly warning: string | undefined
-  /** Where documents are handed in: the member, and the folder of its gate. */
+  /** Where to upload documents: this member's id and its gate folder. */
   readonly gate: { readonly self: NodeId; readonly folder: string }
   /** The built-in services that are on by default; left out where there are none. */
   readonly services?: readonly string[]
-  /** The last one is in force. */
+  /** Oldest first; the last one is active. */
   readonly documents: readonly StoredDocument[]
-  /** By role, below which version this member activates no bundle, whatever documents say. */
+  /** The minimum bundle version of each role on this member. No configuration can lower it. */
   readonly floors: Readonly<Record<string, string>>
 }
 
 /**
- * Members asked before the next pause. Where one has it and all ask three, four have it after the
- * first round, sixteen after the second.
+ * Members asked per attempt. If one member has the document and all ask three, about four have it
+ * after the first attempt, and sixteen after the second.
  */
 const ASKED_AT_ONCE = 3
-/** Another may have it sooner; what comes later is there at the next look. */
+/**
+ * After this, ask the next member. A late transfer still completes, and the next attempt finds it.
+ */
 const FETCH_MS = 5000
 const isSlow = (): Error => new Error('slow')
 const AGAIN_MS = 1000
@@ -78,9 +79,9 @@ export class DesiredState {
   readonly #callbacks: ((current: ActiveConfig) => void)[] = []
   #documents: readonly StoredDocument[]
   #current: ActiveConfig | undefined
-  /** Of the newest, why it is not in force. */
+  /** Why the newest version is not active. */
   #failure: string | undefined
-  /** The newest when it was last looked for. */
+  /** The digest of the statement whose document was last requested. */
   #sought: string | undefined
   #againMs = AGAIN_MS
   #cancel: () => void = () => undefined
@@ -93,7 +94,7 @@ export class DesiredState {
     if (last !== undefined) this.#current = this.#understood(last)
   }
 
-  /** Undefined while nobody has configured anything. */
+  /** Undefined before the first configuration. */
   get current(): ActiveConfig | undefined {
     return this.#current
   }
@@ -104,12 +105,12 @@ export class DesiredState {
     return { version, desired: withServices(desired, this.#port.services ?? []) }
   }
 
-  /** Calls back whenever another document, or the same of another version, is in force. */
+  /** Calls back whenever a version is activated, even if its text is unchanged. */
   onChange(callback: (current: ActiveConfig) => void): void {
     this.#callbacks.push(callback)
   }
 
-  /** Of a blob: a document that others ask for, or a bundle of a role. */
+  /** Whether a blob must not be evicted: the newest or the active document, or a role's bundle. */
   isNeeded(digest: string): boolean {
     if (digest === this.#port.signed()?.body.document) return true
     const { desired } = this.effective
@@ -129,7 +130,6 @@ export class DesiredState {
     }
   }
 
-  /** What a person should know. */
   get warning(): string | undefined {
     const signed = this.#port.signed()
     if (signed !== undefined) {
@@ -143,7 +143,8 @@ export class DesiredState {
   }
 
   /**
-   * Versions are given one after the other, so that only who did not know of ours has one twice.
+   * Warns of two documents with one version. Versions are sequential, so the other document's
+   * signer did not know of ours.
    */
   #setAside(): string | undefined {
     const other = this.#port.other()?.body
@@ -158,7 +159,7 @@ export class DesiredState {
     )
   }
 
-  /** What members have signed may be another; called as often as one likes. */
+  /** Starts fetching a newly signed version, if there is one. Safe to call at any time. */
   look(): void {
     const signed = this.#port.signed()
     if (this.#isClosed || signed === undefined || signed.digest === this.#sought) return
@@ -174,7 +175,7 @@ export class DesiredState {
     this.#cancel()
   }
 
-  /** Until it is here, or another is wanted. */
+  /** Retries until the document has arrived or is superseded. */
   async #seek(signed: ConfigStatement): Promise<void> {
     const bytes = await this.#document(signed)
     if (this.#isClosed || this.#sought !== signed.digest) return
@@ -183,14 +184,14 @@ export class DesiredState {
     this.#againMs = Math.min(2 * this.#againMs, AGAIN_MOST_MS)
   }
 
-  /** Undefined while no member has it that was asked. */
+  /** Undefined if none of the members that were asked has the document. */
   async #document({ body }: ConfigStatement): Promise<Uint8Array | undefined> {
     const { document, version, bytes } = body
     const { clock, read, fetchFrom, keep, others } = this.#port
     try {
       const here = await read(document)
       if (here !== undefined) return here
-      // Somebody has cleared the blobs, and others may want it from us.
+      // The blob was deleted. Restore it, because other members may request it.
       if (document === this.#current?.digest) {
         const own = Buffer.from(this.#current.text)
         await keep(document, own)
@@ -213,7 +214,7 @@ export class DesiredState {
     return undefined
   }
 
-  /** False when it is to be tried again. */
+  /** Validates and activates a document. Returns false if that must be retried. */
   #take(signed: ConfigStatement, bytes: Uint8Array): boolean {
     if (this.#isInForce(signed)) return true
     const { version, document: digest, date, signer } = signed.body
@@ -246,7 +247,7 @@ export class DesiredState {
     return true
   }
 
-  /** Another version of this program may have signed what this one does not know. */
+  /** Parsing may fail: another release may have signed keys that this one does not know. */
   #understood({ version, digest, date, text }: StoredDocument): ActiveConfig | undefined {
     try {
       return { version, digest, date, text, desired: parseDesired(text, `version ${version}`) }
@@ -259,7 +260,7 @@ export class DesiredState {
   #fail(version: number, error: unknown): void {
     const reason = error instanceof Error ? error.message : String(error)
     const failure = `configuration version ${version} cannot be activated here: ${reason}`
-    // It is tried again and again.
+    // Log once, not on every retry.
     if (failure !== this.#failure) this.#port.log(`config: ${failure}`)
     this.#failure = failure
   }

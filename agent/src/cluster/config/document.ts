@@ -1,6 +1,5 @@
-// The desired state of a cluster: a document of an operator that says which roles there are and
-// with which variables; all of it optional. Its words: docs/operate/configuration.md. Not here: who
-// signed it and how members get it (active-config.ts), and bundles.
+// Parses the cluster's desired state: the operator's document that lists the roles and their
+// variables. Every key is optional; see docs/operate/configuration.md.
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
 import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
@@ -23,7 +22,7 @@ export interface DesiredRole {
   /** No bundle of a lower version may be activated any more. */
   readonly floor: string | undefined
   readonly isOff: boolean
-  /** Its coordinator rests until then, in milliseconds since 1970. */
+  /** The end of the role's pause, in milliseconds since 1970. */
   readonly pausedUntilMs: number | undefined
   readonly vars: Readonly<Record<string, unknown>>
   /** The role runs only on members of this group. */
@@ -49,12 +48,12 @@ export interface Desired {
   readonly initialRoles?: readonly string[]
 }
 
-/** One node may coordinate all of them, besides the voters. */
+/** One node must be able to coordinate all roles, and the voters' role needs one of its leases. */
 const ROLES_MOST = LEADER_LEASES_MOST - 1
 
 const builtIn = new Map(BUILT_IN.map(({ name }) => [name, makeRole(name, {})]))
 
-/** Of a cluster that nobody has configured, and what an empty document says. */
+/** The desired state of an unconfigured cluster, and of an empty document. */
 export const NOTHING_DESIRED: Desired = { roles: builtIn, vars: {} }
 
 export function makeRole(name: string, said: Partial<DesiredRole>): DesiredRole {
@@ -62,7 +61,7 @@ export function makeRole(name: string, said: Partial<DesiredRole>): DesiredRole 
   return { name, ...nothing, isOff: false, ...said }
 }
 
-/** Throws YAML_SYNTAX or DESIRED at the place of a mistake. */
+/** Throws YAML_SYNTAX or DESIRED with the location of a mistake. */
 export function parseDesired(text: string, file: string): Desired {
   const start = { file, line: 1, column: 1 }
   if (Buffer.byteLength(text) > DOCUMENT_MOST_BYTES) {
@@ -171,7 +170,7 @@ function readFailover(node: YamlNode, name: string): number {
   throw bad(node.at, `${name} must be ${FAILOVER_AFTER}`)
 }
 
-/** In one spelling, to the second. */
+/** Accepts one format only: UTC, to the second. */
 function readTime(node: YamlNode, name: string): number {
   const isTime = node.kind === 'scalar' && /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(node.text)
   const ms = isTime ? Date.parse(node.text) : Number.NaN
@@ -179,7 +178,7 @@ function readTime(node: YamlNode, name: string): number {
   throw bad(node.at, `${name} must be a time in UTC such as 2026-12-18T20:00:00Z`)
 }
 
-/** Texts may hold templates: an operator is an author, and their playbook renders them. */
+/** Strings may contain templates: operators are trusted like playbook authors. */
 function readVars(node: YamlNode, what: string): Record<string, Plain> {
   const entries = entriesOf(node, what).map(({ key, value }): [string, Plain] => {
     if (!/^[A-Za-z_]\w*$/.test(key.text) || typeof key.value !== 'string') {
@@ -198,7 +197,7 @@ function readVars(node: YamlNode, what: string): Record<string, Plain> {
   return Object.fromEntries(entries)
 }
 
-/** What JSON can say: the same at every member, whatever reads it. */
+/** Accepts only JSON values, so that every reader on every member gets the same value. */
 function readPlain(node: YamlNode): Plain {
   if (node.kind === 'sequence') return node.items.map(readPlain)
   if (node.kind === 'mapping') {

@@ -75,7 +75,7 @@ function putInto(text: string, node: YamlNode, own: ScalarNode | undefined, said
     const at = offsetOf(text, { ...own.at, line: own.at.line + 1, column: 1 })
     return splice(text, at, at, `${' '.repeat((node.entries[0]?.key.at.column ?? 1) - 1)}${said}\n`)
   }
-  // Nothing, or a word for it, behind the colon.
+  // The value is null: either empty, or a word such as `null` or `~`.
   const colon = offsetOf(text, own.at) + lengthOf(own) + 1
   const end = lengthOf(node) === 0 ? colon : offsetOf(text, node.at) + lengthOf(node)
   return splice(text, colon, end, ` {${said}}`)
@@ -90,7 +90,7 @@ export function withoutKey(text: string, path: readonly string[]): string {
   const before = text.slice(0, offsetOf(text, entry.key.at))
   const after = text.slice(endOf(text, node, entry))
   if (!isInBraces(text, node)) {
-    // A comment behind it stays in its line.
+    // A trailing comment is preserved.
     const isAlone = /^[ \t]*(?:\r?\n|$)/.test(after)
     return isAlone ? before.replace(/ *$/, '') + after.replace(/^[ \t]*\r?\n?/, '') : before + after
   }
@@ -98,7 +98,7 @@ export function withoutKey(text: string, path: readonly string[]): string {
   return isLast ? before.replace(/\s*,\s*$/, '') + after : before + after.replace(/^\s*,\s*/, '')
 }
 
-/** The offset behind the entry's value. */
+/** The offset after the entry's value. */
 function endOf(text: string, parent: MappingNode, entry: MappingNode['entries'][number]): number {
   const { key, value } = entry
   const start = offsetOf(text, key.at)
@@ -114,7 +114,7 @@ function endOf(text: string, parent: MappingNode, entry: MappingNode['entries'][
   return start + (new RegExp(`^[^\\n]*${deeper}`).exec(text.slice(start))?.[0].length ?? 0)
 }
 
-/** The offset behind the bracket that closes the one at `start`. */
+/** The offset after the bracket that closes the one at `start`. */
 function closingOf(text: string, start: number): number {
   let depth = 0
   const tokens = /(?<=[\s,[{:])(?:"(?:[^"\\]|\\.)*"|'[^']*')|\s#.*|[[\]{}]/g
@@ -133,7 +133,7 @@ function isInBraces(text: string, { at }: MappingNode): boolean {
   return text[offsetOf(text, at)] === '{'
 }
 
-/** Of a scalar in one line. */
+/** The length of a single-line scalar, including its quotes. */
 function lengthOf(node: YamlNode): number {
   if (node.kind !== 'scalar') return 0
   return node.text.length + (node.style === 'plain' ? 0 : 2)

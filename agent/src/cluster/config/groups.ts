@@ -8,7 +8,7 @@ export interface Group {
   readonly nodes?: readonly string[]
   /** A member must have all of these. */
   readonly labels?: Readonly<Record<string, string>>
-  /** So many of the members that match are chosen, and the choice is recorded. */
+  /** This many of the matching members are chosen, and the choice is recorded. */
   readonly count?: number
   /** A chosen member that is down for this long is replaced. */
   readonly replaceAfterMs: number

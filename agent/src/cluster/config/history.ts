@@ -1,5 +1,5 @@
-// Documents of desired state that were in force on this node, as a file: what is in force outlives
-// the agent, and people see what was before. Not here: which is to be in force (active-config.ts).
+// Stores the configurations that were active on this node, so that the current one survives a
+// restart and operators can see earlier ones.
 import { join } from 'node:path'
 import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
 
@@ -17,9 +17,9 @@ export interface StoredDocument {
 }
 
 interface Written {
-  /** Another cluster's are not ours. */
+  /** A file from another cluster is ignored. */
   readonly cluster: string
-  /** The last one is in force. */
+  /** Oldest first; the last one is active. */
   readonly documents: readonly StoredDocument[]
 }
 
@@ -27,7 +27,7 @@ const DOCUMENTS_MOST = 20
 
 const fileIn = (folder: string): string => join(folder, 'desired')
 
-/** Gives those that are kept: the last ones. */
+/** Stores only the most recent documents, and returns those. */
 export function storeDocuments(
   folder: string,
   cluster: string,
@@ -40,7 +40,7 @@ export function storeDocuments(
   return last
 }
 
-/** Of a file that does not read nothing: members have what is in force. */
+/** An unreadable file counts as empty: other members have the active configuration. */
 export function storedDocuments(folder: string, cluster: string): readonly StoredDocument[] {
   try {
     const text = Buffer.from(readIfThere(fileIn(folder)) ?? []).toString('utf8')

@@ -1,13 +1,12 @@
-// A document of desired state with a role paused, or paused no more. Its text is changed at that
-// one place: all else that an operator has written there stays, comments too. Not here: what a
-// pause means (cluster/reconciler/scheduler/rounds.ts).
+// Pauses or unpauses a role in the text of a configuration. Only that key changes; all other text
+// is preserved, including comments.
 import { ClusterError } from '../../shared/errors.ts'
 import { type Desired, parseDesired, withServices } from './document.ts'
 import { withoutKey, withValue } from './edit.ts'
 
 const KEY = 'paused'
 
-/** `until`: as a document has it, `2026-12-18T20:00:00Z`; undefined for no pause. */
+/** `until` has the document's format, `2026-12-18T20:00:00Z`; undefined removes the pause. */
 export function withPause(text: string, role: string, until: string | undefined): string {
   const path = ['roles', role, KEY]
   const changed = until === undefined ? withoutKey(text, path) : withValue(text, path, until)
@@ -25,7 +24,7 @@ export function withPause(text: string, role: string, until: string | undefined)
 const told = ({ roles, vars }: Desired): string =>
   JSON.stringify([[...roles].toSorted(([a], [b]) => (a < b ? -1 : 1)), vars])
 
-/** There are many ways to write YAML, and what is signed must mean what was asked for. */
+/** Checks before signing that only the pause has changed, since YAML has many spellings. */
 function isSameBut(text: string, changed: string, role: string, until?: string): boolean {
   // A service that is on by default is not in the text yet.
   const before = withServices(parseDesired(text, 'the configuration'), [role])

@@ -5,7 +5,7 @@ import type { MappingEntry, YamlNode } from '../../shared/yaml/node.ts'
 
 export type Reader<T> = (node: YamlNode, name: string) => T
 
-/** By its text: `1.10` and sixty-four digits would be numbers, and `off` a boolean. */
+/** Matches the source text: YAML would read `1.10` or 64 digits as a number, `off` as a boolean. */
 export function matching(pattern: RegExp, shape: string): (node: YamlNode, name: string) => string {
   return (node, name) => {
     if (node.kind === 'scalar' && pattern.test(node.text)) return node.text
@@ -32,7 +32,7 @@ export function readKeys<R extends Readers>(
   return Object.fromEntries(said) as Said<R>
 }
 
-/** Nothing has no entries. */
+/** A missing or null node counts as an empty mapping. */
 export function entriesOf(node: YamlNode | undefined, what: string): readonly MappingEntry[] {
   if (node === undefined || (node.kind === 'scalar' && node.value === null)) return []
   if (node.kind === 'mapping') return node.entries

@@ -1,6 +1,5 @@
-// A signed document of desired state as one file, for the way to a member: its first line is the
-// statement, a comment to YAML, and the rest is the document byte for byte. Not here: who makes it
-// (commands/), and what a document says (document.ts).
+// A signed configuration as one file that can be carried to a member. The first line is the
+// statement, as a YAML comment; the rest is the document, byte for byte.
 import { ClusterError } from '../../shared/errors.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import { isRefused } from '../protocol/encoding/decode-error.ts'
@@ -13,12 +12,12 @@ export function signedText({ bytes }: ConfigStatement, document: string): string
 }
 
 export interface SignedDocument {
-  /** Undefined where the file is a document and no more. */
+  /** Undefined if the file is unsigned. */
   readonly signed: ConfigStatement | undefined
   readonly document: string
 }
 
-/** DESIRED when the document is not what was signed. */
+/** Throws DESIRED if the document differs from the one that was signed. */
 export function readSigned(text: string, file: string): SignedDocument {
   if (!text.startsWith(BEGINNING)) return { signed: undefined, document: text }
   const end = text.indexOf('\n')

@@ -55,7 +55,7 @@ export function uidFor(name: string, taken: readonly number[] = []): number {
   }
 }
 
-/** Of a shared group that a node does not have yet. */
+/** The gid for a shared group that a node does not have yet. */
 export const gidFor = (name: string): number => GIDS.first + (hashOf(name) % GIDS.count)
 
 const readName = matching(

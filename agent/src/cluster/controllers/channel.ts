@@ -9,13 +9,13 @@ import { brief } from '../node/published.ts'
 import { OVERDUE_MS } from '../rollout/readiness.ts'
 import { parseValues } from '../rollout/values.ts'
 
-/** Of the view and of the status. Added fields do not change it. */
+/** The format version of views and statuses. Adding a field does not change it. */
 export const CONTRACT_VERSION = 1
 const MAX_STATUS_CHARS = 2 ** 20
 const STATES = ['ready', 'working', 'failed'] as const
 
 export interface ControllerStatus {
-  /** Of the view that it answers. */
+  /** The revision of the view that this status answers. */
   readonly revision: number
   readonly state: (typeof STATES)[number]
   readonly message: string
@@ -31,13 +31,13 @@ export interface ChannelPort {
 }
 
 export class Channel {
-  /** Undefined while no controller is connected that has answered. */
+  /** Undefined until a connected controller has answered. */
   status: ControllerStatus | undefined
-  /** No status has come for too long, and nobody is connected or the controller keeps ending. */
+  /** No status has arrived for too long, and the controller is not connected or keeps exiting. */
   isDead = false
   readonly #port: ChannelPort
   readonly #server: Promise<UnixServer | undefined>
-  /** With the last view that each was sent. */
+  /** Each client, with the last view that it was sent. */
   readonly #clients = new Map<Duplex, string>()
   #controller: Duplex | undefined
   #view = ''

@@ -42,7 +42,7 @@ export class Controller {
     this.#start()
   }
 
-  /** `version`: of the role, if its last run here has succeeded. */
+  /** `version` is the role's version, given only if its last run here succeeded. */
   send(view: object, version = this.#applied.version): void {
     if (version !== this.#applied.version) this.#applied = { version, revision: ++this.#revision }
     this.#channel.send({ ...view, revision: this.#revision })

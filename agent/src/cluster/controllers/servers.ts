@@ -66,7 +66,7 @@ export class Servers {
     ])
     const pool = this.#pool(known, { ...spec, replaceAfterMs: replaceAfterMs(work, spec) }, seen)
     const term = pausedUntilMs === undefined ? this.#port.token(role)?.term : undefined
-    // A member whose details are still on their way may know a newer set.
+    // A member whose details have not arrived yet may know a newer set.
     const hasAll = seen.members.every((each) => !isPresent(each) || each.details !== undefined)
     const mayDecide =
       term !== undefined && hasAll && (known !== undefined || !isStarting(work, seen))
@@ -126,7 +126,7 @@ function isStarting(work: RoleWork, { members, values }: Observed): boolean {
   })
 }
 
-/** Its other fields are only compared, so a value of the wrong type counts as absent. */
+/** Only `adopt` is validated. Other fields are just compared, so a wrong type counts as absent. */
 function serverReport(values: Values | undefined): sets.ServerReport | null {
   if (values === undefined) return {}
   if (typeof values['server'] !== 'object' || values['server'] === null) return null

@@ -14,7 +14,7 @@ export interface GuardSpec {
 }
 
 export interface RunningGuard {
-  /** Resolves once the units have stopped, to how that came about. */
+  /** Resolves to the reason once the units have stopped. */
   readonly ended: Promise<string>
   /** `deadlineMs`: since boot. */
   extend(deadlineMs: number): void
@@ -35,11 +35,11 @@ export type Guard = (
 ) => RunningGuard
 
 export interface GuardFolders {
-  /** For the deadline and the health; on no disk. */
+  /** Holds the deadline and health files; on a tmpfs. */
   readonly run: string
   /** Where snapshots are written. */
   readonly spool: string
-  /** This node's id, as the names of its own snapshots have it. */
+  /** This node's short id, as used in the names of its snapshots. */
   readonly maker: string
 }
 
@@ -110,7 +110,7 @@ export function systemdGuard(
     let isWanted = true
     for (const name of ['health', 'stop', 'unsaved']) removeFile(join(run, name))
     const start = async (): Promise<string> => {
-      // One that an earlier agent has left.
+      // Stop any guard left by an earlier agent.
       await stopUnit()
       removeFile(join(run, 'health'))
       if (!isWanted) return 'stopped'

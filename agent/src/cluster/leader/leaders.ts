@@ -28,7 +28,7 @@ export interface LeadersPort {
   readonly placement: () => Placement
   readonly isOn: (role: string) => boolean
   readonly isApplied: (work: RoleSpec) => boolean
-  /** Since this node last heard from that one. */
+  /** Time since this node last received a message from that one. */
   readonly silenceMs: (id: NodeId) => number
   readonly isRevoked: (id: NodeId) => boolean
   readonly onChange: () => void
@@ -38,7 +38,7 @@ interface Entry {
   readonly leadership: Leadership
   readonly standby: Standby
   readonly replication: Replication
-  /** The last that was known: a service keeps running while its next bundle is on the way. */
+  /** The last known specification: a service keeps running while its next bundle is fetched. */
   work: RoleSpec | undefined
 }
 
@@ -113,7 +113,7 @@ export class Leaders {
     const working = eligible.filter((each) => !hasFailed(each))
     const inService = working.filter(({ details }) => details?.maintenance !== true)
     const best = [inService, working].find((each) => each.length > 0) ?? eligible
-    // Among equals, each role that has state starts at another node, so that one death stops few.
+    // Rotate equally ranked nodes for each stateful role, so that one failure stops few services.
     const stateful = [...this.#entries].filter(
       ([, each]) => each.work?.service?.leader?.state.length,
     )

@@ -13,9 +13,9 @@ import type { Guard, GuardSpec, RunningGuard } from './guard.ts'
 
 export interface Lease {
   readonly term: number
-  /** By `now`. */
+  /** On the clock of the port's `now`. */
   readonly untilMs: number
-  /** The node before has handed the role over. */
+  /** The previous holder has handed the role over. */
   readonly wasMoved: boolean
 }
 
@@ -23,7 +23,7 @@ interface MemberClaim extends LeaderClaim {
   readonly id: NodeId
   readonly isPresent: boolean
   readonly isSuspect?: boolean
-  /** Since this node last heard from it. */
+  /** Time since this node last received a message from the member. */
   readonly silenceMs?: number
 }
 
@@ -72,9 +72,11 @@ const TICK_MS = 1000
 const STARTING_TICK_MS = 250
 /** News that a leader has stopped may arrive after the role that it has handed over. */
 const MOVED_PATIENCE_MS = 2000
-/** A leader whose service does not answer for this long gives way. */
+/** A leader whose service does not answer for this long steps down. */
 const UNHEALTHY_MS = 60_000
-/** A service that is starting, or nodes that are coming back, get this long without a complaint. */
+/**
+ * Grace period before a starting service, or a wait for restarting nodes, is reported as a fault.
+ */
 const QUIET_MS = 20_000
 const REST_MS = 3000
 const PREPARE_AGAIN_MS = 1000
@@ -149,7 +151,7 @@ export class Leadership {
     return { ...claim, isReady, ...(copies === undefined ? {} : { copies }), ...message }
   }
 
-  /** The lease has ended, even if this node has it again by the next look. */
+  /** Records a break in the lease, even if this node regains it before the next check. */
   leaseEnded(): void {
     this.#held = undefined
     if (this.#stage?.phase === 'starting') this.#stage = undefined
@@ -182,7 +184,7 @@ export class Leadership {
     this.look()
   }
 
-  /** For good, as the agent ends or the node leaves. */
+  /** Steps down permanently, because the agent is stopping or the node is leaving. */
   close(): Promise<void> {
     this.#isClosed = true
     return this.stepDown()
@@ -257,9 +259,7 @@ export class Leadership {
       this.#start(stage.prepared.restore, lease, view)
   }
 
-  /**
-   * Another node that still runs the service. One that never takes the role back counts no more.
-   */
+  /** Another node that still runs the service. It is ignored if it fails to take the role back. */
   #incumbent(nowMs: number, { claims, failoverAfterMs }: LeaderView): MemberClaim | undefined {
     const [found] = claims
       .filter(({ phase, isPresent }) => phase === 'running' && isPresent)
@@ -275,7 +275,7 @@ export class Leadership {
     const before = (this.#held?.term ?? 0) - 1
     const isFree = claims.some(({ phase, term }) => phase === 'released' && term === before)
     if (before === 0 || isFree) return 0
-    // The last leader may have gone by a longer time, of a configuration that this node lacks.
+    // The last leader may have used a longer timeout, from a configuration that this node lacks.
     const [last] = claims.toSorted((a, b) => b.term - a.term)
     return waitMs(Math.max(failoverAfterMs, Math.min(last?.failoverAfterMs ?? 0, 3_600_000)))
   }

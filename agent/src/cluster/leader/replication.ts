@@ -83,7 +83,7 @@ export class Replication implements ServiceState {
     const { snapshots } = standby
     await this.#running
     makePrivateFolder(snapshots.folder)
-    // One from an earlier leadership of this node; a newer state may exist by now.
+    // Discard a snapshot from this node's earlier term; a newer state may exist by now.
     removeFile(join(snapshots.folder, 'taken'))
     this.#stored.clear()
     this.#holders = undefined
@@ -144,14 +144,14 @@ export class Replication implements ServiceState {
     const missing = holders.nodes.filter(
       (id) => !isRevoked(id) && !answers.some((each) => each.id === id),
     )
-    // One that is up may have a newer snapshot than those that have answered.
+    // A holder that is up may have a newer snapshot than those that have answered.
     const isAwaited = missing.some((id) => present().includes(id)) && !this.#isOverdue()
     if (missing.length === 0 || (isFound && !isAwaited)) return answers
     const names = missing.map(named).join(', ')
     throw new Error(`waiting for the state on ${names}: start one of them, or revoke all of them`)
   }
 
-  /** A holder that is up and does not answer is waited for only so long. */
+  /** Limits the wait for a holder that is up but does not answer. */
   #isOverdue(): boolean {
     const nowMs = this.#port.clock.now()
     this.#awaitedSinceMs ??= nowMs
@@ -226,7 +226,7 @@ export class Replication implements ServiceState {
     const warnings: Warning[] = []
     if (isLate) {
       const what = `a failover from ${named(self)} may lose recent changes: ${problem}`
-      // A temporary name would be news at each try.
+      // Strip the temporary file name, or the warning would change on every attempt.
       const steady = brief(what.replace(/\w+\.part/, ''))
       warnings.push({ what: steady, fix: 'check the free space in /var on the nodes' })
     }

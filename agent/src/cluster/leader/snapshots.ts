@@ -31,7 +31,7 @@ const NAME = /^(\d{1,15})-(\d{1,15})-([0-9a-f]{12})-([0-9a-f]{64})\.tar\.gz$/
 export const nameOf = ({ term, sequence, maker, sha256 }: Snapshot): string =>
   `${term}-${sequence}-${maker}-${sha256}.tar.gz`
 
-/** Undefined for anything that is no snapshot's name. */
+/** Undefined unless `name` is a valid snapshot name. */
 export function snapshotNamed(name: unknown): Snapshot | undefined {
   const [, term, sequence, maker = '', sha256] =
     NAME.exec(typeof name === 'string' ? name : '') ?? []
@@ -70,7 +70,7 @@ export class Snapshots {
     return (await openToRead(this.pathOf(snapshot))).createReadStream()
   }
 
-  /** Sets a file aside whose content is not what its name says. */
+  /** Verifies the checksum, and sets a corrupt file aside. */
   async isIntact(snapshot: Snapshot): Promise<boolean> {
     if ((await digestOf(await this.read(snapshot))) === snapshot.sha256) return true
     renameFile(this.pathOf(snapshot), join(this.folder, 'damaged.tar.gz'))
@@ -96,7 +96,7 @@ export class Snapshots {
       await settle(file, part, this.pathOf({ ...position, maker, sha256 }))
       this.#prune()
     } catch (error) {
-      // The guard takes no other until the state changes.
+      // Put the snapshot back: the guard takes no new one until the state changes.
       if (fileKind(taken) === undefined && fileKind(part) !== undefined) renameFile(part, taken)
       throw error
     } finally {

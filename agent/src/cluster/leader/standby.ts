@@ -13,7 +13,7 @@ export interface Holders extends Position {
   readonly nodes: readonly NodeId[]
 }
 
-/** Undefined for anything else: it comes from other nodes. */
+/** Validates input from another node; undefined if it is malformed. */
 export function readHolders(said: unknown): Holders | undefined {
   const { term, sequence, nodes } = (said ?? {}) as Record<string, unknown>
   if (!Number.isSafeInteger(term) || !Number.isSafeInteger(sequence)) return undefined

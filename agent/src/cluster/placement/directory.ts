@@ -35,7 +35,7 @@ export interface Chooser {
   readonly hasLease: boolean
 }
 
-/** Nodes that are gone; the oldest are forgotten first. */
+/** Limit on remembered former members; the oldest are forgotten first. */
 const GONE_MOST = 1000
 
 const choicesOf = ({ details }: PlacedMember): Choices | undefined => details?.cluster?.choices

@@ -1,4 +1,4 @@
-// Which members the groups of the configuration have, and the choice of those that go by count.
+// Group membership, including the choice of nodes for groups with a `count`.
 import type { Group, Groups } from '../config/groups.ts'
 import { groupName, labelGroup } from '../node/live-inventory.ts'
 import type { MemberView } from '../node/member-view.ts'

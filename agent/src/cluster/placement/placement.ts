@@ -1,5 +1,6 @@
 // Where everything is: each member's name and groups, and each service's leader and address. A pure
-// function of the configuration and of what members have signed, so all members come to the same.
+// function of the configuration and of what members have signed, so all members get the same
+// result.
 import { createHash } from 'node:crypto'
 import type { Groups } from '../config/groups.ts'
 import { groupName } from '../node/live-inventory.ts'
@@ -19,7 +20,7 @@ export interface Leader {
 
 export interface Placement {
   readonly members: readonly PlacedMember[]
-  /** Those of the configuration and of services, whether they have members or not. */
+  /** The groups of the configuration and of services, whether they have members or not. */
   readonly groups: readonly string[]
   /** By role; only leaders that are up. */
   readonly leaders: ReadonlyMap<string, Leader>
@@ -92,7 +93,8 @@ export function place(input: PlacementInput): Placement {
       ),
       ...(isPresent(member) ? leads.map(({ service }) => service?.leader?.nodeRole) : []),
     ].filter((name) => name !== undefined)
-    // A leader that is held dead keeps the address until another claims it: it may only be slow.
+    // A leader that is considered dead keeps the address until another claims it: it may only be
+    // slow.
     const serviceAddresses = leads.flatMap(({ role }) => addresses.get(role) ?? [])
     return {
       ...member,
@@ -128,7 +130,7 @@ function newestClaim(
   return newest?.claim.phase === 'released' ? undefined : newest
 }
 
-/** Each address follows from the role's name, and steps aside for those of members. */
+/** Each address is a hash of the role's name, rehashed if the address is taken. */
 function addressesOf(
   led: readonly RoleSpec[],
   members: readonly MemberView[],

@@ -15,7 +15,7 @@ export class Stored<T> {
     try {
       this.#value = (JSON.parse(readTextIfThere(file) ?? 'null') as T | null) ?? initial
     } catch {
-      // It starts over.
+      // Fall back to the initial value.
     }
     this.#written = JSON.stringify(this.#value ?? null)
   }

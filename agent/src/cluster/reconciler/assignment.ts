@@ -55,7 +55,7 @@ export interface PlaybookView {
   readonly without?: string
 }
 
-/** What the agent finds by the role's receipt. An older agent has none of it. */
+/** What the agent derives from the role's receipt. Older agents omit these fields. */
 export interface PlayStatus {
   readonly inputs?: Readonly<Record<string, string>>
   /** Why the play has to run here; empty if it need not. */
@@ -97,7 +97,7 @@ export const hasReceipts = ({ role, service }: RoleSpec): boolean =>
 export interface RoleWork extends RoleSpec, Pick<PlaybookView, 'data'> {
   readonly isStateful: boolean
   readonly hasSecret?: true
-  /** Of a removal: the role's `after`. Those roles are removed later. */
+  /** For a removal: the role's `after`. Those roles are removed later. */
   readonly after?: readonly string[]
 }
 

@@ -1,13 +1,12 @@
-// What a member remembers of a role between two visits of its coordinator: what its last good run
-// rested on, and how often it has failed since. It lies on the member, so that the next coordinator
-// finds it. Not here: journals of runs (journal/).
+// A role's run history on a member: the input digest of its last successful run, and the failures
+// since. It is stored on the member, so that it survives a change of coordinator.
 import { join } from 'node:path'
 import { makeFolders, readTextIfThere, writeAtomic } from '../../shared/sys/files.ts'
 
 export interface RunHistory {
-  /** By play: what its last run that went well rested on, but for the other members. */
+  /** By play: the input digest of its last successful run, excluding other members' data. */
   readonly good: Readonly<Record<string, string>>
-  /** By play: runs that failed one after the other, on which basis, and when the next may be. */
+  /** By play: its consecutive failures, their input digests, and the end of the backoff. */
   readonly failing: Readonly<Record<string, Failing>>
 }
 
@@ -20,7 +19,7 @@ export interface Failing {
   readonly reason: string
 }
 
-/** Doubled with each failure. */
+/** The initial backoff, doubled with each failure. */
 const FIRST_MS = 10_000
 const MOST_MS = 3_600_000
 const QUARANTINE_COUNT = 5
@@ -28,10 +27,7 @@ const QUARANTINE_COUNT = 5
 const FILE = 'tried.json'
 const NOTHING: RunHistory = { good: {}, failing: {} }
 
-/**
- * Where changes lie that no coordinator has heard of; see
- * cluster/reconciler/member/unreported-changes.ts.
- */
+/** The file of unacknowledged changes; see cluster/reconciler/member/unreported-changes.ts. */
 export const unreportedFile = (folder: string, play: number): string =>
   join(folder, `untold-${play}`)
 
@@ -40,7 +36,7 @@ export function readRunHistory(folder: string): RunHistory {
     const text = readTextIfThere(join(folder, FILE))
     return text === undefined ? NOTHING : { ...NOTHING, ...(JSON.parse(text) as RunHistory) }
   } catch {
-    // Whoever has forgotten it tries once more than was needed.
+    // A lost history costs only one extra attempt.
     return NOTHING
   }
 }
@@ -50,7 +46,7 @@ export function writeRunHistory(folder: string, tried: RunHistory): void {
   writeAtomic(join(folder, FILE), Buffer.from(JSON.stringify(tried)), 0o600)
 }
 
-/** Undefined where it may be tried: on another basis nothing has failed yet. */
+/** Undefined if the play may run. A backoff applies only while the input digest is unchanged. */
 export function activeBackoff(
   { failing }: RunHistory,
   play: string,
@@ -58,13 +54,13 @@ export function activeBackoff(
   nowMs: number,
 ): Failing | undefined {
   const found = failing[play]
-  // A clock that was ahead when it failed says nothing.
+  // Ignore a backoff beyond the maximum: the clock was ahead when the play failed.
   const restMs = found === undefined ? 0 : found.untilMs - nowMs
   const isResting = found?.basis === basis && restMs > 0 && restMs <= MOST_MS
   return isResting ? found : undefined
 }
 
-/** It failed so often that others do not wait for it, and people are told. */
+/** The play has failed so often that other members no longer wait for it, and users are warned. */
 export function isQuarantined(failing: Failing | undefined): boolean {
   return failing !== undefined && failing.count >= QUARANTINE_COUNT
 }
@@ -80,8 +76,8 @@ export function afterRun({ good, failing }: RunHistory, play: string, end: End):
   const { [play]: before, ...others } = failing
   const { basis, ownBasis, failure, atMs } = end
   if (failure === undefined) return { good: { ...good, [play]: ownBasis }, failing: others }
-  // Others that come and go have it tried again at once. That is no reason to count anew, or it
-  // would never be in quarantine, and none to count on, or it would be there within seconds.
+  // A membership change causes an immediate retry. That must not reset the count, or the play would
+  // never be quarantined, nor raise it, or the play would be quarantined within seconds.
   const isEarly = before !== undefined && before.basis !== basis && atMs < before.untilMs
   const count = before?.ownBasis === ownBasis ? before.count + (isEarly ? 0 : 1) : 1
   const untilMs = atMs + Math.min(MOST_MS, FIRST_MS * 2 ** (count - 1))

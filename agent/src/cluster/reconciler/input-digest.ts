@@ -1,7 +1,6 @@
-// What a play of a role rests on: the files of its bundle, the inventory and its variables. The
-// coordinator and the member each make it out of what they know themselves, and only where both
-// come to the same does the member do anything: no steps travel. Not here: how they compare it
-// (cluster/reconciler/member/apply.ts).
+// The digest of a play's inputs: the bundle's files, the inventory and the variables. Coordinator
+// and member each compute it from their own view, and the member runs the play only if the two
+// match. No tasks are sent over the network.
 import { join } from 'node:path'
 import { hostLayers, type Inventory, type VarLayer } from '../../engine/inventory/inventory.ts'
 import { digestOf } from '../../engine/journal/journal.ts'
@@ -19,8 +18,8 @@ const THIS_NODE = 'this_node'
 const UNCOMPARED = ['cluster_os_ipv4', 'cluster_os_service_addresses']
 
 /**
- * The cluster as it is from everywhere: `this_node` is each of its members, as a role's play that
- * names it runs on each.
+ * The inventory in a form that is the same on all nodes. `this_node` contains every member, because
+ * a role's play for that group runs on each of them.
  */
 export function fromEverywhere(inventory: Inventory): Inventory {
   const group = inventory.groups.get(THIS_NODE)
@@ -37,20 +36,20 @@ export function fromEverywhere(inventory: Inventory): Inventory {
 }
 
 export interface DigestInputs {
-  /** SHA-256 of the files, however they came here. */
+  /** SHA-256 of the role's files, whether from a bundle or from the package. */
   readonly bundle: string
-  /** What the desired state says, as words of -e. */
+  /** The configuration's variables, as arguments of -e. */
   readonly vars: readonly string[]
   readonly inventory: Inventory
 }
 
 /** A digest in hexadecimal digits. */
 export function inputDigestOf(basis: DigestInputs): string {
-  // Each agent begins with itself.
+  // Sorted, because each agent lists itself first.
   return digestWith(basis, [...basis.inventory.hosts.keys()].toSorted(), UNCOMPARED)
 }
 
-/** What of it is about one host and no other: who comes and goes does not change it. */
+/** The digest of one host's own inputs. Other members joining or leaving do not change it. */
 export function localInputDigestOf(basis: DigestInputs, host: string): string {
   return digestWith(basis, [host], ['cluster_os_peers', ...UNCOMPARED])
 }
@@ -80,13 +79,13 @@ export function differs(here: string, there: string): ApplyEvent {
   return { event: 'refused', reason: 'differs', message: `another view of the cluster: ${digests}` }
 }
 
-/** The variables as one more word for a digest; none where there are none. */
+/** The digest of the variables as one more argument of -e; empty if there are no variables. */
 export function dataWords(data: Readonly<Record<string, unknown>> = {}): string[] {
   if (Object.keys(data).length === 0) return []
   return [JSON.stringify({ cluster_os_inputs: digestOf(JSON.stringify(data)) })]
 }
 
-/** Of all files below a folder, by name and content. */
+/** The digest of the names and contents of all files below a folder. */
 export function folderDigest(folder: string): string {
   return digestOf(filesIn(folder, '').join('\n'))
 }

@@ -1,7 +1,6 @@
-// What the machines of one role share: a random text for passwords and keys between them. Their
-// coordinator tells it to each with what it has it do, and asks them for it in its next round.
-// Nobody else is told. Not here: which one counts
-// (cluster/reconciler/coordinator/shared-secret.ts).
+// Stores the secrets that a role's nodes share: random values for passwords and keys. The
+// coordinator sends them with each apply request, and reads them back in its next round. No other
+// node receives them.
 
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
@@ -14,28 +13,26 @@ import { SECRET_NAME } from '../services/service-keys.ts'
 export interface RoleSecret {
   /** 64 hexadecimal digits. */
   readonly value: string
-  /**
-   * Names what was revoked when it was made: where that is something else there is to be another.
-   */
+  /** The digest of the revocations when the secret was made. If they change, it is rotated. */
   readonly without: string
 }
 
 export interface Secrecy {
-  /** Undefined until a coordinator has told it. */
+  /** Undefined until a coordinator has sent it. */
   readonly secret?: RoleSecret
-  /** Values that it had, which may stand in files still: nobody is shown them. */
+  /** Previous values. Files may still contain them, so they are redacted too. */
   readonly earlier: readonly string[]
-  /** Names what is revoked now: nodes, seeds and operators. */
+  /** The digest of the current revocations of nodes, seeds and operators. */
   readonly without: string
 }
 
 export interface Bringing {
   readonly by: NodeId
-  /** For a look, which keeps nothing. */
+  /** The secret is for a dry run, and is not stored. */
   readonly isLent: boolean
 }
 
-/** How `RoleSecrets` is told of what is revoked. */
+/** The name by which `RoleSecrets` identifies a revoked key. */
 export const revokedName = (kind: string, id: NodeId): string => `${kind} ${id}`
 
 interface Kept {
@@ -46,13 +43,13 @@ interface Kept {
 const DIGEST = /^[0-9a-f]{64}$/
 const EARLIER_MOST = 1000
 
-/** In place of what was revoked, for a named secret with `rotate: never`. */
+/** Replaces the revocation digest for a named secret with `rotate: never`. */
 export const NEVER_ROTATED = '0'.repeat(64)
 
-/** Where a role's named secret is kept; role names have no dot. */
+/** The storage key of a named secret. It is unambiguous, as role names have no dot. */
 export const secretKey = (role: string, name: string): string => `${role}.${name}`
 
-/** Undefined unless all of it is names with secrets. */
+/** Undefined unless the input is a valid mapping of names to secrets. */
 export function readNamedSecrets(said: unknown = {}): [string, RoleSecret][] | undefined {
   if (typeof said !== 'object' || said === null) return undefined
   const entries = Object.entries(said).map(
@@ -62,7 +59,7 @@ export function readNamedSecrets(said: unknown = {}): [string, RoleSecret][] | u
   return isGood && entries.length <= 16 ? (entries as [string, RoleSecret][]) : undefined
 }
 
-/** Undefined for anything else: it comes from other nodes, and from disks. */
+/** Validates input from another node or from disk; undefined if it is malformed. */
 export function readRoleSecret(said: unknown): RoleSecret | undefined {
   const { value, without } = (said ?? {}) as Record<string, unknown>
   if (typeof value !== 'string' || typeof without !== 'string') return undefined
@@ -72,10 +69,10 @@ export function readRoleSecret(said: unknown): RoleSecret | undefined {
 export class RoleSecrets {
   readonly #folder: string
   readonly #revoked: () => readonly string[]
-  /** For looks, which change nothing here. */
+  /** Secrets for dry runs, held in memory only. */
   readonly #lent = new Map<string, RoleSecret>()
 
-  /** `revoked`: names of all that is. */
+  /** `revoked` returns the names of all revoked keys. */
   constructor(folder: string, revoked: () => readonly string[]) {
     this.#folder = folder
     this.#revoked = revoked
@@ -88,14 +85,14 @@ export class RoleSecrets {
     return { without: this.#without, earlier, ...(secret === undefined ? {} : { secret }) }
   }
 
-  /** What this machine was told last. */
+  /** The secret that this node last stored. */
   held(role: string): RoleSecret | undefined {
     return this.#kept(role).secret
   }
 
   /**
-   * Of the role's coordinator. GateRefusal for one that was made while others were revoked, as who
-   * is by now may know it; and for all that is brought `by` one who was.
+   * Accepts a secret from the role's coordinator. Throws GateRefusal if the sender is revoked, or
+   * if the secret was made under other revocations, since a revoked node may then know it.
    */
   take(role: string, secret: RoleSecret, { by, isLent }: Bringing): void {
     const isLasting = secret.without === NEVER_ROTATED && role.includes('.')
@@ -110,7 +107,7 @@ export class RoleSecrets {
     else this.#keep(role, secret)
   }
 
-  /** What was lent is not used any more. */
+  /** Drops the secrets of the role's dry run. */
   giveBack(role: string): void {
     for (const key of this.#lent.keys()) if (key.split('.')[0] === role) this.#lent.delete(key)
   }
@@ -144,7 +141,7 @@ function followed({ secret: before, earlier }: Kept, secret: RoleSecret): Kept {
   return { secret, earlier: [before.value, ...earlier].slice(0, EARLIER_MOST) }
 }
 
-/** Tells a role's coordinator the `secret` that is kept here, if there is one. */
+/** Lets a role's coordinator read the secret that this node stores, if any. */
 export function answerSecrets(calls: Calls, secrets: RoleSecrets): void {
   calls.add('secret', {
     for: 'elected',

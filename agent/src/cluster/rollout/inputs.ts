@@ -18,7 +18,7 @@ export type Open = (sealed: string) => string | undefined
 
 const opened = new WeakMap<object, Map<string, string | undefined>>()
 
-/** Opens each value of a configuration once: every look at the roles checks all passwords. */
+/** Opens each value of a configuration once: every pass over the roles checks all passwords. */
 export function opener({ users = [] }: Desired, secret: Uint8Array): Open {
   const known = opened.get(users) ?? new Map<string, string | undefined>()
   opened.set(users, known)

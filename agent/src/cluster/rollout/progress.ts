@@ -59,7 +59,10 @@ export class NodeProgress {
     return this.#entries.value.map(([name]) => name)
   }
 
-  /** From a run. A routine check of the same version changes nothing until it has a result. */
+  /**
+   * Records a run's progress. A routine check of the same version changes nothing until it has a
+   * result.
+   */
   take(role: string, { message, reasons: _why, receipt: _receipt, ...progress }: Progress): void {
     const before = this.of(role)
     this.#inherited.delete(role)
@@ -72,7 +75,7 @@ export class NodeProgress {
     if (progress.state !== 'applying') this.#port.onRun(role)
   }
 
-  /** The last play has read nothing that this version changes. */
+  /** Marks a version as applied without a run: it changes nothing that the last play read. */
   advance({ role, version }: RoleSpec): void {
     const entry = this.of(role)
     if (version === undefined || entry?.state !== 'ok' || entry.version === version) return

@@ -16,7 +16,7 @@ const FIRST_MS = 1000
 const FAILING_MOST_MS = 10_000
 /** A service may take this long to start, or to follow a new leader. */
 export const OVERDUE_MS = 90_000
-/** As OUTAGE_S of tasks/lib/cluster_os/controller.py. */
+/** Matches OUTAGE_S of tasks/lib/cluster_os/controller.py. */
 const OUTAGE_MS = 15_000
 const LIMIT_S = 20
 /** Exit codes of sysexits.h: long work is under way; waiting will not help. */
@@ -95,8 +95,9 @@ export class Probe {
 async function runAsRoot(name: string, program: string, redirect = '') {
   const unit = `--unit=${newUnitName(`cluster-os-${name}`)}`
   const flags = ['--quiet', '--collect', '--wait', '--pipe', unit, ...QUIET]
-  // A program that fails is an answer, not a failed unit for the journal. The script is no
-  // argument, as systemd escapes a $ once more when it is reloaded before the unit starts.
+  // A program that fails is an answer, not a failed unit for the journal. The script is passed on
+  // stdin, because in an argument systemd escapes a $ once more when it is reloaded before the unit
+  // starts.
   const input = `timeout -k 1 ${LIMIT_S} "$1" </dev/null ${redirect}; printf '\\n%s' $?\n`
   const argv = ['systemd-run', ...flags, '/bin/sh', '-s', program] as const
   const { stdout, stderr } = await runProgram(argv, { input, timeoutMs: 3 * LIMIT_S * 1000 })

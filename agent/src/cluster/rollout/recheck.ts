@@ -1,4 +1,4 @@
-// When a settled role's `ready` and `publish` programs run again: once a minute, or with
+// When a converged role's `ready` and `publish` programs run again: once a minute, or with
 // `recheck_on` only after a change.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { entryMark } from '../../shared/sys/files.ts'

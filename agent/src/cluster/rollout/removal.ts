@@ -9,7 +9,7 @@ import { asUnit } from '../node/transient-unit.ts'
 export interface RemovalPort {
   readonly clock: Clock
   readonly log: (line: string) => void
-  /** A name of the removal that is due for the role; undefined where none is. */
+  /** A key for the role's pending removal; undefined if there is none. */
   readonly due: (role: string) => string | undefined
   /** The `after` of a role that is off and has a removal playbook; empty for any other. */
   readonly after: (role: string) => readonly string[]

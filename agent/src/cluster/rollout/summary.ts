@@ -34,7 +34,7 @@ export interface ServiceStatus {
   readonly ready: number
   readonly pending: readonly NodeReason[]
   readonly failed: readonly NodeReason[]
-  /** Of a role with leader units, or the node that chooses its `servers`; null while there is none. */
+  /** The service's leader, or the node that chooses its `servers`; null while there is none. */
   readonly leader?: string | null
   readonly address?: string
   /** Nodes that hold the service's state. */
@@ -45,7 +45,7 @@ export interface ServiceStatus {
   readonly isOff?: true
 }
 
-/** In `pending` and `failed`, for what is about no single node. */
+/** The node name in `pending` and `failed` for a problem of the whole cluster. */
 export const CLUSTER = 'cluster'
 
 /** What a coordinator publishes for a playbook that is for `nodes`; undefined if those are all. */
@@ -174,7 +174,7 @@ export function summarize(
   }
 }
 
-/** Of every role that the configuration names, or that a member reports. */
+/** Summarises every role that the configuration names, or that a member reports. */
 export function summarizeAll(
   works: readonly RoleSpec[],
   { roles }: Desired,

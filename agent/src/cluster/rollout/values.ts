@@ -32,7 +32,7 @@ interface Reader {
   cancel: () => void
   isRunning: boolean
   isDue: boolean
-  /** While the role converges; it grows as long as the values stay the same. */
+  /** The polling delay while the role converges. It grows while the values are unchanged. */
   delayMs: number
 }
 
@@ -127,7 +127,9 @@ export class PublishedValues {
     if (isNew) onChange()
   }
 
-  /** This node's new values. Invalid ones leave the last, and `status` says why. */
+  /**
+   * Stores this node's new values. If they are invalid, the old ones stay and `status` says why.
+   */
   take(role: string, json: string): void {
     try {
       const { text, ...extras } = checked(json)
@@ -169,7 +171,7 @@ export class PublishedValues {
     return Array.isArray(listed) ? listed.filter(isSha256) : []
   }
 
-  /** Those that it asks for without telling other nodes; the role does not wait for them. */
+  /** Artifacts requested outside the published values. The role does not wait for them. */
   backgroundArtifacts(role: string): readonly string[] {
     return this.#extras.get(role)?.background ?? []
   }
@@ -225,7 +227,7 @@ const byKey = ([a]: Entry, [b]: Entry): number => (a < b ? -1 : 1)
 const isSha256 = (value: unknown): value is string =>
   typeof value === 'string' && SHA256.test(value)
 
-/** `status` is for people; it is kept apart, so that a line of progress starts no round. */
+/** `status` is for people; it is stored separately, so that a line of progress starts no round. */
 function checked(printed: string): Extras & { text: string } {
   const all = parseValues(printed)
   if (all === undefined) throw new Error('the program did not print one JSON object')

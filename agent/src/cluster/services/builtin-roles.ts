@@ -3,18 +3,18 @@ import { join } from 'node:path'
 import { fileKind, listFolder } from '../../shared/sys/files.ts'
 import { inOrder, RELEASED } from './released.ts'
 
-/** Machines also make it by themselves: without tunnels nobody could come to do it. */
+/** Nodes also apply this role by themselves: without tunnels, no coordinator could reach them. */
 export const MESH = 'mesh'
 
 export interface RoleRow {
   readonly name: string
-  /** Among the playbooks that the package brings. */
+  /** A file in the package's playbooks folder. */
   readonly playbook: string
-  /** Below SHARED_FOLDER: a script that says what must not change on a machine. */
+  /** Relative to SHARED_FOLDER: a script whose output changes when the node drifts. */
   readonly watch: string
-  /** `node`: what one machine needs for itself, also where nobody can be elected. */
+  /** `node`: the role concerns each node separately, and also runs without a quorum. */
   readonly scope: 'cluster' | 'node'
-  /** Its service has state that would have to move: it is handed over only when it must be. */
+  /** The service has state that would have to move, so it is handed over only if necessary. */
   readonly isStateful: boolean
 }
 

@@ -10,7 +10,7 @@ export class OwnSleep {
   readonly #clock: Clock
   readonly #flag: string
   readonly #stored: Stored<SleepReport & { readonly version: 1 }>
-  /** Since when it is catching up. */
+  /** When the node woke; undefined once it has caught up. */
   wokeMs: number | undefined
 
   constructor(clock: Clock, folder: string) {

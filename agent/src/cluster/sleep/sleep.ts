@@ -27,10 +27,10 @@ export interface SleepPort {
   readonly onCaughtUp: () => void
 }
 
-/** A machine that is still shutting down misses a packet. */
+/** The wake packet is repeated, because a machine that is still shutting down misses it. */
 const REPEAT_MS = 5000
 const SENDERS = 3
-/** A node that has not powered off by then takes its announcement back. */
+/** A node that has not powered off by then cancels its announcement. */
 const POWER_OFF_MS = 300_000
 /** A role that keeps failing holds jobs back no longer than this. */
 const FAILURES_MS = 600_000
@@ -85,7 +85,7 @@ export class Sleep {
     onCaughtUp()
   }
 
-  /** Returns the reasons to stay awake. Without any, `begin` tells the members. */
+  /** Returns the reasons to stay awake. Without any, `begin` notifies the members. */
   answer({ step, cards }: SleepRequest): readonly string[] {
     const { clock, log, onChange } = this.#port
     const reasons = step === 'cancel' ? [] : reasonsToStay(this.#situation(), cards)
@@ -103,7 +103,7 @@ export class Sleep {
     return []
   }
 
-  /** Tells every member: any may be the neighbour, and all report a node that stays off. */
+  /** Notifies every member: any may be the neighbour, and all report a node that stays off. */
   async wake(request: WakeRequest): Promise<void> {
     const { gate, members } = this.#port
     const { nodes, limitS } = request

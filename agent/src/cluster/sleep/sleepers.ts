@@ -1,5 +1,5 @@
-// The members that are asleep. Gossip holds them dead and forgets them after a day, so every agent
-// records them itself.
+// The members that are asleep. Gossip considers them dead and forgets them after a day, so every
+// agent records them itself.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { isPresent, type MemberView } from '../node/member-view.ts'
 import { Stored } from '../placement/stored.ts'
@@ -10,7 +10,7 @@ export const DID_NOT_WAKE = 'did not wake'
 interface Sleeper {
   /** As it was when it went to sleep, without its tunnel and its roles' reports. */
   readonly member: MemberView
-  /** It was told to wake, and counts as down from then on. Seconds since 1970. */
+  /** The deadline of a wake request, in seconds since 1970. After it, the node counts as down. */
   readonly dueS?: number
 }
 
@@ -78,7 +78,7 @@ export class Sleepers {
     return this.#all.some((each) => each.member.id === id && !this.#isLate(each))
   }
 
-  /** A request that is repeated does not put off the report. */
+  /** Sets the wake deadline. Repeating a request does not extend it. */
   expect(ids: readonly string[], limitS: number): void {
     const dueS = this.#nowS + limitS
     const all = this.#all.map((each) =>
@@ -89,7 +89,7 @@ export class Sleepers {
     this.#stored.set({ version: 1, all })
   }
 
-  /** Those that were told to wake, and still have time. */
+  /** Members that were asked to wake, and whose deadline has not passed. */
   get expected(): MemberView[] {
     return this.#all
       .filter((each) => each.dueS !== undefined && !this.#isLate(each))
@@ -111,7 +111,7 @@ export class Sleepers {
   }
 }
 
-/** Of all members together, with the sleep that goes on, also of one that did not wake. */
+/** The total over all members, including ongoing sleep and nodes that failed to wake. */
 export function sleptSeconds(members: readonly MemberView[], nowS: number): number {
   return members.reduce((sum, member) => {
     const { sleptS = 0, sinceS = nowS } = sleepOf(member)

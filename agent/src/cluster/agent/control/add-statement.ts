@@ -1,6 +1,4 @@
-// Statements that an operator hands over: what became of each, in words that say what to do next.
-// Not here: who may sign what (cluster/identity/trust/trust-store.ts), and telling others
-// (gossip/).
+// Adds a statement that an operator submits, and words the result so that the next step is clear.
 
 import type { NotAccepted } from '../../identity/trust/chains.ts'
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
@@ -12,14 +10,14 @@ import {
   type Statement,
 } from '../../protocol/statement.ts'
 
-/** Of what counts from now on. */
+/** The results that mean that the statement is in effect. */
 export const ACCEPTED_RESULTS = ['taken', 'known']
-/** What is said instead of these where the disk has not taken it. */
+/** Replaces an accepted result if the statement could not be written to disk. */
 export const NOT_STORED = 'in force, and gone once this machine stops'
 
 /**
- * `taken`, `known`, or why not; `take` has the book and all members hear of it, and says whether it
- * did: an agent that ends tells nobody any more.
+ * Returns `taken`, `known`, or the reason for refusal. `take` adds the statement to the trust store
+ * and gossips it; it returns false if the agent is stopping.
  */
 export function addStatement(
   bytes: Uint8Array,
@@ -40,7 +38,8 @@ export function addStatement(
   }
   const isKnown = book.holds(statement)
   if (!isKnown && !take(statement)) return 'refused: this agent is stopping; use another member'
-  // The book has what was taken, and says again why it does not take what was not.
+  // Adding again changes nothing for an accepted statement, and yields the reason for a refused
+  // one.
   const added = book.add(statement)
   if (added.kind === 'refused' || added.kind === 'missing') {
     return `refused: ${reasonOf(statement, added)}`

@@ -1,6 +1,5 @@
-// What is wrong with a node's place in its cluster, and what to do: a pure function of what the
-// agent knows. Not here: finding it out (cluster/agent/agent.ts), and a node whose agent does not
-// run (cli/node/doctor.ts).
+// Diagnoses problems with a node's membership and suggests fixes, as a pure function of the agent's
+// state.
 
 import { utcText } from '../../identity/dates.ts'
 import { FIRST_SEED } from '../../identity/issue.ts'
@@ -12,11 +11,11 @@ import type { NodeId } from '../../protocol/encoding/node-id.ts'
 export interface Symptoms {
   readonly settings: Pick<AgentSettings, 'port' | 'interfaces' | 'identity' | 'seed'>
   readonly addresses: readonly string[]
-  /** All of this machine, those without an address too. */
+  /** All interfaces of this machine, including those without an address. */
   readonly interfaces: readonly string[]
-  /** Members that are alive, without this node. */
+  /** The number of other members that are alive. */
   readonly others: number
-  /** Names of members that it has known, and holds dead. */
+  /** Names of the members that this node considers dead. */
   readonly dead: readonly string[]
   readonly isConflict: boolean
   readonly standing: Standing
@@ -24,30 +23,30 @@ export interface Symptoms {
   /** The cluster was made on this machine. */
   readonly isFirst: boolean
   readonly hostname: string | undefined
-  /** Those that agent.yml asks for. */
+  /** The node roles in agent.yml. */
   readonly roles: readonly string[]
-  /** Those that the cluster runs, and those that members have, this node among them. */
+  /** The cluster's roles, and the node roles of all members including this one. */
   readonly rolesOfAll: readonly string[]
-  /** Undefined for all. */
+  /** The node roles that the seed allows; undefined if it allows any. */
   readonly allowedRoles: readonly string[] | undefined
-  /** Its seed was revoked, or the operator who made it. */
+  /** This node's seed, or the operator who made it, was revoked. */
   readonly isTakenBack: boolean
   /** Seconds since 1970. */
   readonly dateS: number
-  /** What some members say that it is. */
+  /** The current time on a few other members. */
   readonly datesElsewhereS: readonly number[]
-  /** Of its seed; undefined where it has no papers that are good. */
+  /** The seed's validity period; undefined if the node has no valid certificate chain. */
   readonly validFrom: number | undefined
   readonly validTo: number | undefined
   /** The newest date that members have signed. */
   readonly newestDateS: number
-  /** In the last minutes, by reason. */
+  /** Counts of recently rejected input, by reason. */
   readonly ignored: Readonly<Record<string, number>>
-  /** In the last minutes, by error. */
+  /** Counts of recent send failures, by error. */
   readonly sendFailures: Readonly<Record<string, number>>
-  /** Why the agent cannot write down what it learns. */
+  /** Why the agent cannot write its state. */
   readonly stateFailure: string | undefined
-  /** Why a seed that lies there is not used. */
+  /** Why an existing seed file is not used. */
   readonly seedFailure: string | undefined
   readonly uptimeMs: number
 }
@@ -55,7 +54,7 @@ export interface Symptoms {
 export interface Diagnosis {
   readonly what: string
   readonly mend: string
-  /** A healthy node may have it too. */
+  /** Informational: it can also occur on a healthy node. */
   readonly isNote?: boolean
 }
 
@@ -71,7 +70,7 @@ type PaperSymptoms = Pick<
   | 'newestDateS'
 >
 
-/** What the book says of a node. */
+/** The symptoms that come from the trust store. */
 export function certificateSymptoms(book: TrustStore, id: NodeId): PaperSymptoms {
   const chain = book.chainOf(id)
   const bodies = chain === undefined ? [] : [chain.delegation.body, chain.operator.body]
@@ -88,11 +87,11 @@ export function certificateSymptoms(book: TrustStore, id: NodeId): PaperSymptoms
   }
 }
 
-/** Fewer in the last minutes are strays, as every network has them. */
+/** Fewer recent failures than this are normal network noise. */
 const FAILURES = 3
 /**
- * Who is found by nobody asks once a second, each hint in turn; a few come by while an address
- * changes.
+ * Threshold for datagrams from unadvertised addresses. An unreachable node sends one a second, to
+ * each hint in turn, whereas an address change causes only a few.
  */
 const ELSEWHERE = 10
 const CLOCK_OFF_S = 3600
@@ -102,7 +101,7 @@ export function diagnose(symptoms: Symptoms): Diagnosis[] {
 }
 
 /**
- * How a machine becomes another node, which sets aside what the last one has left
+ * Instructions for rejoining with a new identity. The old identity's state is then set aside
  * (cluster/node/state-owner.ts).
  */
 function anew({ identity, seed }: Symptoms['settings']): string {
@@ -223,7 +222,7 @@ function named(settings: Symptoms['settings'], here: readonly string[]): string 
   return `${wanted.join(', ')}; others here: ${others.join(', ') || 'none'}`
 }
 
-/** It has had no company yet, and needs none. */
+/** The cluster's first node, before any other has joined: being alone is normal. */
 const isFounding = ({ isFirst, receipts }: Symptoms): boolean => isFirst && receipts === 0
 
 function strangers(symptoms: Symptoms): Diagnosis | undefined {
@@ -261,7 +260,7 @@ function clock({ dateS, datesElsewhereS, newestDateS }: Symptoms): Diagnosis | u
     return { what: `${here} members have signed on ${utcText(newestDateS)}`, mend }
   }
   const [one, ...more] = datesElsewhereS.filter((date) => Math.abs(date - dateS) >= CLOCK_OFF_S)
-  // Where half of them agree with this clock, others are wrong.
+  // If at least half of the peers agree with this clock, the others are wrong.
   if (one === undefined || 2 * (more.length + 1) <= datesElsewhereS.length) return undefined
   return {
     what: `${here} that of another member ${utcText(one)}`,
@@ -269,7 +268,7 @@ function clock({ dateS, datesElsewhereS, newestDateS }: Symptoms): Diagnosis | u
   }
 }
 
-/** Who is alone and has known others: all that may keep it from them holds too. */
+/** For an isolated node that once had peers. The causes that `alone` lists apply too. */
 function survivor(symptoms: Symptoms): Diagnosis | undefined {
   const found = alone(symptoms)
   if (found === undefined || symptoms.dead.length === 0) return found
@@ -293,7 +292,7 @@ function alone(symptoms: Symptoms): Diagnosis | undefined {
     'does agent.yml name one of them under hints, and was the agent restarted since? Behind a ' +
     'NAT router, set advertise to the outer address. A revoked node also ' +
     'gets no answers: check with cluster-os revoke ID --explain on another machine'
-  // Every cluster that is made with a stick starts so.
+  // Normal for the first node of a cluster that is installed from a USB stick.
   const isNew = symptoms.receipts === 0 && heard === 0 && symptoms.dead.length === 0
   const isNote = isFounding(symptoms) || (isNew && settings.interfaces.length === 0)
   if (settings.interfaces.length === 0) return { what, mend, isNote }

@@ -1,11 +1,10 @@
-// What happens in the cluster, as the agent tells it to its log and to who listens to events. Not
-// here: who listens (server.ts), and what happens (gossip/).
+// Formats membership events for the log and for subscribers on the control socket.
 import type { GossipEvent } from '../../gossip/state/types.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import type { RecordBody } from '../../protocol/record.ts'
 import type { TimedEvent } from './server.ts'
 
-/** Undefined for what is no news. */
+/** Undefined for events that are not worth logging. */
 export function logLine(event: GossipEvent): string | undefined {
   switch (event.kind) {
     case 'member':
@@ -22,8 +21,8 @@ export function logLine(event: GossipEvent): string | undefined {
 }
 
 /**
- * `own`: our record; last that of whom it is about, where there is one. Bytes of statements are
- * nothing to read, so what matters of them is told.
+ * Makes an event readable: a raw statement is replaced by its relevant fields. `own` is this node's
+ * record; the last parameter is the record of the member concerned, if known.
  */
 export function timedEvent(
   event: GossipEvent,
@@ -44,7 +43,7 @@ export function timedEvent(
 
 function memberLine(event: Extract<GossipEvent, { kind: 'member' }>): string | undefined {
   const { id, state, before, reason } = event
-  // A suspicion is a question, and that nothing was wrong is no news.
+  // Suspicions are unconfirmed, so neither they nor their refutations are logged.
   if (state === 'suspect' || (before === 'suspect' && state === 'alive')) return undefined
   return `member: is ${state} id=${id}${before ? ` before=${before}` : ''}${reason ? `; ${reason}` : ''}`
 }

@@ -1,5 +1,4 @@
-// The port on which Prometheus reads figures: an agent that cannot have it works all the same, and
-// says so. Not here: the figures (metrics.ts).
+// The Prometheus endpoint. If its port cannot be opened, the agent warns and keeps running.
 import { ClusterError } from '../../../shared/errors.ts'
 import { serveText, type TextServer } from '../../../shared/net/http-server.ts'
 import { bySetting } from '../../node/settings.ts'
@@ -8,7 +7,7 @@ export class MetricsServer {
   #server: TextServer | undefined
   #failure: string | undefined
 
-  /** Why they are not served. */
+  /** Why metrics are not served. */
   get failure(): string | undefined {
     return this.#failure
   }

@@ -1,5 +1,5 @@
-// The agent's figures as Prometheus reads them. Names follow its rules: a prefix, the unit last,
-// `_total` for what only rises. Not here: who may read them.
+// The agent's metrics in the Prometheus text format. Names follow its conventions: a prefix, the
+// unit last, `_total` for counters.
 import { COUNTERS, type CounterName, type Counters } from '../../reconciler/counters.ts'
 import type { LastGood, Risk } from './protection.ts'
 
@@ -10,7 +10,7 @@ export interface Metrics {
   readonly members: Readonly<Record<string, number>>
   readonly ignored: ReadonlyMap<string, number>
   readonly failures: ReadonlyMap<string, number>
-  /** Sealed messages by type. */
+  /** Encrypted messages sent, by type. */
   readonly messages: ReadonlyMap<string, number>
   readonly statements: ReadonlyMap<string, number>
   readonly sentBytes: number

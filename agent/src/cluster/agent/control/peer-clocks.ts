@@ -1,16 +1,16 @@
-// What the date is on other members, for who doubts the clock of this machine: nothing that gossip
-// carries has the date of today on it. Not here: what follows from it (doctor.ts).
+// Asks other members for their time, so that `doctor` can detect a wrong local clock. Gossip does
+// not carry the current time.
 
 import { type Clock, withLimit } from '../../../shared/sys/clock.ts'
 import type { Peers } from '../../gate/client.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 
-/** Two that are right outvote one that is not. */
+/** Two correct clocks outvote a wrong one. */
 const ASKED_MOST = 3
-/** Who does not answer at once is of no use to a person who waits. */
+/** Short, because a user is waiting. */
 const LIMIT_MS = 3000
 
-/** Seconds since 1970, of the first few that answer by the gate. */
+/** Asks the first few members through their gates. Returns the answers in seconds since 1970. */
 export async function peerClockTimes(
   members: readonly NodeId[],
   peers: Pick<Peers, 'ask'>,

@@ -22,7 +22,7 @@ export interface LastGood {
 type Operator = Pick<OperatorBody, 'name' | 'operatorKey' | 'notBefore' | 'notAfter'>
 
 const NOTICE_S = 30 * 86_400
-/** They become labels of metrics. */
+/** Restricted, because these names become metric labels. */
 const NAME = /^[a-z][a-z0-9_-]{0,31}$/
 
 function reportsOf({ details }: MemberView): (Protection & { role: string })[] {

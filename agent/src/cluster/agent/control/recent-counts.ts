@@ -1,11 +1,10 @@
-// How much counts that only ever grow have grown in the last minutes: what went wrong once, at boot
-// perhaps, is not wrong for ever. Not here: what is counted (cluster/gossip/state/counters.ts,
-// shared/net/udp.ts).
+// The increase of monotonic counters over the last few minutes, so that an old failure, such as one
+// at boot, is not reported forever.
 import type { Clock } from '../../../shared/sys/clock.ts'
 
-/** Some ten beacons of each node around (BEACON_INTERVAL_MS). */
+/** About ten beacons from each neighbour (BEACON_INTERVAL_MS). */
 export const RECENT_MS = 5 * 60_000
-/** Between samples; so many more or less the minutes are. */
+/** The sampling interval, and so the precision of the window. */
 const APART_MS = 30_000
 
 type Counts = ReadonlyMap<string, number>
@@ -13,7 +12,7 @@ type Counts = ReadonlyMap<string, number>
 export class RecentCounts {
   readonly #clock: Clock
   readonly #read: () => Counts
-  /** Oldest first; the first is the last one that is older than the minutes, once one is. */
+  /** Oldest first. Of the samples from before the window, only the newest is retained. */
   readonly #samples: { readonly atMs: number; readonly counts: Counts }[] = []
 
   constructor(clock: Clock, read: () => Counts) {
@@ -21,7 +20,7 @@ export class RecentCounts {
     this.#read = read
   }
 
-  /** To be called from time to time, more often than samples are apart. */
+  /** Takes a sample if one is due. Call it more often than the sampling interval. */
   note(): void {
     const atMs = this.#clock.now()
     const last = this.#samples.at(-1)

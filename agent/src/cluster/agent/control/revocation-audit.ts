@@ -1,5 +1,5 @@
-// What this machine still has of a node that was taken out, for any member that asks by the gate:
-// `revoke --explain` asks all. Not here: revoking (cli/operator/revoke.ts), and showing it.
+// Reports what remains of a revoked node on this machine. Any member may ask through the gate;
+// `revoke --explain` asks all members.
 import { join } from 'node:path'
 import type { Clock } from '../../../shared/sys/clock.ts'
 import { readTextIfThere } from '../../../shared/sys/files.ts'
@@ -13,7 +13,7 @@ import type { RolesView } from '../../node/role-view.ts'
 import { rootUnit } from '../../node/transient-unit.ts'
 import { type NodeId, parseNodeId } from '../../protocol/encoding/node-id.ts'
 
-/** By artefact, what is still there, or why that is not known; an empty text: nothing. */
+/** For each subsystem: what remains, or why the check failed. Empty if nothing remains. */
 export interface Traces {
   readonly gossip: string
   readonly tunnel: string
@@ -23,24 +23,24 @@ export interface Traces {
 
 export interface TracesPort {
   readonly clock: Clock
-  /** Where the gate is. */
+  /** The gate's folder. */
   readonly folder: string
   readonly overview: { members(): readonly MemberView[]; roles(): RolesView }
-  /** What prints the keys of all tunnels; a test has none. */
+  /** The command that prints the keys of all WireGuard peers. Tests replace it. */
   readonly tunnels?: readonly [string, ...string[]]
 }
 
-/** Each starts some programs. */
+/** Rate limit, because each request starts several processes. */
 const APART_MS = 1000
 const LIMIT_MS = 10_000
-/** The table of tunnels is told to root alone, with rights that the agent has not. */
+/** Listing WireGuard peers needs privileges that the agent lacks, so it runs in a root unit. */
 const TUNNELS = rootUnit(
   'cluster-os-traces.service',
   ['--pipe'],
   ['sh', '-c', 'test ! -e /sys/class/net/cos0 || exec wg show cos0 peers'],
 )
 
-/** `{ node }`; answers with a line of JSON. */
+/** The request is `{ node }`; the answer is a line of JSON. */
 export function answerTraces(calls: Calls, port: TracesPort): void {
   const asked = new RateLimit(port.clock, APART_MS)
   let isAsked = false
@@ -49,7 +49,7 @@ export function answerTraces(calls: Calls, port: TracesPort): void {
     answer: async ({ ask, lane }) => {
       const node = parseNodeId(String(ask['node']))
       if (node === undefined) throw new GateRefusal({ refused: 'unknown' })
-      // One at a time, whoever asks: a second unit of that name would tell of no tunnels.
+      // One request at a time: a second unit with the same name would fail to list the tunnels.
       if (isAsked || !asked.isDue()) throw new GateRefusal(TOO_SOON)
       isAsked = true
       try {
@@ -99,14 +99,14 @@ function tunnelOf(foreign: readonly string[], key: string | undefined): string {
 
 interface Found {
   readonly words: readonly string[]
-  /** It could not be looked at: that there is nothing is not known. */
+  /** Set if the check failed. An empty `words` then proves nothing. */
   readonly failure?: string
 }
 
 async function look(argv: readonly [string, ...string[]]): Promise<Found> {
   try {
     const { code, stdout, stderr } = await runProgram(argv, { timeoutMs: LIMIT_MS })
-    // pgrep ends with 1 where it finds nothing, and says no word.
+    // pgrep exits with 1 and no message if nothing matches.
     const hasLooked = code === 0 || (code === 1 && stderr === '')
     if (!hasLooked) return failed(stderr.trim() || `it ended with ${code}`)
     return { words: stdout.split(/\s+/).filter((word) => word !== '') }

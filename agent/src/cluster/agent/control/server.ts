@@ -1,5 +1,5 @@
-// The control socket: what the command line and programs of root may ask a running agent. One
-// request, lines of JSON as answer. Not here: the socket itself (shared/net/unix.ts).
+// The API of the control socket, for the command line and other programs that run as root. Each
+// connection carries one request, answered with lines of JSON.
 
 import { ClusterError, formatWhere } from '../../../shared/errors.ts'
 import type { Answer } from '../../../shared/net/unix.ts'
@@ -27,14 +27,14 @@ export interface Status {
   readonly port: number
   readonly addresses: readonly string[]
   readonly roles: readonly RoleView[]
-  /** How far each role has come on all members; an agent of the first release has none. */
+  /** Each role's progress across the members. Agents of the first release omit it. */
   readonly services?: readonly ServiceStatus[]
   /** The active version of the configuration; 0 before the first. */
   readonly config?: number
-  /** Where root keys of the cluster were written here; none must stay on a member. */
+  /** Local paths to which root keys were written. A root key must not stay on a member. */
   readonly rootKeyPlaces: readonly string[]
   readonly warnings: readonly string[]
-  /** Of the whole cluster. Agents of earlier releases have neither. */
+  /** Cluster-wide. Agents of earlier releases omit this and `lastGood`. */
   readonly risks?: readonly Risk[]
   readonly lastGood?: readonly LastGood[]
   /** How long the nodes have slept in all. */
@@ -43,12 +43,12 @@ export interface Status {
 
 export interface ControlPort {
   log(line: string): void
-  /** What it tells of itself and of its cluster. */
+  /** Read-only views of the agent and its cluster. */
   readonly overview: {
     status(): Status
     members(): readonly MemberView[]
     roles(): RolesView
-    /** The desired state: what is in force, and what was. */
+    /** The active configuration and its history. */
     config(): ConfigView
     metrics(): string
     doctor(): Promise<readonly Diagnosis[]>
@@ -58,7 +58,7 @@ export interface ControlPort {
     work(role: string): Work | undefined
     /** Those of the nodes that the running round is to visit now. */
     takeDue(role: string, nodes: readonly NodeId[]): readonly NodeId[]
-    /** Has a role's coordinator make a round now; says why not. */
+    /** Asks a role's coordinator to start a round now. Returns the reason if that fails. */
     tell(kind: 'resume', role: string): Promise<string | undefined>
   }
   readonly services: {
@@ -72,31 +72,31 @@ export interface ControlPort {
     /** The removal playbook of a role that is switched off. */
     removal(role: string): Work | undefined
   }
-  /** This machine is not as a role has left it; false where nobody could be told. */
+  /** Reports that this node has drifted from a role; false if no coordinator was reached. */
   drifted(role: string): Promise<boolean>
-  /** Hands a role that this node coordinates to another; says why not. */
+  /** Hands a role that this node coordinates to another node. Returns the reason if it cannot. */
   move(role: string, to: string): string | undefined
   /**
-   * Reads the settings anew, and names those that wait for a restart; throws what is wrong with
-   * them, and keeps the old ones then.
+   * Reloads the settings and returns those that need a restart. If they are invalid, it throws and
+   * the old ones stay active.
    */
   reload(): readonly string[]
   /** What this node would run under an unsigned configuration. Renders and runs nothing. */
   preview(document: string): Preview
   leave(): Promise<void>
-  /** Statements in base64; says of each what became of it. */
+  /** Takes statements in base64, and returns a result for each. */
   add(statements: readonly string[]): readonly string[]
-  /** Gives what ends the listening; undefined when as many listen already as may. */
+  /** Returns a function that unsubscribes, or undefined if there are too many listeners. */
   onEvent(listener: (event: TimedEvent) => void): (() => void) | undefined
 }
 
 export type TimedEvent = (Exclude<GossipEvent, { kind: 'conflict' }> | ConflictEvent) & {
   readonly at: string
-  /** Of whom it is about, where that is known. */
+  /** The hostname of the member concerned, if known. */
   readonly hostname?: string
 }
 
-/** Another machine uses our identity: where each of the two is. */
+/** Another machine uses this node's identity. Carries the addresses of both. */
 export interface ConflictEvent {
   readonly kind: 'conflict'
   readonly id: NodeId
@@ -104,10 +104,7 @@ export interface ConflictEvent {
   readonly twinAddresses: readonly string[]
 }
 
-/**
- * Answers one request; a request that is not understood gets an error and no more, and so does one
- * that fails: the member stays a member whatever it is asked.
- */
+/** Answers one request. An invalid or failing request gets an error; it never stops the agent. */
 export function answerRequest(line: string, answer: Answer, port: ControlPort): void {
   const request = parse(line)
   if (request === undefined) {

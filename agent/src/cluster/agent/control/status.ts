@@ -1,5 +1,4 @@
-// What the agent says of itself and its cluster when it is asked: read from its parts at that
-// moment, kept nowhere. Not here: who asks (server.ts), and what is wrong by it (doctor.ts).
+// The agent's answers about itself and its cluster, computed from its components on each request.
 
 import type { Clock } from '../../../shared/sys/clock.ts'
 import { interfaceNames } from '../../../shared/sys/machine.ts'
@@ -40,7 +39,7 @@ export interface StatusSources {
   readonly gate: Pick<Gate, 'failure' | 'peers'>
   readonly settings: () => AgentSettings
   readonly stage: () => string
-  /** Since the start; failures by error. */
+  /** Totals since the agent started; failures are counted by error. */
   readonly sent: () => {
     readonly bytes: number
     readonly datagrams: number
@@ -79,7 +78,7 @@ export class Overview {
     this.#sendFailures = new RecentCounts(clock, () => parts.sent().failures)
   }
 
-  /** To be called from time to time, so that what is lately wrong is known. */
+  /** Samples the failure counters. Call it periodically. */
   note(): void {
     this.#ignored.note()
     this.#sendFailures.note()
@@ -197,7 +196,7 @@ export class Overview {
     return [...memberRisks(members), ...keyRisks(operators, clock.wall() / 1000)]
   }
 
-  /** Not by the date, which a machine without a clock of its own sets after its start. */
+  /** Uses the monotonic clock: on a machine without a hardware clock, the date jumps after boot. */
   #uptimeMs(): number {
     return this.#parts.clock.now() - this.#startedMs
   }

@@ -1,5 +1,4 @@
-// What a person should know of an agent that works all the same, for `cluster-os status`. Not here:
-// why a node does not join (doctor.ts).
+// Warnings for `cluster-os status`: problems that do not stop the agent.
 import { join } from 'node:path'
 import { fileKind } from '../../../shared/sys/files.ts'
 import type { Member } from '../../gossip/state/member-table.ts'
@@ -10,11 +9,11 @@ import { readRunHistory } from '../../reconciler/backoff.ts'
 
 export interface WarningInputs {
   readonly record: RecordBody
-  /** There should be others, and none is heard. */
+  /** Other members are expected, but none responds. */
   readonly isCutOff: boolean
-  /** Where the seed was. */
+  /** The path of the seed file. */
   readonly seed: string
-  /** Why the one that is there now is not used. */
+  /** Why an existing seed file is not used. */
   readonly seedFailure: string | undefined
   readonly figuresFailure: string | undefined
   readonly gateFailure: string | undefined
@@ -24,7 +23,7 @@ export interface WarningInputs {
   readonly roles: RolesView
 }
 
-/** What roles could not do on this machine at their last try; `folder`: where they remember it. */
+/** Warnings for roles whose last run failed on this node. `folder` holds their run histories. */
 export function failuresOf(folder: string, roles: readonly string[]): string[] {
   return roles.flatMap((role) =>
     Object.values(readRunHistory(join(folder, role)).failing).map(({ count, reason }) => {
@@ -35,7 +34,7 @@ export function failuresOf(folder: string, roles: readonly string[]): string[] {
   )
 }
 
-/** Members that this agent cannot talk with, as each is of another time. */
+/** Warnings for members that share no protocol version with this agent. */
 export function versionWarnings(members: Iterable<Member>): string[] {
   return [...members].flatMap(({ id, record: { body } }) => {
     if (isUnderstood(body)) return []

@@ -1,6 +1,5 @@
-// A visit of a coordinator to one member: it is asked by its gate to bring a play about on itself,
-// and tells what came of it. Not here: who is visited when (round.ts), and the member's side
-// (cluster/reconciler/member/apply.ts).
+// A visit: the coordinator asks one member, through its gate, to apply a play to itself, and reads
+// the result.
 
 import { ClusterError } from '../../../shared/errors.ts'
 import { type Clock, pause } from '../../../shared/sys/clock.ts'
@@ -16,8 +15,9 @@ import type { RoleSecret } from '../role-secrets.ts'
 export type ApplyResult = Extract<ApplyEvent, { event: 'settled' }>
 
 /**
- * How a visit ended; `lost` says why there was none, or none that came to its end: `isCut` where
- * the member may be in the midst of it. One that is at work for longer is left so, once: `isNew`.
+ * How a visit ended. `lost` is the reason why it did not start or finish; with `isCut`, the member
+ * may be in the middle of the play. `isWorking` means that a slow member was left to finish alone;
+ * `isNew` is true only for the visit that stopped waiting.
  */
 export type ApplyRequestEnd =
   | { readonly settled: ApplyResult }
@@ -30,13 +30,13 @@ export interface RoundView {
   readonly token: TokenView
   readonly basis: string
   readonly agreement?: string | undefined
-  /** Of a role whose machines share one. */
+  /** The role's shared secret, if it has one. */
   readonly secret?: RoleSecret | undefined
   /** Something has changed since the round began, so that the next one is due. */
   readonly isMoreDue: boolean
-  /** Members that are there. */
+  /** Members that are up. */
   readonly nodes: ReadonlySet<NodeId>
-  /** Those that came a moment ago, and may not have their tunnels and gates yet. */
+  /** Members that have just joined, and may not have their tunnels and gates yet. */
   readonly newcomers: readonly NodeId[]
 }
 
@@ -50,26 +50,30 @@ export interface ApplyRequest {
   /** The named secrets that are for this member. */
   readonly secrets?: Readonly<Record<string, RoleSecret>> | undefined
   readonly isCheck: boolean
-  /** Also where it has failed a moment ago. */
+  /** Ignore the member's backoff. */
   readonly isPressing: boolean
-  /** As it is now: members that see another cluster, or another term, are asked again. */
+  /** The current view, for retrying a member that disagrees on the membership or the term. */
   readonly view: () => Promise<RoundView>
   readonly onEvent: (event: ApplyEvent) => void
 }
 
-/** Nobody waits for it any longer once more is due. */
+/** After this long, stop waiting for a member if another round is due. */
 const PATIENCE_MS = 30_000
-/** While it is waited for, so often is looked at whether that is still of use. */
+/** How often to check whether a member is still worth waiting for. */
 const LOOK_MS = 3000
-/** What news take to reach all, many times over; a member that was busy ends what it did. */
+/**
+ * How long transient refusals are retried: many times the gossip delay, and enough for a busy
+ * member to stop its previous run.
+ */
 const AGREE_LIMIT_MS = 15_000
 const AGAIN_MS = 500
 const PASSING = ['differs', 'busy', 'fenced', 'unproven', 'starting', 'paused']
-/** Differences are the longest; see cluster/reconciler/reports/member-report.ts. */
+/** Lines with diffs are the longest; see cluster/reconciler/reports/member-report.ts. */
 export const LINE_MOST = 256 * 1024
 
 /**
- * Throws what `view` does, as this node may have the role no more: one member's word ends nothing.
+ * Throws if `view` does, for example when this node has lost the role. A member's refusal alone
+ * never ends the round.
  */
 export async function requestApply(options: ApplyRequest): Promise<ApplyRequestEnd> {
   const { clock, isCheck } = options
@@ -90,9 +94,9 @@ export async function requestApply(options: ApplyRequest): Promise<ApplyRequestE
 interface Refused {
   readonly refused: string
   readonly message: string
-  /** By our own view, and not by its word: it is waited for as long as it is a newcomer. */
+  /** Retry while the member is a newcomer. This comes from our view, not from its answer. */
   readonly isJoining?: true
-  /** The member may be in the midst of it. */
+  /** The member may be in the middle of the play. */
   readonly isCut?: boolean
 }
 
@@ -104,7 +108,7 @@ async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
   let refused: Refused | undefined
   let isGone = false
   const cancel = lookAgain(options, {
-    // Who has not even begun to answer may hang, or the way to it.
+    // If no answer has begun, the member or the connection may be hung, so disconnect.
     later: () => (lane === undefined ? peers.letGo(node) : lane.refuse(LATER)),
     gone: () => {
       isGone = true
@@ -125,7 +129,7 @@ async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
       if (event?.event === 'settled') settled = event
       else if (event?.event === 'refused') refused = { ...event, refused: event.reason }
       else if (event !== undefined) onEvent(event)
-      // The member keeps its changes until it has this word; see
+      // Acknowledge the result. The member stores its changes until then; see
       // cluster/reconciler/member/unreported-changes.ts.
       const isOver = settled !== undefined || refused !== undefined
       if (isOver && !lane.writableEnded) lane.end(settled === undefined ? '' : 'heard\n')
@@ -134,17 +138,17 @@ async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
     if (isGone) return { lost: 'it is dead', isCut: lane !== undefined }
     if (error instanceof GateRefusal) {
       const { reason, message } = error
-      // Of a connection that was lost nobody knows whether the answer had begun there.
+      // After a lost connection, it is unknown whether the member had started the play.
       return { refused: reason, message, isCut: lane !== undefined || reason === 'gone' }
     }
     if (!(error instanceof ClusterError)) throw error
     const { message } = error
     if (newcomers.includes(node)) {
-      // The next round has it too.
+      // The next round visits this member too.
       if (isMoreDue) return { isWorking: true, isNew: false }
       return { refused: 'starting', message, isJoining: true }
     }
-    // Who refuses at once is just starting; who does not answer is away.
+    // A refused connection means that the gate is starting; no answer, that the member is down.
     if (/refused/.test(message)) return { refused: 'starting', message }
     return { lost: message, isCut: false }
   } finally {
@@ -156,8 +160,9 @@ async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
 }
 
 /**
- * One machine that hangs, or has much to do, holds up no others: what it does goes on there, and is
- * looked at `later`. Of one that is `gone` the connection would stand for up to 20 s.
+ * Keeps a slow or hung member from delaying the others. It calls `later` to stop waiting while the
+ * play continues on the member, and `gone` if the member has died, since its connection would take
+ * up to 20 s to time out.
  */
 function lookAgain(
   { clock, node, view }: ApplyRequest,
@@ -166,7 +171,7 @@ function lookAgain(
   const dueMs = clock.now() + PATIENCE_MS
   let isOver = false
   const look = async (): Promise<void> => {
-    // Who has the role no more hears that when it asks next.
+    // If this node has lost the role, the next request finds that out.
     const seen = await view().catch(() => undefined)
     if (isOver) return
     cancel = clock.after(LOOK_MS, () => void look())

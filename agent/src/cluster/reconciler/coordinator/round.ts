@@ -1,8 +1,6 @@
-// cluster-os coordinate: one round of a role's coordinator, started by the agent of the node that
-// was elected whenever something has changed. It goes through the role's playbook play by play and
-// has each member bring its part about; who has nothing to do is passed in a moment. It holds
-// nothing that the next coordinator would need. Not here: when there is a round
-// (cluster/reconciler/scheduler/rounds.ts).
+// cluster-os coordinate: one round of a role. The elected coordinator's agent starts it after a
+// change. For each play of the role's playbook, it asks each member to apply that play; a converged
+// member answers quickly. It holds no state that the next coordinator would need.
 
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { keyringOf, runOptions, sourceOptionsOf } from '../../../engine/api/run-flags.ts'
@@ -33,18 +31,18 @@ import { addDownNodes, type RoundStage, strictStages } from './strict-serial.ts'
 import { EXIT_CODES, machinesOf, Round, type TakeDue } from './visits.ts'
 
 export interface CoordinateFlags extends RoleFlags {
-  /** Its lines go to standard output, and nobody keeps them. */
+  /** A dry run. Its report goes to standard output and is not stored. */
   readonly check?: boolean
-  /** Also members that rest after failures. */
+  /** Ignore the members' backoff. */
   readonly pressing?: boolean
   /** From an older agent during an upgrade, before its election. There is no round then. */
   readonly prepared?: boolean
 }
 
-/** What all members of a round go by is looked at again after this. */
+/** How long the round's view of the cluster is cached. */
 const VIEW_MS = 400
 
-/** Answers 0, 2 when a member failed, 4 when one was not reached, 6 for both, 75 when fenced. */
+/** Returns 0, 2 when a member failed, 4 when one was not reached, 6 for both, 75 when fenced. */
 export async function coordinateCommand(
   role: string | undefined,
   flags: CoordinateFlags,
@@ -74,7 +72,7 @@ export async function coordinateCommand(
   }
   const first = await look()
   const { peers, nodeOf } = routesTo(first.inventory, first.host)
-  // Members end what they do for who does not ask any more.
+  // Members stop their plays when the coordinator disconnects.
   context.signal.addEventListener('abort', () => peers.close(), { once: true })
   const members = [...first.inventory.hosts.keys()].map(nodeOf)
   const report = isCheck
@@ -132,8 +130,9 @@ function beginOf({ work, token }: Seen): ReportBegin {
 }
 
 /**
- * Undefined where no play can begin: the report ends with that, as a failure of this machine, whose
- * journal is not where people look. A plan has names that nobody bears: they may be mistyped.
+ * Undefined if no play can begin. The report then ends with the error, as a failure of this node,
+ * because users read reports rather than its journal. A dry run also lists host patterns that match
+ * nothing, since they may be typos.
  */
 async function stagesTold(
   view: View,
@@ -202,7 +201,7 @@ async function withStrictness(
   return strictStages(stages, await stagesFor({ ...view, inventory }, context), work.role, members)
 }
 
-/** One answer for all members that are visited at about the same time. */
+/** Caches the view, so that concurrent visits share one request to the agent. */
 function viewBy(look: () => Promise<Seen>, first: Seen): () => Promise<RoundView> {
   let seen = { atMs: systemClock.now(), view: Promise.resolve(roundView(first)) }
   return () => {

@@ -1,6 +1,5 @@
-// The secret that the machines of a role share, as its coordinator comes to it: what most of them
-// hold, or a new one where none has any, or a node was revoked since. Not here: where they keep it
-// (cluster/reconciler/role-secrets.ts), and telling it to them (request-apply.ts).
+// How a coordinator chooses a role's shared secret: the one that most nodes hold, or a new one if
+// none holds a secret made since the last revocation.
 
 import { ClusterError } from '../../../shared/errors.ts'
 import { type Clock, pause, withLimit } from '../../../shared/sys/clock.ts'
@@ -12,32 +11,32 @@ import { type RoleSecret, readRoleSecret } from '../role-secrets.ts'
 export interface SharedSecretInputs {
   readonly clock: Clock
   readonly role: string
-  /** That have the role, and are there. */
+  /** The role's nodes that are up. */
   readonly machines: readonly NodeId[]
-  /** Names the nodes that are revoked. */
+  /** The digest of the current revocations. */
   readonly without: string
-  /** What a machine says to hold; fails where it cannot be asked. */
+  /** Asks a node for its secret; rejects if the node is unreachable. */
   readonly ask: (node: NodeId) => Promise<unknown>
-  /** It is not wanted any more. */
   readonly signal: AbortSignal
 }
 
 const VALUE_BYTES = 32
-/** Each is a connection; those of the round that follows are the same. */
+/** Each request opens a connection, which the round then reuses. */
 const ASKED_AT_ONCE = 20
 const ANSWER_MS = 3000
-/** Of members that came a moment ago the gates follow the tunnels. */
+/** Long enough for new members, whose gates open only after their tunnels are up. */
 const LIMIT_MS = 45_000
 const AGAIN_MS = 500
 
-/** UNREACHABLE where no machine answers. */
+/** Throws UNREACHABLE if no node answers. */
 export async function chooseSharedSecret(agreeing: SharedSecretInputs): Promise<RoleSecret> {
   const { clock, role, without, machines, signal } = agreeing
   const untilMs = clock.now() + LIMIT_MS
   for (;;) {
     const answers = await answersOf(agreeing)
     const held = mostHeld(answers)?.secret
-    // Who has not answered may have one, and services would have to go over to another.
+    // Wait before generating a secret: a silent node may hold one, and services would have to
+    // switch.
     const isLate = clock.now() > untilMs && answers.length > 0
     const areEnough = held !== undefined && 2 * answers.length >= machines.length
     if (areEnough || 2 * answers.length > machines.length || isLate || machines.length === 0) {
@@ -59,7 +58,7 @@ export async function chooseSharedSecret(agreeing: SharedSecretInputs): Promise<
 type Answer = RoleSecret | undefined
 const isSlow = (): Error => new Error('slow')
 
-/** Nobody is waited for once most have said the same. */
+/** Resolves early once a majority has reported the same secret. */
 function answersOf({ clock, without, machines, ask }: SharedSecretInputs): Promise<Answer[]> {
   const answers: Answer[] = []
   const areAlike = (): boolean => 2 * (mostHeld(answers)?.count ?? 0) > machines.length

@@ -8,12 +8,12 @@ import { type ApplyRequest, type ApplyRequestEnd, requestApply } from './request
 import type { NamedSecrets } from './round-secrets.ts'
 import type { RoundStage } from './strict-serial.ts'
 
-/** Members that are at work at the same time. */
+/** The number of members visited concurrently. */
 const FORKS = 20
 /** While visits run, the round asks this often whether further members have become due. */
 const DUE_MS = 400
 
-/** Resolves to those of the hosts that are due, and tells the agent that they get their visit. */
+/** Resolves to the hosts that are due, and marks them as visited in the agent. */
 export type TakeDue = (hosts: readonly string[]) => Promise<readonly string[]>
 
 export const machinesOf = (stages: readonly Stage[]): string[] => [
@@ -27,7 +27,9 @@ interface RoundOptions extends Omit<ApplyRequest, 'node' | 'play' | 'onEvent'> {
   readonly takeDue?: TakeDue | undefined
 }
 
-/** What became of a host that takes no further part; `cut`: it may be in the midst of it. */
+/**
+ * The exit code for each way in which a host drops out. `cut`: it may be in the middle of a play.
+ */
 export const EXIT_CODES = {
   failed: 2,
   quarantined: 2,
@@ -126,10 +128,10 @@ export class Round {
   }
 
   /**
-   * As in Ansible what one batch has broken is kept from the next; so it is while that one may be
-   * at it still. But no machine keeps a role from the others for good: one in quarantine has failed
-   * so often that it tells nothing new, and on one that was not reached nothing was done. Who rests
-   * after its first failures does hold them up, or a mistake would be on all machines in seconds.
+   * As in Ansible, a batch that failed entirely stops the later ones; so does one that may still be
+   * running. But no node may block a role forever, so quarantined nodes, whose failure is nothing
+   * new, and unreachable ones, on which nothing ran, are ignored. A node in backoff after its first
+   * failures does block, or a mistake would reach all nodes within seconds.
    */
   #hasBroken(batch: readonly string[]): boolean {
     const fates = batch.map((host) => this.#lost.get(host))

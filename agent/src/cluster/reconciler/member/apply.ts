@@ -1,8 +1,6 @@
-// cluster-os act: what a role's coordinator has this machine do, started by the agent behind its
-// gate. It looks first, and runs the play only where something would change, was left in between or
-// cannot be known beforehand. Each line that it writes is an event for the coordinator. Not here:
-// who may ask for it (cluster/gate/handlers.ts), and the coordinator's side
-// (cluster/reconciler/coordinator/round.ts).
+// cluster-os act: applies a role's play to this node. The agent starts it when a coordinator asks
+// through the gate; converge.ts decides whether a dry run is enough. Each output line is an event
+// for the coordinator.
 
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
@@ -35,14 +33,14 @@ import { Reads, reasonsOf } from './reads.ts'
 
 export interface ActFlags {
   readonly play?: string
-  /** What the coordinator has come to; see cluster/reconciler/input-digest.ts. */
+  /** The coordinator's input digest; see cluster/reconciler/input-digest.ts. */
   readonly basis?: string
   /** The role's version when the agent found that it had the coordinator's view. */
   readonly agreed?: string
   readonly check?: boolean
-  /** Also where it has failed a moment ago. */
+  /** Ignore the backoff. */
   readonly pressing?: boolean
-  /** By this machine itself, for a role that needs nobody else; told in a report of its own. */
+  /** Run without a coordinator, for a role that needs no other node. It writes its own report. */
   readonly here?: boolean
   /** A later play of this round is for this machine too. */
   readonly more?: boolean
@@ -68,7 +66,7 @@ export async function actCommand(
   }
   const view = await viewOf(role, flags, context).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'AGENT') throw error
-    // Its configuration or its bundle may be on the way.
+    // The configuration or the role's bundle may not have arrived yet.
     say({ event: 'refused', reason: 'starting', message: error.message })
     return undefined
   })
@@ -140,11 +138,11 @@ async function withProgress(
   }
 }
 
-/** Answers 2 where it failed. */
+/** Returns the exit code: 2 if a play failed. */
 async function actHere(role: string, flags: ActFlags, context: CommandContext): Promise<number> {
   const view = await viewOf(role, flags, context)
   const { work, inventory, host } = view
-  // Of a mesh that is paused its agent has taken out who was revoked.
+  // A paused mesh still runs, when the agent has to remove a revoked node.
   if (role !== MESH) refusePaused(work)
   if (work.waiting !== undefined) return 0
   if (work.secrecy !== undefined && work.secrecy.secret === undefined) {
@@ -185,7 +183,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
   return exitCode
 }
 
-/** What was asked for a moment ago may be paused by now. */
+/** The role may have been paused since the run was requested. */
 export function refusePaused({ role, pausedUntilMs }: RoleSpec): void {
   if (pausedUntilMs === undefined) return
   throw new ClusterError('FENCED', `${role} is paused until ${utcText(pausedUntilMs / 1000)}`, {
@@ -193,7 +191,7 @@ export function refusePaused({ role, pausedUntilMs }: RoleSpec): void {
   })
 }
 
-/** The way to members by their names in the inventory; `self`: this machine's. */
+/** Connections to members by inventory name. `self` is this node's name. */
 export function routesTo(inventory: Inventory, self: string) {
   const nodeOf = (host: string): NodeId => nodeIn(inventory, host)
   return { nodeOf, peers: peersOf(nodeOf(self)) }
@@ -207,7 +205,7 @@ export interface RoleFlags {
 export interface View {
   readonly work: Work
   readonly inventory: Inventory
-  /** This machine's name in it. */
+  /** This node's name in the inventory. */
   readonly host: string
   /** Digest of the role's files. */
   readonly files: string
@@ -218,8 +216,8 @@ export interface View {
 let packageDigest: string | undefined
 
 /**
- * What this machine's agent knows: the work, its members, and the digest of both. `secret`: the
- * coordinator's, which may not have the role itself.
+ * Asks the local agent for the role's work and the members, and computes their digests. A
+ * coordinator passes in `secret`, because it may not run the role itself.
  */
 export async function viewOf(
   role: string,
@@ -250,7 +248,7 @@ export async function viewOf(
   const basis = inputDigestOf(inputs)
   const host = inventory.groups.get('this_node')?.hosts[0] ?? ''
   const own = [...inputs.vars, ...dataWords(work.localData)]
-  // A service's commands often go over the members, so they run again when those change.
+  // A service's commands often iterate over the members, so they run again when those change.
   if (work.service?.leader !== undefined) own.push(basis)
   return {
     work,

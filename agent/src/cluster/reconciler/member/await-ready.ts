@@ -18,7 +18,7 @@ export interface ReadyGate {
   readonly limitMs?: number
 }
 
-/** Runs `settle`, and holds its good end back until the program succeeds or the time is up. */
+/** Runs `settle`, and delays its success event until the program succeeds or the time is up. */
 export async function convergeUntilReady(
   settle: (say: Say) => Promise<void>,
   say: Say,

@@ -59,9 +59,9 @@ const WATCH_LIMIT_MS = 30_000
 export const playsOf = ({ playbook }: RoleSpec) =>
   loadPlaybook(playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring())).plays
 
-/** The variables of the desired state stand above those of playbooks, as those of -e. */
+/** The configuration's variables override those of playbooks, as with -e. */
 export function extraVarsOfWork({ vars, secrecy }: RoleSpec & PlaybookView): string[] {
-  // A word of its own, as journals leave out words with names of secrets.
+  // A separate argument, because journals omit any argument that names a secret.
   const secret = secrecy?.secret && { cluster_os_secret: secrecy.secret.value }
   return [vars, secret].flatMap((said = {}) =>
     Object.keys(said).length === 0 ? [] : [JSON.stringify(said)],
@@ -74,7 +74,7 @@ const runWords = (work: RoleSpec & PlaybookView): string[] => [
   ...dataWords({ ...work.data, ...work.localData }),
 ]
 
-/** The members, with the role's data as variables of all. */
+/** Reads the members, and adds the role's data as variables of the group `all`. */
 function readerOf({ data, localData }: PlaybookView, readMembers: LocalPlay['readInventory']) {
   return async (draft: Draft): Promise<void> => {
     await readMembers(draft)
@@ -85,10 +85,10 @@ function readerOf({ data, localData }: PlaybookView, readMembers: LocalPlay['rea
 }
 
 export interface ConvergenceOptions extends Pick<View, 'work' | 'host' | 'basis' | 'ownBasis'> {
-  /** Where this role's runs on this machine are remembered. */
+  /** Where the role's run history on this node is stored. */
   readonly folder: string
   readonly play: number
-  /** What notes how the machine is now; a test has no package. */
+  /** The drift watcher program. Tests override it, as they have no installed package. */
   readonly watch?: string
   readonly say: (event: ApplyEvent) => void
   /** Sees each event of the engine before the report does. */
@@ -100,11 +100,11 @@ export interface ConvergenceOptions extends Pick<View, 'work' | 'host' | 'basis'
 }
 
 export interface ConvergeMode {
-  /** Look, and no more. */
+  /** Dry run only. */
   readonly isCheck?: boolean
-  /** Also where it has failed a moment ago. */
+  /** Ignore the backoff. */
   readonly isPressing?: boolean
-  /** No coordinator has asked: who listens is on this machine. */
+  /** The run has no coordinator, so its events are consumed locally. */
   readonly isHere?: boolean
 }
 
@@ -128,7 +128,7 @@ export class Convergence {
     if (!isCheck && !isHere) this.#untold.retell()
     const play = String(this.#options.play)
     const tried = readRunHistory(folder)
-    // Of a run that nobody can go on with the next one does all.
+    // If a run cannot be resumed, the next starts over.
     const unfinished = this.#runs.unfinished((run) => this.#runs.forget(run))
     const left = unfinished.findLast(this.#isSame())
     const resting = activeBackoff(tried, play, basis, systemClock.wall())
@@ -138,7 +138,7 @@ export class Convergence {
       const end = { isQuarantined: isQuarantined(resting), untilMs, failure }
       return say({ event: 'settled', did: 'rested', ...end })
     }
-    // A play that this machine never had changes something.
+    // A play that has never succeeded here needs no dry run: assume that it changes something.
     const isKnown = tried.good[play] !== undefined && left === undefined && !this.#owes()
     const reasons = hasReceipts(work) ? work.reasons : undefined
     if (isCheck || (isKnown && (reasons?.every(isSuspicion) ?? true))) {
@@ -164,7 +164,7 @@ export class Convergence {
     if (!isCheck) await this.#tellWatch('before')
     const found: ApplyEvent[] = []
     const look = await this.#run(true, isCheck ? say : (event) => found.push(event))
-    // Of one that was broken off nobody knows what it would have found.
+    // An aborted dry run proves nothing, so report no result.
     if (!look.isThrough) return true
     const { tally, things } = look
     const isSure = tally.unknown === 0 || areInputsSame
@@ -176,8 +176,8 @@ export class Convergence {
   }
 
   /**
-   * Before the journal of the run ends: who is stopped in between goes on with it, and finds all
-   * done. Later, the next coordinator would have all of it done once more.
+   * Must be called before the run's journal is closed. If the process stops in between, the run is
+   * resumed and has nothing left to do. In the other order, the next coordinator would repeat it.
    */
   #remember(tally: Tally): void {
     const { basis, ownBasis, folder, play } = this.#options
@@ -186,8 +186,8 @@ export class Convergence {
   }
 
   /**
-   * From now on the machine is looked at for what has moved (agent/package/watch). `still`: nothing
-   * had to be done, so that what has moved until now moves by itself.
+   * Records the baseline for drift detection (agent/package/watch). `still` means that the node was
+   * already converged; anything that keeps changing on a converged node is then ignored.
    */
   async #watch(verb: 'keep' | 'still', things: WatchedResources): Promise<void> {
     const { work } = this.#options
@@ -212,7 +212,7 @@ export class Convergence {
     await runProgram([watch, verb, this.#watched], { timeoutMs: WATCH_LIMIT_MS })
   }
 
-  /** Whether a run that was stopped in between was this play, by the same variables. */
+  /** Whether an interrupted run was of this play, with the same variables. */
   #isSame(): (journal: Journal) => boolean {
     const { work, play } = this.#options
     const words = runWords(work).map(digestOf)
@@ -223,7 +223,7 @@ export class Convergence {
   }
 
   /**
-   * What was left of this play, or of another version of the role, is nothing to go on with now.
+   * Discards unfinished runs of this play, or of another version of the role: they are obsolete.
    */
   #forget(others: readonly Journal[]): void {
     const { work, play } = this.#options

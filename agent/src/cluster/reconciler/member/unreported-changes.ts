@@ -1,7 +1,6 @@
-// Changes that a play has made on this machine and no coordinator is known to have heard of: the
-// way to it may be cut, or it may not wait. They are told again at its next visit, so that each is
-// in a report at least once. Not here: forgetting them once it has heard
-// (cluster/reconciler/scheduler/apply-handler.ts).
+// Stores a play's changes until a coordinator acknowledges them, since the connection may break or
+// the coordinator may stop waiting. They are sent again on the next visit, so that each appears in
+// a report at least once.
 import { appendPrivate, readTextIfThere } from '../../../shared/sys/files.ts'
 import { type ApplyEvent, WOULD_CHANGE } from '../reports/member-report.ts'
 import { CHARS_MOST_EACH } from '../reports/round-report.ts'
@@ -11,12 +10,12 @@ type TaskEvent = Extract<ApplyEvent, { event: 'task' }>
 export class UnreportedChanges {
   readonly #path: string
   readonly #say: (event: ApplyEvent) => void
-  /** What visits before this one have left. */
+  /** Events left by earlier visits. */
   readonly #before: readonly TaskEvent[]
-  /** Tasks that an earlier run was stopped in the midst of. */
+  /** Tasks during which an earlier run was interrupted. */
   readonly #stopped = new Set<string>()
   #chars: number
-  /** Tasks that were told again; undefined where nothing is kept, as no coordinator has asked. */
+  /** The tasks that were resent. Undefined without a coordinator; nothing is stored then. */
   #retold: ReadonlySet<string> | undefined
 
   constructor(path: string, say: (event: ApplyEvent) => void) {
@@ -27,14 +26,14 @@ export class UnreportedChanges {
     this.#chars = text.length
   }
 
-  /** A coordinator's visit begins: it hears what was left, and what follows is kept. */
+  /** Begins a coordinator's visit: resends the stored changes, and starts storing new ones. */
   retell(): void {
     const changes = this.#before.filter(({ status }) => status === 'changed')
     for (const change of changes) this.#say({ ...change, restored: true })
     this.#retold = new Set(changes.map(keyOf))
   }
 
-  /** What a look has found: a task that is stopped at work leaves no difference of its own. */
+  /** Stores a dry run's diffs, because an interrupted task leaves no diff of its own. */
   foresee(events: readonly ApplyEvent[]): void {
     for (const event of events) {
       if (event.event === 'task' && event.status === WOULD_CHANGE)
@@ -42,7 +41,7 @@ export class UnreportedChanges {
     }
   }
 
-  /** What a run says. */
+  /** Forwards an event of the run, and stores it if it is a change. */
   tell(event: ApplyEvent): void {
     if (event.event === 'again') this.#stopped.add(keyOf(event))
     if (event.event !== 'task' || event.status !== 'changed') return this.#say(event)
@@ -52,20 +51,20 @@ export class UnreportedChanges {
     if (isOld && this.#retold?.has(key) === true) return
     const foreseen = isOld ? this.#before.findLast((each) => keyOf(each) === key) : undefined
     const change = hasDifference(event) ? event : { ...foreseen, ...event }
-    // A journal tells it again by itself only while its run is not through.
+    // The journal replays a change only while its run is unfinished, so store it here too.
     this.#keep(change, CHARS_MOST_EACH)
     this.#say(change)
   }
 
   #keep(event: TaskEvent, charsMost: number): void {
-    // A line that a full disk has cut short spoils no other.
+    // The newline comes first, so that a line truncated by a full disk cannot corrupt the next.
     const line = `\n${JSON.stringify(event)}`
     if (this.#retold === undefined || this.#chars + line.length > charsMost) return
     this.#chars += line.length
     try {
       appendPrivate(this.#path, line)
     } catch {
-      // It is told all the same, and the role may be the one that makes room.
+      // The change is still reported, and this role may be the one that frees disk space.
     }
   }
 }

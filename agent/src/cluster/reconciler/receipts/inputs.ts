@@ -32,7 +32,7 @@ const digestsOf = (values: object): Inputs =>
 
 const hasGpu = ({ details }: MemberView): boolean => (details?.gpus?.length ?? 0) > 0
 
-// The next three cover what node/live-inventory.ts takes from a member.
+// The next three functions cover what node/live-inventory.ts takes from a member.
 const tunnelOf = (member: MemberView): unknown => [
   member.id,
   member.wireguardKey,

@@ -80,7 +80,10 @@ export class NodeReceipts {
     this.#port.onChange()
   }
 
-  /** For a role with `receipts`. `isCurrent`: the last play stands for the role's present version too. */
+  /**
+   * For a role with `receipts`. `isCurrent`: the last play is valid for the role's present version
+   * too.
+   */
   update(work: Work, isReady: boolean): { report: RoleReport; isCurrent: boolean } {
     const cluster = this.#port.cluster()
     const { self, members } = cluster
@@ -106,8 +109,8 @@ export class NodeReceipts {
   }
 
   /**
-   * Of generated secrets only, which are too long to guess; empty for one that this node lacks.
-   * The unnamed secret has the name ''.
+   * Fingerprints cover only generated secrets, which are too long to guess. One that this node
+   * lacks has an empty fingerprint. The unnamed secret has the name ''.
    */
   #fingerprints({ role, service, secrecy }: Work, { self }: ClusterInputs): Fingerprints {
     const named = Object.entries(service?.secrets ?? {})

@@ -28,7 +28,7 @@ const HOLDS = {
 } as const
 
 export interface Situation extends Readonly<Record<keyof typeof HOLDS, boolean>> {
-  /** It cannot take a visit yet, or needs none as it is about to play by itself. */
+  /** The node cannot take a visit yet, or is about to run the play without a coordinator. */
   readonly isWaiting: boolean
   readonly isReady: boolean
 }
@@ -80,7 +80,7 @@ export class Receipt {
     return this.#isOpen && changed.every(isSuspicion) ? ['unfinished play'] : changed
   }
 
-  /** From a play. `inputs`: as they are now. */
+  /** Records a play's progress. `inputs` are the current ones. */
   take({ state, receipt }: Progress, inputs: Inputs): void {
     this.#isOpen = state === 'applying'
     if (this.#isOpen) return

@@ -1,6 +1,5 @@
-// Reports of coordinators' rounds, kept by the node itself and two other members, and shown to any:
-// lines that are signed at their end by who coordinated. Not here: their files (store.ts),
-// what stands in them (round-report.ts), and who reads them (cli/history/runs.ts).
+// The gate's handlers for round reports. The coordinator and two other members store each report,
+// and any member may read it. Its last line is the coordinator's signature.
 
 import { type Clock, withLimit } from '../../../shared/sys/clock.ts'
 import { openToRead } from '../../../shared/sys/large-files.ts'
@@ -14,7 +13,7 @@ import type { ReportFiles } from './store.ts'
 
 const DOMAIN = 'cluster-os/1 report\0'
 
-/** The last line: over all that stands before it. */
+/** Returns the report's last line: a signature over all the text before it. */
 export function signReport(text: string, seed: Uint8Array): string {
   const signature = suite.sign(seed, signedOf(text))
   const key = Buffer.from(publicKeyOf(seed)).toString('base64')
@@ -25,7 +24,7 @@ export function signReport(text: string, seed: Uint8Array): string {
   })
 }
 
-/** Whether the member that coordinated has signed it as it is; false for one that has no end. */
+/** Verifies the coordinator's signature. False for an unfinished report. */
 export function isSignedReport(text: string, coordinator: NodeId): boolean {
   const start = text.lastIndexOf('\n', text.length - 2) + 1
   try {
@@ -43,7 +42,7 @@ function signedOf(text: string): Uint8Array {
   return Buffer.concat([Buffer.from(DOMAIN), suite.digest(new Uint8Array(Buffer.from(text)))])
 }
 
-/** A coordinator may wait for a long task. */
+/** The idle timeout. It is long, because a coordinator may wait for a long task. */
 const STILL_MS = 24 * 3_600_000
 const PIECE_BYTES = 64 * 1024
 
@@ -58,7 +57,7 @@ export function answerReports(calls: Calls, port: ReportsPort): void {
   calls.add('reported', { for: 'members', answer: (call) => showReport(call, port) })
 }
 
-/** `{ run }`, and then its lines. */
+/** The request is `{ run }`, followed by the report's lines. */
 async function keepReport({ from, ask, lane }: Call, { files, clock }: ReportsPort): Promise<void> {
   const run = runIn(ask['run'])
   if (!isRunOf(from, run)) {
@@ -87,7 +86,7 @@ function listReports({ lane }: Call, { files }: ReportsPort): Promise<void> {
   return Promise.resolve()
 }
 
-/** `{ run, from }`: what is there of it after so many bytes. */
+/** The request is `{ run, from }`; the answer is the report from that byte offset. */
 async function showReport({ ask, lane }: Call, { files }: ReportsPort): Promise<void> {
   const kept = files.find(runIn(ask['run']))
   if (kept === undefined) throw new GateRefusal({ refused: 'missing' })

@@ -6,13 +6,16 @@ import type { RunEvent } from '../../../engine/run/events/events.ts'
 import type { Secrets } from '../../../engine/vault/redaction.ts'
 import type { Plain } from '../../../shared/value/plain-json.ts'
 
-/** How a visit ended: nothing had to be done, something was, or it is not tried again yet. */
+/**
+ * An event of a visit. `settled` ends it, after a dry run (`looked`), a real run (`ran`), or no run
+ * because of the backoff (`rested`).
+ */
 export type ApplyEvent =
   | { readonly event: 'refused'; readonly reason: string; readonly message: string }
   | ({
       readonly event: 'settled'
       readonly did: 'looked' | 'ran'
-      /** It failed, as it has many times before. */
+      /** The play has failed many times in a row. */
       readonly isQuarantined?: boolean
     } & Tally)
   | {
@@ -25,15 +28,15 @@ export type ApplyEvent =
   | {
       readonly event: 'task'
       readonly task: string
-      /** Its place in the playbook, as titles may be alike; for the member alone. */
+      /** The task's position in the playbook, as names may repeat. Only the member uses it. */
       readonly id?: string
       readonly status: string
-      /** Done before, by a run that was stopped. */
+      /** The result comes from an earlier, interrupted run. */
       readonly restored?: true
       readonly diff?: Plain
       readonly message?: string
     }
-  /** It was under way when an earlier run was stopped; a command may have run then. */
+  /** The task was running when an earlier run was interrupted, so a command may run twice. */
   | {
       readonly event: 'again'
       readonly task: string
@@ -48,21 +51,21 @@ export interface Tally {
   readonly changed: number
   readonly unknown: number
   readonly ok: number
-  /** The first task that failed, and what it said. */
+  /** The first task that failed, and its message. */
   readonly failure?: string
 }
 
-/** What tasks have named on the machine, and what is to stay as it is there. */
+/** The files and units that tasks have named, which are then watched for drift. */
 export interface WatchedResources {
   readonly files: readonly string[]
   readonly units: readonly string[]
 }
 
-/** The status of what a look finds changed. */
+/** The status of a change found by a dry run. */
 export const WOULD_CHANGE = 'would change'
 
 const TOLD = ['changed', 'failed', 'unreachable', 'unknown']
-/** Of what a task said; all of it stands in the journal of the member. */
+/** Limit on a task's message. The member's journal has the full text. */
 const MESSAGE_MOST = 2000
 const TAIL_LINES = 10
 const DIFF_MOST = 20_000
@@ -70,7 +73,7 @@ const DIFF_MOST = 20_000
 /** The fields of a task's result that a report uses. */
 interface Result {
   readonly diff?: Plain
-  /** Why a look cannot know what would happen. */
+  /** Why a dry run cannot predict the result. */
   readonly unknown?: unknown
   readonly msg?: unknown
   readonly rc?: unknown
@@ -81,7 +84,7 @@ interface Result {
   readonly dest?: unknown
   readonly name?: unknown
   readonly state?: unknown
-  /** Of a loop. */
+  /** The results of a loop's items. */
   readonly results?: readonly Result[]
 }
 
@@ -98,7 +101,7 @@ export class ApplyReport {
   readonly #units = new Set<string>()
   readonly #counts = { changed: 0, unknown: 0, ok: 0 }
   #failure: string | undefined
-  /** All was done that there was to do, or has failed. */
+  /** The run has finished, successfully or not, without being aborted. */
   isThrough = false
 
   constructor(isCheck: boolean, secrets: Secrets, say: (event: ApplyEvent) => void) {
@@ -164,7 +167,7 @@ export class ApplyReport {
   }
 }
 
-/** Of a change without a difference what its command has said; of what is unknown, why. */
+/** The failure, the reason for an unknown result, or the output of a change that has no diff. */
 function messageOf(result: Result, isLost: boolean): string | undefined {
   const { stdout, diff, unknown } = result
   const said = isLost ? failureOf(result) : (unknown ?? (diff === undefined ? stdout : undefined))

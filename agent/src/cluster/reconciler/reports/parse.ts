@@ -1,6 +1,5 @@
-// What members say of a coordinator's round, line by line: of whatever they send only that is taken
-// which a line can be, so that nobody's words end the program that reads them. Not here: making
-// them (member-report.ts, round-report.ts) and who has signed them (handlers.ts).
+// Parses events and reports from other members. Lines that do not match the schema are dropped, so
+// that malformed input cannot crash the reader.
 import * as z from 'zod'
 import type { ApplyEvent } from './member-report.ts'
 import type { ReportBegin, ReportEvent } from './round-report.ts'
@@ -13,7 +12,7 @@ export type ReportLine =
       | { readonly kind: 'end'; readonly exitCode: number }
     ))
 
-/** The last moment that a date can name. */
+/** The maximum is the largest value that a Date can hold. */
 const ms = z.number().min(0).max(8.64e15)
 const count = z.number().int().min(0)
 const tally = {
@@ -73,25 +72,25 @@ const reportLine = z.union([
   z.object({ kind: z.literal('end'), atMs: ms, exitCode: z.number().int() }),
 ])
 
-/** Undefined for what is none. */
+/** Undefined for an invalid line. */
 export function readApplyEvent(line: string): ApplyEvent | undefined {
   return actEvent.safeParse(parsed(line)).data as ApplyEvent | undefined
 }
 
-/** Those lines of a report that are some; the last one may not be whole yet. */
+/** The valid lines of a report. An incomplete last line is ignored. */
 export function readReport(text: string): ReportLine[] {
   const whole = text.slice(0, text.lastIndexOf('\n') + 1)
   return whole.split('\n').flatMap((line) => readLine(line) ?? [])
 }
 
-/** Undefined for what is none. */
+/** Undefined for an invalid line. */
 export function readLine(line: string): ReportLine | undefined {
   return reportLine.safeParse(parsed(line)).data as ReportLine | undefined
 }
 
 const kept = z.object({ run: z.string(), bytes: count })
 
-/** What a member says that it has. */
+/** Parses a member's list of its stored reports. */
 export function readStored(text: string): z.infer<typeof kept>[] {
   return text.split('\n').flatMap((line) => kept.safeParse(parsed(line)).data ?? [])
 }

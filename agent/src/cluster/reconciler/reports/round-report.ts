@@ -1,7 +1,6 @@
-// What a round of a role's coordinator did, as lines of JSON that this node and two other members
-// keep while it goes on: whoever coordinates next, and any person, finds it there. A round that had
-// nothing to do leaves none, nor does one in which members rest: that they failed was told before.
-// Not here: keeping reports (handlers.ts) and showing them (cli/history/runs.ts).
+// Writes a round's report as lines of JSON, streamed to this node and two other members, where
+// users and the next coordinator can read it. A round leaves no report if it had nothing to do, or
+// only met members in backoff, whose failures were already reported.
 
 import { pause, systemClock } from '../../../shared/sys/clock.ts'
 import type { Peers } from '../../gate/client.ts'
@@ -25,25 +24,25 @@ export interface ReportBegin {
 export type ReportEvent =
   | ApplyEvent
   | { readonly event: 'lost'; readonly message: string }
-  /** Others did not wait for it. */
+  /** The round stopped waiting for this member. */
   | { readonly event: 'working' }
 
 export interface Report {
   note(host: string, event: ReportEvent): void
-  /** Signs it; waits a moment for those who keep it. */
+  /** Signs the report, and waits briefly for the members that store it. */
   end(exitCode: number): Promise<void>
 }
 
-/** Beside the coordinator. */
+/** In addition to the coordinator's own copy. */
 const COPIES = 2
 const END_LIMIT_MS = 3000
-/** Those who keep it take 4 MiB; of these one host fills no more than its part. */
+/** Limits for the whole report and for each host. Members accept reports of up to 4 MiB. */
 const CHARS_MOST = 3 * 1024 * 1024
 export const CHARS_MOST_EACH = 256 * 1024
-/** How a visit ended is told all the same, where it is short. */
+/** A visit's final event is exempt from those limits, up to this length. */
 const ENDING_CHARS_MOST = 4096
 
-/** `identity`: the folder of the one who signs it. */
+/** `identity` is the signing node's identity folder. */
 export function openReport(
   begin: ReportBegin,
   peers: Peers,
@@ -57,7 +56,7 @@ export function openReport(
   const lanes = new Set<GateStream>()
   const endings: Promise<unknown>[] = []
   let opening: Promise<unknown> | undefined
-  /** Told beside what is new. */
+  /** Hosts in backoff. They are reported only if there is something else to report. */
   const resting = new Map<string, ReportEvent>()
   const write = (fields: object): void => {
     const line = `${JSON.stringify({ atMs: systemClock.wall(), ...fields })}\n`
@@ -109,7 +108,7 @@ export function openReport(
   }
 }
 
-/** Whether a report of so many characters has room for what a host says, by all that it has said. */
+/** Tracks each host's quota, and checks whether an event fits a report of `held` characters. */
 function roomForHosts(): (host: string, event: ReportEvent, held: number) => boolean {
   const said = new Map<string, number>()
   return (host, event, held) => {
@@ -123,13 +122,13 @@ function roomForHosts(): (host: string, event: ReportEvent, held: number) => boo
   }
 }
 
-/** The last line. Where there is no identity none is made, as it would be nobody's. */
+/** The signature line; empty if the node has no identity, since a new key would prove nothing. */
 function signatureBy(identity: string, text: string): string {
   const store = new Store(identity)
   return store.hasIdentity() ? `${signReport(text, store.seed())}\n` : ''
 }
 
-/** The same lines for who only wants to know what would be done. */
+/** The report of a dry run: the same lines, neither stored nor signed. */
 export function writtenReport(begin: ReportBegin, write: (text: string) => void): Report {
   const line = (fields: object): void =>
     write(`${JSON.stringify({ atMs: systemClock.wall(), ...fields })}\n`)

@@ -1,5 +1,5 @@
-// Names of coordinators' rounds: day, time, role, and who coordinated with a little chance, so that
-// nobody else has a run of that name. Not here: what a round leaves (handlers.ts).
+// Run ids of rounds: date, time, role, the coordinator's short id and a random suffix, so that they
+// are unique in the cluster.
 import { randomToken } from '../../../shared/sys/random.ts'
 import { type NodeId, shortOf } from '../../protocol/encoding/node-id.ts'
 
@@ -9,7 +9,7 @@ export function runName(role: string, coordinator: NodeId, atMs: number): string
   return `${runTime(atMs)}-${role}-${pieceOf(coordinator)}${randomToken(2)}`
 }
 
-/** What names of runs begin with. */
+/** The timestamp prefix of a run id. */
 export function runTime(atMs: number): string {
   const day = new Date(atMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, '')
   return day.replace('T', '-')
@@ -17,12 +17,12 @@ export function runTime(atMs: number): string {
 
 export const isRunName = (text: string): boolean => RUN.test(text)
 
-/** Undefined for what is no name of a run. */
+/** Undefined for an invalid run id. */
 export function roleOfRun(run: string): string | undefined {
   return RUN.exec(run)?.[1]
 }
 
-/** Whether a run of that name can be one of this coordinator's. */
+/** Whether the run id contains this coordinator's short id. */
 export function isRunOf(coordinator: NodeId, run: string): boolean {
   return RUN.exec(run)?.[2] === pieceOf(coordinator)
 }

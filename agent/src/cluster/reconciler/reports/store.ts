@@ -1,6 +1,5 @@
-// Reports of rounds as files, each in the folder of the member that brought it, and the room that
-// there is for them. What is there is known in memory, as members may ask for it without end. Not
-// here: who may bring and read them (handlers.ts).
+// Stores round reports as files, each in the folder of the member that sent it, within quotas. The
+// index is cached in memory, because members may request it at any rate.
 import { join } from 'node:path'
 import type { Clock } from '../../../shared/sys/clock.ts'
 import { makePrivateFolder } from '../../../shared/sys/durable-write.ts'
@@ -10,19 +9,19 @@ import { type NodeId, shortOf } from '../../protocol/encoding/node-id.ts'
 import { isRunName } from './run-id.ts'
 
 const ENDING = '.jsonl'
-/** One round's; what one member brings; and how long any is kept. */
+/** Size limits for one report, and for all reports from one member. */
 const BYTES_MOST = 4 * 1024 * 1024
 const BYTES_MOST_EACH = 50 * 1000 * 1000
-/** What all of them bring. */
+/** The size limit for all members together. */
 const BYTES_MOST_ALL = 10 * BYTES_MOST_EACH
-/** The smallest counts for so much. */
+/** Each file counts as at least this size. */
 const FILE_BYTES = 100 * 1000
 const AGE_MOST_MS = 30 * 24 * 3_600_000
 
 export interface StoredReport {
   readonly run: string
   readonly path: string
-  /** Short id of the member that brought it. */
+  /** Short id of the member that sent it. */
   readonly owner: string
   bytes: number
   usedMs: number
@@ -31,11 +30,11 @@ export interface StoredReport {
 const sizeOf = ({ bytes }: StoredReport): number => Math.max(bytes, FILE_BYTES)
 
 export interface ReportDraft {
-  /** Bytes that are there of it. */
+  /** The number of bytes already stored. */
   readonly from: number
-  /** A GateRefusal for more than one may have. */
+  /** Throws GateRefusal if the report exceeds its size limit. */
   add(bytes: Buffer): Promise<void>
-  /** It is on the disk. */
+  /** Flushes the report to disk. */
   finish(): Promise<void>
   close(): Promise<void>
 }
@@ -60,13 +59,13 @@ export class ReportFiles {
     return this.#list
   }
 
-  /** The longest copy of it. */
+  /** The longest copy of the run's report. */
   find(run: string): StoredReport | undefined {
     const copies = [...this.#all().values()].filter((each) => each.run === run)
     return copies.toSorted((a, b) => b.bytes - a.bytes)[0]
   }
 
-  /** What `owner` brings of a run comes after what is there. */
+  /** Opens `owner`'s report of a run for appending. */
   async draft(owner: NodeId, run: string): Promise<ReportDraft> {
     const own = join(this.#folder, shortOf(owner))
     makePrivateFolder(own)
@@ -107,7 +106,7 @@ export class ReportFiles {
     return this.#files
   }
 
-  /** The oldest go first; all that is too old goes. */
+  /** Removes expired reports, then the oldest ones until a new report fits. */
   #makeRoom(mostBytes: number, isCounted: (one: StoredReport) => boolean): void {
     const counted = [...this.#all().values()].filter(isCounted)
     const oldestMs = this.#clock.wall() - AGE_MOST_MS

@@ -1,7 +1,6 @@
-// What coordinators have this machine do: the gate has looked at their token, and a unit of
-// systemd's does it, as this process may change nothing. When the coordinator is gone, or another
-// has come, the unit is ended before the next begins. Not here: what is done
-// (cluster/reconciler/member/apply.ts).
+// Handles coordinators' apply requests, after the gate has checked their token. The play runs in a
+// systemd unit, because the agent may not change the system. If the coordinator disconnects or is
+// replaced, the unit is stopped before the next one starts.
 import { join } from 'node:path'
 import { type Clock, systemClock, withLimit } from '../../../shared/sys/clock.ts'
 import { fileKind, removeFile } from '../../../shared/sys/files.ts'
@@ -20,35 +19,38 @@ import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '.
 import { PlayQueue } from './play-queue.ts'
 import { Refusals } from './refusals.ts'
 
-/** What a task is doing is ended first; see shared/sys/pipe.ts for programs. */
+/** Time for a unit to stop its current task; see shared/sys/pipe.ts for child processes. */
 const STOP_MS = 30_000
 const BASIS = /^[0-9a-f]{64}$/
 const PLAY_MOST = 1000
 /**
- * What is not read holds up the program, which may hold the machine: no other role is run on it
- * meanwhile.
+ * Timeout for output that the coordinator does not read. That blocks the play, which may hold the
+ * host lock and so block all other roles.
  */
 const UNREAD_MS = 60_000
-/** A coordinator that has heard the last line says so by then. */
+/** How long to wait for the coordinator to acknowledge the last line. */
 const HEARD_MS = 5000
-/** One that was cut off comes again by itself, but ever later while other members fail. */
+/**
+ * After this, remind a disconnected coordinator. It retries by itself, but with a growing backoff
+ * while other members fail.
+ */
 const UNVISITED_MS = 10_000
-/** A role without `receipts` may depend on anything, so its last play stands only this long. */
+/** A role without `receipts` may depend on anything, so its last play is valid only this long. */
 const FRESH_MS = 5 * 60_000
 const UP_TO_DATE: ApplyEvent = { event: 'settled', did: 'looked', changed: 0, unknown: 0, ok: 0 }
 
 export interface UnitPort {
   readonly clock: Clock
   /**
-   * The command that does it; `words` are those of our command line. `isQuiet`: it changes nothing,
-   * or most likely finds nothing to do, as the same ended well before; that is no news.
+   * The command that runs `cluster-os` with the arguments `words` in a unit. `isQuiet` reduces
+   * logging for a dry run, or a repeat of a successful run, which probably changes nothing.
    */
   readonly command: (
     unit: string,
     words: readonly string[],
     isQuiet?: boolean,
   ) => [string, ...string[]]
-  /** Resolves once no unit started by this name is at work any more. */
+  /** Resolves once no unit with this name is running. */
   readonly stop: (unit: string) => Promise<void>
 }
 
@@ -58,9 +60,9 @@ export interface ApplyHandlerPort extends UnitPort {
   readonly isReady: (work: Work) => boolean
   readonly receipt: (role: string) => Pick<Receipt, 'ageMs' | 'beginVisit'>
   readonly counters: Counters
-  /** Where each role has a folder for what is remembered of it. */
+  /** Contains a folder with the run history of each role. */
   readonly folder: string
-  /** What its coordinator had not waited for, or was cut off from, has come to its end. */
+  /** Called when a play has ended after its coordinator stopped waiting or was disconnected. */
   readonly onLate: (role: string) => void
 }
 
@@ -71,12 +73,12 @@ interface Parts extends ApplyHandlerPort {
 
 /** `{ play, basis, agreement, check, secret }`; answers with lines of JSON. */
 export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void {
-  /** By role: over once all is that it had started. */
+  /** By role: the last request, which resolves once everything that it started has ended. */
   const last = new Map<string, Promise<void>>()
   const parts = { ...port, queue: new PlayQueue(port.clock), refusals: new Refusals(port.clock) }
   const answer = async (call: CoordinatorCall): Promise<void> => {
     const { role } = call.token
-    // Its own end stops the unit, and is not to stop that of the next.
+    // Wait for the previous request: its cleanup stops the unit by name, and must not stop ours.
     const before = last.get(role)?.catch(() => undefined)
     const endVisit = port.receipt(role).beginVisit()
     const own = Promise.resolve(before).then(() => act(call, parts))
@@ -122,7 +124,8 @@ async function act(call: CoordinatorCall, port: Parts): Promise<void> {
   const outcome = known?.event === 'refused' ? known.reason : known && 'up to date'
   port.counters.add('visits', { role: token.role, outcome: outcome ?? (isCheck ? 'plan' : 'play') })
   if (known !== undefined) return void lane.write(`${JSON.stringify(known)}\n`)
-  // Without an agreement the unit compares the basis, which must not grow stale in the queue.
+  // Without an agreement the unit compares the input digest, which must not grow stale in the
+  // queue.
   const version = isAgreed(call, work) ? work?.version : undefined
   const isQueued = version !== undefined && !isCheck && token.role !== MESH
   const unwanted = whenUnwanted(call)
@@ -186,14 +189,11 @@ async function playByUnit(
 const untoldOf = ({ token, ask }: CoordinatorCall, { folder }: ApplyHandlerPort): string =>
   unreportedFile(join(folder, token.role), Number(ask['play']))
 
-/**
- * Changes that the visit has told or was to tell; see
- * cluster/reconciler/member/unreported-changes.ts.
- */
+/** Whether changes await acknowledgement; see cluster/reconciler/member/unreported-changes.ts. */
 const hasUntold = (call: CoordinatorCall, port: ApplyHandlerPort): boolean =>
   call.ask['check'] !== true && fileKind(untoldOf(call, port)) !== undefined
 
-/** A coordinator says a word when it has read how the play went, and none after a refusal. */
+/** Waits for the coordinator to acknowledge the result. It does not acknowledge a refusal. */
 function isHeard(lane: GateStream, clock: Clock): Promise<boolean> {
   if (lane.destroyed) return Promise.resolve(false)
   return new Promise((resolve) => {
@@ -213,8 +213,8 @@ interface AnswerOptions {
 }
 
 /**
- * What the unit writes is the answer; says how it ended. It ends with who asked, or where that one
- * has left it to its end, by the signal.
+ * Runs a unit, streams its output as the answer, and returns how it ended. The unit is stopped if
+ * the caller disconnects. If the caller has left it to finish alone, only the signal stops it.
  */
 export async function answerByUnit(
   lane: GateStream,
@@ -241,7 +241,7 @@ export async function answerByUnit(
   } finally {
     output.end()
     if (end === undefined) {
-      // It may just be starting the unit, which is not there yet for who stops it.
+      // Kill systemd-run first: it may still be creating the unit, which `stop` would then miss.
       await kill()
       await port.stop(unit)
     }
@@ -252,8 +252,8 @@ export async function answerByUnit(
 const isUnread = (): Error => new GateRefusal({ refused: 'slow', message: 'nobody reads it' })
 
 /**
- * What is ended for another coordinator, by a signal or as nobody reads it any more, has not
- * failed. Its unit would count among the failed for as long as something goes on that it started.
+ * Exiting on SIGPIPE or SIGTERM, as when the coordinator is replaced, is not a failure. systemd
+ * would otherwise list the unit as failed for as long as any process that it started lives.
  */
 const ENDED_IS_GOOD = '--property=SuccessExitStatus=141 143'
 

@@ -1,17 +1,16 @@
-// What is watched for a role on this machine (agent/package/watch) goes with the role: where it is
-// off, or its operator was taken back, none of its scripts is run any more; what another version
-// watches is noted by its next round. Not here: who notes it
-// (cluster/reconciler/member/converge.ts).
+// Removes a role's drift watches (agent/package/watch) when the role is switched off or its signer
+// is revoked, so that none of its scripts runs again. They are also removed for a new version,
+// whose next round records its own.
 import { join } from 'node:path'
 import { listFolder, removeFolder } from '../../../shared/sys/files.ts'
 import type { RoleSpec } from '../assignment.ts'
 
 export class Watches {
-  /** Where each role has a folder, and in it one for each play that is watched. */
+  /** Contains a folder for each role, with a subfolder for each watched play. */
   readonly #folder: string
   /**
-   * By role, its playbook, whose path names the bundle. Nothing else is a reason to forget: without
-   * a round after it nobody would note anew what is watched.
+   * By role: the playbook's path, which identifies the bundle. No other change may remove a watch,
+   * because only a following round would record it again.
    */
   #known: ReadonlyMap<string, string> | undefined
 
@@ -19,7 +18,7 @@ export class Watches {
     this.#folder = folder
   }
 
-  /** Called as often as one likes, with all roles that are run here. */
+  /** Takes all roles that run on this node. Safe to call at any time. */
   keep(works: readonly RoleSpec[]): void {
     const now = new Map(works.map(({ role, playbook }) => [role, playbook]))
     const before = this.#known ?? now

@@ -1,13 +1,12 @@
-// What a role's coordinator would have members do now, for any member that asks by the gate: a unit
-// looks and changes nothing. Rounds go first: they wait for no plan, and end the one under way. Not
-// here: rounds (rounds.ts), and looking (cluster/reconciler/coordinator/round.ts).
+// Runs a dry round of a role for any member that asks the coordinator's gate. Real rounds have
+// priority: they never wait for a dry run, and abort one that is in progress.
 import type { Call, Calls } from '../../gate/handlers.ts'
 import { RateLimit, TOO_SOON } from '../../gate/rate-limit.ts'
 import { GateRefusal, type GateStream, type Refusal } from '../../gate/stream.ts'
 import { answerByUnit, type UnitPort } from './apply-handler.ts'
 
 export interface DryRunsPort extends UnitPort {
-  /** Why there can be no plan of a role now; undefined where there can. */
+  /** Why the role cannot have a dry run now; undefined if it can. */
   readonly refusalOf: (role: string) => Refusal | undefined
 }
 
@@ -15,9 +14,9 @@ export const BUSY: Refusal = {
   refused: 'busy',
   message: 'its coordinator is busy: cluster-os logs -f',
 }
-/** All members look for one of them: nobody has them do nothing else. */
+/** Rate limit: a dry run occupies all members, so no caller may request them continuously. */
 const APART_MS = 3000
-/** As a round's: members that failed or were not reached are told of in its lines. */
+/** A round's normal exit codes. Failed or unreachable members are already in its output. */
 const IS_TOLD = /^ended with [0246]\b/
 
 export class DryRuns {
@@ -48,7 +47,7 @@ export class DryRuns {
     }
   }
 
-  /** Something is to be done for the role. */
+  /** Aborts the role's dry run, because a real round is starting. */
   end(role: string): void {
     this.#lanes.get(role)?.refuse(BUSY)
   }

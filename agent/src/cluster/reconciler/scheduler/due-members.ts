@@ -7,7 +7,7 @@ import type { NodeId } from '../../protocol/encoding/node-id.ts'
 /** A member that stays due after its visit gets another after this, doubled each time. */
 const AGAIN_MS = 4000
 const AGAIN_MOST_MS = 10 * 60_000
-/** After a slow round, the news that a member is done is slow too. */
+/** Caps the extra delay after a slow round, when members' results also spread slowly. */
 const REST_MOST_MS = 30_000
 
 interface Visit {

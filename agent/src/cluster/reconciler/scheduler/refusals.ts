@@ -1,10 +1,10 @@
-// During an upgrade only a unit can compare the coordinator's basis, and a refused coordinator asks
-// again twice a second. So a unit's refusal stands while neither side changes.
+// During an upgrade only a unit can compare the coordinator's input digest, and a refused
+// coordinator retries twice a second. So a unit's refusal is cached while neither side changes.
 import type { Clock } from '../../../shared/sys/clock.ts'
 import type { Work } from '../assignment.ts'
 import type { ApplyEvent } from '../reports/member-report.ts'
 
-/** The inputs do not show a package that was replaced under the agent. */
+/** Entries expire, because the inputs do not show a package replaced while the agent runs. */
 const STANDS_MS = 30_000
 
 const keyOf = ({ version, inputs }: Work, basis: string): string =>

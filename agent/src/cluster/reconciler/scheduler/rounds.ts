@@ -27,41 +27,40 @@ export interface RoundSchedulerPort {
   readonly gate: Pick<Gate, 'calls' | 'peers'>
   readonly elections: () => Pick<Elections, 'core' | 'input' | 'newcomers'> | undefined
   readonly members: () => readonly MemberView[]
-  /** Of each role that is switched on and can be run here, as the desired state has it now. */
+  /** The current specification of each role that is on and can run here. */
   readonly work: () => readonly RoleWork[]
   /** What this node knows of a secret that the machines of a role share. */
   readonly secrecy: (role: string) => Secrecy
-  /** Each that is switched on, for elections. */
+  /** The roles that are on, for the elections. */
   readonly roles: () => readonly Role[]
-  /** A role that was paused is no more. */
   readonly onUnpaused: (role: string) => void
   readonly log: (line: string) => void
   readonly units: RoleUnits
-  /** So many voters are here that somebody can be elected. */
+  /** Whether enough voters are up for a quorum. */
   readonly canElect: () => boolean
-  /** Where members are had to look, for a plan. */
+  /** Runs the units of dry rounds. */
   readonly looks: UnitPort
   readonly counters: Counters
   readonly services: {
     /** The role's work, with what this node adds from its own view. */
     local(work: RoleWork): Work
-    /** What else a round of the role rests on; undefined while none is to begin. */
+    /** The round's other inputs; undefined while no round should start. */
     roundInputs(work: RoleWork): unknown
   }
 }
 
 const TOGETHER_MS = 200
 /**
- * Members make their tunnels by themselves at once, and the mesh's coordinator sees to it after
- * them: when machines come or go the other roles have more need of the processors.
+ * The mesh's rounds can wait: members set up their own tunnels at once, and the coordinator only
+ * follows up. When nodes join or leave, the other roles need the CPU more.
  */
 const MESH_TOGETHER_MS = 8000
 const HEARD_MS = 10_000
-/** Voters that are away for a moment are waited for. */
+/** How long to wait for a quorum before running a role without a coordinator. */
 const LONELY_MS = 15_000
 const AGAIN_MS = 2000
 const AGAIN_MOST_MS = 10 * 60_000
-/** What nobody has noticed is found by looking at everything now and then. */
+/** The interval of full checks, which catch drift that no watcher has noticed. */
 const AUDIT_MS = 15 * 60_000
 
 const FENCED: Refusal = { refused: 'fenced', message: 'another node coordinates it' }
@@ -71,18 +70,18 @@ export class RoundScheduler {
   readonly #port: RoundSchedulerPort
   readonly #rounds = new Map<string, RetryLoop>()
   readonly #due = new Map<string, DueMembers>()
-  /** What this machine does by itself while nobody can be elected: roles of single nodes. */
+  /** Runs the roles with `scope: node` locally while there is no quorum. */
   readonly #lonely = new Map<string, RetryLoop>()
-  /** Rises with each word that a machine is not as its role has left it. */
+  /** By role: the number of drift reports received. */
   readonly #drifts = new Map<string, number>()
   /** Roles that get another round once the running one has ended by itself. */
   readonly #late = new Set<string>()
-  /** Of members that say so, or ask for a round. */
+  /** Limits members' drift reports and resume requests. */
   readonly #heard: RateLimit
-  /** Roles whose next round is to pass over nobody. */
+  /** Roles whose next round ignores the members' backoff. */
   readonly #pressing = new Set<string>()
   readonly #planning: DryRuns
-  /** During a look at all roles, which then share one listing. */
+  /** Caches the member list during one pass over the roles. */
   #listing: { members?: readonly MemberView[] } | undefined
   #audits = 0
   #roles = ''
@@ -135,7 +134,7 @@ export class RoundScheduler {
     this.#port.elections()?.input({ kind: 'roles', roles })
   }
 
-  /** Whoever paused a role may not be there when that ends. */
+  /** Each node times the end of a pause itself: the operator may not be around then. */
   #lookAtPauses(): void {
     const { clock, work, onUnpaused } = this.#port
     const paused = work().filter(({ pausedUntilMs }) => pausedUntilMs !== undefined)
@@ -143,7 +142,7 @@ export class RoundScheduler {
     this.#paused = paused.map(({ role }) => role)
     for (const role of before.filter((each) => !this.#paused.includes(each))) {
       onUnpaused(role)
-      // Nobody has looked at it meanwhile.
+      // The role was not checked while it was paused.
       this.#rounds.get(role)?.again()
     }
     this.#cancelPause()
@@ -194,8 +193,8 @@ export class RoundScheduler {
   }
 
   /**
-   * Tells a role's coordinator that this machine is not as the last run has left it, or that a
-   * person wants a round now. Says why not. `isLate`: it has only finished a play that a round did
+   * Notifies a role's coordinator that this node has drifted, or that a user wants a round now.
+   * Returns the reason if that fails. `isLate`: the node has only finished a play that a round did
    * not wait for.
    */
   async tell(
@@ -217,13 +216,14 @@ export class RoundScheduler {
     }
   }
 
-  /** Whoever says so again and again is looked at no more often for it. */
+  /** Handles a drift report. Repeated reports are rate-limited. */
   #hear(call: Call): void {
     const { role, round } = this.#roundOf(call)
-    // It says so again later, where it is still true.
+    // The member reports again later if the drift persists.
     if (!this.#heard.isDue(call.from, 'drifted', role)) throw new GateRefusal(TOO_SOON)
-    // A round that has another due leaves its slow members, which then finish late too. So two slow
-    // members would keep each other's rounds going for ever.
+    // Defer a late report until the round ends. A round stops waiting for slow members once another
+    // is due, so they finish late too: two slow members would trigger rounds for each other
+    // forever.
     if (call.ask['isLate'] === true && round.isRunning) this.#late.add(role)
     else this.#countDrift(role)
     this.#dueOf(role)?.ask([call.from])
@@ -302,7 +302,7 @@ export class RoundScheduler {
   }
 
   #begin(role: string): void {
-    // With another term, or anew.
+    // Re-elected, perhaps with a new term.
     this.#rounds.get(role)?.look()
     if (this.#isClosed || this.#rounds.has(role)) return
     const { clock, log, units, elections, counters } = this.#port
@@ -340,7 +340,7 @@ export class RoundScheduler {
     else round.again()
   }
 
-  /** Of a round whose unit did not start, or broke off, `cluster-os runs` tells nothing. */
+  /** Logs a unit that failed to start or was aborted, since `cluster-os runs` does not show it. */
   #told<T>(role: string, round: Promise<T>): Promise<T | false> {
     return round.catch((error: unknown) => {
       this.#port.log(`${role}: the round was aborted error=${String(error)}`)
@@ -361,7 +361,7 @@ export class RoundScheduler {
     })
   }
 
-  /** A name of all that a round rests on. */
+  /** A key that changes with the round's inputs; undefined if no round should start. */
   #wanted(role: string): string | undefined {
     const token = this.token(role)
     if (token === undefined) return undefined
@@ -391,9 +391,9 @@ export class RoundScheduler {
       const hasGpu = (gpus?.length ?? 0) > 0
       return [id, isThere, hostname, addresses, wireguardKey, overlayIpv4, hasGpu, own]
     })
-    // Another version of the desired state is no reason where it says the same of this role.
+    // A new configuration version starts no round unless it changes this role.
     const { config: _, ...wish } = work
-    // Who was revoked may be forgotten already, and know it still.
+    // A revoked node may be gone from the member list, and still know the secret.
     const without = wish.hasSecret === true ? this.#port.secrecy(role).without : ''
     const all = [wish, members, inputs, without, this.#drifts.get(role) ?? 0, this.#audits]
     return createHash('sha256').update(JSON.stringify(all)).digest('hex')

@@ -5,24 +5,24 @@ import { asUnit } from '../../node/transient-unit.ts'
 import { SYSTEMD_UNITS, type UnitPort } from './apply-handler.ts'
 
 /**
- * `failed`: a member did, or could not be reached. `off`: the role has another coordinator by now,
- * or is paused.
+ * `failed`: a member failed or was unreachable. `off`: the role now has another coordinator, or is
+ * paused.
  */
 export type RoundEnd = 'done' | 'failed' | 'off'
 
 export interface RoleUnits {
-  /** One round. `isPressing`: also members that rest after failures are to try. */
+  /** Runs one round. `isPressing` ignores the members' backoff. */
   run(role: string, isPressing: boolean): Promise<RoundEnd>
   stop(role: string): Promise<void>
-  /** Has this machine do its own part by itself. */
+  /** Applies the role to this node without a coordinator. */
   runHere(role: string): Promise<boolean>
 }
 
 const unitOf = (role: string): string => `cluster-os-role-${role}`
-/** Longer than any task; a fence ends it when it must. */
+/** Longer than any task. Fencing stops a round earlier if necessary. */
 const LIMIT_MS = 24 * 3_600_000
 
-/** What they say is for the journal. */
+/** The output of these units goes to the journal. */
 const UNITS: UnitPort = {
   ...SYSTEMD_UNITS,
   command: (unit, words) => asUnit(unit, [], words),
@@ -36,7 +36,7 @@ export class SystemdRoles implements RoleUnits {
   }
 
   async run(role: string, isPressing: boolean): Promise<RoundEnd> {
-    // One that was fenced, or took too long, may not be through.
+    // A round that was fenced or timed out may still be running.
     await this.stop(role)
     const flags = isPressing ? ['--pressing'] : []
     const code = await this.#codeOf(unitOf(role), ['coordinate', role, ...flags])
@@ -52,7 +52,7 @@ export class SystemdRoles implements RoleUnits {
     return (await this.#codeOf(`cluster-os-here-${role}`, ['act', role, '--here'])) === 0
   }
 
-  /** How a unit has ended. What it says is in the journal; only systemd says why there was none. */
+  /** Returns the unit's exit code. Its output goes to the journal, so stderr is from systemd. */
   async #codeOf(unit: string, words: readonly string[]): Promise<number | null> {
     const command = this.#port.command(unit, words)
     const { code, stderr } = await runProgram(command, { timeoutMs: LIMIT_MS })

@@ -1,14 +1,12 @@
-// The IPv4 address that this node claims in the overlay: the one that it has, or a hash of its id,
-// and another where an older member has that one. Not here: whose an address is
-// (cluster/gate/members.ts), and IPv6 addresses, which nobody else can have
-// (cluster/identity/mesh-address.ts).
+// Chooses this node's IPv4 address in the mesh: its current one, or else one hashed from its id. If
+// an older member owns that address, the node takes the next candidate.
 
 import { ipv4Owners, isOlder, type MeshNetwork } from '../../gate/members.ts'
 import type { Gossip } from '../../gossip/core.ts'
 import { isMeshIpv4, meshIpv4 } from '../../identity/mesh-address.ts'
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
 
-/** `own`: what cos0 has, or what was claimed before. */
+/** `own` is the address of cos0, or else the previous claim. */
 export function claimIpv4(
   own: string | undefined,
   gossip: Gossip,

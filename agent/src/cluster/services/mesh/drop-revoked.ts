@@ -1,5 +1,5 @@
-// Who is revoked loses its tunnels here at once. A run of the mesh takes it out for good, and takes
-// its time on a busy machine. Not here: that run (mesh.ts).
+// Removes a revoked node's tunnel at once. The mesh playbook removes it permanently, but can be
+// slow on a busy machine.
 
 import { runProgram } from '../../../shared/sys/process.ts'
 import type { Gossip } from '../../gossip/core.ts'
@@ -9,21 +9,21 @@ import type { NodeId } from '../../protocol/encoding/node-id.ts'
 export interface CutOffPort {
   readonly gossip: Pick<Gossip, 'roster'>
   readonly isRevoked: (id: NodeId) => boolean
-  /** Takes the peer with this key, in base64, out of the table of tunnels. */
+  /** Removes the WireGuard peer with this base64 key. */
   readonly cut: (key: string) => Promise<void>
   readonly log: (line: string) => void
 }
 
 export class CutOff {
   readonly #port: CutOffPort
-  /** Of members as they were: who is revoked is none any more. */
+  /** Members' WireGuard keys, cached because a revoked node is no longer in the member table. */
   readonly #keys = new Map<NodeId, Uint8Array>()
 
   constructor(port: CutOffPort) {
     this.#port = port
   }
 
-  /** These members have changed; where none are named, somebody was revoked. */
+  /** Checks the members that changed. After a revocation, call it without `ids` to check all. */
   look(ids: Iterable<NodeId> = this.#all()): void {
     const { gossip, isRevoked, cut, log } = this.#port
     for (const id of ids) {
@@ -48,7 +48,7 @@ export class CutOff {
 
 const LIMIT_MS = 10_000
 
-/** Where there are no tunnels yet there is nothing to cut, and wg says so. */
+/** Ignores the exit code: wg fails if the mesh is not up yet, and there is no tunnel then. */
 export async function cutByUnit(key: string): Promise<void> {
   const unit = `cluster-os-cut-${Buffer.from(key, 'base64').toString('hex').slice(0, 16)}.service`
   const argv = ['wg', 'set', 'cos0', 'peer', key, 'remove']

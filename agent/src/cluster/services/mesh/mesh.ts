@@ -1,6 +1,5 @@
-// The mesh by itself: whenever members, their keys or their addresses change, a unit runs
-// playbooks/mesh.yml on this machine, as this process may touch no network. Not here: the playbook,
-// and the overlay's SSH (cluster/agent/gate-setup.ts).
+// Maintains the mesh without a coordinator. When members, their keys or their addresses change,
+// playbooks/mesh.yml runs on this node, in a unit because the agent may not configure the network.
 import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../../shared/sys/clock.ts'
@@ -18,16 +17,16 @@ import type { NodeId } from '../../protocol/encoding/node-id.ts'
 export interface MeshPort {
   readonly clock: Clock
   readonly gossip: Gossip
-  /** Whose each IPv4 address of the overlay is. */
+  /** The owner of each IPv4 address in the mesh. */
   readonly ipv4Owners: () => ReadonlyMap<string, NodeId>
   readonly log: (line: string) => void
   /**
-   * As the desired state has the role. While it is paused tunnels stay as they are, until somebody
-   * is revoked; of one that is off they are nobody's.
+   * The role's configured state. While it is paused, tunnels change only after a revocation; while
+   * it is off, they are unmanaged.
    */
   readonly mode: () => 'on' | 'paused' | 'off'
   readonly isRevoked: (id: NodeId) => boolean
-  /** Whom this node knew before it was started: they keep their tunnels until they are heard. */
+  /** Members known before this start. They keep their tunnels while gossip rediscovers them. */
   readonly known: readonly NodeId[]
   /** Runs the playbook to its end; false when it failed. Undefined where there is no such unit. */
   readonly run: (() => Promise<boolean>) | undefined
@@ -39,7 +38,7 @@ const TOGETHER_MS = 500
 /** A run that failed, as no package archive could be reached for instance, is tried again. */
 const AGAIN_MS = 60_000
 
-/** Who is not heard by then after a start is gone: it is to be looked at again. */
+/** A member not seen this long after startup counts as gone, so the mesh is checked again then. */
 export const HEARD_MS = 10_000
 
 export function makeMesh(port: MeshPort): RetryLoop {
@@ -48,17 +47,19 @@ export function makeMesh(port: MeshPort): RetryLoop {
   const areHeard = (): boolean =>
     clock.now() - startMs >= HEARD_MS ||
     known.every((id) => gossip.roster.get(id) !== undefined || isRevoked(id))
-  /** Who may have tunnels here. At the start it is not known who was revoked since the last run. */
+  /**
+   * Nodes that may have a tunnel here. At startup, any may have been revoked since the last run.
+   */
   const peers = new Set(known)
   const wanted = (): string | undefined => {
     const now = run === undefined ? 'off' : mode()
     if (now === 'off' || !areHeard()) return undefined
     const { nodeId, overlayIpv4 = '' } = gossip.record.body
     const owners = ipv4Owners()
-    // An older member has its address: it claims another within seconds.
+    // An older member owns this node's address; this node claims another within seconds.
     if ((owners.get(overlayIpv4) ?? nodeId) !== nodeId) return undefined
     if (now === 'on') peers.clear()
-    // Also while it is paused, as a run for who was revoked makes the tunnels of all others.
+    // Also while paused, because the run after a revocation creates tunnels to all other members.
     for (const { id } of gossip.roster.all()) peers.add(id)
     if (now === 'on') return `${tunnelsOf(gossip, owners)} ${JSON.stringify(port.more?.())}`
     const revoked = [...peers].filter(isRevoked)
@@ -75,7 +76,7 @@ export function makeMesh(port: MeshPort): RetryLoop {
   })
 }
 
-/** A name of all that the playbook makes of members. */
+/** A digest of the member data that the playbook uses. */
 function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): string {
   const rows = [...gossip.roster.all()].map(({ id, agreed, record }) => {
     const { status, wireguardKey, overlayIpv4 = '', addresses } = record.body
@@ -89,9 +90,9 @@ function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): str
 }
 
 /**
- * The secret key of the tunnels, for tasks/wireguard/key.yml: to start a program that derives it is
- * a third of a second of work before a machine's first mesh. Only into the unit's own `folder`,
- * which is on no disk and goes with the agent, and only by the agent whose socket is there.
+ * Writes the WireGuard private key for tasks/wireguard/key.yml. Starting a process to derive it
+ * would delay a node's first mesh by a third of a second. It is written only to the unit's runtime
+ * `folder`, a tmpfs that is removed with the agent, and only by the agent whose socket is there.
  */
 export function writeTunnelKey(
   settings: Pick<AgentSettings, 'mesh' | 'socket' | 'identity'>,
@@ -103,7 +104,7 @@ export function writeTunnelKey(
   try {
     writeAtomic(join(folder, 'wireguard.key'), Buffer.from(text), 0o600)
   } catch {
-    // The task starts that program then.
+    // The task then derives the key itself.
   }
 }
 
@@ -111,7 +112,7 @@ const UNIT = 'cluster-os-mesh.service'
 /** Packages may have to be installed. */
 const LIMIT_MS = 900_000
 
-/** By systemd, where the package has brought the unit and the settings do not forbid it. */
+/** Runs the mesh's systemd unit; undefined if it is not installed or the settings disable it. */
 export function meshUnit({ mesh }: Pick<AgentSettings, 'mesh'>): MeshPort['run'] {
   const isThere = fileKind(`/usr/lib/systemd/system/${UNIT}`) === 'file'
   if (!mesh || !isThere || fileKind('/run/systemd/system') !== 'folder') return undefined
