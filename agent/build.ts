@@ -48,7 +48,7 @@ writeAtomic(resolve(root, 'dist', DIGEST), Buffer.from(`${digest}\n`), 0o644)
 const components = JSON.stringify(componentsOf(root, inputs), null, 2)
 writeAtomic(resolve(root, 'dist', THIRD_PARTY), Buffer.from(`${components}\n`), 0o644)
 
-/** Whoever reads the file meanwhile, as another build does, has all of it. */
+/** Writes atomically, so that a concurrent reader, such as another build, gets a complete file. */
 async function bundle(entry: string, target: string): Promise<void> {
   const outfile = `${target}.${process.pid}.part`
   const { metafile } = await build({

@@ -1,6 +1,6 @@
 // Writes docs/reference/modules, docs/reference/actions, docs/reference/keywords.md and
-// docs/reference/lint.md from the tables of the code, so that a page cannot tell another story than
-// the code. `make docs` runs it; with --check it only names pages that are stale.
+// docs/reference/lint.md from the tables of the code, so that a page cannot disagree with the code.
+// `make docs` runs it; with --check it only names pages that are stale.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'

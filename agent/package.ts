@@ -1,6 +1,6 @@
-// Builds the package of a node, dist/cluster-os_VERSION_ARCH.deb: Node, the bundles, playbooks and
-// units. Two builds of one tree are the same bytes, wherever it lies: all times are one constant,
-// owners are root, names are sorted, and the compressor gets no say. Not here: bundling (build.ts).
+// Builds the node package, dist/cluster-os_VERSION_ARCH.deb: Node, the bundles, playbooks and
+// units. The build is reproducible in any folder: timestamps are constant, owners are root, names
+// are sorted, and compression is deterministic.
 //
 //   node agent/package.ts [amd64|arm64] [FOLDER]
 import { createHash } from 'node:crypto'

@@ -1,5 +1,5 @@
-// Agents on the lab's nodes: the package as it is released, and a seed of a cluster made for this
-// lab by the commands that an operator uses. Not here: nodes (containers.ts) and what agents do.
+// Installs agents on the lab's nodes: the release package, and a seed for a cluster that is created
+// with the operator's own commands.
 import { spawnSync } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import {
@@ -26,7 +26,7 @@ const MAIN = join(ROOT, 'agent/src/bin/cli.ts')
 const SEED = '/etc/cluster-os/seed.yml'
 const JOINED = '/var/lib/cluster-os/identity/cluster'
 
-/** The newest file of these decides whether the package is built anew. */
+/** The newest file of these decides whether the package is rebuilt. */
 const SOURCES = ['agent', 'docs', 'playbooks', 'tasks']
 
 export const labDistribution = (): string => process.env['KUBERNETES'] || 'upstream'
@@ -59,7 +59,7 @@ export async function newerPackage(deb: string, folder: string): Promise<string>
   appendFileSync(join(tree, 'usr/share/cluster-os/playbooks/mesh.yml'), '# newer\n')
   const control = join(tree, 'DEBIAN/control')
   writeFileSync(control, readFileSync(control, 'utf8').replace(/^Version: .*$/m, '$&+newer'))
-  // `upgrade` tells packages apart by this list.
+  // `upgrade` distinguishes packages by this list.
   await $({ cwd: tree })`find usr -type f -exec md5sum {} + > DEBIAN/md5sums`
   await $`dpkg-deb --root-owner-group -Zgzip -z1 --build ${tree} ${file}`
   return file
@@ -118,7 +118,7 @@ export class Operator {
     return this.#call(['config', 'seal', file], []).trim()
   }
 
-  /** Signs a desired state that takes the place of this version; what a member applies. */
+  /** Signs a configuration that replaces the given version; returns the file for a member. */
   config(text: string, replaces: number): Buffer {
     const file = join(this.#home, 'desired.yml')
     writeFileSync(file, text)

@@ -1,5 +1,5 @@
-// Containers of a lab: which there are, one made, started, awaited and removed. Everything goes
-// through docker's own client. Not here: what a node is (node.ts).
+// Lists, creates, starts, awaits and removes a lab's containers. Everything goes through docker's
+// own client.
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from './command.ts'
 import { giveIdentity, makeIdentity } from './keys.ts'

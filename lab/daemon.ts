@@ -1,4 +1,4 @@
-// The Docker daemon: found, or installed and started. Not here: anything that runs in it.
+// Finds the Docker daemon, or installs and starts it.
 import { spawn } from 'node:child_process'
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
-// The keys by which an archive is believed: from the machine's own packages, or, where Debian has
-// no package with Ubuntu's keys, from Ubuntu's package of a known digest.
+// The signing keys of package archives: from the machine's own packages, or, where Debian has no
+// package with Ubuntu's keys, from Ubuntu's package of a known digest.
 import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

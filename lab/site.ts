@@ -1,5 +1,5 @@
 // Where a lab lives: names, labels and folders. `make up` has one lab per checkout; every test has
-// its own. Not here: what a node is (node.ts) and what runs (containers.ts).
+// its own.
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -59,7 +59,7 @@ function startTime(pid: number): string | undefined {
   }
 }
 
-/** A run id that tells later runs whether this process still lives. */
+/** A run id from which later runs can check whether this process is still alive. */
 export function currentRun(): string {
   return `${process.pid}.${startTime(process.pid) ?? '0'}`
 }

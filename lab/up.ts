@@ -1,4 +1,4 @@
-// `make up`: brings the lab to N nodes and runs the main job on them. Every step looks first, so a
+// `make up`: brings the lab to N nodes and runs the main job on them. Every step checks first, so a
 // second run changes nothing, and a larger or smaller N grows or shrinks what is there.
 
 import { spawnSync } from 'node:child_process'
@@ -48,7 +48,7 @@ const MESHED_SOON_SECONDS = 20
 const MESHED_WITHIN_MS = 180_000
 
 /**
- * `wished`: how many nodes, as many as there are where nobody says. `by`: who runs the playbook,
+ * `wished`: the number of nodes, by default the current number. `by`: who runs the playbook,
  * `agent` (a node, on the members it knows) or `hand` (from here).
  */
 export async function up(
@@ -116,7 +116,7 @@ async function bringNodes(lab: Lab, nodes: readonly NodeDescription[]): Promise<
   )
 }
 
-/** A node of another image or with other options, or whose identity is lost, is made anew. */
+/** A node is recreated if its image or options differ, or if its identity is lost. */
 function isSame(lab: Lab, node: NodeDescription, container: Container): boolean {
   const { name, digest } = container
   return name === node.container && digest === optionsDigest(node) && hasIdentity(lab, node.name)
@@ -171,9 +171,9 @@ async function runByAgent(
 }
 
 /**
- * Waits for mesh and members; when each first reached each, in milliseconds since 1970. Agents are
- * asked after the pings, as asking takes the processors that make the mesh, but soon enough to tell
- * who is no member.
+ * Waits for the mesh and the members. Returns when all nodes first reached each other, in
+ * milliseconds since 1970. Agents are queried after the pings, because that takes CPU time from
+ * setting up the mesh, but soon enough to report a node that has not joined.
  */
 async function awaitCluster(nodes: readonly NodeDescription[]): Promise<number> {
   const { isComplete } = await pingAll(nodes, MESHED_SOON_SECONDS)

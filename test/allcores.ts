@@ -1,5 +1,4 @@
-// What a function says of many inputs, or a simulation of many seeds, worked out on all cores. Not
-// here: the functions.
+// Runs a function on many inputs, or a simulation on many seeds, using all cores.
 import { availableParallelism } from 'node:os'
 import Tinypool from 'tinypool'
 
@@ -29,7 +28,7 @@ export interface Brief {
   readonly failure?: string
 }
 
-/** What `briefOf` of a simulation says of so many seeds from `seed` on, and of what has failed. */
+/** Runs a simulation's `briefOf` on `count` seeds from `seed`; returns outcomes and failures. */
 export async function runSeeds<Told extends Brief>(
   module: URL,
   count: number,

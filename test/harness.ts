@@ -2,7 +2,7 @@
 // throws, when `after.each` throws, when a test throws what is not an Error, when run() is
 // forgotten and when `.only` is left in; and a test that never ends hangs for ever. Here hooks run
 // inside the tests, every result is written to a report as it happens, and what is left open is a
-// failure. Not here: choosing files and the total of all files (run.ts).
+// failure.
 import { appendFileSync } from 'node:fs'
 import { suite as uvuSuite } from 'uvu'
 

@@ -1,4 +1,4 @@
-// What so large a share of measurements is below. Not here: what was measured.
+// Quantiles of measurements.
 
 /** `share`: from 0 to 1; of none it is no number. */
 export function quantile(values: readonly number[], share: number): number {

@@ -174,7 +174,7 @@ interface ProcessEnd {
   output: string
 }
 
-/** The verdict over one file's report and the way its process ended. */
+/** Evaluates one file's report and the way its process ended. */
 function judge(
   events: Report[],
   end: ProcessEnd,

@@ -1,15 +1,14 @@
-// What a long trial has tried, told to the campaign that started it. Not here: the campaign, which
-// makes a row of it (campaign.ts).
+// Reports a long trial's counts to the campaign that started it.
 import { writeFileSync } from 'node:fs'
 
 const RESULT = process.env['CAMPAIGN_RESULT']
 
-/** Tells it, `failures` among it; nobody is told where no campaign asked. */
+/** Writes the counts, including `failures`. Does nothing outside a campaign. */
 export function tellTried(figures: Readonly<Record<string, number>>): void {
   if (RESULT !== undefined) writeFileSync(RESULT, JSON.stringify(figures))
 }
 
-/** Of a trial in several tests. Each is told at once: a campaign has it where a later one fails. */
+/** For a trial of several tests. Each count is written at once, in case a later test fails. */
 export class Figures {
   readonly #found = new Map<string, number>()
 

@@ -1,5 +1,5 @@
-// Playbooks timed beside their peers: whole processes in turns on the same hosts, with an equal end
-// state as the gate. Not here: anything that passes or fails on a clock; people read the table.
+// Times playbooks against other tools. Whole processes take turns on the same hosts, and must leave
+// the same end state.
 import { join } from 'node:path'
 import { ClusterError } from '../../agent/src/shared/errors.ts'
 import { say } from '../../lab/say.ts'

@@ -1,5 +1,4 @@
-// A TCP relay on loopback that holds everything back on its way, both ways, so that a host seems as
-// far as the round trip says. Not here: loss and bandwidth; TCP below it sees a perfect line.
+// A TCP relay on loopback that delays traffic in both directions, to simulate a round-trip time.
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 

@@ -1,5 +1,5 @@
-// Who is timed: this engine, ansible-core pipelined and with mitogen, and pyinfra in an environment
-// of its own; and logins that do nothing. Not here: on which hosts and what (rows.ts).
+// The contenders: this engine, ansible-core pipelined and with mitogen, and pyinfra in an
+// environment of its own; and logins that do nothing.
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../../lab/command.ts'

@@ -1,4 +1,4 @@
-// What is told of figures, and that the page of others stays as it is.
+// Tests how results are reported, and that the rest of the page stays unchanged.
 import assert from 'node:assert/strict'
 import { suite } from '../harness.ts'
 import { HEADING, median, pageWith, replaceSection, summarize, tell } from './report.ts'

@@ -1,5 +1,5 @@
-// What the benchmark found: figures kept as data, and the section of the engine's benchmark page
-// made from them. A row that is measured again replaces itself only.
+// Stores the results as data, and generates their section of the engine's benchmark page. Measuring
+// a row again replaces only that row.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, totalmem } from 'node:os'
 import { join } from 'node:path'
@@ -71,7 +71,7 @@ export function summarize(costs: ReadonlyMap<string, readonly Cost[]>): Figures[
   )
 }
 
-/** Puts a row among the kept figures and renews the section of the page. */
+/** Stores a row's results and regenerates the section of the page. */
 export function keepFigures(figures: Figures): void {
   const kept = JSON.parse(readFileSync(FIGURES, 'utf8')) as readonly Figures[]
   const all = [...kept.filter(({ id }) => id !== figures.id), figures]

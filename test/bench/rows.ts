@@ -1,4 +1,4 @@
-// The rows of the benchmark as a table. Timing and telling them is in bench.ts and report.ts.
+// The rows of the benchmark as a table. bench.ts times them, and report.ts reports them.
 import type { Job, PeerName } from './peers.ts'
 
 export interface Row {
@@ -14,9 +14,9 @@ export interface Row {
   readonly hasAgent?: true
   /** Long rows are not repeated as often as ROUNDS= says. */
   readonly maxRounds?: number
-  /** Who does not take part. */
+  /** The contenders that skip this row. */
   readonly without?: readonly PeerName[]
-  /** Logins that do nothing are timed too, to tell what SSH alone costs. For converged hosts. */
+  /** Logins that do nothing are timed too, to show what SSH alone costs. For converged hosts. */
   readonly isBesideLogins?: true
   /** How it was done and who is left out why, or why we lose; it stands above the table. */
   readonly remark?: string

@@ -1,5 +1,5 @@
-// The gate of the benchmark: equal work. What is timed counts only where every contender leaves the
-// same state on each host, after every run. Not here: the scripts that tell a state (rows.ts).
+// Checks that contenders do equal work. A timing counts only where every contender leaves the same
+// state on each host, after every run.
 import { ClusterError } from '../../agent/src/shared/errors.ts'
 import type { Cost } from './report.ts'
 import type { Targets } from './targets.ts'

@@ -1,5 +1,5 @@
-// The hosts of a benchmark: nodes of the lab, fifty sshds on one of them, or a node behind a line
-// with delay; and the inventories that all contenders read. Not here: what runs on them.
+// The hosts of a benchmark: nodes of the lab, fifty sshds on one of them, or a node behind a
+// delayed link; and the inventories that all contenders read.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'

@@ -1,5 +1,5 @@
-// Goal: commands that ask the agent work with real ones: who is there, as it changes; figures; who
-// votes, and who coordinates. Method: two agents of one cluster in this process, on loopback.
+// Goal: commands that ask the agent work with real ones: members and their changes, metrics, voters
+// and coordinators. Method: two agents of one cluster in this process, on loopback.
 import assert from 'node:assert/strict'
 import { readSeed } from '../../agent/src/cluster/identity/files/seed-file.ts'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
@@ -53,7 +53,7 @@ async function untilRoles(holds: (view: RolesView) => boolean, on = nodes[0]): P
   }
 }
 
-/** A command that goes on until it has said something, while the second node changes. */
+/** Runs a command until its output matches, while the second node changes. */
 async function follow(words: string, said: RegExp): Promise<void> {
   const abort = new AbortController()
   const following = callCli([...words.split(' '), '--socket', nodes[0].agent.socket], {
@@ -89,7 +89,7 @@ const coordinatorOf = ({ roles }: RolesView): NodeId | undefined =>
 
 const isLed = (view: RolesView): boolean => coordinatorOf(view) !== undefined
 
-/** Each may have begun by itself, before it has heard of the other. */
+/** Each node may have elected itself before it discovered the other. */
 async function untilAgreed(): Promise<RolesView> {
   for (;;) {
     const [one, other] = [await untilRoles(isLed), await untilRoles(isLed, nodes[1])]

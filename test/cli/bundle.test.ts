@@ -61,7 +61,7 @@ test('a role that its members could not run is told where, and not written', asy
   assert.match((await failed('bundle build HOME/role')).message, /role mesh is built in/)
 })
 
-/** Words, what is said, what is typed at the prompt; none of it changes a file. */
+/** Arguments, the expected message, and answers to prompts. No case changes a file. */
 const REFUSED: [words: string, said: RegExp, ...answers: string[]][] = [
   ['bundle', /bundle needs an action/],
   ['bundle biuld x', /bundle has no action biuld/],

@@ -1,5 +1,5 @@
-// Goal: an operator says what a cluster is to be, sees what that changes, and a member has it in
-// force, whatever was mistaken before. Method: the agent itself on loopback, alone in its cluster.
+// Goal: an operator writes a configuration, sees what it changes, and a member activates it, even
+// after earlier mistakes. Method: a real agent on loopback, alone in its cluster.
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -124,7 +124,7 @@ test('what cannot be applied is refused before a password is asked for', async (
   }
 })
 
-/** A document with one role, whose bundle is said to be this text. */
+/** A document with one role, whose bundle digest is that of `text`. */
 function withRole(text: string, more = ''): string {
   const bundle = createHash('sha256').update(text).digest('hex')
   return `roles: {web: {bundle: ${bundle}${more}}}\n`

@@ -82,7 +82,7 @@ test('the commands that the README puts beside those of Ansible read the same di
   const tried = place(FILES)
   const said = await call(tried, 'exec', 'web', '-m', 'command', '-a', 'echo {{ colour }}')
   assert.equal(said.code, 0, said.out + said.err)
-  // Whichever host is done first is told first.
+  // Hosts are printed in the order in which they finish.
   const told = said.out.split(/^(?=\w\d \|)/m).map((one) => one.replace(/ .*\n/, ' ').trim())
   assert.deepEqual(told.toSorted(), ['w1 blue', 'w2 red'])
   const graph = await call(tried, 'inventory', '--graph')

@@ -1,5 +1,6 @@
 // Goal: explain names every layer that has a variable in the order that a run would use, with
-// places, and tells no secrets. Method: a folder with an inventory and a playbook, read as JSON.
+// locations, and reveals no secrets. Method: a folder with an inventory and a playbook, read as
+// JSON.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -115,7 +116,7 @@ test('a folder that is told once is told once without a playbook too', async () 
 test('a playbook adds its own, and a task those that it sees', async () => {
   const play = await explain('level', join(folder, 'p.yml'))
   assert.equal(play.value, 'files')
-  // The folder is the inventory's and the playbook's: its group_vars are told once.
+  // The folder is the inventory's and the playbook's: its group_vars are listed once.
   assert.equal(play.layers.length, 5)
   const task = await explain('level', join(folder, 'p.yml'), '--task', 'second')
   assert.equal(task.value, 'task')

@@ -1,6 +1,5 @@
-// Goal: `inventory` prints what ansible-inventory does, with what lies beside inventory and playbook.
-// Method: one project, and the words that ansible-core 2.14 printed for it. Not here: how
-// inventories are read (test/engine/inventory).
+// Goal: `inventory` prints what ansible-inventory does, with what lies beside inventory and
+// playbook. Method: one project, and the output that ansible-core 2.14 printed for it.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,6 @@
-// Goal: every mistake of an author is told at its exact place, with a hint, before any connection
-// where that can be. Method: files with a mark at the mistake are written to a folder, the command
-// line is run on them in this process, and the place it names is compared with the mark's.
+// Goal: every mistake of an author is reported at its exact location, with a hint, before any
+// connection if possible. Method: files with a mark at the mistake are written to a folder, the
+// command line is run on them in this process, and the place it names is compared with the mark's.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -26,7 +26,7 @@ interface Case {
   /** Where the mistake is in no file. */
   readonly where?: string
   readonly hint: string
-  /** Told by a task's result, because only a host's turn shows it. */
+  /** Reported in a task's result, because it shows only at run time. */
   readonly isAtRunTime?: boolean
 }
 

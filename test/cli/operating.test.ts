@@ -1,6 +1,5 @@
-// Goal: an operator makes a cluster, seeds and revocations by commands that hold together, and no
-// secret is shown. Method: the command line in this process, and what members make of what it
-// wrote. Not here: what is refused (operatingmistakes.test.ts).
+// Goal: the operator's commands for clusters, seeds and revocations work together, and show no
+// secret. Method: the command line in this process, with members that read its output files.
 import assert from 'node:assert/strict'
 import {
   cpSync,

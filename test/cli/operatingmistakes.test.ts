@@ -30,7 +30,7 @@ const NODE = nodeIdOf(publicKeyOf(new Uint8Array(32).fill(1)))
 /** 16 of 32 characters: each is a role, and no seed has room for all. */
 const LONG_ROLES = Array.from({ length: 16 }, (_, at) => `r${at}`.padEnd(32, 'x')).join()
 
-/** Words, what is said, what is typed at the prompt; none of it changes a file. */
+/** Arguments, the expected message, and answers to prompts. No case changes a file. */
 const REFUSED: [words: string, said: RegExp, ...answers: string[]][] = [
   [`cluster init --name lab ${WITH}`, /lab already exists/],
   [`cluster init --name ../x ${WITH}`, /not a valid cluster name/],
@@ -166,7 +166,7 @@ test('a node is revoked once, unless that is forced', async () => {
   await done(`revoke ${NODE} --force ${WITH}`)
 })
 
-/** The same call on a machine whose clock is so many days off. */
+/** The same call on a machine whose clock is off by `days`. */
 async function daysOff<T>(days: number, what: () => Promise<T>): Promise<T> {
   const { now } = Date
   Date.now = () => now() + days * 86_400_000

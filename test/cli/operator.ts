@@ -104,7 +104,7 @@ function statementAt(path: string) {
   return read
 }
 
-/** A member that has joined by the first seed, and its book. */
+/** A member that has joined with the first seed, and its trust store. */
 export function joined() {
   const store = new Store(at('member'))
   const id = joinBy(store, readSeed(at('first.yml')))

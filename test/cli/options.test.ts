@@ -45,7 +45,7 @@ test('the page of commands names each, and no other', async () => {
 
 const BOOK = resolve(SOURCES, '../../playbooks/site.yml')
 
-/** Words that mean nothing there, and what is said of them. */
+/** Arguments that the command does not accept, and the expected message. */
 const REFUSED: readonly (readonly [words: string, said: RegExp])[] = [
   [`run ${BOOK} --detailed-exitcode`, /needs check mode/],
   [`plan ${BOOK} --check`, /--check is not supported/],

@@ -1,6 +1,6 @@
-// Goal: coordinators and their members do for a role what the agent says of it; and what they do,
-// or would do, is told on any member, whatever another has written. Method: a made-up agent behind
-// the control socket with a gate of its own; members at work are in test/lab/coordinators.
+// Goal: coordinators and members run a role as the agent specifies it, and any member can show
+// their runs and dry runs, whatever another has written. Method: a fake agent behind the control
+// socket, with its own gate. Real members are tested in test/lab/coordinators.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

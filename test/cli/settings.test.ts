@@ -1,5 +1,6 @@
-// Goal: settings come from where Ansible users keep them, the nearest to the person wins, and what
-// is not read is told. Method: folders of files, an environment of our own, the flags that result.
+// Goal: settings come from where Ansible users keep them, the nearest to the person wins, and
+// ignored ones are reported. Method: folders of files, an environment of our own, the flags that
+// result.
 import assert from 'node:assert/strict'
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
@@ -214,7 +215,7 @@ test('an ansible.cfg in a folder that all may write in is passed over', () => {
   }
 })
 
-/** Nobody listens there: what is told of the connection shows which port was meant. */
+/** Nothing listens on these ports, so the connection error shows which one was used. */
 const PORTS: readonly (readonly [string, string, string])[] = [
   ['are options of every connection', '', '1'],
   ['come before other arguments of a host', ' ansible_ssh_common_args="-o Port=2"', '1'],

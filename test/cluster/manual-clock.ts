@@ -1,9 +1,8 @@
-// A clock that a test moves by hand, and what it brings about. Not here: simulated networks
-// (test/cluster/sim).
+// A clock that a test advances manually.
 import type { Clock } from '../../agent/src/shared/sys/clock.ts'
 
 export interface HandClock extends Clock {
-  /** Lets time pass, and what it brings about end. */
+  /** Advances time, and waits for the work that its timers start. */
   readonly pass: (ms: number) => Promise<void>
 }
 
@@ -22,7 +21,7 @@ export function handClock(): HandClock {
       }
     },
     pass: async (ms) => {
-      // What was brought about before comes to its end first.
+      // Let pending work finish first.
       await new Promise(setImmediate)
       const untilMs = nowMs + ms
       for (;;) {

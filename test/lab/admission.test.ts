@@ -1,6 +1,5 @@
-// Goal: who is let in and who is not does not hang on one disk, one seed or one clock: a copied
-// disk, a seed that was taken back, clocks that are ten years off. Method: systemd nodes with the
-// very package; clocks are put wrong for the agent alone, by libfaketime.
+// Goal: admission stays correct with a copied disk, a revoked seed, and clocks that are ten years
+// off. Method: systemd nodes with the real package; libfaketime shifts only the agent's clock.
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
@@ -77,7 +76,7 @@ function untilDoctor(one: TestNode, words: RegExp): Promise<number> {
   )
 }
 
-/** The agent's clock is off by so many days from its next start on. */
+/** The agent's clock is off by `days` from its next start on. */
 async function setClockOff(one: TestNode, days: number): Promise<void> {
   const offset = `${days < 0 ? '-' : '+'}${Math.abs(days)}d`
   const script = `folder=/etc/systemd/system/cluster-os.service.d
@@ -92,8 +91,8 @@ systemctl daemon-reload`
 
 const TEN_YEARS = 3652
 
-// One machine each: dates that two members have signed are believed, so two clocks that are ahead
-// would make all seeds of today expired ones.
+// One node for each case: a date that two members have signed is trusted, so two clocks that are
+// ahead would make all current seeds expire.
 for (const days of [TEN_YEARS, -TEN_YEARS]) {
   const where = days > 0 ? 'ahead' : 'behind'
 
@@ -115,7 +114,7 @@ for (const days of [TEN_YEARS, -TEN_YEARS]) {
   })
 }
 
-/** The time that the agent itself knows is off by so many days. */
+/** Asserts that the agent's own clock is off by `days`. */
 async function assertClock(one: TestNode, days: number): Promise<void> {
   const { sinceMs } = JSON.parse(await one.read('cluster-os status --json')) as { sinceMs: number }
   assert.ok(Math.abs((sinceMs - Date.now()) / 86_400_000 - days) < 1, `since ${sinceMs}`)
@@ -126,7 +125,7 @@ test('a member whose clock is behind takes no seed that expired before others we
   await pause(systemClock, 2000)
   await join(node(5), operator.seed('later'))
   await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5), DEADLINE_MS)
-  // A second member signs for it a few seconds later: by two a date is believed.
+  // A second member signs a few seconds later, and a date is trusted once two have signed.
   await pause(systemClock, 6000)
   await setClockOff(node(3), -TEN_YEARS)
   await node(3).read('systemctl restart cluster-os')

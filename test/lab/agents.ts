@@ -1,4 +1,4 @@
-// Agents on nodes, as tests ask them. Not here: putting them there (lab/agents.ts).
+// Queries to the agents on a lab's nodes.
 import assert from 'node:assert/strict'
 import type { MemberView } from '../../agent/src/cluster/node/member-view.ts'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
@@ -25,7 +25,7 @@ export async function namesOn(node: TestNode, state = 'alive'): Promise<string[]
     .toSorted()
 }
 
-/** Who coordinates and who votes, as a node knows it; undefined where its agent does not answer. */
+/** A node's view of coordinators and voters; undefined if its agent does not answer. */
 export async function rolesOn(node: TestNode): Promise<RolesView | undefined> {
   const { exitCode, stdout } = await node.sh('cluster-os roles --json')
   return exitCode === 0 ? (JSON.parse(stdout) as RolesView) : undefined
@@ -47,7 +47,7 @@ export async function areLed(nodes: readonly TestNode[]): Promise<boolean> {
   )
 }
 
-/** Waits until a condition holds, in milliseconds; tells what was there when it did not come. */
+/** Waits for a condition, and returns the milliseconds taken. On timeout, reports `state`. */
 export async function until(
   what: string,
   limitMs: number,
@@ -122,18 +122,18 @@ export interface ToldLine {
   readonly event?: string
   readonly status?: string
   readonly command?: boolean
-  /** What has changed in files and units, */
+  /** The changes to files and units. */
   readonly diff?: unknown
-  /** or what a command has said of it. */
+  /** A command's output, for a change without a diff. */
   readonly message?: string
 }
 
-/** What coordinators have told since then, as a member knows it. */
+/** The lines of round reports since that time, as read on one member. */
 export async function toldSince(one: TestNode, sinceS: number): Promise<ToldLine[]> {
   const all = JSON.parse(await one.read('cluster-os runs --json')) as { run: string }[]
   // A round that was under way may have found it.
   const runs = all.filter(({ run }) => run >= runTime(1000 * (sinceS - 60)))
-  // Who has the only copy may be the one whose tunnels are being mended.
+  // The only copy may be on the node whose tunnels are being repaired.
   const reports = await Promise.all(runs.map(({ run }) => one.sh(`cluster-os runs ${run} --json`)))
   const texts = reports.flatMap(({ stdout }) => stdout.split('\n').filter((line) => line !== ''))
   return texts
@@ -163,8 +163,8 @@ async function usedSeconds(one: TestNode): Promise<Map<string, number>> {
 }
 
 /**
- * Its answer tells the seconds of a processor that the agent and its units have used from now on.
- * A process that ends meanwhile takes nothing away from that.
+ * Returns a function that gives the CPU seconds used by the agent and its units from now on. A
+ * process that exits in the meantime is not subtracted from the total.
  */
 export async function beginUse(one: TestNode): Promise<() => Promise<number>> {
   const before = await usedSeconds(one)
@@ -174,7 +174,7 @@ export async function beginUse(one: TestNode): Promise<() => Promise<number>> {
   }
 }
 
-/** Neither half hears the other. */
+/** Partitions the network between the two halves. */
 export async function split(half: readonly TestNode[], other: readonly TestNode[]): Promise<void> {
   await Promise.all([
     ...half.map((one) => deafen(one, other)),
@@ -189,7 +189,7 @@ export async function saidSince(one: TestNode, sinceS: number, words: string): P
   return lines.split('\n').filter((line) => line !== '')
 }
 
-/** How often a role went from one node to another since then, by what all of them have said. */
+/** How often a role went from one node to another since then, according to all their logs. */
 export async function handOvers(
   nodes: readonly TestNode[],
   role: string,

@@ -1,5 +1,5 @@
-// Goal: our playbooks stay Ansible's. Method: one pair of nodes is made by us and looked at by
-// Ansible through `cluster-os inventory --list`, another pair the other way round.
+// Goal: our playbooks stay compatible with Ansible. Method: we configure one pair of nodes and
+// Ansible checks it, through `cluster-os inventory --list`; another pair the other way round.
 import assert from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -6,7 +6,7 @@ export interface Trial {
   /** What SUITE= chooses by. */
   readonly suite: 'engine' | 'sim' | 'members' | 'fuzz' | 'history'
   readonly file: string
-  /** What the test is told besides; `count` is COUNT, or `all`. */
+  /** Extra environment variables for the test; `count` is COUNT, or `all`. */
   readonly environment?: (count: string) => Readonly<Record<string, string>>
   /** What the test's figures mean, in words. */
   readonly row: (figures: Readonly<Record<string, number>>) => string

@@ -1,4 +1,4 @@
-// Goal: check mode tells the truth about fresh nodes. Method: site.yml is run in check mode with
+// Goal: check mode predicts correctly on fresh nodes. Method: site.yml is run in check mode with
 // diffs and then for real on the same nodes; the two JSON reports are compared task by task.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'

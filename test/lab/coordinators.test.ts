@@ -1,7 +1,7 @@
-// Goal: what an operator wishes for comes about on all members by itself, stays so, and is finished
-// whichever coordinator dies in the middle, with nothing done twice. Method: systemd nodes with the
-// very package and a role of ten steps that each leave a line. COUNT coordinators are lost, by
-// turns in four ways, at moments that SEED draws.
+// Goal: all members converge to the desired state and stay there. If a coordinator dies in a round,
+// the work is finished with nothing done twice. Method: systemd nodes with the real package, and a
+// role of ten steps that each write a line. COUNT coordinators are lost, in four ways by turns, at
+// moments drawn from SEED.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
@@ -122,7 +122,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     const loss = LOSSES[round % LOSSES.length] as Loss
     const { way } = loss
     const word = `round${round}`
-    // Who was lost before is one of them again.
+    // Wait until the previously lost node is back in the mesh.
     await awaitPings(lab.nodes, DEADLINE_MS)
     await beginPings(lab.nodes)
     const sinceS = Date.now() / 1000
@@ -167,7 +167,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
 })
 
 test('of two halves the larger one goes on, the other keeps its tunnels and follows later', async () => {
-  // Who was away a moment ago has no vote yet, and three voters may have their majority in the
+  // A node that has just returned has no vote yet, and three voters may have their majority in the
   // smaller half.
   await until('all vote', DEADLINE_MS, async () => {
     const views = await Promise.all(lab.nodes.map(rolesOn))
@@ -219,7 +219,7 @@ test('what somebody changes on a machine is put back, and told', async () => {
 
 /** A whole number of the times between two looks for drift (agent/package/watch). */
 const CALM_S = IS_MEASURING ? 75 : 25
-/** The coordinator may still come to look at what has just drifted: journals have that. */
+/** The coordinator may still check a recent drift, which would show in the journals. */
 const CALM_TRIES = 2
 
 const latestRun = async (): Promise<string | undefined> => {
@@ -324,7 +324,7 @@ test('members are upgraded one by one while a role runs, and nothing of it is lo
   await untilThrough('upgrade', lab.nodes, DEADLINE_MS)
   for (const one of lab.nodes) {
     const lines = await linesOn(one, 'upgrade')
-    // Its own agent was away once, and that of whoever coordinated.
+    // This node's agent restarted once, and so did each coordinator's.
     assert.ok(lines.length <= LINES + NODES, `${one.name}: ${lines.join(' ')}`)
     assert.match(await one.read('dpkg -s cluster-os | grep ^Version'), /\+newer$/)
   }

@@ -1,5 +1,4 @@
-// What an operator wishes of a lab's cluster, signed away from it and handed to a member. Not here:
-// what comes of it (the tests).
+// The desired state of a lab's cluster, signed outside the cluster and applied on a member.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Operator } from '../../lab/agents.ts'

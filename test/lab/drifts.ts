@@ -1,5 +1,4 @@
-// What somebody does by hand on machines, each on one of its own, and what shows that it was put
-// back. Not here: doing it (coordinators.test.ts).
+// Manual changes that cause drift, each on its own node, and the checks that they were repaired.
 import { DEADLINE_MS, type ToldLine, toldSince, until } from './agents.ts'
 import type { TestNode } from './nodes.ts'
 
@@ -13,7 +12,7 @@ interface Drift {
   readonly words: string
 }
 
-/** Of a cluster of so many nodes whose last round of the role `steps` had this word. */
+/** The drifts for a cluster of this size, whose last round of the role `steps` used `word`. */
 export function driftsOf(nodes: number, word: string): readonly Drift[] {
   return [
     {

@@ -1,5 +1,5 @@
 // Goal: nodes with a seed and nothing else elect one coordinator and know it, and another when it
-// is gone; clusters of one seed that began apart become one. Method: systemd nodes with the very
+// is gone; clusters of one seed that began apart become one. Method: systemd nodes with the real
 // package.
 import assert from 'node:assert/strict'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
@@ -47,7 +47,7 @@ interface Agreed {
   readonly version: number
 }
 
-/** Waits until all name one of them as coordinator, who has a lease, and so many voters, the same. */
+/** Waits until all agree on a coordinator among them that holds a lease, and on the voters. */
 async function untilAgreed(
   some: readonly TestNode[],
   voters: number | undefined,
@@ -126,7 +126,7 @@ test('agents that all start again at once keep their voters and elect one coordi
   await Promise.all(lab.nodes.map((one) => one.read('systemctl restart cluster-os')))
   const after = await untilAgreed(lab.nodes, COUNT, DEADLINE_MS)
   assert.ok(after.term > before.term, `term ${after.term} after ${before.term}`)
-  // Voters that were forgotten would begin anew with version 1.
+  // If the voter set had been lost, it would restart at version 1.
   assert.ok(after.version >= before.version, `version ${after.version} after ${before.version}`)
 })
 

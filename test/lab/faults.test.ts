@@ -1,6 +1,6 @@
-// Goal: hosts that are gone, strange or closed get the right word and exit code, and cost the
-// others nothing. Method: real nodes, spoilt one fault at a time; several names in the inventory
-// may be the same node reached in different ways. Not here: faults of tasks (stops.test.ts).
+// Goal: hosts that are down, unknown or refuse access get the right status and exit code, and do
+// not affect the others. Method: real nodes, with one fault at a time; several names in the
+// inventory may be the same node reached in different ways.
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -45,7 +45,7 @@ table inet fault {
 }
 END`
 
-/** Names of the same healthy node, each reached in a way that cannot work, and what is said. */
+/** Aliases of one healthy node, each with broken connection settings and the expected message. */
 function strangeWays(): Record<string, { vars: Record<string, unknown>; msg: RegExp }> {
   const { folder, knownHosts } = lab.lab
   const [own, other] = [node(1).ipv4, node(2).ipv4]

@@ -1,6 +1,6 @@
-// Goal: a cluster of one machine grows one by one and shrinks again, and does what it is to do all
-// the while. Method: COUNT systemd nodes with the very package; after each that comes or leaves the
-// others go through the steps of a role. Who leaves is always one that decides.
+// Goal: a cluster grows from one machine, one at a time, and shrinks again, applying its roles
+// throughout. Method: COUNT systemd nodes with the real package; after each join or leave, the
+// members run the steps of a role. The node that leaves is always one that decides.
 import assert from 'node:assert/strict'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
@@ -36,7 +36,7 @@ test.after(async () => {
   await lab.remove()
 })
 
-/** All of them do what one of them is told. */
+/** Applies a configuration on one node, and waits until all have run it. */
 async function untilDone(some: readonly TestNode[], word: string): Promise<void> {
   const [by] = some
   assert.ok(by !== undefined)

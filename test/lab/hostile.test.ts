@@ -1,6 +1,6 @@
-// Goal: a node that lies about itself gains nothing: its words run nothing, are rendered nowhere
-// and reach no terminal; secrets stand in no process's arguments. Method: a node with hostile facts,
-// canaries, and the processes of both sides looked at while a task runs.
+// Goal: a node that lies about itself gains nothing: its output is never executed, rendered or sent
+// raw to a terminal. Secrets appear in no process's arguments. Method: a node with hostile facts,
+// canaries, and a process listing of both sides while a task runs.
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'

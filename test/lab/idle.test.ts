@@ -23,7 +23,7 @@ const test = labSuite('lab/idle', {
   timeoutMs: 1_500_000,
 })
 
-/** Longer than the minute after which programs and controllers look again. */
+/** Longer than the minute after which programs and controllers check again. */
 const QUIET_MS = 65_000
 /** A process's count of its children's page faults rises with each child that ends. */
 const COUNTERS = `for unit in cluster-os cluster-os-controller-users cluster-os-controller-shared; do

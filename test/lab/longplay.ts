@@ -1,6 +1,6 @@
-// A playbook of sixty tasks with all that a resumed run must find again: roles, loops, handlers,
+// A playbook of sixty tasks with all that a resumed run must restore: roles, loops, handlers,
 // rescue and always, run_once, delegate_to, serial, includes, facts that are set. Every command
-// writes `HOST WORD` into a log, where WORD is the name of its task. Not here: who kills it.
+// writes `HOST WORD` into a log, where WORD is the name of its task.
 import type { Vars } from './trial.ts'
 
 /** A command that leaves a line; `{{ base }}` is the trial's folder on the host. */

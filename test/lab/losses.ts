@@ -1,5 +1,4 @@
-// The ways in which tests lose a node that coordinates, and how it comes back. Not here: what the
-// others do then (coordinators.test.ts).
+// The ways in which tests take a coordinator down, and bring it back.
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { $ } from '../../lab/command.ts'
@@ -14,7 +13,7 @@ export interface Loss {
   mend(one: TestNode, lostS: number): Promise<unknown>
 }
 
-/** Runs a command on a node; when it was through. */
+/** Runs a command on a node, and returns the time at which it finished. */
 async function at(one: TestNode, command: string): Promise<number> {
   return Number(await one.read(`${command}; date +%s.%N`))
 }
@@ -61,7 +60,7 @@ export const LOSSES: readonly Loss[] = [
   },
 ]
 
-/** Who wakes with its old term says so, and no member does anything by it. */
+/** A coordinator that wakes with an old term logs that it is fenced, and no member obeys it. */
 async function untilFenced(one: TestNode): Promise<void> {
   await until(`${one.name} says that it is fenced`, DEADLINE_MS, async () => {
     return (

@@ -1,5 +1,5 @@
 // Goal: ten members agree on who is there whatever happens to many of them at once. Method: systemd
-// nodes with the very package; times are those of the agents' journals, as asking ten takes longer
+// nodes with the real package; times are those of the agents' journals, as asking ten takes longer
 // than what is timed. The campaign cuts more often and for longer: COUNT, SECONDS.
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
@@ -25,7 +25,7 @@ const test = labSuite('lab/membership-faults', {
 })
 
 const COUNT = 10
-/** The health of a machine that has started is steady and told by then. */
+/** By this time after startup, a node's health is stable and has been gossiped. */
 const HEALTH_TOLD_S = 40
 
 let lab: Started
@@ -64,7 +64,7 @@ async function untilAllHoldDead(
   )
 }
 
-/** Seconds since 1970 when the last of the nodes has said this. */
+/** Seconds since 1970 when the last of the nodes logged this. */
 async function lastOf(some: readonly TestNode[], words: string): Promise<number> {
   return Math.max(...(await Promise.all(some.map((one) => lastSaid(one, words)))))
 }
@@ -80,7 +80,7 @@ test('a node that hears nobody dies once, and is a member again when it hears', 
   const others = nodes(1, 9)
   const [deaf] = nodes(10, 10)
   assert.ok(deaf)
-  // What it tells of its health within the half minute after its start would be a sign of life.
+  // Its health updates in the first half minute after startup would prove that it is alive.
   const startedS = await lastSaid(deaf, 'Started')
   await pause(systemClock, Math.max(0, (startedS + HEALTH_TOLD_S) * 1000 - Date.now()))
   const sinceS = Date.now() / 1000
@@ -113,7 +113,7 @@ async function splitAndHeal(): Promise<number> {
     untilAllHoldDead(right, left, DEADLINE_MS),
   ])
   await pause(systemClock, Math.max(0, SPLIT_SECONDS * 1000 - (performance.now() - cutMs)))
-  // The first two that hear each other again tell all that hear them.
+  // The first two nodes that reconnect spread the news to the others.
   const healedS = Date.now() / 1000
   await Promise.all(lab.nodes.map((one) => one.read('nft flush ruleset')))
   await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)

@@ -1,6 +1,6 @@
 // Goal: a member goes on whatever becomes of its machine, and says what is wrong with it: networks
 // that come and go, IPv6 alone, a firewall, settings for another machine, a full disk. Method:
-// systemd nodes with the very package, asked by its own commands; the disk is a small tmpfs.
+// systemd nodes with the real package, asked by its own commands; the disk is a small tmpfs.
 import assert from 'node:assert/strict'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
@@ -124,7 +124,7 @@ test('a member behind a firewall that shuts its port learns which one', async ()
   await untilFound(one, /is UDP port 4665 open both ways/)
   await one.read('nft delete table inet shut')
   await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
-  // What could not be sent a moment ago is still told of.
+  // Recent send failures are still reported.
   assert.doesNotMatch((await one.sh('cluster-os doctor')).stdout, /UDP port 4665/)
 })
 

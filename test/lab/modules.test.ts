@@ -30,7 +30,7 @@ const FOLDER = join(ROOT, 'test/engine/modules/oracle')
 interface Known {
   readonly differences: readonly string[]
   readonly wrongVerdicts: readonly string[]
-  /** Most tasks whose verdict check mode may leave open. */
+  /** The maximum number of tasks whose result may be unknown in check mode. */
   readonly unknownsMost: number
   readonly factsMissing: readonly string[]
   readonly factsDiffering: readonly string[]

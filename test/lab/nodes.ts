@@ -1,6 +1,6 @@
 // Nodes for tests: the lab's own node description, driven by testcontainers. Every call makes a lab
 // of its own (network, keys, inventory) and takes it down again; what a killed test process leaves
-// is removed by the next one. Not here: what a node is (lab/node.ts).
+// is removed by the next one.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { GenericContainer, type StartedTestContainer } from 'testcontainers'

@@ -1,5 +1,5 @@
 // Goal: the package is installed, upgraded, removed and purged cleanly on Ubuntu 24.04. Where
-// neither its image nor its archive can be had, that is told as not run.
+// neither its image nor its archive is available, the test is reported as not run.
 import { isWithinReach } from '../../lab/image.ts'
 import { isCampaign, labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'

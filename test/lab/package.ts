@@ -1,6 +1,5 @@
-// The life of a package on a machine, as sentences that hold on every distribution: it is
-// installed, upgraded, removed and purged by apt, and the sentences are in this order. Not here:
-// how it is built (build.test.ts).
+// Tests of the package's lifecycle, shared by all distributions. apt installs, upgrades, removes
+// and purges it, and the tests run in that order.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -28,7 +27,7 @@ let filesBefore: string[]
 /** Of the node under test, from the moment on when it joins. */
 let id = ''
 
-/** It stays in the cluster and tells what others see. */
+/** This node stays in the cluster, as an observer. */
 const first = (): TestNode => nodesAt(lab, 1)[0] as TestNode
 /** The package under test lives here. */
 const node = (): TestNode => nodesAt(lab, 2)[0] as TestNode

@@ -1,6 +1,6 @@
-// Goal: of two machines one decides; where it dies the other keeps its tunnels and what is its own,
-// does nothing for the cluster as a whole, and says what a person can do. Method: two systemd nodes
-// with the very package, a role of single nodes and one of the cluster.
+// Goal: if the deciding one of two machines dies, the other keeps its tunnels and node-scoped
+// roles, runs no cluster-scoped role, and says what the operator can do. Method: two systemd nodes
+// with the real package, and one role of each scope.
 import assert from 'node:assert/strict'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'

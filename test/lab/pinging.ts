@@ -1,5 +1,4 @@
-// Pings between nodes by their tunnels while something else is tried, five a second from each to
-// each other. Not here: whether there is a whole mesh (lab/pings.ts).
+// Pings between all pairs of nodes through their tunnels, five a second, while a test runs.
 import { assertNoneLost, overlayOf } from './agents.ts'
 import type { TestNode } from './nodes.ts'
 

@@ -111,7 +111,7 @@ test.campaign(
   async () => {
     const [node] = lab.nodes
     assert.ok(node !== undefined)
-    // Something is left to be done, so that a refusal can be told from having nothing to do.
+    // Leave a change to make, so that a refusal differs from having nothing to do.
     await node.read('rm /srv/plan/spare')
     const planned = await plan()
     assert.equal(planned.exitCode, 3, said(planned))

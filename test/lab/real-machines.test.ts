@@ -87,7 +87,7 @@ test.campaign('a tunnel leaves a first address that lies on another wire', async
   }
   const listed = "grep '^Endpoint = 192.0.2' /etc/cluster-os/wireguard/cos0.conf"
   for (const node of [one, two]) await untilThere(node, CONVERGED_MS, listed)
-  // As after a boot, neither knows where it has heard the other.
+  // As after a boot, neither knows the other's last endpoint.
   for (const node of [one, two]) await node.read('systemctl stop cos0; rm /run/cos0.endpoints')
   for (const node of [one, two]) await node.read('ip neigh flush dev vethnas; systemctl start cos0')
   await awaitPings([one, two], CONVERGED_MS)

@@ -1,8 +1,7 @@
-// Goal: a run that is killed at any of its steps is finished by `resume`: the same end state, nothing
-// that was through is done again, handlers run. Method: a playbook of sixty tasks on five nodes,
-// killed by SIGKILL when a task begins to act; COUNT says how many of the steps are tried, spread
-// evenly, or `all`. A second run meanwhile is refused. Not here: single rules
-// (test/engine/journal).
+// Goal: a run that is killed at any of its steps is finished by `resume`: the same end state, no
+// finished task is repeated, handlers run. Method: a playbook of sixty tasks on five nodes, killed
+// by SIGKILL when a task begins to act; COUNT says how many of the steps are tried, spread evenly,
+// or `all`. A second run meanwhile is refused.
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readdirSync, readFileSync, watch } from 'node:fs'
 import { join } from 'node:path'
@@ -89,7 +88,7 @@ function steps(trial: Trial): string[] {
   return [...new Set(started.map(({ at = '' }) => at))]
 }
 
-/** Kills the run when so many tasks have begun to act. */
+/** Kills the run when `step` tasks have begun to act. */
 async function killAtStep(trial: Trial, run: Running, step: number): Promise<void> {
   const watcher = watch(trial.runs, () => {
     if (steps(trial).length >= step) run.process.kill('SIGKILL')

@@ -1,5 +1,4 @@
-// A key that the machines of a role share, as the role `sharing` writes it, and where it may not be.
-// Not here: the tests.
+// Checks the shared key that the role `sharing` writes, and the places where it must not appear.
 import assert from 'node:assert/strict'
 import { DEADLINE_MS, until } from './agents.ts'
 import type { TestNode } from './nodes.ts'

@@ -1,5 +1,5 @@
-// What the role `steps` (test/fixtures/bundles) has left on nodes: a line for each of its steps, with
-// the word that it was told. Not here: telling it (desired.ts).
+// What the role `steps` (test/fixtures/bundles) has left on nodes: a line for each of its steps,
+// with the configured word.
 import assert from 'node:assert/strict'
 import { DEADLINE_MS, toldSince, until, untilThere } from './agents.ts'
 import type { TestNode } from './nodes.ts'
@@ -44,7 +44,7 @@ export interface Lost {
   readonly way: string
 }
 
-/** The same, and where a step has run twice a coordinator has told that it may have. */
+/** Also checks that a coordinator has reported any step that ran twice. */
 export async function assertTold(one: TestNode, { word, sinceS, by, way }: Lost): Promise<void> {
   const what = `${one.name}, when ${way}`
   const lines = await linesOn(one, word)

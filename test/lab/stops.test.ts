@@ -1,6 +1,6 @@
-// Goal: a task that cannot be done, or is stopped, leaves nothing behind and is told for what it
-// is. Method: real nodes with a full disk, users without rights, commands that hang, signals to
-// the engine's own process. Not here: hosts out of reach (faults.test.ts).
+// Goal: a task that cannot be done, or is stopped, leaves nothing behind and is reported
+// accurately. Method: real nodes with a full disk, users without rights, commands that hang,
+// signals to the engine's own process.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { labSuite } from '../harness.ts'

@@ -1,5 +1,5 @@
-// A playbook tried on a lab: inventory and plays written for one test, the engine's own process,
-// and its json report as rows that a test can compare. Not here: nodes (nodes.ts).
+// Runs a playbook on a lab: inventory and plays written for one test, the engine's own process, and
+// its json report as rows that a test can compare.
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -20,7 +20,7 @@ export interface Trial {
   readonly output?: 'text' | 'json' | 'jsonl' | 'junit'
 }
 
-/** `host task status` and what was said. */
+/** `host task status` and the message. */
 export interface Row {
   readonly host: string
   readonly task: string
@@ -68,7 +68,7 @@ export function start(lab: Started['lab'], trial: Trial): Running {
   writeFileSync(join(folder, 'hosts.yml'), JSON.stringify(hosts, undefined, 2))
   const output = trial.output ?? 'json'
   const words = ['run', join(folder, 'play.yml'), '-i', join(folder, 'hosts.yml')]
-  // The runner's wish for colours is not that of the trial.
+  // Do not inherit the test runner's colour setting.
   const { FORCE_COLOR: _, ...inherited } = process.env
   const { process: child, ended } = launch(
     process.execPath,
@@ -80,7 +80,7 @@ export function start(lab: Started['lab'], trial: Trial): Running {
   return { process: child, ended: ended.then((ran) => ({ ...ran, rows: rowsIn(ran) })) }
 }
 
-/** A program and, once it has ended, all that it said. */
+/** Starts a program; `ended` resolves to its complete output. */
 export function launch(
   program: string,
   args: readonly string[],

@@ -1,6 +1,6 @@
 // Goal: machines with the package and a seed have an encrypted mesh with nobody touching them, and
-// it follows whoever joins and whoever is revoked. Method: systemd nodes with the very package;
-// pings over the overlay, and what WireGuard itself says of its peers.
+// it follows joins and revocations. Method: systemd nodes with the real package; pings over the
+// overlay, and what WireGuard itself says of its peers.
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
@@ -25,9 +25,9 @@ const COUNT = 4
 /** Seconds on a good machine; one with much else to do takes minutes. */
 const MESHED_WITHIN_MS = 240_000
 
-/** Routers forget a connection on which nothing is said; many after this. */
+/** Many routers drop an idle connection after this long. */
 const FORGET_S = 30
-/** WireGuard says a last word so long after it has heard something. */
+/** WireGuard sends a final keepalive this long after it last received data. */
 const WORDLESS_S = 10
 
 let lab: Started

@@ -44,7 +44,7 @@ function home(name: string, config: string): string {
   return folder
 }
 
-/** The lab's own ways are taken back, so that only those of the test are left. */
+/** Unsets the lab's connection variables, so that only the test's own apply. */
 const BARE = {
   ansible_user: null,
   ansible_ssh_private_key_file: null,

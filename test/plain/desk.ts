@@ -15,7 +15,7 @@ import type { Scene, Step } from './story.ts'
 
 /** Only ends a step that hangs, so that its output is shown. */
 const STEP_LIMIT_MS = 900_000
-/** Settings of whoever runs the tests, and of the make that started them. */
+/** Settings of the user who runs the tests, and of the make that started them. */
 const NOT_INHERITED = /^(?:CLUSTER_OS_|ANSIBLE_|XDG_|MAKE|SSH_|KUBECONFIG$|NODES?$|LAB$|VISUAL$)/
 
 export class Desk {
@@ -48,7 +48,7 @@ export class Desk {
     copyFileSync(lab.privateKey, join(ssh, 'id_ed25519'))
     copyFileSync(`${lab.privateKey}.pub`, join(ssh, 'id_ed25519.pub'))
     copyFileSync(lab.knownHosts, join(ssh, 'known_hosts'))
-    // OpenSSH does not look at $HOME.
+    // OpenSSH ignores $HOME.
     const options = '-F none -i ~/.ssh/id_ed25519 -o UserKnownHostsFile="$HOME/.ssh/known_hosts"'
     const script = `#!/bin/sh\nexec /usr/bin/ssh ${options} "$@"\n`
     writeFileSync(join(this.home, 'bin/ssh'), script, { mode: 0o755 })

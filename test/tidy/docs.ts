@@ -81,7 +81,7 @@ export function lockFile(files: readonly SourceFile[]): Finding[] {
 
 const FAILURES_PAGE = 'docs/failure-modes.md'
 
-/** Every failure that the page tells of names the files of the tests that play it. */
+/** Each failure on the page must name the test files that exercise it. */
 export function failureTests(files: readonly SourceFile[]): Finding[] {
   const page = files.find(({ path }) => path === FAILURES_PAGE)
   const paths = new Set(files.map(({ path }) => path))

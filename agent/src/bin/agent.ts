@@ -11,11 +11,11 @@ import { guardExit } from '../shared/sys/v8.ts'
 // The unit's word to Node is no business of what is started here.
 delete process.env['NODE_COMPILE_CACHE']
 
-/** A person has to mend a file. */
+/** Errors that persist until a person fixes a file. */
 const OF_FILES: readonly ErrorCode[] = ['SETTINGS', 'SEED', 'FILE_UNREADABLE']
-/** As soon as one who mends it looks whether it helped; */
+/** How often the files are polled, so that a fix takes effect at once. */
 const LOOK_MS = 200
-/** and in case it was something else, such as a disk that comes late. */
+/** Retry after this long anyway, in case the cause was another, such as a disk mounted late. */
 const AGAIN_MS = 60_000
 
 guardExit()

@@ -1,5 +1,4 @@
-// The process: its streams, its signals and its end. The only place that exits. Not here: anything
-// that a command does.
+// The entry point: standard streams, signals and the exit code. The only place that exits.
 
 import { packagedExecutor } from '../cli/common/installed-program.ts'
 import { runCli } from '../cli/program.ts'

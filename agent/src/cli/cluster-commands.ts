@@ -1,5 +1,4 @@
-// The commands about a cluster as the command line has them: the agent's, those that ask it, and
-// those of operators. Not here: the other commands (program.ts) and what these do.
+// The table of cluster commands: the agent's own, those that query it, and those for operators.
 
 import type { CoordinateFlags } from '../cluster/reconciler/coordinator/round.ts'
 import type { ActFlags } from '../cluster/reconciler/member/apply.ts'
@@ -162,7 +161,7 @@ function addSoftwareRows(add: Add, flagsOf: FlagsOf, context: CommandContext): v
   )
 }
 
-/** Who coordinates and who votes. */
+/** Commands about coordinators and voters. */
 function addElectionRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
   add('roles', 'List the roles and their coordinators', OPTIONS.member, async (_words, values) =>
     (await load.roles()).rolesCommand(flagsOf<RolesFlags & Flags>(values), context),

@@ -1,6 +1,5 @@
 // The one error class and the table of codes. Every failure that a person can see is a
-// ClusterError: what went wrong, where, and what to do. Not here: how it is printed (output/) and
-// refusals of protocol input, which are counted and never thrown.
+// ClusterError: what went wrong, where, and what to do.
 
 /** A place in a source file; line and column count from 1. */
 export interface Position {

@@ -1,5 +1,5 @@
-// Membership beside serf: both through the same scripts, trial by trial in turns, each in a network
-// namespace of its own. Not here: anything that passes or fails on a clock; people read the table.
+// Compares membership with serf. Both run the same scripts in alternating trials, each in its own
+// network namespace.
 import { chmodSync, copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,6 +1,5 @@
-// Two programs that keep membership, driven by the same script: start a process on an address of
-// its own, hear what it says of others, change something about it, kill it. Not here: what is
-// measured.
+// One interface to both membership programs: start a process on its own address, receive its
+// membership events, change its metadata, and kill it.
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -27,7 +26,7 @@ export interface Contender {
   readonly name: string
   /** Makes what the processes need, once. */
   prepare(count: number): Promise<void>
-  /** `place` numbers the address it has, its own unless said. */
+  /** `place` is the number of its address; by default, its index. */
   start(index: number, listener: Listener, place?: number): Running
   /** Changes something that all others are to learn. */
   change(running: Running, value: number): void

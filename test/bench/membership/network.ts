@@ -1,6 +1,6 @@
 // The network of a trial: a namespace of its own with an address for each process on loopback, and
-// faults as nftables rules. What is lost counts as sent. TCP comes from no address of its process's
-// own, so it is known by the user that sends it. Not here: what is measured.
+// faults as nftables rules. Dropped packets count as sent. Outgoing TCP does not use its process's
+// address, so it is matched by the sending user.
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { addressOf, userOf } from './contenders.ts'
@@ -27,10 +27,10 @@ export function cut(a: readonly number[], b: readonly number[]): void {
   dropTcp(`meta skuid ${usersOf(b)} ip daddr ${setOf(a)}`)
 }
 
-/** It hears nobody else, and is heard. */
+/** Drops the process's incoming traffic; its own datagrams still arrive. */
 export function deafen(place: number): void {
   drop(`ip saddr != ${addressOf(place)} ip daddr ${addressOf(place)}`)
-  // A connection needs answers, whoever begins it.
+  // TCP needs replies, so drop connections in both directions.
   dropTcp(`meta skuid ${userOf(place)} ip daddr != ${addressOf(place)}`)
   dropTcp(`meta skuid != { 0, ${userOf(place)} } ip daddr ${addressOf(place)}`)
 }

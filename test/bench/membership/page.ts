@@ -1,5 +1,5 @@
-// The figures of membership, kept as data, and their section of the benchmark pages. A
-// row that is measured again replaces itself only. Not here: measuring.
+// Stores the membership results as data, and generates their section of the benchmark pages.
+// Measuring a row again replaces only that row.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'

@@ -1,5 +1,4 @@
-// Which trials make the table, and what is wanted of each figure. Not here: how a step
-// measures (steps.ts).
+// The trials in the table, and the target for each measurement.
 import type { Script } from './steps.ts'
 
 export interface Row {
@@ -60,7 +59,7 @@ interface Goal {
   readonly figure: string
   readonly title: string
   readonly unit: string
-  /** At most this, by row; a row that is not here has no goal of its own. */
+  /** The upper limit for each row. A row that is not listed has no target of its own. */
   readonly most: Readonly<Record<string, number>>
 }
 

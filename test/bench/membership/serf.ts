@@ -1,5 +1,4 @@
-// The peer's program, as Debian 13 packages it: downloaded once, unpacked and run from there,
-// installed nowhere. Not here: how it is driven (contenders.ts).
+// serf, as Debian 13 packages it: downloaded once, unpacked and run from there, installed nowhere.
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'

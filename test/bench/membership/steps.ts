@@ -1,5 +1,4 @@
-// What is done to the processes of a trial and measured at them, one step after the other. All
-// times are seconds. Not here: the processes (trial.ts), and which steps make a row (rows.ts).
+// The steps of a trial and their measurements. All times are in seconds.
 import { quantile } from '../../quantile.ts'
 import { cut, deafen, loseUdp, mend } from './network.ts'
 import { strangers } from './strangers.ts'
@@ -18,8 +17,8 @@ export interface Script {
 }
 
 /**
- * After all have joined, and after a split, nothing is measured for a while: who joins costs both
- * programs more than who is there, and papers are signed for up to a minute after.
+ * The wait before measuring, after all have joined or after a partition. Joining costs both
+ * programs more than the steady state, and credentials are still signed up to a minute later.
  */
 const settleMs = (nodes: number): number => 30_000 + 1000 * nodes
 const CHANGES = 20
@@ -98,7 +97,7 @@ async function crashes(trial: Trial): Promise<Figures> {
   return { crashP50: quantile(seconds, 0.5), crashMost: Math.max(...seconds) }
 }
 
-/** Who is killed stays so. */
+/** The killed processes are not restarted. */
 async function half(trial: Trial): Promise<Figures> {
   const { nodes } = trial
   const subjects = Array.from({ length: Math.floor(nodes / 2) }, (_, at) => nodes - at)
@@ -126,7 +125,7 @@ async function split(trial: Trial, { splitSeconds }: Script): Promise<Figures> {
   return { splitHealed }
 }
 
-/** One hears nobody for 20 s, then all, again and again: how often do the others change their mind? */
+/** Repeatedly blocks one node's input for 20 s, and counts the state changes that others see. */
 async function flap(trial: Trial): Promise<Figures> {
   const subject = trial.nodes
   trial.heard = []

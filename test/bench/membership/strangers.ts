@@ -1,6 +1,5 @@
-// A flood of strange datagrams at an agent and, in turns, at a UDP socket whose handler is empty:
-// what each takes of a core, what comes back, and whether another agent joins meanwhile. Not here:
-// what else strangers try (test/cluster/gossip, test/cluster/agent).
+// Floods an agent, and alternately a UDP socket with an empty handler, with foreign datagrams.
+// Measures CPU use, replies, and whether another agent can join meanwhile.
 import { spawn } from 'node:child_process'
 import { randomBytes, randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'

@@ -1,5 +1,4 @@
-// The processes of one trial and what they have said: who is there in whose eyes, and since when.
-// Not here: what is done to them (steps.ts) and who they are (contenders.ts).
+// The processes of one trial and their events: which members each sees, and since when.
 import type { ChildProcess } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { addressOf, type Contender, type Running, type What } from './contenders.ts'
@@ -32,14 +31,14 @@ export function cpuSecondsOf({ pid }: ChildProcess): number {
 export class Trial {
   readonly contender: Contender
   readonly nodes: number
-  /** What was said since it was last emptied. */
+  /** The events since this list was last cleared. */
   heard: Heard[] = []
-  /** Of a process that lives, by one that lives and hears and is heard. */
+  /** How often a live, fully connected process declared a live one dead. */
   falseDeaths = 0
   /** While a network is cut, who is held dead is held so rightly. */
   isCut = false
   readonly #running = new Map<number, Running>()
-  /** Who is there in whose eyes, by `observer subject`. */
+  /** Which members each process sees as alive, as `observer subject`. */
   readonly #there = new Set<string>()
   readonly #dead = new Set<number>()
 
@@ -92,7 +91,7 @@ export class Trial {
     return this.#there.has(`${observer} ${subject}`)
   }
 
-  /** All that live believe a process to be at this place. */
+  /** Whether all live processes have this address for the subject. */
   async knowPlace(subject: number, place: number): Promise<boolean> {
     const others = this.living().filter((index) => index !== subject)
     const believed = await Promise.all(

@@ -1,6 +1,5 @@
-// Goal: whoever sends what for a report, people see what a coordinator has signed as such, and
-// nobody's words end the program that shows them. Method: reports as coordinators write them, and a
-// row for each thing that somebody could send instead.
+// Goal: only a report that its coordinator signed is shown as signed, and no input crashes the
+// viewer. Method: reports as coordinators write them, and a row for each forged or malformed one.
 import assert from 'node:assert/strict'
 import {
   readTold,

@@ -1,5 +1,5 @@
-// Goal: an agent answers whatever it is asked, and ends only when it is told to. Method: the agent
-// itself, alone on loopback. Clusters of them are in test/lab/membership.
+// Goal: an agent answers whatever it is asked, and stops only on request. Method: the agent itself,
+// alone on loopback. Clusters of them are in test/lab/membership.
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'

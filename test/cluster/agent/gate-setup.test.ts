@@ -1,6 +1,5 @@
-// Goal: who acts at the gate as coordinator is judged by this node's elections, and by nothing that
-// it says itself. Method: a mandate of the protocol's samples, and elections that say what they are
-// told to.
+// Goal: the gate checks a coordinator against this node's election state, not against its own
+// claims. Method: a quorum certificate from the protocol's samples, and stubbed elections.
 import assert from 'node:assert/strict'
 import { judgeBy } from '../../../agent/src/cluster/agent/gate-setup.ts'
 import type { Judgement } from '../../../agent/src/cluster/election/types.ts'

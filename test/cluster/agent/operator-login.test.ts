@@ -1,6 +1,6 @@
-// Goal: an operator, and nobody else, has a connection to a server for its own key, as long as it
-// is one. Method: a wire to a gate's socket, a program that answers with what it hears in place of
-// sshd, and a clock that the test moves. That sshd lets the operator in is tried in lab/gate.
+// Goal: only an operator gets a connection to an SSH server for its key, and only until it is
+// revoked. Method: a connection to a gate's socket, an echo program in place of sshd, and a manual
+// clock. The real sshd is tested in lab/gate.
 import assert from 'node:assert/strict'
 import { answerLogins, sshdFor } from '../../../agent/src/cluster/agent/operator-login.ts'
 import type { Mux } from '../../../agent/src/cluster/gate/mux.ts'

@@ -1,6 +1,4 @@
-// An agent in this process, alone on the loopback address, and asked by its socket. Not here:
-// agents as processes of their own (test/cluster/agent/process), and with others around them
-// (test/lab).
+// An agent in this process, alone on the loopback address, and queried through its socket.
 import { createSocket } from 'node:dgram'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -29,11 +27,11 @@ export interface RunningOptions {
   readonly settings?: Partial<AgentSettings>
   /** What a reload reads. */
   readonly reread?: () => Partial<AgentSettings>
-  /** The signal to end comes while it takes its papers. */
+  /** The stop signal arrives while the agent obtains its credentials. */
   readonly isStoppedJoining?: boolean
 }
 
-/** An agent that was told to start, and may not get there. */
+/** An agent that was launched, and may fail to start. */
 export interface Launched {
   readonly settings: AgentSettings
   /** As systemd's signal does. */

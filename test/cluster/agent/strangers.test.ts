@@ -15,7 +15,7 @@ const test = suite('cluster/agent/strangers')
 
 const at = (port: number): Address => ({ family: 4, host: '127.0.0.1', port })
 
-/** A socket and all that it hears. */
+/** A socket and all that it receives. */
 async function listen() {
   const heard: Buffer[] = []
   const socket = createSocket('udp4', (bytes) => heard.push(bytes)).bind(0, '127.0.0.1')

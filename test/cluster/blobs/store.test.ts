@@ -67,7 +67,7 @@ function fresh(kibibytes: number): Buffer {
 }
 let made = 0
 
-/** Puts what it is told, and says how that ended. */
+/** Uploads the bytes, and returns the outcome. */
 async function put(wire: Mux, bytes: Buffer, ask: Head = {}): Promise<string> {
   const lane = wire.open({ kind: 'put', sha256: digestOf(bytes), bytes: bytes.length, ...ask })
   try {

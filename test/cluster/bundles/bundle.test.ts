@@ -88,7 +88,7 @@ test('what git keeps and older bundles are left out', () => {
   assert.ok(built.equals(buildBundle(roleFolder({}, 'less'))))
 })
 
-/** What a folder has, and what is said to it. */
+/** A folder's files, and the expected error. */
 const FOLDERS: [what: string, files: Record<string, string>, said: RegExp][] = [
   ['a name with a space', { 'a b': '' }, /cannot have a file "a b"/],
   ['a name that is no ASCII', { 'ä/b': '' }, /cannot have a file "ä/],
@@ -130,7 +130,7 @@ test('links, and a folder without a role file, are refused', () => {
   assert.throws(() => buildBundle(join(role, 'site.yml')), { message: /is not a folder/ })
 })
 
-/** Lines after a name and a version, and where the mistake is told. */
+/** The text of a role file, and the location and message of its error. */
 const ROLE_FILES: [text: string, place: string, said: RegExp][] = [
   ['name: Motd\nversion: 1.0.0\n', '1:7', /name begins with a letter/],
   [`name: ${'a'.repeat(33)}\nversion: 1.0.0\n`, '1:7', /name begins/],

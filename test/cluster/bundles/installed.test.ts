@@ -1,6 +1,6 @@
-// Goal: a member runs a role only from the bundle that the desired state names, signed by who is an
-// operator now, and never from an older one than was allowed. Method: bundles that are built and
-// signed as operators do it, papers of a made-up cluster, and members that are functions.
+// Goal: a member runs a role only from the bundle in the desired state, signed by a current
+// operator, and never below the minimum version. Method: bundles built and signed as operators do
+// it, credentials of a test cluster, and functions in place of members.
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Goal: an agent that stands still is told of, and one that waits for others is waited for.
-// Method: the limits beside those of what an agent waits for. Not here: the waiting (sys/unix).
+// Goal: a hung agent is reported, and one that waits for other nodes is given time. Method: compare
+// the client's timeouts with the agent's own.
 import assert from 'node:assert/strict'
 import { silenceMs } from '../../../agent/src/cluster/client/control-client.ts'
 import { LEAVE_LATEST_MS } from '../../../agent/src/cluster/election/config.ts'

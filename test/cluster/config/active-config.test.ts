@@ -1,5 +1,5 @@
-// Goal: what an operator has signed is in force once its document is here and understood, whichever
-// member has it, and until then what was. Method: members, blobs and time made up.
+// Goal: a signed configuration becomes active once its document is fetched, from any member, and
+// parsed; until then the previous one stays active. Method: fake members, blobs and time.
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// Goal: what failed is tried again later and later, and at once where it rests on something else.
-// Method: the memory of a member, with moments that are counted out.
+// Goal: a failed play is retried with a growing backoff, and at once if its inputs change. Method:
+// a member's run history, with explicit timestamps.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

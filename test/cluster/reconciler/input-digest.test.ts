@@ -1,6 +1,5 @@
-// Goal: two nodes come to the same basis exactly where they would do the same: with the same files,
-// variables and members, whoever of them looks. Method: inventories of one cluster as each of its
-// members has it.
+// Goal: two nodes compute the same input digest exactly when they have the same files, variables
+// and members. Method: one cluster's inventory as each of its members sees it.
 import assert from 'node:assert/strict'
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -30,7 +29,7 @@ test.before.each(() => {
 })
 test.after.each(() => rmSync(folder, { recursive: true }))
 
-/** Of these members as the first one has it, in the order in which it has heard of them. */
+/** The inventory as the first of these members sees it, in the order of discovery. */
 async function seenBy(names: readonly string[], change: object = {}): Promise<Inventory> {
   const socket = join(folder, 'agent.sock')
   const agent = await serveUnix(socket, (_line, answer) => {

@@ -1,6 +1,5 @@
-// Goal: nobody but a role's coordinator is told its secret, and what is no secret, or may be known
-// to who was revoked, is not taken. Method: a gate's socket, as relays open it, and a folder for
-// what is kept.
+// Goal: only a role's coordinator can read its secret, and a secret is refused if it is malformed
+// or a revoked node may know it. Method: a gate's socket, as relays open it, and a storage folder.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

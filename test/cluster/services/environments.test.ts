@@ -31,7 +31,7 @@ const entry = (digit: string, bytes = 1) => ({
   bytes,
 })
 
-/** What a node with so many of the operator's environments and one of a user's publishes. */
+/** What a node with `count` of the operator's environments and one of a user's publishes. */
 function published(count: number): { values: Fields; report: Fields; images: string[] } {
   const describing = `names = [f"environment-{n}" for n in range(given)] + ["user.a.x"]
 keys = [f"{name}/{digit * 10}" for name in names for digit in "12"]

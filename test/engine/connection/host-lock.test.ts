@@ -1,6 +1,5 @@
-// Goal: one run holds a machine, and what a dead process leaves holds nothing. Method: shells on
-// this machine with a folder of its own for the lease. Not here: runs that refuse each other
-// (test/lab).
+// Goal: one run locks a machine at a time, and a dead process holds no lock. Method: local shells
+// with a temporary folder for the lock.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, watch } from 'node:fs'
@@ -36,7 +35,7 @@ function wishOf(name: string, run: string, process: string, waitSeconds: number)
   return { run, process, turn, who: 'alice@laptop', since, waitSeconds, folder: join(folder, name) }
 }
 
-/** A shell whose lease lies in a folder of the test's own, whoever runs the test. */
+/** A shell whose lock is in the test's folder, whichever user runs the test. */
 function shell(name: string, run: string, process: string, waitSeconds = 0) {
   const wish = wishOf(name, run, process, waitSeconds)
   const local = localTransport('here')

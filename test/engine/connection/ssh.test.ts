@@ -1,5 +1,4 @@
-// Goal: what keeps a host from being reached is told in words. Method: connections of this machine
-// to what cannot be there.
+// Goal: connection failures get a clear message. Method: connect to targets that cannot exist.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,5 +1,5 @@
-// Goal: whatever a host says, nothing is changed twice and nothing that the play has not come to.
-// Method: the controller's side of one host, told what a runner might say.
+// Goal: whatever a host sends, no change is made twice or before the play has reached it. Method:
+// the controller's side of one host, fed with messages that a runner might send.
 import assert from 'node:assert/strict'
 import { Leader } from '../../../agent/src/engine/executor/client.ts'
 import type { Order, Report } from '../../../agent/src/engine/executor/messages.ts'

@@ -1,5 +1,4 @@
-// Goal: what a host tells at one moment travels as one packet. Method: a stream that notes its
-// writes.
+// Goal: messages that a host sends together form one packet. Method: a stream that records writes.
 import assert from 'node:assert/strict'
 import { Writable } from 'node:stream'
 import { sendTogether, toFrame } from '../../../agent/src/engine/executor/frames.ts'

@@ -1,6 +1,6 @@
-// Goal: a play that its host walks by itself means what it means from afar. Method: playbooks of
-// the oracle, which mean the same as under ansible-core, are run with a runner on each host and
-// without. COUNT=all takes every one, as `make campaign` does; else one in 32.
+// Goal: a play gives the same results on the host's own runner as in agentless mode. Method:
+// playbooks of the oracle, which mean the same as under ansible-core, are run with a runner on each
+// host and without. COUNT=all takes every one, as `make campaign` does; else one in 32.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,7 +14,7 @@ const test = suite('engine/executor/oracle')
 
 const EVERY = process.env['COUNT'] === 'all' ? 1 : 32
 
-/** What is another in each run, or tells the folder that is worked in. */
+/** Runs a case in a temporary folder. */
 async function answer(entry: Case, executor?: ReturnType<typeof checkoutExecutor>) {
   const work = mkdtempSync(join(tmpdir(), 'executor-'))
   try {

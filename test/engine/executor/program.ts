@@ -1,5 +1,4 @@
-// The program that walks plays on hosts, as a checkout has it: in place of that of a package. Not
-// here: hosts that have a package (test/lab).
+// The executor, run from the checkout instead of an installed package.
 import { resolve } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { ExecutorWish } from '../../../agent/src/engine/executor/launch.ts'

@@ -1,6 +1,6 @@
-// Goal: a host with the program walks a play by itself: few round trips, nothing changed that the
-// play has not come to, and whatever goes wrong the run ends as it would without. Method: this
-// machine as its own host, over an SSH server that runs what it is told and counts turns.
+// Goal: a host with the program executes a play itself, with few round trips and no change before
+// the play has reached it. After any fault, the run ends as an agentless one would. Method: this
+// machine as the host, behind an SSH server that runs commands and counts round trips.
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -26,7 +26,7 @@ interface Tried {
   readonly sshd: TestSshd
   /** Hosts that were worked with from here after all. */
   readonly left: string[]
-  /** Runs it; answers task names with what came of them, host by host. */
+  /** Runs the play; returns the task names and results for each host. */
   readonly run: (executor?: ExecutorWish) => Promise<{ code?: number; said: string[] }>
 }
 
@@ -75,7 +75,7 @@ const file = (name: string) => ({
 })
 const look = { name: 'look', command: 'true', changed_when: false }
 
-/** Leaves a line that tells who has come this far, and when. */
+/** A task that appends a line, to record the order of the steps. */
 const write = (step: number) => ({
   name: `step ${step}`,
   shell: `echo ${step} >> {{ folder }}/order`,

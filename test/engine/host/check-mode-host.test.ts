@@ -1,5 +1,5 @@
 // Goal: a predicted machine answers as the real one would after the changes. Method: an overlay on
-// this machine's real shell, changes of a temporary folder believed and never made.
+// this machine's real shell, changes of a temporary folder simulated and never made.
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Goal: a folder that another makes at the same moment is no failure, and one's own wishes for it
-// count. Method: the change planned for nothing, on this machine's shell, with something there.
+// Goal: a folder that is created concurrently causes no failure, and still gets the requested
+// attributes. Method: plan the change for a missing path, then run it locally when the path exists.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

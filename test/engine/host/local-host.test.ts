@@ -1,5 +1,5 @@
-// Goal: a process that looks at its own machine sees what a shell would tell it. Method: both are
-// asked about the same paths, of every kind and of this system's own.
+// Goal: the in-process local host gives the same answers as a shell. Method: query both about the
+// same paths, of every file type and from this system.
 import assert from 'node:assert/strict'
 import {
   chmodSync,
@@ -68,7 +68,7 @@ test('a group is read from its file only where no other source has a say', () =>
 const OWN = ['file', 'same', 'folder', 'link', 'broken', 'way', 'way/', 'nothing', 'file/below', '']
 const SYSTEM = ['/', '/etc/passwd', '/dev/null', '/tmp', '/etc/shadow']
 
-/** To look at a link, or into a folder, is to have used it. */
+/** Reading a link or a folder updates its access time. */
 const seen = async (host: RealHost, path: string, follow: boolean) => {
   const state = await host.stat(path, { follow })
   return state?.type === 'file' ? state : state && { ...state, accessTime: 0 }

@@ -1,5 +1,5 @@
 // Goal: an inventory means here what it means to Ansible. Method: the answers of ansible-core 2.19
-// to some forty inventories, kept as data by generate.py; each is read from files again.
+// to some forty inventories, recorded by generate.py; each is read from files again.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'

@@ -1,5 +1,5 @@
-// Goal: handlers that are owed are read once their host is held, so that two runs of a playbook
-// beside each other do not both run them. Method: both runs in this process, on this machine.
+// Goal: pending handlers are read after their host is locked, so that two concurrent runs of a
+// playbook do not both run them. Method: both runs in this process, on this machine.
 import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -45,7 +45,7 @@ const UNUSED = {
   ask: undefined,
 }
 
-/** Runs the playbook with a lease in the place's own folder, and answers what it told. */
+/** Runs the playbook with a host lock in the test's folder, and returns its events. */
 async function run(tried: Place, name: string, waitSeconds: number): Promise<RunEvent[]> {
   const keyring = new Keyring()
   const flags = { verbosity: 0 }
@@ -64,7 +64,7 @@ async function run(tried: Place, name: string, waitSeconds: number): Promise<Run
   return events
 }
 
-/** A run that owes a handler and goes on until there is a file `go`. */
+/** A run that has a pending handler, and continues until the file `go` exists. */
 async function live(): Promise<{ tried: Place; ended: Promise<RunEvent[]>; go: () => void }> {
   const tried = place({ 'play.yml': PLAY })
   mkdirSync(join(tried.folder, 'lease'))

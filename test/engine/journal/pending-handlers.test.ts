@@ -1,5 +1,6 @@
 // Goal: handlers that a failed run has left run in the next one, where they would have run: after
-// what may mend the cause of the failure. Method: the engine's own process on this machine.
+// the tasks that may fix the cause of the failure. Method: the engine's own process on this
+// machine.
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
-// Goal: a run that is killed goes on where it was, does nothing twice and tells what it does again.
-// Method: the engine's own process on this machine, killed when its journal has a given line; every
-// command of the playbook writes its name into a file.
+// Goal: a run that is killed resumes where it was, repeats no finished task, and reports any that
+// it restarts. Method: the engine's own process on this machine, killed when its journal has a
+// given line; every command of the playbook writes its name into a file.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs'

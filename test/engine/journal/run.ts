@@ -1,5 +1,4 @@
-// The engine as a process of its own on this machine, with a state folder of its own, that a test
-// may kill. Not here: what is expected of it.
+// Runs the engine in a separate process with its own state folder, so that a test can kill it.
 import { type ChildProcess, spawn } from 'node:child_process'
 import {
   mkdirSync,
@@ -103,7 +102,7 @@ export function journalText(place: Place): string {
     .join('')
 }
 
-/** Kills the run as soon as its journal has so many lines that match. */
+/** Kills the run as soon as its journal has `count` lines that match. */
 export async function killAt(
   place: Place,
   run: Started,

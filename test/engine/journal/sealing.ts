@@ -1,5 +1,4 @@
-// A process that takes the key of a state folder when a gate opens, and says what it has sealed.
-// Not here: who starts several of them (store.test.ts).
+// A process that waits at a barrier, gets a state folder's key, and prints a value sealed with it.
 import { existsSync } from 'node:fs'
 import { sealOf } from '../../../agent/src/engine/journal/encryption.ts'
 

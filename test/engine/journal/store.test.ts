@@ -1,5 +1,5 @@
-// Goal: journals survive what happens to files: torn lines, age, size, hands that are not ours; and
-// values come back from them as they were. Not here: whole runs (resume.test.ts).
+// Goal: journals cope with truncated lines, age, size and tampering, and values are read back
+// unchanged.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import {

@@ -1,5 +1,5 @@
-// Goal: what a member could not do by itself is told before a role becomes a bundle, at its place
-// with what to do instead, and nothing else is. Method: small roles with a mark at the place.
+// Goal: before a role is bundled, lint reports exactly what a member could not do alone, with its
+// location and an alternative. Method: small roles with a marker at that location.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// Goal: a module's page tells what its schema tells. Method: the pages are made again and compared.
+// Goal: a module's page matches its schema. Method: the pages are regenerated and compared.
 import assert from 'node:assert/strict'
 import { pages, stalePages } from '../../../agent/docs.ts'
 import { suite } from '../../harness.ts'

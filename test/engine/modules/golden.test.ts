@@ -1,5 +1,5 @@
 // Goal: every module finds what differs, all of it and nothing else. Method: cases as data, one
-// folder for each module; a host in memory answers, an overlay believes the changes, and a second
+// folder for each module; a host in memory answers, an overlay simulates the changes, and a second
 // probe after them finds nothing to do.
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -25,7 +25,7 @@ const test = suite('engine/modules/golden')
 
 interface Expectation {
   status: Trial['status']
-  /** The words of a failure, an unknown verdict or a refusal; a pattern between slashes. */
+  /** The message of a failure, an unknown result or a refusal; a pattern between slashes. */
   message?: string
   result?: Plain
   /** Names that the result must not have. */
@@ -65,7 +65,7 @@ async function runCase(module: string, node: YamlNode): Promise<void> {
   assert.ok(expected !== null, 'the case expects nothing')
   const source = sourceOf(module, node)
   const host = makeHost(state)
-  // Earlier tasks of the same run, believed by the overlay.
+  // Earlier tasks of the same run, simulated by the overlay.
   const given = member(node, 'given', true)
   for (const task of Array.isArray(given) ? given : []) {
     assert.ok(isDict(task))

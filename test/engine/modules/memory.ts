@@ -1,6 +1,5 @@
-// A host held in memory, from data: what golden cases stand on. It answers questions and makes no
-// changes: an OverlayHost over it believes those. Not here: a shell; a script that no rule of the
-// case answers is a mistake of the case.
+// An in-memory host for golden cases, built from data. It only answers queries; an OverlayHost on
+// top of it simulates changes.
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
 import type {

@@ -1,4 +1,4 @@
-// What a host is like, for the paths and names that a case asks about. Not here: what it should be.
+// A host's state, for the paths and names that a case checks.
 import type { Host } from '../../../agent/src/engine/host/host.ts'
 import { fromPlain, type Plain, toPlain } from '../../../agent/src/shared/value/plain-json.ts'
 import { Unknown } from '../../../agent/src/shared/value/value.ts'

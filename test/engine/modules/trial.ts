@@ -1,5 +1,5 @@
-// One golden case carried out: the module's probe on a host in memory, its changes believed by an
-// overlay, the state afterwards and a second probe. Not here: what the cases expect (*.yml).
+// Runs one golden case: probes an in-memory host, applies the changes to an overlay, reads the
+// resulting state, and probes again.
 
 import type { Change } from '../../../agent/src/engine/host/change.ts'
 import { OverlayHost } from '../../../agent/src/engine/host/check-mode-host.ts'
@@ -101,7 +101,7 @@ export function makeHost(data: HostData): OverlayHost {
   return new OverlayHost(new MemoryHost(data))
 }
 
-/** Probes, applies to the overlay, and tells what came of it. */
+/** Probes, applies to the overlay, and returns the result. */
 export async function tryModule(source: CaseSource, host: OverlayHost): Promise<Trial> {
   const module = findModule(source.module)
   if (module === undefined) throw new Error(`there is no module ${source.module}`)

@@ -1,5 +1,5 @@
-// Goal: a long task gives signs of life without a terminal, ever more seldom, and a short one none.
-// Method: events by hand and a clock that the test moves.
+// Goal: without a terminal, a long task prints progress at growing intervals, and a short one
+// prints none. Method: synthetic events and a manual clock.
 import assert from 'node:assert/strict'
 import { makeProgress } from '../../../agent/src/engine/output/progress.ts'
 import type { RunEvent, TaskInfo } from '../../../agent/src/engine/run/events/events.ts'

@@ -1,5 +1,5 @@
-// Goal: no output carries what a terminal would obey, whoever said it, and json stays json. Method:
-// hostile words in every place that a report shows, in every format, checked byte by byte.
+// Goal: no output contains terminal control sequences from any source, and JSON stays valid.
+// Method: hostile strings in every field of a report, in every format, checked byte by byte.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { inventory, runLocal } from '../playbook/local.ts'

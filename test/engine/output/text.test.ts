@@ -1,5 +1,5 @@
-// Goal: a run as text says what ansible-playbook says, no more. Method: tasks on this machine, each
-// with the lines that it is told with.
+// Goal: text output matches ansible-playbook's, and adds nothing. Method: local tasks, each with
+// its expected lines.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { runLocal } from '../playbook/local.ts'

@@ -218,7 +218,7 @@ test('what would be done in another way is named by what differs', async () => {
 })
 
 test('a task that does something else in the run is refused before it does it', async () => {
-  // The first task moves what the second one looks at, and check mode cannot see it.
+  // The first task changes the second one's file, and check mode cannot see it.
   const tasks = [
     {
       name: 'unseen',

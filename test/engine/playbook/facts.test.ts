@@ -8,7 +8,7 @@ import { runLocal } from './local.ts'
 
 const test = suite('engine/playbook/facts')
 
-/** A host that counts what it is asked and tells nothing. */
+/** A host that records its queries and returns empty output. */
 function countingHost() {
   const asked: string[] = []
   const host = {

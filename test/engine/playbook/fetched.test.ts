@@ -10,7 +10,7 @@ import { runLocal } from './local.ts'
 
 const test = suite('engine/playbook/fetched')
 
-/** What a task came to, and what it said. */
+/** A task's status and result. */
 function told(tried: Awaited<ReturnType<typeof runLocal>>, name: string) {
   const row = rowOf(tried, 'h', name)
   return { status: row.status, value: row.result }
@@ -18,7 +18,7 @@ function told(tried: Awaited<ReturnType<typeof runLocal>>, name: string) {
 
 test('fetch writes below dest, and nothing in check mode', async () => {
   const get = { fetch: { src: '{{ folder }}/f', dest: 'got/it', flat: true } }
-  // A command that runs in check mode too looks at what is there.
+  // A command that also runs in check mode sees the real file.
   const see = { command: 'cat {{ folder }}/got/it', check_mode: false, ignore_errors: true }
   const tasks = [
     { name: 'get', ...get },

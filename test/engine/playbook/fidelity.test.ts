@@ -1,7 +1,7 @@
-// Goal: what check mode says of the oracle's playbooks is what the run does that follows. Method:
-// each is predicted, with and without --run-probes, and then run; verdicts are compared task by
-// task. What a command would have answered is unknown, and what follows from it is counted apart.
-// COUNT=all takes every playbook, `make campaign` one in four, `make test` one in sixteen.
+// Goal: check mode correctly predicts the runs of the oracle's playbooks. Method: each is
+// predicted, with and without --run-probes, and then run; results are compared task by task. What a
+// command would have answered is unknown, and what follows from it is counted apart. COUNT=all
+// takes every playbook, `make campaign` one in four, `make test` one in sixteen.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

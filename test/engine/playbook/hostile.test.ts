@@ -22,7 +22,7 @@ function hidden(words: string): string {
   return words.replaceAll('{{', "{{ '{{' }}")
 }
 
-/** Each is a value that a debug task shows; all must show the words as they were said. */
+/** Each is a value that a debug task shows; all must show the host's text verbatim. */
 const WAYS: Readonly<Record<string, unknown>> = {
   'the register': '{{ r.stdout }}',
   'a variable of the play': '{{ by_play }}',

@@ -1,5 +1,4 @@
-// A playbook run on this machine, in this process: for what needs the whole engine and no node. Not
-// here: nodes (test/lab).
+// Runs a playbook locally, in this process, for tests that need the whole engine but no node.
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -102,7 +101,7 @@ export async function inventory(content: unknown, ...views: string[]): Promise<S
 
 export type Said = Omit<LocalTried, 'rows'>
 
-/** The command line in this process; an error is told as bin/cli.ts would. */
+/** The command line in this process; an error is printed as bin/cli.ts would. */
 export function command(words: readonly string[], settings?: string): Promise<Said> {
   return inProcess((context) => runCli([...words], context), settings)
 }

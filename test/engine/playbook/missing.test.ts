@@ -1,5 +1,5 @@
-// Goal: a module of a collection that is not here fails the host that comes to it, and nobody else,
-// where its file is brought by an include. Method: files of tasks that are included, run locally.
+// Goal: in an included file, a module of a missing collection fails only the hosts that reach it.
+// Method: included task files, run locally.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { rowOf, storyOf } from '../../lab/trial.ts'

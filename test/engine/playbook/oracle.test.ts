@@ -1,5 +1,5 @@
 // Goal: playbooks mean what they mean to ansible-core. Method: its answers to the playbooks of
-// oracle/books, kept as data by oracle/generate.py, are compared with ours: every result, what is
+// oracle/books, recorded by oracle/generate.py, are compared with ours: every result, what is
 // returned, the recap, the exit code and the files in the end. What differs is named in
 // oracle/divergences.json with its reason, and docs/reference/playbooks/ansible-differences.md has
 // the reasons.

@@ -1,7 +1,6 @@
-// Goal: a run that is stopped anywhere and goes on ends as an unbroken one, and does nothing twice.
-// Method: random plays through the state machine, stopped after every effect; what was finished is
-// fed in again from a record, all else is done anew. Not here: the journal's file
-// (test/engine/journal).
+// Goal: a run that is stopped anywhere and resumed ends like an uninterrupted one, and does nothing
+// twice. Method: random plays through the state machine, stopped after every effect. Finished tasks
+// are replayed from a record, and the others run again.
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import type { Item, Task } from '../../../agent/src/engine/playbook/model.ts'

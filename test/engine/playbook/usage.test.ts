@@ -1,6 +1,6 @@
-// Goal: ansible-core has been asked about the whole language. Method: what the tables of the engine
-// name (keywords by place, actions, their words, modules) is looked for in the playbooks of the
-// oracles. Not here: whether the answers are ours (oracle.test.ts, test/lab/modules.test.ts).
+// Goal: the comparison with ansible-core covers the whole language. Method: search the oracles'
+// playbooks for each entry of the engine's tables: keywords by level, actions, their values, and
+// modules.
 import assert from 'node:assert/strict'
 import { MODULES } from '../../../agent/src/engine/modules/index.ts'
 import {

@@ -1,5 +1,6 @@
-// Goal: what goes wrong on a host while a module runs is a result like any other: it is tried
-// again, judged by failed_when, and one item of a loop. Method: files where none can be made.
+// Goal: a host error during a module is an ordinary result: it is retried, evaluated by
+// failed_when, and affects only one item of a loop. Method: files at paths where none can be
+// created.
 import assert from 'node:assert/strict'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { runOptions } from '../../../agent/src/engine/api/run-flags.ts'

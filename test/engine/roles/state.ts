@@ -1,5 +1,5 @@
-// What a node is like, as lines that can be compared: files with mode, owner and content, packages,
-// units, users, sysctls. Not here: times, logs and what a daemon writes while it runs.
+// A node's state, as lines that can be compared: files with mode, owner and content, packages,
+// units, users, sysctls.
 import type { TestNode } from '../../lab/nodes.ts'
 
 /** What a thing is, by its name. */

@@ -1,13 +1,13 @@
-// Tries roles that others wrote: each FOLDER holds a play.yml (`hosts: all`) with its roles or
-// collections beside it. Of two fresh nodes ansible makes one and cluster-os the other; told are
+// Tests third-party roles. Each FOLDER holds a play.yml (`hosts: all`) with its roles or
+// collections beside it. ansible configures one fresh node and cluster-os another. The report has
 // what differs in the end, what a second run changes, and where check mode was wrong. The roles are
 // fetched by hand and never part of this repository ("Public roles" in
 // docs/development/benchmarks/compatibility.md).
 //
 //   node test/engine/roles/try.ts FOLDER...
 //
-// What lies in FOLDER/serve is served by HTTP from here; the play finds it at `served`. What a role
-// keeps on the controller belongs below `cache`, a fresh folder for each tool and for the check.
+// FOLDER/serve is served over HTTP from here; the play finds it at `served`. Files that a role
+// stores on the controller belong below `cache`, a fresh folder for each tool and for the check.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'

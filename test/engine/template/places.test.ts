@@ -1,5 +1,6 @@
-// Goal: a mistake in a template is told at its line and column in the file that holds it, whichever
-// way that file came in. Method: small templates; the mark ⟦ stands where the error must point.
+// Goal: a mistake in a template is reported at its line and column in the file that holds it,
+// whichever way that file came in. Method: small templates; the mark ⟦ stands where the error must
+// point.
 import assert from 'node:assert/strict'
 import { renderFile } from '../../../agent/src/engine/template/template.ts'
 import { ClusterError, formatWhere } from '../../../agent/src/shared/errors.ts'

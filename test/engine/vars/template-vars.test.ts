@@ -1,6 +1,6 @@
-// Goal: a template sees where it lies, whose it is and when it was changed, under Ansible's names,
-// and its mark tells the same. Method: the module and the lookup on this machine, with settings
-// of a file; the answers are those that ansible-core 2.14 gave to the same play.
+// Goal: a template sees its path, owner and modification time, under Ansible's names, and
+// `ansible_managed` shows the same. Method: the module and the lookup on this machine, with
+// settings of a file; the answers are those that ansible-core 2.14 gave to the same play.
 import assert from 'node:assert/strict'
 import { utimesSync } from 'node:fs'
 import { hostname, userInfo } from 'node:os'

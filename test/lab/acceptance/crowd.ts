@@ -59,7 +59,9 @@ const settled = (page: Page) =>
     .or(page.locator('#jupyter-config-data'))
     .waitFor({ state: 'attached' })
 
-/** Whoever waits meanwhile can start again at once, and leaves nothing in a queue. */
+/**
+ * A user who is waiting during the restart can start again at once, and leaves nothing in a queue.
+ */
 async function restartHub(lab: ServicesLab, pages: Page[]): Promise<void> {
   const late = pages.slice(0, PLACES.length)
   await Promise.all(late.map((page, at) => start(page, PLACES[at] ?? '')))

@@ -1,8 +1,8 @@
-// A program that root runs on a node of the lab: asks members by their gates, as programs of the
-// agent do, and prints what came of it. Not here: the nodes and what is expected (../gate.test.ts).
+// Run as root on a lab node: sends requests to members' gates, as the agent's programs do, and
+// prints the result.
 //
 //   node ask.mjs SELF hello NODE | send NODE FILE | fetch NODE SHA256 | hold NODE
-//   node ask.mjs SELF token - ROLE | act NODE TOKEN: what this node has as coordinator, and another's answer
+//   node ask.mjs SELF token - ROLE | act NODE TOKEN: print this coordinator's token, or use it
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

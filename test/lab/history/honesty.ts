@@ -17,9 +17,9 @@ const PROBES = {
 }
 
 export class Honesty {
-  /** Times at which `status` said healthy. */
+  /** How often `status` reported healthy. */
   healthy = 0
-  /** Complaints that lasted for a minute while `status` said healthy. */
+  /** Complaints that lasted for a minute while `status` reported healthy. */
   readonly lies = new Set<string>()
   readonly #loops: Promise<void>[]
   #isStopped = false

@@ -82,7 +82,7 @@ export class Runs {
     await this.#loop
   }
 
-  /** Waits until the queue is through. Names each job that has not run once, without an excuse. */
+  /** Waits until the queue is empty. Names each job that has not run once, without an excuse. */
   async violations(faults: readonly Fault[]): Promise<string[]> {
     const queue = async () => await (this.#nodes[0] as TestNode).read('squeue -h -n run')
     const isEmpty = async () => (await queue()) === '' || sleep(2000, false)

@@ -1,5 +1,5 @@
-// What the lab test of plans moves between plan and apply, one row a kind: how it is moved, how it
-// is put back, and the words that a refusal must have. Not here: the test (plan.test.ts).
+// The changes that the lab test makes between plan and apply. Each row has how to make one, how to
+// undo it, and the expected refusal.
 
 export interface Move {
   readonly what: string

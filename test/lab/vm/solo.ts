@@ -94,7 +94,7 @@ export class Solo {
     return stdout.trim()
   }
 
-  /** Asks seldom. The machine may reboot meanwhile. */
+  /** Polls at long intervals. The machine may reboot meanwhile. */
   async until(script: string): Promise<void> {
     const holds = async () => (await this.sh(script)).exitCode === 0 || sleep(15_000, false)
     await until(script, VM_LIMIT_MS, holds, async () => (await this.sh('cluster-os status')).stdout)

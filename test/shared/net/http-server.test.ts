@@ -34,7 +34,7 @@ test('the text is answered to GET /metrics alone', async () => {
 test('no other address than loopback answers', async () => {
   const port = await freePort()
   const server = await serveText(port, () => 'up 1\n')
-  // All of 127.0.0.0/8 is this machine: whoever listens on every address answers there too.
+  // All of 127.0.0.0/8 is this machine: a server that listens on every address answers there too.
   await assert.rejects(fetch(`http://127.0.0.2:${port}/metrics`))
   await server.close()
 })

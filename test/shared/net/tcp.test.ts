@@ -1,5 +1,5 @@
-// Goal: the pieces of one SSH packet leave in one segment, and nothing is kept back for longer.
-// Method: a server on the loopback takes all that comes.
+// Goal: the pieces of one SSH packet leave in one segment, and nothing is delayed further. Method:
+// a server on the loopback takes all that comes.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'

@@ -1,5 +1,5 @@
-// Goal: beacons arrive, what has arrived counts, and who cannot listen is told why. Method: real
-// sockets.
+// Goal: beacons arrive, received datagrams count, and a failure to listen is explained. Method:
+// real sockets.
 import assert from 'node:assert/strict'
 import { openUdp } from '../../../agent/src/shared/net/udp.ts'
 import { systemClock } from '../../../agent/src/shared/sys/clock.ts'

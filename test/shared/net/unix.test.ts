@@ -1,6 +1,6 @@
-// Goal: a socket is for its owner alone from its first moment, and only the socket is; nobody waits
-// for ever for who says nothing. Method: two are opened at a time, and files are looked at before
-// either is ready; one takes a question and never answers.
+// Goal: a socket is private to its owner from the start, without affecting other files, and a
+// silent server causes a timeout. Method: open two at once and inspect the files before either is
+// ready; one accepts a request and never answers.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

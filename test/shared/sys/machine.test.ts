@@ -1,5 +1,5 @@
-// Goal: a machine is told of as it is. Method: what its own programs say of it, and NVIDIA's of
-// GPUs.
+// Goal: a machine is described correctly. Method: compare with the output of its own programs, and
+// of NVIDIA's for GPUs.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import {

@@ -19,7 +19,7 @@ const SOURCES = join(import.meta.dirname, '../../../agent/src')
 const BAD_SETTINGS = ['--settings', import.meta.filename]
 /** Of three starts each: 0.88^36, so a hang goes unseen once in a hundred runs. */
 const ROUNDS = 12
-/** One that hangs hears no other signal than SIGKILL. */
+/** A hung process reacts only to SIGKILL. */
 const LIMIT = { timeout: 120_000, killSignal: 'SIGKILL' } as const
 
 const start = (...words: string[]) =>

@@ -37,7 +37,7 @@ function decodeFloat(text: string): number | Float {
   return Number.isInteger(value) ? new Float(value) : value
 }
 
-/** A text that is equal for equal values and tells apart what JSON confuses. */
+/** A text that is equal for equal values and distinguishes what JSON confuses. */
 export function canonical(value: Value): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(', ')}]`
   if (isDict(value)) {

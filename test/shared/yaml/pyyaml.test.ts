@@ -1,5 +1,5 @@
-// Goal: YAML is read and written as PyYAML does. Method: its own answers, kept as data by
-// generate.py. Where we differ on purpose, the text stands below with the reason.
+// Goal: YAML is read and written as PyYAML does. Method: its own answers, recorded by generate.py.
+// Where we differ on purpose, the text is listed below with the reason.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'

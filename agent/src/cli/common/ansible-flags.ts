@@ -1,5 +1,5 @@
-// Flags in Ansible's other spellings: those that mean one of ours, those that need nothing here,
-// and those that are refused by name. Not here: our own flags (options.ts).
+// Ansible's other flags: aliases of ours, flags that have no effect here, and flags that are
+// refused by name.
 import { ClusterError } from '../../shared/errors.ts'
 
 /** Other names of a flag. */
@@ -11,7 +11,7 @@ const ALIASES: Readonly<Record<string, string>> = {
   '--ssh-extra-args': '--ssh-common-args',
 }
 
-/** Nothing is kept from run to run that it could empty. */
+/** There is no cache between runs to flush. */
 const WITHOUT_EFFECT: readonly string[] = ['--flush-cache']
 
 const REFUSED: Readonly<Record<string, string>> = {

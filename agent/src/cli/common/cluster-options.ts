@@ -2,13 +2,13 @@
 import { RELEASED } from '../../cluster/services/released.ts'
 import { type Option, saying } from './option.ts'
 
-/** Whose key it is that signs. */
+/** Options that select and unlock the signing key. */
 export const WHOSE: readonly Option[] = [
   ['--cluster <name>', 'the cluster to use, if ~/.cluster-os has several'],
   ['--password-file <file>', 'read the password of the key from this file'],
 ]
 
-/** What a command needs that signs with the keys of an operator. */
+/** Options of commands that sign with an operator's key. */
 const SIGNING: readonly Option[] = [...WHOSE, ['--force', 'overwrite existing files']]
 
 const ROOT_KEY: readonly Option[] = [

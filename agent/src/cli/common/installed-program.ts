@@ -1,5 +1,5 @@
-// How a program that comes from a package asks hosts whether they have the same, and has it start
-// there. Not here: what it does then (cli/run/executor.ts).
+// The command that checks whether a host has the same installed package as this program, and starts
+// it there.
 import { dirname, join } from 'node:path'
 import { SHARED_FOLDER } from '../../cluster/services/builtin-roles.ts'
 import type { ExecutorWish } from '../../engine/executor/launch.ts'

@@ -1,6 +1,5 @@
-// What the commands of operators have in common: which cluster's folder is meant, its keys, times,
-// and papers written for members. Not here: what is in the folder (identity/), and passwords
-// (password-prompt.ts).
+// Shared by the operator's commands: choosing the cluster's folder, opening its keys, parsing
+// times, and writing signed statements for members.
 import { dirname, join, resolve } from 'node:path'
 import { ACCEPTED_RESULTS, NOT_STORED } from '../../cluster/agent/control/add-statement.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
@@ -82,7 +81,7 @@ export function operatorFolder(
 /** By the secrets of the running command, so that it asks for the password once. */
 const opened = new WeakMap<CommandContext['secrets'], SigningKey & { readonly file: string }>()
 
-/** The operator's own key, opened; what is wrong with its file is told before the password. */
+/** Opens the operator's key. Problems with its file are reported before the password prompt. */
 export async function operatorHand(
   folder: OperatorFolder,
   cluster: Cluster,
@@ -121,8 +120,8 @@ export async function rootHand(
 }
 
 /**
- * The path of a file that holds a secret. Its folder must be there, as on a stick that is plugged
- * in: made anew it would keep the secret on this machine.
+ * Resolves the path of a secret file. Its folder must exist: it may be the mount point of a missing
+ * USB stick, and creating it would leave the secret on this machine.
  */
 export function placeOf(path: string): string {
   const file = resolve(path)
@@ -156,7 +155,7 @@ export function stateOf(
   return notAfter < nowS() ? 'expired' : 'valid'
 }
 
-/** Writes a paper for members; on one of them its agent is given it, and tells the others. */
+/** Writes a statement to a file. On a member, also submits it to the agent, which gossips it. */
 export async function handOut(
   file: string,
   paper: Statement,

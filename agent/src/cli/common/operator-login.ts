@@ -1,6 +1,5 @@
-// Members reached by their gates with an operator's key, in place of accounts and keys of one's own:
-// each gives one connection to a server of SSH, which lets in a key that is made for this run. Not
-// here: the member's side (cluster/agent/operator-login.ts).
+// Logs in to members through their gates with an operator's key, instead of a personal account.
+// Each login is one connection to an SSH server that accepts a key generated for this run.
 import type { Duplex } from 'node:stream'
 import { nodeIn, peersHere } from '../../cluster/client/gate-client.ts'
 import type { Peers } from '../../cluster/gate/client.ts'

@@ -1,5 +1,4 @@
-// The flags of commands: groups that several have in common, and which command takes which. Not
-// here: their values (engine/api/run-flags.ts), and Ansible's other spellings (ansible-flags.ts).
+// The flags of commands: groups that several have in common, and which command takes which.
 
 import { CLUSTER_OPTIONS, SOCKET, WHOSE } from './cluster-options.ts'
 import { type Option, saying } from './option.ts'
@@ -183,7 +182,7 @@ const PREDICTING: readonly Option[] = [
   ['--probe <task>', 'also run the command of the task of this name; may be repeated'],
 ]
 
-/** What each command takes; those that are not here take nothing. */
+/** The options of each command. A command that is not listed takes none. */
 export const OPTIONS = {
   ...CLUSTER_OPTIONS,
   run: [

@@ -1,6 +1,5 @@
-// Passwords of keys and networks: typed at the terminal without an echo, or the one line of a file.
-// Arguments and the environment can be read by others, so none is taken from there. Not here:
-// passwords of vaults (engine/vault/passwords.ts).
+// Reads passwords for keys and networks from the terminal, without echo, or from a one-line file.
+// Never from arguments or the environment, which others can read.
 
 import { resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'

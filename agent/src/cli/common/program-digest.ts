@@ -1,5 +1,4 @@
-// What a program is, to the byte: the same number on every machine that has it from one package.
-// Not here: packaging.
+// The digest of the program. It is the same on all machines with the same package.
 import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { fileKind, readFile } from '../../shared/sys/files.ts'

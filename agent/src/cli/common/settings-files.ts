@@ -1,5 +1,4 @@
-// The files of settings: which of them counts, and their names and values with places. Not here:
-// what a setting means (settings.ts).
+// Finds the settings files that apply, and reads their names and values with locations.
 
 import { join, resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'

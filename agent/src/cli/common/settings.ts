@@ -1,6 +1,5 @@
-// Settings of a person or a project: cluster-os.yml, ansible.cfg and the ANSIBLE_* variables, put
-// below the flags of the command line. settings-table.ts lists them. Not here: the files
-// themselves (settings-files.ts) and what the values do (engine/api/run-flags.ts).
+// Settings of a person or a project: cluster-os.yml, ansible.cfg and the ANSIBLE_* variables, which
+// command-line flags override. settings-table.ts lists them.
 
 import { delimiter, dirname, resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -55,7 +54,7 @@ export function settingOf(
 ): { name: string; value: unknown; origin: string } | undefined {
   const row = SETTINGS.find((each) => each.flag === flag)
   if (row === undefined) return undefined
-  // What is wrong with the files was told when the command began.
+  // Problems with the files were already reported when the command started.
   const { ours, ansible } = findSettings({ ...context, writeError: () => undefined })
   const found = lookUp(row, context, ours, ansible)
   if (found === undefined) return undefined

@@ -1,4 +1,4 @@
-// Rows as text, for people. Not here: what stands in them.
+// Formats rows as a text table.
 import { escapeLine } from '../../engine/output/escape.ts'
 
 /** Columns as wide as their widest; what others wrote steers no terminal. */

@@ -1,6 +1,6 @@
-// cluster-os completion: a script for bash, zsh or fish, and the words that it asks for. The script
-// only hands over the line; what may stand there is found here, out of the tables of commands, so
-// that it cannot grow old. Not here: the table (cli/program.ts).
+// cluster-os completion: a script for bash, zsh or fish, and the candidates that it requests. The
+// script only passes on the command line. Candidates come from the command tables, so the script
+// never goes out of date.
 
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { RolesView } from '../../cluster/node/role-view.ts'
@@ -297,7 +297,7 @@ async function inventoryNamed(
     if (sources.length === 0) return undefined
     return await loadInventory(sources, undefined, context.readMembers)
   } catch (error) {
-    // Somebody is typing: what is wrong with the inventory is told when the command runs.
+    // Stay silent during completion: inventory errors are reported when the command runs.
     if (error instanceof ClusterError) return undefined
     throw error
   }

@@ -1,5 +1,4 @@
-// Names of variables that files of the working folder give, for completion where no inventory is
-// named yet. Not here: which of them a host has (inventory/, playbook/).
+// Variable names from files in the working folder, for completion before an inventory is named.
 
 import { isVault } from '../../engine/vault/envelope.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -57,7 +56,7 @@ function readFrom(path: string): YamlNode | undefined {
     const text = readText(path)
     return isVault(text) ? undefined : parseYaml(text, path)[0]
   } catch (error) {
-    // What is wrong with a file is told when the command runs.
+    // Errors in a file are reported when the command runs.
     if (error instanceof ClusterError) return undefined
     throw error
   }

@@ -1,5 +1,4 @@
-// What somebody has typed so far, as the words that the shell would make of it: quotes may still be
-// open. Not here: what may stand next (completion.ts).
+// Splits a partly typed command line into words as the shell would. Quotes may still be open.
 
 export interface Typed {
   /** The last one is under way, and may be empty. */

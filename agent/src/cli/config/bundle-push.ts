@@ -1,6 +1,5 @@
-// A bundle's way into the cluster: to this machine's agent first, and to two members more, so that it
-// is there when this machine is not. From them each member fetches what it is to run. Not here: how
-// blobs travel (cluster/blobs/transfer.ts).
+// Uploads a bundle to the local agent and to two more members, so that it stays available if this
+// machine goes down. The other members fetch it from those.
 
 import { sendBlob } from '../../cluster/blobs/transfer.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
@@ -49,7 +48,7 @@ export async function pushBundle(
   return missing === 0 ? 0 : 4
 }
 
-/** Gives it to so many of these members, one after the other, until enough have taken it. */
+/** Sends the bundle to one member after another, until `most` have stored it. */
 export async function* spread<T extends { readonly id: NodeId }>(
   { file, digest }: Pushed,
   peers: Peers,

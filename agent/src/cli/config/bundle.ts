@@ -1,6 +1,5 @@
-// cluster-os bundle: a role of a site's own from its folder to the members: built, signed by an
-// operator, pushed to members that keep it, and listed there. Not here: what a bundle is
-// (reconcile/), and the way to members (bundle-push.ts).
+// cluster-os bundle: builds a site's role into a bundle, signs it with an operator's key, pushes it
+// to members, and lists the bundles that they store.
 import { resolve } from 'node:path'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import {

@@ -1,7 +1,6 @@
-// cluster-os config apply: signs a document of desired state with an operator's key and gives it to
-// the agent of this machine, which tells all members. Where no agent is the signed document becomes
-// a file, which is applied on a member without any key. Not here: what it may say
-// (cluster/config/document.ts).
+// cluster-os config apply: signs a configuration with an operator's key and submits it to the local
+// agent, which gossips it. Without an agent, it writes the signed document to a file, which can be
+// applied on a member without a key.
 
 import { NOT_STORED, UNKNOWN_OPERATOR } from '../../cluster/agent/control/add-statement.ts'
 import { giveBlob } from '../../cluster/blobs/small-blobs.ts'
@@ -114,7 +113,7 @@ export interface NewDocument {
   readonly onSigned?: () => void
 }
 
-/** Signs it where nobody has, and hands it to the agent here. Returns the exit code. */
+/** Signs the document if it is unsigned, and submits it to the agent. Returns the exit code. */
 export async function applyDocument(
   { document, name, signed, hidesDifference, onSigned }: NewDocument,
   view: ConfigView,
@@ -140,8 +139,8 @@ export async function applyDocument(
 }
 
 /**
- * Above all that people have seen here; but whoever stole a key may have signed the highest there
- * is, and once the key is taken back that counts no more.
+ * One above the highest version seen here. But a stolen key may have signed the maximum version;
+ * once that key is revoked, counting continues from the last valid one.
  */
 function versionAfter({ signed = 0, version = 0 }: ConfigView): number {
   const highest = Math.max(signed, version)

@@ -1,6 +1,5 @@
-// What a document of desired state would do to roles that run, looked at before it is signed: one
-// whose bundle nobody has would stop everywhere at once, and a floor that is left out would hold
-// for some members only. Not here: what a document may say (cluster/config/document.ts).
+// Checks a configuration's effect on running roles before it is signed. A role whose bundle no
+// member has would stop everywhere at once, and an omitted floor would apply on some members only.
 
 import { isStoredOn } from '../../cluster/blobs/transfer.ts'
 import { compareVersions } from '../../cluster/bundles/bundle.ts'
@@ -15,7 +14,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { askMembers } from '../node/members.ts'
 
-/** Who is asked for a bundle besides this member: each costs a connection. */
+/** How many other members are asked for a bundle. Each costs a connection. */
 const ASKED_MOST = 16
 const ASK_LIMIT_MS = 10_000
 
@@ -63,7 +62,7 @@ function refuseUserChanges(document: string, { documents }: ConfigView): void {
   }
 }
 
-/** Bundles of roles that are on by what is in force. */
+/** The bundles of the roles that are on in the active configuration. */
 function runBy({ documents }: ConfigView): (string | undefined)[] {
   const inForce = parseDesired(documents.at(-1)?.text ?? '', 'the active configuration')
   return [...inForce.roles.values()].flatMap(({ bundle, isOff }) => (isOff ? [] : [bundle]))

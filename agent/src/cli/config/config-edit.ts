@@ -97,8 +97,8 @@ export async function editConfig(flags: ConfigFlags, context: CommandContext): P
 }
 
 /**
- * Shows the difference, applies it, and waits unless told not to. `view`: what the change is based
- * on. `role`: the only one that is waited for. `isEarlier`: the document was active before, so its
+ * Shows the difference, applies it, and by default waits. `view`: what the change is based on.
+ * `role`: the only one that is waited for. `isEarlier`: the document was active before, so its
  * users are the people of that time.
  */
 export async function changeConfig(

@@ -1,6 +1,4 @@
-// cluster-os config: what the cluster is to be, as an operator has said it: what is in force, what
-// was, and how they differ. Not here: applying another (config-apply.ts), and what a document may
-// say (cluster/config/document.ts).
+// cluster-os config: shows the active configuration, earlier versions, and their differences.
 
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'

@@ -1,6 +1,5 @@
-// cluster-os pause, unpause: has coordinators leave a role alone for a time. It is part of the
-// desired state, so an operator signs it, and whichever node coordinates keeps to it. Not here:
-// what is changed in the document (cluster/config/pause.ts).
+// cluster-os pause, unpause: suspends a role's rounds for a time. The pause is part of the desired
+// state, so an operator signs it and every coordinator honours it.
 
 import { parseDesired, withServices } from '../../cluster/config/document.ts'
 import { withPause } from '../../cluster/config/pause.ts'

@@ -1,4 +1,5 @@
-// cluster-os config seal: encrypts a value for the configuration, which may then be kept in git.
+// cluster-os config seal: encrypts a value for the configuration, which may then be committed to
+// git.
 import { sealValue } from '../../cluster/config/sealed.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'

@@ -1,6 +1,4 @@
-// Reports of coordinators' rounds as members keep them, asked for by their gates from any member.
-// Not here: how they come there (cluster/reconciler/reports/round-report.ts,
-// cluster/reconciler/reports/handlers.ts), and showing them (runs.ts).
+// Fetches round reports from the members that store them, through their gates.
 
 import { type AskFlags, ask } from '../../cluster/client/control-client.ts'
 import { peersHere } from '../../cluster/client/gate-client.ts'
@@ -22,7 +20,7 @@ const CLOCKS_APART_MS = 3_600_000
 
 export interface Kept {
   readonly run: string
-  /** Who has it, most of it first. */
+  /** The members that have the report, the longest copy first. */
   readonly copies: readonly { readonly node: NodeId; readonly bytes: number }[]
 }
 
@@ -38,7 +36,7 @@ export class Rounds {
   /** The latest last; of one role, or of all. */
   async kept(role?: string): Promise<readonly Kept[]> {
     const told = this.#nodes.map(async (node) => {
-      // Who cannot be reached has no copy that another has not.
+      // Skip an unreachable member: other members have copies of its reports.
       const text = await askText(this.#peers, node, { kind: 'reports' }).catch(() => '')
       return readStored(text).map((each) => ({ ...each, node }))
     })

@@ -1,5 +1,4 @@
-// Reports of coordinators' rounds for people: what one came to, and each of its lines. Not here:
-// whence reports come (runs.ts), and terminals, which what is told here may still steer.
+// Formats round reports: a round's result, and each of its lines.
 import { isSignedReport } from '../../cluster/reconciler/reports/handlers.ts'
 import { type ReportLine, readReport } from '../../cluster/reconciler/reports/parse.ts'
 import type { ReportEvent } from '../../cluster/reconciler/reports/round-report.ts'
@@ -71,8 +70,8 @@ function isFailure(line: Event): boolean {
 }
 
 /**
- * Those from a place on. The task that failed has its own line; what is told of its machine does
- * not repeat that.
+ * Formats the lines from index `from`. A failed task has its own line, so its host's summary does
+ * not repeat the failure.
  */
 export function tellLines(lines: readonly ReportLine[], from = 0): string[] {
   return lines.slice(from).map((line) => {
@@ -147,7 +146,7 @@ function diffsText(diffs: unknown): string {
   return texts.map((text) => `\n${text}`).join('')
 }
 
-/** As engine/output/json.ts tells it; what is unknown has its reason. */
+/** Reads a diff in the format of engine/output/json.ts. An unknown side carries its reason. */
 function readDiff(diff: unknown): Diff {
   const told = (diff ?? {}) as Readonly<Record<string, unknown>>
   const word = (name: string): string => {

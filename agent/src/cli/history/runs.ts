@@ -1,6 +1,5 @@
-// cluster-os runs, logs: what coordinators have done, from any member: the latest rounds as a
-// table, or one with its changes and their differences, and what follows it as it happens. Not
-// here: how reports are found (fetch-reports.ts) and told (format-report.ts).
+// cluster-os runs, logs: shows coordinators' rounds, on any member. Lists the latest, shows one
+// with its changes and diffs, or follows new ones live.
 
 import type { AskFlags } from '../../cluster/client/control-client.ts'
 import type { ReportLine } from '../../cluster/reconciler/reports/parse.ts'

@@ -1,4 +1,4 @@
-// cluster-os agent: the node's own process, as systemd starts it. Not here: what it does (daemon/).
+// cluster-os agent: the node's own process, as systemd starts it.
 import { runAgent } from '../../cluster/agent/agent.ts'
 import { joinByFile } from '../../cluster/node/join.ts'
 import { readSettings, SETTINGS_FILE } from '../../cluster/node/settings.ts'
@@ -11,7 +11,7 @@ export interface AgentFlags {
   readonly settings?: string | undefined
 }
 
-/** Of an agent that was told to leave: systemd does not start it again (cluster-os.service). */
+/** The exit code after `leave`: systemd does not restart the agent (cluster-os.service). */
 export const LEFT_EXIT_CODE = 80
 
 /** Answers the exit code. */

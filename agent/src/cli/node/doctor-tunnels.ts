@@ -1,7 +1,6 @@
-// Members that are alive and that no tunnel reaches, for cluster-os doctor: a firewall that lets
-// gossip through, and WireGuard not, leaves them without a gate and without roles. So does an
-// interface that is gone or down. Tunnels are told of to root alone, who asks here. Not here: what
-// the agent knows (cluster/agent/control/doctor.ts).
+// For cluster-os doctor: finds live members that no tunnel reaches, and that so get no gate and no
+// roles. Either a firewall passes gossip but not WireGuard, or the interface is missing or down.
+// The command checks this itself, because only root can query the tunnels.
 import type { Diagnosis } from '../../cluster/agent/control/doctor.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
@@ -16,7 +15,7 @@ import { fileStamp, readTextIfThere } from '../../shared/sys/files.ts'
 import { runProgram } from '../../shared/sys/process.ts'
 import { askMembers } from './members.ts'
 
-/** Written whenever the tunnels are told where members are (tasks/wireguard/cos0-mesh). */
+/** Written whenever the tunnels' endpoints are set (tasks/wireguard/cos0-mesh). */
 const TOLD = '/run/cos0.endpoints'
 /** New ones try every five seconds. */
 const SETTLING_MS = 30_000
@@ -81,7 +80,7 @@ export async function fencedSenders(): Promise<readonly Diagnosis[]> {
   ]
 }
 
-/** `said`: the port, and then of each tunnel its key and when it last had a handshake. */
+/** `said` has a line with the port, then one for each tunnel: its key and its last handshake. */
 export function silentAmong(
   members: readonly Pick<MemberView, 'id' | 'hostname' | 'state' | 'wireguardKey'>[],
   said: string,

@@ -1,6 +1,5 @@
-// cluster-os doctor: what is wrong with this node's place in its cluster, and how to mend it; also
-// where the agent does not run. Exit code 0: nothing is wrong, 1: something is. Not here: the rules
-// for a running agent (cluster/agent/control/doctor.ts).
+// cluster-os doctor: diagnoses this node's problems and suggests fixes, even if the agent is not
+// running. Exits with 0 if nothing is wrong, and otherwise with 1.
 import type { Diagnosis } from '../../cluster/agent/control/doctor.ts'
 import { type AskFlags, agentSocket, askOnce } from '../../cluster/client/control-client.ts'
 import { Store } from '../../cluster/identity/files/node-store.ts'

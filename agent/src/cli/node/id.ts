@@ -1,5 +1,5 @@
-// cluster-os id: who this machine is, in public keys only, so that people can compare them; and
-// where commands find its identity. Not here: how keys are derived (cluster/identity/derive.ts).
+// cluster-os id: prints this node's public keys, so that people can compare them. Also locates the
+// identity folder for other commands.
 import { createHash } from 'node:crypto'
 import { deriveKey } from '../../cluster/identity/derive.ts'
 import { Store } from '../../cluster/identity/files/node-store.ts'

@@ -1,5 +1,5 @@
-// cluster-os key wireguard: the secret key of this node's tunnel, for the task that sets the tunnel up.
-// It goes to a pipe or a file and never to a terminal. Not here: public halves (id.ts).
+// cluster-os key wireguard: the secret key of this node's tunnel, for the task that sets the tunnel
+// up. It goes to a pipe or a file and never to a terminal.
 
 import { deriveKey } from '../../cluster/identity/derive.ts'
 import type { CommandContext } from '../../engine/api/context.ts'

@@ -1,5 +1,5 @@
 // members, member, events, leave: what the agent of this machine knows of its cluster.
-// Names and texts of other nodes are escaped before they are shown. Not here: the asking.
+// Names and texts of other nodes are escaped before they are shown.
 
 import type { TimedEvent } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, ask, askOnce } from '../../cluster/client/control-client.ts'
@@ -51,9 +51,9 @@ export async function memberCommand(
 }
 
 /**
- * A member by its hostname, its id, or the beginning of one that has so many digits at least; USAGE
- * where it is not one. Of several that are called so it is the one that is there, unless more than
- * one digit is wanted, as where a mistake cannot be taken back.
+ * Finds a member by hostname, id, or an id prefix of at least `leastDigits` digits. Throws USAGE
+ * unless the match is unique. Of several matches the live one is chosen, unless `leastDigits` is
+ * above 1, as it is for irreversible commands.
  */
 export async function memberNamed(
   name: string,

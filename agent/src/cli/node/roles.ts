@@ -1,5 +1,4 @@
-// roles, role: who coordinates what, and how a person hands it to another node. Not here: naming
-// other voters (cli/operator/voters.ts).
+// roles, role: show each role's coordinator, and hand a role over to another node.
 
 import { currentContact } from '../../cluster/client/contact.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'

@@ -1,5 +1,5 @@
 // cluster-os statement add FILE...: hands statements that an operator has signed to the agent of
-// this machine, which checks them and tells all members. Not here: making them (operator commands).
+// this machine, which verifies and gossips them.
 
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
 import { STATEMENT_MAX_BYTES } from '../../cluster/protocol/statement.ts'
@@ -66,7 +66,7 @@ function isShort(bytes: Buffer): boolean {
   return bytes.length <= STATEMENT_MAX_BYTES
 }
 
-/** Has the agent read its settings anew, and tells what it does not take while it runs. */
+/** Makes the agent reload its settings, and prints those that need a restart. */
 export async function reloadCommand(flags: AskFlags, context: CommandContext): Promise<number> {
   const { waiting } = await askOnce<{ waiting?: string[] }>({ ask: 'reload' }, flags, context)
   if (waiting !== undefined) {

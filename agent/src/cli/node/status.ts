@@ -70,7 +70,7 @@ export async function statusCommand(flags: StatusFlags, context: CommandContext)
   return code
 }
 
-/** These two differ at every look, which --watch would print as a change. */
+/** These two differ on every poll, which --watch would print as a change. */
 function steady(key: string, value: unknown, { watch }: StatusFlags): unknown {
   return watch === true && (key === 'leaseMs' || key === 'sinceMs') ? undefined : value
 }
@@ -84,7 +84,7 @@ async function askScreen(flags: StatusFlags, context: CommandContext): Promise<S
   return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow), ...offers }
 }
 
-/** Looked for here, as the agent sees no folder of a person. */
+/** Checked by the command, because the agent cannot see home folders. */
 function rootKeyWarnings({ rootKeyPlaces }: Status): string[] {
   return rootKeyPlaces
     .filter((place) => fileKind(place) !== undefined)

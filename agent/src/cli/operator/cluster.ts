@@ -1,5 +1,5 @@
-// cluster-os cluster: makes a cluster, which is a root key and what follows from it, and gives it
-// another root key. Not here: bringing machines into it (seed.ts).
+// cluster-os cluster: creates a cluster, that is, a root key and the credentials that depend on it,
+// and rotates the root key.
 
 import { join } from 'node:path'
 import { defaultServices } from '../../cluster/bundles/builtin.ts'
@@ -229,7 +229,7 @@ function joinHere(
   return nodeId
 }
 
-/** The second member has to come within this, as it judges the first one's papers. */
+/** The second member must join within this time, as it validates the first one's credentials. */
 const HERE_S = 365 * 86_400
 
 const OVERLAP =

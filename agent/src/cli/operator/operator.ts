@@ -1,6 +1,5 @@
-// cluster-os operator: gives others the right to make seeds and revocations in daily use, by the
-// root key, and takes it back. Not here: the folder of an operator
-// (cluster/identity/files/operator-store.ts).
+// cluster-os operator: uses the root key to grant and revoke the right to make seeds and
+// revocations in daily use.
 import { resolve } from 'node:path'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { sealKey } from '../../cluster/identity/encrypted-key.ts'
@@ -79,7 +78,7 @@ async function add(
   }
   const cluster = folder.cluster()
   const lastsS = expiryOf(flags, '365d')
-  // Never replaced: it could not be taken back by its name any more.
+  // Never overwrite an operator: the old key could no longer be revoked by name.
   if (operatorsOf(folder).some(({ body }) => body.name === name)) {
     throw new ClusterError('ADMISSION', `there is an operator ${name} already`, {
       hint: `choose another name, such as ${name}-2; the old key stays valid until it is revoked`,

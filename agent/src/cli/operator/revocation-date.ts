@@ -1,6 +1,5 @@
-// The date of what an operator or the root takes back. It is never undone, and members reckon by
-// it, so a machine whose clock is wrong is asked before it signs. Not here: what members make of
-// such a date (cluster/identity/trust/time-floor.ts).
+// The date of a revocation. It is irreversible and members rely on its date, so the clock is
+// checked before signing.
 
 import { utcText } from '../../cluster/identity/dates.ts'
 import type { Cluster } from '../../cluster/identity/files/cluster-file.ts'
@@ -11,7 +10,7 @@ import { CLOCK_SLACK_S, nowS, type OperatingFlags } from '../common/operator-key
 /** The root is used some times a year; beyond this a person compares the date with a calendar. */
 const ROOT_MOST_S = 30 * 86_400
 
-/** Now, for a revocation; ADMISSION where the papers of the folder say that it is another date. */
+/** The current time. Throws ADMISSION if the folder's statements show that the clock is wrong. */
 export function revocationDate(
   by: 'operator' | 'root',
   folder: OperatorFolder,
@@ -32,7 +31,7 @@ export function revocationDate(
   return now
 }
 
-/** When the newest paper was made. */
+/** When the newest statement in the folder was signed. */
 function newestOf(folder: OperatorFolder, { operator }: Cluster): number {
   const papers = [operator, ...folder.operators(), ...folder.seeds()]
   const made = papers.map(({ body }) => body.notBefore + CLOCK_SLACK_S)

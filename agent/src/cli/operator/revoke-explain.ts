@@ -1,6 +1,5 @@
-// revoke --explain: what each member still has of a node that was taken out, artefact by artefact,
-// asked until nobody has anything or ten seconds are over. Not here: how a member finds out
-// (cluster/agent/control/revocation-audit.ts).
+// revoke --explain: shows what remains of a revoked node on each member, by subsystem. It polls
+// until nothing remains, for at most ten seconds.
 
 import type { Traces } from '../../cluster/agent/control/revocation-audit.ts'
 import type { AskFlags } from '../../cluster/client/control-client.ts'
@@ -30,14 +29,14 @@ export async function explainRevocation(
   const members = await askMembers(flags, context)
   const others = members.filter(({ id }) => id !== node)
   const living = others.filter(({ state }) => REACHED.includes(state))
-  // One that is cut off has not heard of it, and may work with it still.
+  // An unreachable member may lack the revocation, and still work with the revoked node.
   const away = others.filter((member) => !living.includes(member))
   const self = members.find(({ isSelf }) => isSelf)?.id ?? node
   const peers = peersOf(self)
   const startMs = systemClock.now()
   const found: (Traces | undefined)[] = living.map(() => undefined)
   const look = async ({ id }: MemberView, at: number): Promise<void> => {
-    // Who has nothing has nothing again; who does not answer now has said something before.
+    // A clean member stays clean. If a member does not answer, use its previous answer.
     if (!isClean(found[at])) found[at] = (await tracesAt(peers, id, node)) ?? found[at]
   }
   try {

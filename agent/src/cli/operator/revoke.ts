@@ -1,5 +1,4 @@
-// cluster-os revoke: takes a node out of the cluster for good, by the operator key. Not here: how
-// members hear of it (gossip/), and seeds and operators (seed.ts, operator.ts).
+// cluster-os revoke: removes a node from the cluster permanently, using the operator's key.
 
 import { join } from 'node:path'
 import type { AskFlags } from '../../cluster/client/control-client.ts'

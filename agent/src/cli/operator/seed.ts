@@ -1,5 +1,4 @@
-// cluster-os seed: makes the files by which machines join, lists them, and takes them back. Not
-// here: what is in one (cluster/identity/files/seed-file.ts).
+// cluster-os seed: creates, lists and revokes the files with which machines join.
 
 import { utcText } from '../../cluster/identity/dates.ts'
 import { type Cluster, isName } from '../../cluster/identity/files/cluster-file.ts'
@@ -118,7 +117,7 @@ async function create(
   const name = given ?? freeName(folder)
   if (!isName(name)) throw badName(name)
   const file = placeOf(flags.out)
-  // Never replaced: it could not be taken back by its name any more.
+  // Never overwrite a seed: the old one could no longer be revoked by name.
   if (folder.seeds().some(({ body }) => body.name === name)) {
     throw new ClusterError('ADMISSION', `there is a seed ${name} already`, {
       hint: `choose another name: cluster-os seed create ${name}-2 -o FILE`,
@@ -152,7 +151,7 @@ export function issueSeed(
   const admissionSecret = newSecret()
   const admissionKey = publicKeyOf(admissionSecret)
   const delegation = makeDelegation(hand, cluster.operator, { ...bounds, name, admissionKey })
-  // It is listed before it is anywhere: what was handed out can always be taken back.
+  // Record the seed before handing it out, so that it can always be revoked.
   putPrivate(folder.seedFile(name), delegation.bytes)
   return seedText({ ...cluster, admissionSecret, delegation, ...rest })
 }

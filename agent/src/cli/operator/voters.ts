@@ -1,5 +1,4 @@
-// voters: who elects coordinators, and how an operator names others when too many are gone. Not
-// here: the elections (election/).
+// voters: lists the nodes that elect coordinators, and replaces them when too many are gone.
 
 import { askOnce, isNoAgent } from '../../cluster/client/control-client.ts'
 import { refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
@@ -53,7 +52,7 @@ export async function votersCommand(
 
 type Voter = Pick<MemberView, 'id' | 'hostname' | 'mayCoordinate'>
 
-/** By its whole id also where no agent runs: keys may be kept on a machine that is no member. */
+/** A full id also works without an agent, as the keys may be on a machine outside the cluster. */
 async function voterNamed(
   name: string,
   flags: VotersFlags,

@@ -21,7 +21,7 @@ export interface ContactOptions {
   readonly logins: readonly Login[]
   /** Of the agent, on the member. */
   readonly socket: string
-  /** Where the logins of a cluster are kept. Throws for a cluster that is not the one meant. */
+  /** The folder for a cluster's logins. Throws if it is not the expected cluster. */
   readonly folderOf: (cluster: string) => string
 }
 

@@ -1,6 +1,5 @@
-// cluster-os apply: carries out a plan as it stands in its file, or refuses and names what moved.
-// Everything is looked at again, on all hosts, before anything is changed on any. Not here: what is
-// compared (plan/).
+// cluster-os apply: executes a plan file, or refuses and lists what has changed since. All hosts
+// are checked again before any is changed.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import { leaseOf } from '../../engine/api/host-lock.ts'

@@ -1,6 +1,5 @@
-// cluster-os executor: walks plays on this host for controllers, which start it over SSH and speak
-// to it by its standard streams, or reach one that is running by its socket. Not here: how a host
-// is asked for it (cli/common/installed-program.ts), and the walk itself (executor/).
+// cluster-os executor: executes plays on this host for a controller. The controller starts it over
+// SSH and uses its standard streams, or connects to the socket of a running one.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import { serveInherited } from '../../shared/net/unix.ts'
@@ -10,11 +9,11 @@ import { standardStreams } from '../../shared/sys/stdio.ts'
 import { runInBursts } from '../../shared/sys/v8.ts'
 import { digestBeside, RUNNING } from '../common/installed-program.ts'
 
-/** Runs come in rows: a person tries again, a coordinator looks again. */
+/** Runs come in bursts: a user retries, or a coordinator checks again. */
 const IDLE_LIMIT_MS = 10 * 60_000
 /** Each waking counts against what an idle node may use. */
 const LOOK_EVERY_MS = 60_000
-/** For plays under way to end what they have started, once this process is told to end. */
+/** Time for running plays to stop their processes when this process shuts down. */
 const END_MS = 5000
 
 export async function executorCommand(

@@ -1,4 +1,4 @@
-// cluster-os facts: what hosts tell about themselves.
+// cluster-os facts: gathers and prints the facts of hosts.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import { type NamedWord, namedWords } from '../../engine/playbook/key-value-args.ts'

@@ -1,6 +1,5 @@
-// cluster-os plan without a playbook: what the coordinators of a cluster would have its members do
-// now. Each is asked by its gate, has its members look, and nothing is changed. Not here: looking
-// (cluster/reconciler/coordinator/round.ts), and predictions of a playbook (plan.ts).
+// cluster-os plan without a playbook: shows what the cluster's roles would change now. It asks each
+// coordinator, through its gate, for a dry run on the members.
 
 import type { AskFlags } from '../../cluster/client/control-client.ts'
 import { peersHere } from '../../cluster/client/gate-client.ts'
@@ -38,7 +37,7 @@ export interface HostPlan {
 interface RolePlan {
   readonly role: string
   readonly coordinator?: string
-  /** Why its coordinator told nothing, or not all. */
+  /** Why the coordinator's answer is missing or incomplete. */
   readonly failure?: string
   readonly hosts: ReadonlyMap<string, HostPlan>
 }
@@ -71,7 +70,7 @@ async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promis
   const untilMs = systemClock.now() + BUSY_LIMIT_MS
   for (;;) {
     try {
-      // The question stays open: looking ends with who has asked.
+      // Leave the stream open: the dry run stops when its caller disconnects.
       const { lane } = await peers.ask(coordinator.id, { kind: 'plan', role })
       let isWhole = false
       for await (const text of linesOf(lane, LINE_MOST)) {

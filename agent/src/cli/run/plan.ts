@@ -1,5 +1,4 @@
-// cluster-os plan: a prediction as a file that apply keeps to, and as a tree for people. Not here:
-// what stands in the file (plan/).
+// cluster-os plan: writes a prediction as a file that `apply` enforces, and prints it as a tree.
 
 import { resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -29,7 +28,7 @@ export interface PlanFlags extends Flags, PlanRolesFlags {
   readonly out?: string
 }
 
-/** What decides a run besides its files; kept in a plan and used again by apply. */
+/** The flags that affect a run. They are stored in the plan and reused by `apply`. */
 export const KEPT_FLAGS = [
   'anyErrorsFatal',
   'become',
@@ -116,7 +115,7 @@ export interface Planning {
   /** What is known before any host is asked. */
   basis(): Omit<Plan, 'hosts' | 'machines' | 'facts'>
   predict(): Promise<Plan>
-  /** All read anew: what a prediction made of hosts and groups is not the run's to begin with. */
+  /** Reloads everything, so that hosts and groups added by a prediction do not reach the run. */
   fresh(): Promise<{ playbooks: readonly Playbook[]; options: Omit<RunOptions, 'report'> }>
 }
 

@@ -1,6 +1,5 @@
-// cluster-os resume: goes on with a run that was stopped, lists such runs, or forgets one; for a
-// role of the cluster, has its coordinator go on at once. Not here: how what was done is found
-// again (engine/run/batch-run.ts).
+// cluster-os resume: resumes, lists or discards interrupted runs. For a cluster role, it asks the
+// coordinator to retry at once.
 import { resolve } from 'node:path'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
 import { isRole } from '../../cluster/protocol/encoding/text.ts'

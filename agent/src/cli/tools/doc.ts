@@ -1,7 +1,6 @@
-// cluster-os doc: modules, actions of the play and keywords, or one of them, out of the schemas and
-// tables that read them. The pages of docs/reference/modules, docs/reference/actions and
-// docs/reference/keywords.md are made here too. Not here: those of lint (lint.ts) and where pages
-// are written (agent/docs.ts).
+// cluster-os doc: documents modules, built-in actions and keywords from the schemas and tables that
+// parse them. It also generates docs/reference/modules, docs/reference/actions and
+// docs/reference/keywords.md.
 import type * as z from 'zod'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { metaOf, typeName } from '../../engine/modules/common/arguments.ts'

@@ -1,6 +1,5 @@
-// How a host is reached, for explain: after its variables, or where it has none, keywords, the
-// command line, settings and ssh_config have the word. Not here: reaching it
-// (engine/run/targets/connection-settings.ts).
+// Explains a host's connection settings. They come from its variables, or else from keywords, the
+// command line, the settings and ssh_config.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Flags } from '../../engine/api/run-flags.ts'

@@ -1,6 +1,5 @@
-// The names that explain sees: those of a task, of a play before its tasks, or of the inventory
-// alone; and what of a playbook gives a variable to some of its tasks only. Not here: what is told
-// of them (explain.ts).
+// The variables that `explain` sees: those of a task, of a play before its tasks, or of the
+// inventory alone. Also finds the parts of a playbook that set a variable for some tasks only.
 
 import type { Playbook } from '../../engine/playbook/load.ts'
 import { type Play, type Task, taskTitle } from '../../engine/playbook/model.ts'

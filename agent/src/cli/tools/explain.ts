@@ -1,6 +1,5 @@
-// cluster-os explain var: where the value of a variable comes from on a host. All layers that have
-// the name are told, the one that wins first, with their places, and what the value needs in turn.
-// Not here: the order of layers (engine/vars/precedence.ts).
+// cluster-os explain var: where a variable's value comes from on a host. It lists all layers that
+// define it, the winning one first, with their locations and the variables that the value uses.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import {
@@ -101,7 +100,7 @@ export async function explainCommand(
   const folder = playbook?.plays[0]?.folder ?? '.'
   const world = new World({ ...options, report: () => undefined }, sources, folder)
   const { host } = flags
-  // A fact that nobody has gathered is told as such, and is not taken for a name that is nowhere.
+  // Report a fact that was not gathered as such, not as an undefined name.
   for (const each of [host, ...inventory.hosts.keys()]) {
     world.variables(each).wereFactsGathered = true
   }
@@ -177,7 +176,7 @@ function explain(name: string, host: string, seen: Seen, known: Known): Explaine
   }
 }
 
-/** A file beside both the playbook and the inventory counts twice, and is told once. */
+/** A file beside both the playbook and the inventory counts twice, and is listed once. */
 function distinct(found: readonly Found[]): Found[] {
   const isFirst = ({ origin, layer }: Found, index: number): boolean =>
     !/^(?:playbook|inventory) (?:group|host)_vars/.test(layer) ||
@@ -220,7 +219,7 @@ function missing(
   return `${name} is not defined${close === undefined ? '' : `; did you mean ${close}?`}`
 }
 
-/** A value as it was written; secrets are not told, nor what has the name of one. */
+/** A value as written. Secrets, and values whose names suggest one, are hidden. */
 function shown(name: string, value: Value): Plain {
   try {
     return plainOf(name, value)
@@ -260,7 +259,7 @@ function namesIn(value: Value): Set<string> {
     try {
       return new Set([...freeNames(value.source, 'template')].filter((name) => name !== 'lookup'))
     } catch {
-      // What is wrong with it is told by its rendering.
+      // Rendering the template reports its error.
       return new Set()
     }
   }

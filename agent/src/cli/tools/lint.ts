@@ -1,5 +1,5 @@
-// cluster-os lint: mistakes and habits in playbooks, roles, files of tasks and of variables, found
-// without any host, and mended where that is safe. Not here: the rules (lint/).
+// cluster-os lint: finds errors and bad practice in playbooks, roles, task files and variable files
+// without contacting a host, and fixes them where that is safe.
 
 import type { CommandContext } from '../../engine/api/context.ts'
 import { type Flags, keyringOf, sourceOptionsOf } from '../../engine/api/run-flags.ts'
@@ -22,7 +22,7 @@ export interface LintFlags extends Flags {
 /** The same as ansible-lint's, which scripts may ask for. */
 const EXIT_FOUND = 2
 
-/** Mending one thing may show another; a file settles long before. */
+/** One fix may reveal another finding. Files converge well before this limit. */
 const ROUNDS_MAX = 5
 
 const COLOURS: Readonly<Record<Severity, Colour>> = {

@@ -1,6 +1,5 @@
 // cluster-os schema: playbooks and files of tasks as a JSON schema, draft 2020-12, for editors. It
-// is made of the keyword table and the modules' own schemas, so that it cannot tell another story.
-// Not here: what an editor cannot check, such as templates and names of files (lint).
+// is made of the keyword table and the modules' own schemas, so that it cannot disagree with them.
 import type * as z from 'zod'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { metaOf } from '../../engine/modules/common/arguments.ts'

@@ -1,6 +1,5 @@
-// cluster-os vault: files and values that only a password opens, in the format of ansible-vault.
-// Passwords and secrets come from files, programs and the terminal, never from arguments. Not here:
-// the format (engine/vault/envelope.ts).
+// cluster-os vault: password-encrypted files and values, in the format of ansible-vault. Passwords
+// and secrets come from files, programs and the terminal, never from arguments.
 import { join, resolve } from 'node:path'
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { Flags } from '../../engine/api/run-flags.ts'
@@ -106,7 +105,7 @@ export async function vaultCommand(
   const isAsked = flags.askVaultPass === true || !isGiven
   const isNew = ['create', 'encrypt', 'encrypt-string'].includes(name)
   const ask = isNew ? twice(context.askSecret) : context.askSecret
-  // Not told to context.secrets: whoever views or decrypts wants to see.
+  // Not registered for redaction: `view` and `decrypt` must show the plaintext.
   const keyring = new Keyring(await readPasswords({ ...wishes, isAsked }, ask))
   await ACTIONS[name](
     files.map((path) => resolve(path)),
@@ -169,7 +168,7 @@ function alreadySealed(path: string): ClusterError {
   })
 }
 
-/** Said beside what is written, and not where that is the terminal. */
+/** Prints a confirmation, unless the result itself goes to standard output. */
 function tell(done: string, path: string, { flags, context }: Work): void {
   if (flags.output === '-') return
   const to = flags.output === undefined ? '' : ` into ${flags.output}`
@@ -199,7 +198,7 @@ async function edit(path: string, work: Work): Promise<void> {
   const given = work.context.environment('EDITOR') ?? ''
   const editor = given.trim() === '' ? 'vi' : given
   await withPrivateFolder(async (folder) => {
-    // The name's ending tells editors how to show it.
+    // Preserve the file extension, for the editor's syntax highlighting.
     const draft = join(folder, path.split('/').at(-1) ?? 'vault')
     writeAtomic(draft, before?.content ?? Buffer.alloc(0), NEW_MODE)
     // Read by a shell, as git does it: programs and arguments may be quoted.

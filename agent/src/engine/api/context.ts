@@ -1,5 +1,4 @@
-// What every command gets: the streams it writes to and the signal that ends it. Not here: the
-// reading of the command line (cli/program.ts).
+// What every command gets: the streams it writes to and the signal that ends it.
 
 import type { ExecutorWish } from '../executor/launch.ts'
 import type { Draft } from '../inventory/builder.ts'
@@ -24,7 +23,7 @@ export interface CommandContext {
   readonly environment: (name: string) => string | undefined
   /** What came out of vaults; it is taken out of all that is written. */
   readonly secrets: Secrets
-  /** How hosts are asked to walk plays by themselves; undefined where they are not. */
+  /** How to start runners on hosts; undefined in agentless mode. */
   readonly executor?: ExecutorWish | undefined
   /** Adds the hosts of `-i cluster` to an inventory. The engine itself knows no cluster. */
   readonly readMembers?: (draft: Draft) => Promise<void>

@@ -1,5 +1,5 @@
-// Who a host is told to be held by, and how long this command waits for a host that another run
-// holds. Not here: the lease itself (engine/connection/host-lock.ts).
+// Options of the host lock: how this run identifies itself, and how long it waits for a host that
+// another run holds.
 
 import { systemClock } from '../../shared/sys/clock.ts'
 import { hostName, userName } from '../../shared/sys/env.ts'

@@ -1,4 +1,4 @@
-// The consumer of a run's events that the command line asks for. Not here: the consumers.
+// Creates the reporter for the output format that the command line selects.
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
@@ -22,7 +22,7 @@ function still(report: (event: RunEvent) => void): Report {
   return { report, stop: () => undefined }
 }
 
-/** The report with the times of tasks, told at the end. */
+/** A reporter that also prints the tasks' durations at the end. */
 export function makeProfiled(
   format: string | undefined,
   verbosity: number,

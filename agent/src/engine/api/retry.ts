@@ -1,5 +1,5 @@
-// The hosts at which the last run of a playbook failed: kept for --retry in the user's cache, and
-// as NAME.retry beside the playbook where Ansible's setting asks for it. Not here: the run.
+// The hosts on which a playbook's last run failed. They are stored in the user's cache for --retry,
+// and as NAME.retry beside the playbook if Ansible's setting asks for it.
 import { createHash } from 'node:crypto'
 import { basename, dirname, join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'

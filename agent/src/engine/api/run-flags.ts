@@ -1,5 +1,5 @@
 // The flags that several commands have in common, read into options. They are spelt as Ansible
-// spells them. Not here: which command takes which (cli/common/options.ts).
+// spells them.
 
 import { delimiter, join, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
@@ -88,7 +88,7 @@ export interface Flags {
   readonly probe?: readonly string[]
 }
 
-/** What --output takes where a run is told. */
+/** The values of --output for commands that report a run. */
 export const OUTPUTS = ['text', 'json', 'jsonl', 'junit'] as const
 
 const FORKS_DEFAULT = 20

@@ -1,5 +1,5 @@
-// The journal of a run from the command line: what it needs to be repeated, and what must not have
-// moved before it goes on. Not here: what is written while it goes (engine/run/batch-run.ts).
+// The journal of a command-line run: what is needed to resume it, and the inputs that must be
+// unchanged for that.
 
 import { join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
@@ -26,7 +26,7 @@ import { nameSecrecy } from '../vault/secret-names.ts'
 import type { CommandContext } from './context.ts'
 import { extraVarsOf, type Flags } from './run-flags.ts'
 
-/** So many names are told, no more. */
+/** At most this many names are printed. */
 const SHOWN_MAX = 5
 
 /** More files than this beside a playbook are not its own. */
@@ -43,7 +43,7 @@ export interface Begun {
   readonly inventory: Inventory
 }
 
-/** A new journal; undefined, and said so, where none can be written. */
+/** Creates a journal. Warns and returns undefined if it cannot be written. */
 export function beginJournal(begun: Begun, context: CommandContext): Journal | undefined {
   const runs = runsOf(context)
   if (runs === undefined) return undefined
@@ -74,7 +74,9 @@ function watchSources(journal: Journal, { sources }: Playbook): void {
   sources.onRead = (path, digest) => journal.source(path, digest)
 }
 
-/** Words of -e; what looks secret, or names a file, is known by its digest alone. */
+/**
+ * An -e argument for the journal. Secret-looking values and file contents are stored as digests.
+ */
 function asExtraVar(word: string): ExtraVar {
   if (word.startsWith('@')) {
     const file = resolve(word.slice(1))
@@ -85,7 +87,7 @@ function asExtraVar(word: string): ExtraVar {
   return names.some((name) => nameSecrecy(name) !== 'no') ? { digest, names } : { digest, word }
 }
 
-/** The words of -e that the run had; those that are not kept are among the given ones. */
+/** The run's -e arguments. Those that the journal did not store must be given again. */
 export function extraVarsAgain(journal: Journal, given: readonly string[]): string[] {
   return journal.begin.extraVars.map(({ word, digest, names }) => {
     const found = word ?? given.find((each) => digestOf(each) === digest)
@@ -174,7 +176,7 @@ function playFolders(playbooks: readonly Playbook[]): string[] {
   return [...new Set(playbooks.flatMap(({ plays }) => plays.map(({ folder }) => folder)))]
 }
 
-/** A digest for every host, with all that is said of it and its groups. */
+/** A digest for each host, of its own and its groups' variables. */
 function inventoryMarks(inventory: Inventory, folders: readonly string[]): Record<string, string> {
   const known = new WeakMap<VarLayer['vars'], string>()
   const markOf = ({ name, vars }: VarLayer): string => {

@@ -1,5 +1,4 @@
-// cluster-os run: playbooks over hosts, or only what would be done where (--list-*). Not here: what
-// a journal holds (run-journal.ts) and how a run is shown (reporter.ts).
+// cluster-os run: playbooks over hosts, or only what would be done where (--list-*).
 
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
@@ -48,7 +47,7 @@ export interface Resumed {
   readonly journal: Journal
   /** In spite of sources that have moved. */
   readonly isForced: boolean
-  /** Members come and go: what is done stays done whoever is there now. */
+  /** The inventory is the live cluster. Finished work stays valid if its members change. */
   readonly isLive?: boolean
 }
 
@@ -86,7 +85,7 @@ export async function runCommand(
   const limit = flags.retry === true ? retryLimit(files, flags, inventory, context) : flags.limit
   const wishes = limit === undefined ? flags : { ...flags, limit }
   const isListing = flags.listTasks === true || flags.listHosts === true || flags.listTags === true
-  // Who only lists needs no key.
+  // Listing needs no operator key.
   const settled = await runOptions(
     isListing ? { ...wishes, operator: false } : wishes,
     context,
@@ -260,7 +259,7 @@ function withoutInventory(error: unknown): unknown {
 
 const isForAll = (play: Play): boolean => listOf(play.hosts).some(({ value }) => value === 'all')
 
-/** Unknown names in patterns are told before the first connection. */
+/** Reports unknown names in host patterns before the first connection. */
 export function checkPatterns(playbook: Playbook, options: Omit<RunOptions, 'report'>): void {
   const { inventory, limit } = options
   if (limit !== undefined && matchPattern(inventory, limit, undefined).length === 0) {

@@ -1,5 +1,4 @@
-// What a machine reached by SSH shows as its host key, held against known_hosts: taken, refused, or
-// kept from now on. Not here: reading known_hosts (known-hosts.ts) and the connection (ssh.ts).
+// Checks an SSH host key against known_hosts, and accepts, rejects or records it.
 import { ClusterError } from '../../shared/errors.ts'
 import { appendPrivate, readTextIfThere } from '../../shared/sys/files.ts'
 import { type KnownKey, knownKeys, knownName, SSH_PORT } from './known-hosts.ts'

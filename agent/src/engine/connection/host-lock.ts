@@ -1,12 +1,12 @@
-// The lease of a host: one run holds it at a time. It is a lock of the kernel on a file, held by
-// the run's own shell there: it goes when the shell goes, however that comes, and nothing is left to
-// be removed. Taken in one question, sent together with the shell's first. Not here: who wants one.
+// The host lock: one run holds a host at a time. It is a kernel file lock held by the run's shell
+// on the host, so it is released however the shell exits, and needs no cleanup. It is acquired in
+// the same round trip as the shell's first request.
 import { ClusterError } from '../../shared/errors.ts'
 import { quoteWord } from './quote.ts'
 import type { ShellAnswer } from './shell.ts'
 import { endSession } from './shell-preamble.ts'
 
-/** Kept open by the shell, and closed for all that it starts. */
+/** The shell holds the lock's descriptor; this closes it for child processes. */
 export const LEASE_CLOSED = '9>&-'
 
 /**

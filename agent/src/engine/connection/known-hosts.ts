@@ -1,5 +1,4 @@
-// known_hosts files as OpenSSH reads them: plain, wildcard and hashed names, ports, @revoked. Not
-// here: certificate authorities, which are refused by being unknown.
+// known_hosts files as OpenSSH reads them: plain, wildcard and hashed names, ports, @revoked.
 import { createHmac } from 'node:crypto'
 
 export const SSH_PORT = 22

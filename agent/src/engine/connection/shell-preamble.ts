@@ -1,6 +1,5 @@
-// What is said to a remote /bin/sh. The preamble defines short functions once, so that a question
-// is one line; only what every POSIX system with coreutils or busybox has is used. Not here: the
-// reading of the answers (engine/host/remote-host.ts).
+// The preamble for a remote /bin/sh. It defines short functions once, so that each query is one
+// line. It needs only a POSIX system with coreutils or busybox.
 
 /**
  * COS_PATH finds administrators' programs for our own questions, COS_LOGIN_PATH is what a task's

@@ -1,7 +1,5 @@
-// One persistent /bin/sh, spoken to through its standard streams: each script is sent at once, its
-// answer is found between two marks that nobody else knows, and scripts may be sent ahead of
-// answers. Not here: how the streams come to be (ssh.ts, local.ts) and what is said
-// (shell-preamble.ts).
+// One persistent /bin/sh, driven through its standard streams. Scripts are sent at once and may be
+// pipelined; each answer is delimited by two unguessable markers.
 import type { Readable, Writable } from 'node:stream'
 import { ClusterError } from '../../shared/errors.ts'
 import { type Clock, systemClock } from '../../shared/sys/clock.ts'
@@ -48,7 +46,7 @@ class MarkedStream {
   readonly #secret: string
   #chunks: Buffer[] = []
   #tail: Buffer = Buffer.alloc(0)
-  /** Whether a mark may have come since the last look; a long output is joined only then. */
+  /** Whether a marker may have arrived since the last scan. Long output is joined only then. */
   #hasNewMark = false
   /** Held at the moment. */
   bytes = 0
@@ -176,7 +174,7 @@ export class Shell {
     return this.#err.rest().toString('utf8').trim()
   }
 
-  /** Its script ends, and traps run, once what it does now is over or has been ended. */
+  /** The shell exits and runs its traps once its current command has finished or been killed. */
   close(): void {
     this.#end('closed by us')
     this.#streams.close()

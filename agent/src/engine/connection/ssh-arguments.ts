@@ -1,5 +1,5 @@
-// Options in OpenSSH's own spelling, as inventories and settings carry them. Of one that is given
-// twice the first counts, as for ssh(1). Not here: ssh_config, and what options mean.
+// Parses OpenSSH options from inventories and settings. If an option is repeated, the first value
+// wins, as in ssh(1).
 import { ClusterError } from '../../shared/errors.ts'
 import { splitWords } from './shell-split.ts'
 
@@ -41,7 +41,7 @@ export const HONOURED: ReadonlySet<string> = new Set([
   'connecttimeout',
 ])
 
-/** About kept connections, logs, terminals and prompts, of which there are none. */
+/** Options for persistent connections, logs, terminals and prompts, none of which exist here. */
 export const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   'addkeystoagent',
   'batchmode',

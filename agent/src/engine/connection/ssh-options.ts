@@ -1,5 +1,5 @@
 // Where and how to reach a host by SSH: the host's variables first, then options given in
-// OpenSSH's own spelling, then ~/.ssh/config, then OpenSSH's defaults. Not here: the connection.
+// OpenSSH's own spelling, then ~/.ssh/config, then OpenSSH's defaults.
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Duplex } from 'node:stream'
 import SSHConfig from 'ssh-config'
@@ -54,7 +54,7 @@ export interface SshWishes {
   readonly password?: string | undefined
   /** `ssh_args`: what they say comes before all else, as Ansible puts them first for ssh. */
   readonly firstArguments?: string | undefined
-  /** `ansible_ssh_common_args` and its like, which come behind the wishes above. */
+  /** `ansible_ssh_common_args` and similar. The fields above take precedence. */
   readonly arguments?: string | undefined
   readonly isHostKeyChecked?: boolean | undefined
   readonly isMember?: boolean | undefined
@@ -143,9 +143,9 @@ export function resolveSshOptions(name: string, wishes: SshWishes, depth = 0): S
 }
 
 /**
- * What no host and no user is called. Names may come from what hosts have said, and stand in a
- * command of the shell, in known_hosts and in commands that people are told to type; OpenSSH
- * refuses the same ones (9.6).
+ * Characters forbidden in host and user names. Names may come from hosts' output, and appear in
+ * shell commands, in known_hosts and in commands suggested to the user. OpenSSH 9.6 rejects the
+ * same ones.
  */
 const NO_HOST = /^-|[\s'"`$\\;&<>|(){},\p{Cc}]/u
 const NO_USER = /^-|['"`$;&<>|(){}\p{Cc}]/u
@@ -179,7 +179,7 @@ function portOf(name: string, given: string | number): number {
 /** Timers hold no more than 24 days, and nobody waits for one. */
 const CONNECT_LIMIT_MAX_MS = 86_400_000
 
-/** The first that is said, in milliseconds. */
+/** The first timeout that is set, in milliseconds. */
 function connectLimit(name: string, said: readonly (number | undefined)[]): number {
   const limitMs = said.find((each) => each !== undefined) ?? CONNECT_LIMIT_MS
   if (limitMs > 0) return Math.min(limitMs, CONNECT_LIMIT_MAX_MS)
@@ -213,7 +213,7 @@ function joinGiven(
   return keys.length === 0 ? joined : { ...joined, identityfile: keys.join('\n') }
 }
 
-/** Of a jump and a command in its place the one that is said first counts, as in OpenSSH. */
+/** Of ProxyJump and ProxyCommand, the first one given wins, as in OpenSSH. */
 function preferGiven(
   given: Readonly<Record<string, string>>,
   behind: Readonly<Record<string, string>>,

@@ -1,6 +1,5 @@
-// A machine reached by SSH: node-ssh and ssh2 live here and nowhere else. A socket without Nagle's
-// delay is given to ssh2; a connection that has no room for another channel gets a sibling. Not
-// here: which host keys are taken (host-key.ts), shells' words (shell.ts).
+// The SSH transport, and the only user of node-ssh and ssh2. Its sockets have Nagle's algorithm
+// disabled. When a connection reaches its channel limit, another is opened.
 import type { Duplex } from 'node:stream'
 import { type Config, NodeSSH } from 'node-ssh'
 import type {
@@ -53,7 +52,7 @@ export function sshTransport(options: SshOptions): Transport {
   const add = (): Promise<Connection> => {
     const connecting = connectWithRetries(options)
     connections.add(connecting)
-    // What failed or was lost is not kept: the next task may try again.
+    // Do not cache a failed or lost connection, so that the next task can try again.
     const forget = (): boolean => connections.delete(connecting)
     connecting.then(({ lost }) => lost.then(forget)).catch(forget)
     return connecting
@@ -253,7 +252,7 @@ function authMethods(options: SshOptions): AnyAuthMethod[] {
   return methods.length > 0 ? methods : [{ type: 'none', username: options.user }]
 }
 
-/** In turn. A password is not given to whoever shows another key than the known one: ssh(1). */
+/** Tries the methods in order. As in ssh(1), no password is sent if the host key has changed. */
 function offersOf(options: SshOptions, isOther: () => boolean): AuthHandlerMiddleware {
   const methods = authMethods(options)
   return (_left, _isPartial, next) => {
@@ -336,7 +335,7 @@ async function proxyError(
   )
 }
 
-/** Of getaddrinfo: no such name, or no name server that could tell. */
+/** getaddrinfo's errors for an unknown name and for an unavailable name server. */
 const NO_ADDRESS: ReadonlySet<string> = new Set(['ENOTFOUND', 'EAI_AGAIN'])
 
 function noAddress({ name, address }: SshOptions, cause: unknown): ClusterError {

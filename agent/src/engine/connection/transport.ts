@@ -1,5 +1,4 @@
-// What reaching a machine means: shells opened on it, and an end. ssh.ts and local.ts are the two
-// ways. Not here: what is said to a shell (engine/host/remote-host.ts).
+// The transport interface: open shells on a machine, and close. ssh.ts and local.ts implement it.
 import type { ShellStreams } from './shell.ts'
 
 /** How long connecting may take where nobody says more, as in Ansible. */
@@ -18,7 +17,7 @@ export interface Transport {
   close(): void
 }
 
-/** Who a host's shells work as. */
+/** The user that a host's shells run as. */
 export interface Become {
   readonly method: 'sudo' | 'su' | 'doas'
   readonly user: string

@@ -1,7 +1,6 @@
-// The controller's side of one host that walks a play by itself: takes what the host has done in
-// its turn, lets it change something once the play has come to that, and does from here what the
-// host cannot. Whatever goes wrong with the runner there, the controller goes on without it. Not
-// here: how the runner is started (launch.ts).
+// The controller's side of a host that executes a play itself. It consumes the host's results in
+// order, permits each change once the play has reached it, and runs the tasks that the host cannot.
+// If the host's runner fails in any way, the controller continues without it.
 import { ClusterError } from '../../shared/errors.ts'
 import { Sealed } from '../../shared/value/value.ts'
 import type { Task } from '../playbook/model.ts'
@@ -15,7 +14,7 @@ export interface LeaderOptions {
   readonly host: string
   readonly batch: number
   readonly isAlone: boolean
-  /** A look at the host's machine from now on; see turns.ts. */
+  /** Begins an access to the host's machine; see engine/run/targets/host-mutex.ts. */
   readonly visit: () => Visit
   readonly onUnheld: () => void
   /** Once, when the host's runner is no longer asked. */
@@ -39,7 +38,7 @@ export class Leader implements Partner {
   #say: ((order: Order) => void) | undefined
   #isLeft = false
   #failure: ClusterError | undefined
-  /** A try may have changed the host, and nobody has told what came of it. */
+  /** An attempt may have changed the host, and its result has not arrived. */
   #isActing = false
   #visit: Visit
 
@@ -72,7 +71,7 @@ export class Leader implements Partner {
   }
 
   hear(report: Report): void {
-    // Whoever was left must not be allowed anything; and batches before this one are over.
+    // Ignore reports from an abandoned runner, and those of earlier batches.
     if (this.#isLeft || report.batch !== this.#options.batch) return
     if ('told' in report) this.#queue.push(readTold(fromGraph(report.told, 'host')))
     else if ('wants' in report) this.#queue.push(report)
@@ -87,7 +86,7 @@ export class Leader implements Partner {
     this.#answer()
   }
 
-  /** Tells the host what came of the task that it waits for, once that is known. */
+  /** Sends the host the result of the task that it waits for, once that is known. */
   #answer(): void {
     const task = this.#yours
     const finished = task === undefined ? undefined : this.#finished.get(task)
@@ -127,7 +126,7 @@ export class Leader implements Partner {
     return undefined
   }
 
-  /** What the host has told of the try; undefined where it is made from here. */
+  /** The host's result for the attempt; undefined if the controller must run it. */
   async #next(step: Try, what: Told['what']): Promise<Told | undefined> {
     if (isForController(step.task, this.#options.isAlone)) return undefined
     let isReleased = false
@@ -192,7 +191,7 @@ export class Leader implements Partner {
     return told
   }
 
-  /** What it has done beyond this changed nothing, and is not looked at. */
+  /** Abandons the runner. Any work that it did ahead changed nothing, and is discarded. */
   #part(reason: string): void {
     this.#queue.length = 0
     this.leave(reason)
@@ -238,7 +237,7 @@ function isEdit({ module }: Task): boolean {
   return module?.effect === 'changes'
 }
 
-/** What nobody may see is not sent to be kept there either. */
+/** Withholds a no_log result's value from the host. */
 function guarded(finished: Finished): Finished {
   const { record } = finished
   if (!record.result.isNoLog) return finished

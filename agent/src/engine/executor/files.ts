@@ -1,7 +1,6 @@
-// The author's files that tasks on a host will ask for: found beforehand by the controller, sent
-// with the play, and read there out of what was sent. A host never asks for a file: what it was not
-// given, the controller works with. Not here: how files are looked for
-// (engine/vars/controller-access.ts).
+// The playbook's files that a host's tasks will need. The controller finds them in advance and
+// sends them with the play. A host never requests a file: if it lacks one, the controller runs that
+// task.
 import { isAbsolute, join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { localZone } from '../../shared/sys/clock.ts'

@@ -1,5 +1,5 @@
 // Messages on a stream of bytes: a length, then JSON, deflated where the sender thinks it worth
-// while. Not here: what the messages say (messages.ts).
+// while.
 import type { Readable, Writable } from 'node:stream'
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
 import { afterReading } from '../../shared/sys/event-loop.ts'

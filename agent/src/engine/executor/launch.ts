@@ -1,6 +1,5 @@
-// The runners on the hosts of a run: started over the connection that the run has anyway, one for
-// each host, and given a play for each batch. A host that has no program of the same digest says so
-// and is worked with from here. Not here: what becomes of single tasks (client.ts).
+// Starts one runner on each host, over the run's existing connection, and sends it a play for each
+// batch. A host without a program of the same digest reports that, and is driven over SSH.
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
@@ -31,7 +30,7 @@ export interface ExecutorWish {
   readonly program: (isNear: boolean) => string
   /** Also for hosts with `connection: local`: for tests, as nothing is gained by it. */
   readonly isForLocal?: boolean
-  /** Told of each host that is worked with from here, and why. */
+  /** Called for each host that falls back to agentless mode, with the reason. */
   readonly onAgentless?: (host: string, reason: string) => void
 }
 
@@ -41,7 +40,7 @@ const COLD_START_MS = 300
 /** A program that says nothing has not been started; what it does, it does at once. */
 const GREETING_LIMIT_MS = 30_000
 
-/** Runners that are told to end have their processes ended within this. */
+/** Time for runners to stop their processes on shutdown. */
 const END_LIMIT_MS = 10_000
 
 /** One runner, for all batches of its host. */
@@ -52,7 +51,7 @@ interface Walker {
   loss: string | undefined
 }
 
-/** For each run anew, as each has its own connections. */
+/** A factory, because each run has its own connections. */
 export function executorsOf(wish: ExecutorWish): () => Executors {
   return () => new HostExecutors(wish)
 }
@@ -87,7 +86,7 @@ class HostExecutors implements Executors {
         const reach = this.#reach(start, host)
         if (reach !== undefined) leaders.set(host, this.#lead(start, batch, reach, playOf))
       } catch {
-        // Values that cannot be sent, or told yet: the host's first task says what is wrong.
+        // Some values cannot be sent or evaluated yet. The host's first task reports any error.
         this.#wish.onAgentless?.(host, 'its play cannot be handed over')
       }
     }
@@ -199,7 +198,7 @@ function walkersOf(leaders: ReadonlyMap<string, Partner>, end: () => void): Walk
   return { partnerOf: (host) => leaders.get(host), end }
 }
 
-/** A host that is reached in another way, as another user perhaps, is asked anew. */
+/** Different connection settings, such as another user, need a separate runner. */
 function keyOf({ host, connection, ssh }: Reach): string {
   return JSON.stringify([host, connection, ssh])
 }

@@ -1,5 +1,4 @@
-// What a controller and the runner on a host say to each other. What comes from a host is looked at
-// before it is believed to be what it should be. Not here: values as JSON (serialize.ts).
+// The messages between a controller and a host's runner. Those from a host are validated.
 import { ClusterError } from '../../shared/errors.ts'
 import {
   Float,
@@ -20,7 +19,7 @@ import type { Attempt } from '../run/module-run.ts'
 import type { RunOptions } from '../run/options.ts'
 import type { Graph } from './serialize.ts'
 
-/** Said by a controller. `batch` counts the hand-overs to a host. */
+/** Sent by the controller. `batch` counts the plays handed to the host. */
 export type Order =
   /** Of a relay: what the session that it is in was started with, as `umask=` and `env NAME=`. */
   | { readonly session: string }
@@ -30,7 +29,7 @@ export type Order =
   | { readonly finished: string; readonly batch: number; readonly what: Graph }
   | { readonly end: number }
 
-/** Said by a host. `task` is the path of a task, `index` a try within it. */
+/** Sent by a host. `task` is the path of a task, `index` an attempt within it. */
 export type Report =
   | { readonly told: Graph; readonly batch: number }
   | {

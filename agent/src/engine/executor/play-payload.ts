@@ -1,7 +1,6 @@
-// What a host is given to walk a play by itself: the play as it was compiled, the host's own
-// variables and facts, and those files of the author's that its tasks will ask for. Of other hosts
-// it learns their names; what came out of vaults stays with the controller. Not here: what it makes
-// of that (server.ts).
+// What a host receives to execute a play itself: the compiled play, its own variables and facts,
+// and the files that its tasks will need. It gets only the names of other hosts, and values from
+// vaults stay on the controller.
 
 import { localZone, systemClock } from '../../shared/sys/clock.ts'
 import { Template, type Value } from '../../shared/value/value.ts'
@@ -15,7 +14,7 @@ import type { OwnPart, SharedPlay } from './messages.ts'
 export function isWalkable({ world, play }: BatchStart): boolean {
   const { isCheck, watch, step, journal } = world.options
   if (isCheck || watch !== undefined || step !== undefined || journal?.isNew === false) return false
-  // Groups that tasks make, and files whose names rest on facts, are not known beforehand.
+  // Groups that tasks make, and files whose names depend on facts, are not known beforehand.
   if (world.sources.makesHosts) return false
   return play.layers.files.every(({ value }) => isWritten(value))
 }
@@ -35,7 +34,7 @@ export function reachOfHost(start: BatchStart, host: string): Reach | undefined 
   return start.world.reach({ host, scope, task, owner: host, own: scope })
 }
 
-/** Each costs a round trip at least when it is worked with from afar. */
+/** Each of these tasks costs at least one round trip in agentless mode. */
 export function tasksAtHost({ items }: BatchStart): number {
   return tasksIn(items).filter(isAtHost).length
 }

@@ -1,6 +1,5 @@
-// What two runners tell each other, as JSON: plays, tasks, variables and results, with everything
-// that stands in several places sent once and found to be one thing again. A runner on a host may
-// send data only: no template comes out of what it says. Not here: frames (frames.ts).
+// Serialises plays, tasks, variables and results as JSON for two runners. Shared objects are sent
+// once and keep their identity. A host may send only data: its messages never yield a template.
 
 import { ClusterError, ERROR_CODES, type ErrorCode, type Where } from '../../shared/errors.ts'
 import {
@@ -36,7 +35,7 @@ const SHORT_TEXT = 8
 /** What cannot be sent: a function, or a value that is made when it is asked for. */
 export class Unsendable extends Error {}
 
-/** `isSecret` judges variables: what came out of a vault stays where it is. */
+/** `isSecret` identifies values from a vault; variables that contain them are not sent. */
 export function toGraph(value: unknown, isSecret: (text: string) => boolean = () => false): Graph {
   return new Writer(isSecret).write(value)
 }

@@ -1,7 +1,6 @@
-// The runner on a host: walks the play that a controller has handed over, with the same engine,
-// against this machine. It goes on by itself while nothing is changed, tells what it has seen, and
-// asks before it changes anything; what only the controller knows it leaves to the controller. Not
-// here: the controller's side (client.ts).
+// The runner on a host: executes a controller's play against this machine, with the same engine. It
+// runs ahead while nothing changes, reports its results, and asks before each change. Tasks that
+// need the controller's data are left to the controller.
 import type { Readable, Writable } from 'node:stream'
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
@@ -277,7 +276,7 @@ class Walk implements Partner {
     }
   }
 
-  /** A command that only looks, by its author's word, keeps nobody waiting on the only host. */
+  /** With a single host, a command declared read-only does not wait for the controller. */
   async release(task: Task, index: number): Promise<boolean> {
     if (this.#play.isAlone && isUnchanging(task)) return false
     const startMs = systemClock.now()
@@ -293,7 +292,7 @@ class Walk implements Partner {
     // The controller has its own.
   }
 
-  /** The batch is over: what is under way here only looks. */
+  /** The batch has ended. Anything still running here is read-only, and can be aborted. */
   stop(batch: number): void {
     if (batch === this.#batch) this.#abort.abort()
   }

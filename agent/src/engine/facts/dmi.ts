@@ -1,4 +1,4 @@
-// What the firmware tells about the machine: DMI, where the kernel shows it.
+// Facts from the firmware's DMI tables, where the kernel exposes them.
 import type { Value } from '../../shared/value/value.ts'
 import { type Fact, oneOf, readPairs } from './fact.ts'
 

@@ -1,5 +1,4 @@
-// The shape of a fact, and how its answers are read. Not here: the facts themselves, a file for
-// each family.
+// The definition of a fact, and parsers for its script's output.
 import type { Value } from '../../shared/value/value.ts'
 
 export interface Fact {
@@ -9,7 +8,7 @@ export interface Fact {
   readonly subset: string
   /** For /bin/sh; prints text. */
   readonly script: string
-  /** A folder that others fill: what a run is about to put there cannot be told beforehand. */
+  /** A folder that tasks may write to, so check mode cannot predict its contents. */
   readonly folder?: string
   /** Variables by their full names; a pure function of what was printed. */
   readonly parse: (printed: string) => Record<string, Value>

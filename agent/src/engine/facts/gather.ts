@@ -1,6 +1,5 @@
-// What a machine tells about itself, under Ansible's names: every fact is a short script and a pure
-// reading of what it prints; those that are wanted go out as one question. Not here: when facts
-// are gathered (playbook/).
+// Gathers facts under Ansible's names. Each fact is a short script with a pure parser for its
+// output. All requested scripts are sent in one round trip.
 
 import { Unknown, type Value } from '../../shared/value/value.ts'
 import type { Host } from '../host/host.ts'

@@ -1,5 +1,5 @@
 // Facts that the machine's owner keeps in a folder: `.fact` files of JSON or INI, and programs that
-// print either. Not here: which folder (the setup module's fact_path).
+// print either.
 
 import { fromPlain } from '../../shared/value/plain-json.ts'
 import type { Value } from '../../shared/value/value.ts'

@@ -60,7 +60,7 @@ function sizeFields(numbers: readonly number[] | undefined): Record<string, Valu
   }
 }
 
-/** The kernel writes blanks and the like as octal numbers. */
+/** The kernel writes spaces and similar characters as octal escapes. */
 function unescaped(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_, octal: string) =>
     String.fromCharCode(Number.parseInt(octal, 8)),

@@ -1,5 +1,4 @@
-// The words of gather_subset: which facts they ask for, whole subsets or parts of them. Not here:
-// the facts themselves.
+// Maps the values of gather_subset to facts: whole subsets, or parts of them.
 import type { Fact } from './fact.ts'
 
 export const SUBSETS = ['min', 'hardware', 'network', 'virtual']
@@ -20,7 +19,7 @@ const PARTS: Readonly<Record<string, string>> = {
   ohai: 'min',
 }
 
-/** Parts whose facts bear their names, so that they are told apart from their subset. */
+/** Parts whose facts have the part's name, and so can be selected apart from their subset. */
 function isAlone(word: string): boolean {
   return word === 'local' || !Object.hasOwn(PARTS, word)
 }
@@ -49,7 +48,7 @@ export class Subsets {
     return isNamed || subset === 'min' || (isAll && !this.#out.has('all'))
   }
 
-  /** Of a subset that is named with `!`, only those parts are told that are named without. */
+  /** From a subset excluded with `!`, only the parts that are explicitly included are reported. */
   tells({ subset }: Fact, name: string): boolean {
     if (!this.#out.has(subset)) return true
     return this.#named.some(

@@ -1,4 +1,4 @@
-// Who the tasks work as, and the environment of their shell.
+// Facts about the user that tasks run as, and the environment of its shell.
 import type { Value } from '../../shared/value/value.ts'
 import { type Fact, oneOf } from './fact.ts'
 

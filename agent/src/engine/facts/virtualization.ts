@@ -1,5 +1,5 @@
-// Whether the machine is a guest or a host, and of what. First sign found names the type; every
-// sign is told in the lists of techniques.
+// Detects whether the machine is a virtualisation guest or host. The first match gives the type;
+// all matches appear in the lists of technologies.
 import type { Value } from '../../shared/value/value.ts'
 import { type Fact, oneOf, partsScript, readParts } from './fact.ts'
 

@@ -1,5 +1,5 @@
-// Work that a host does in the background, for tasks with `async`: a script in a folder of the
-// user's, which leaves what each step said and its exit code beside it. Not here: who waits for it.
+// Background jobs for tasks with `async`: a script in a folder of the remote user, which writes
+// each step's output and exit code beside itself.
 
 import { LEASE_CLOSED } from '../connection/host-lock.ts'
 import { quoteWord } from '../connection/quote.ts'
@@ -60,7 +60,7 @@ export function forgetJob(id: string): string {
 
 export interface JobState {
   readonly status: 'missing' | 'running' | 'late' | 'done'
-  /** Of the steps that are through, in order. */
+  /** The results of the finished steps, in order. */
   readonly ran: readonly ExecResult[]
 }
 

@@ -43,7 +43,7 @@ export async function sendPassword(
   streams.stdin.write(`${mark}\n`)
 }
 
-/** What sudo said, without its prompts. sudo-rs frames ours: `[sudo: PROMPT] Password: `. */
+/** sudo's output, without its prompts. sudo-rs frames ours: `[sudo: PROMPT] Password: `. */
 export function withoutPrompts(said: string, mark: string): string {
   const prompts = new RegExp(`(?:\\[sudo: )?${promptOf(mark)}(?:\\] [^:\\n]*: ?)?`, 'g')
   return said.replaceAll(prompts, '').trim()

@@ -1,6 +1,5 @@
-// A machine that is asked about a file only once while a module makes up its mind: on a long line
-// every question costs a round trip. For one probe, in which nothing is changed; a command or a
-// change makes it forget. Not here: what is kept from task to task, which is nothing.
+// Caches file queries during one probe of a module, since each costs a round trip. A probe changes
+// nothing; any command or change clears the cache.
 import { createHash } from 'node:crypto'
 import { Unknown } from '../../shared/value/value.ts'
 import type { Change } from './change.ts'
@@ -116,7 +115,7 @@ export class RememberingHost implements Host {
   }
 }
 
-/** Whether this is told of what the path itself names, however it was asked for. */
+/** Whether the state involves no link, and so is the same whether or not links are followed. */
 function isNoLink(state: FileState | null | Unknown | undefined): state is FileState {
   if (state === undefined || state === null || state instanceof Unknown) return false
   return state.type !== 'link' && state.target === undefined

@@ -1,11 +1,11 @@
-// A change as data: the script that a real machine runs, and the effects that an overlay believes.
+// A change as data: the script that a real machine runs, and the effects that check mode simulates.
 // Modules build changes, mostly with the functions of file-changes.ts; a plan file holds digests of
-// them. Not here: whether a change is needed, which is a module's probe.
+// them.
 import type { LargeFile } from '../../shared/sys/large-files.ts'
 import type { Unknown } from '../../shared/value/value.ts'
 import type { FileState, GroupState, PackageState, UnitState, UserState } from './host.ts'
 
-/** What the overlay believes once the change has been made. */
+/** The state after a change, which check mode simulates. */
 export type Effect =
   | {
       readonly kind: 'file'
@@ -34,12 +34,12 @@ export interface Change {
   readonly upload?: Buffer | LargeFile
   readonly limitMs?: number
   readonly effects: readonly Effect[]
-  /** How check mode looks whether the machine will accept the change; none where it always does. */
+  /** Lets check mode test whether the machine will accept the change. Absent if it always does. */
   readonly trial?: Trial
 }
 
 export interface Trial {
-  /** For Host.ask; it exits with 0 where the change will be accepted. Unknown: nobody can look. */
+  /** For Host.ask; exits with 0 if the change will be accepted. Unknown if it cannot be tested. */
   readonly script: string | Unknown
   /** What is in doubt otherwise: `whether visudo accepts /etc/sudoers`. */
   readonly doubt: string

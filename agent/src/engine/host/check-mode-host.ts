@@ -1,6 +1,6 @@
-// A predicted machine: questions are answered by what this run has planned so far, and else by the
-// real machine underneath; changes are believed and never made. What cannot be known is Unknown:
-// what an unrun command names, and what a planned package may bring. Not here: real changes.
+// The check-mode host (overlay). It answers queries from the changes planned so far, and otherwise
+// from the real machine; changes are simulated, never made. Anything that a skipped command names,
+// or that a planned package may install, is Unknown.
 
 import { createHash } from 'node:crypto'
 import { dirname, posix } from 'node:path'
@@ -38,7 +38,7 @@ const LINKS_MAX = 40
 /** Where files of units lie, the ones that win first. */
 const UNIT_FOLDERS = ['/etc/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system']
 
-/** Programs that tell about units. */
+/** Programs that report the state of units. */
 const UNIT_PROGRAM = /^(?:\/(?:usr\/)?s?bin\/)?(?:systemctl|service|journalctl)$/
 
 /** What has been planned for a machine so far; shared by all users that tasks become on it. */
@@ -51,7 +51,7 @@ export class OverlayState {
   readonly sysctls = new Map<string, string>()
   /** States of modules' own, by the keys that they chose. */
   readonly states = new Map<string, string>()
-  /** Real paths of folders, as the machine told them. */
+  /** Real paths of folders, as resolved on the machine. */
   readonly folders = new Map<string, string>()
   readonly taints = new Taints()
   order = 0
@@ -217,7 +217,7 @@ export class OverlayHost implements Host {
 
   async apply(change: Change): Promise<Unknown> {
     for (const effect of change.effects) {
-      // A path may lead through links: what is believed stands at the place where it really is.
+      // A path may contain links, so record the effect under the real path.
       const isPath = effect.kind === 'file' || effect.kind === 'absent'
       this.#believeEffect(isPath ? { ...effect, path: await this.#realPath(effect.path) } : effect)
     }

@@ -1,6 +1,5 @@
-// Changes of files, as scripts and their effects. A file appears whole: its content, owner and mode
-// are set on a sibling under a name of ours, which is then moved over the path. Not here: whether
-// a change is needed (modules/).
+// File changes, as scripts with their effects. Writes are atomic: content, owner and mode are set
+// on a temporary sibling, which is then renamed over the path.
 
 import { basename, dirname } from 'node:path'
 import { LargeFile } from '../../shared/sys/large-files.ts'

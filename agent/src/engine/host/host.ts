@@ -1,7 +1,6 @@
-// A machine as the engine sees it: questions that only read, and changes. The same modules run
-// against a real machine (remote-host.ts, over SSH or locally) and against an overlay that only
-// predicts (check-mode-host.ts). Not here: which machine, and how it is reached
-// (engine/connection/ssh.ts, engine/connection/local.ts).
+// A machine as the engine sees it: read-only queries, and changes. The same modules run against a
+// real machine (remote-host.ts, over SSH or locally) and against an overlay that only predicts
+// (check-mode-host.ts).
 import type { Unknown } from '../../shared/value/value.ts'
 import type { Change } from './change.ts'
 
@@ -73,7 +72,7 @@ export interface UnitState {
   readonly enabled: string
 }
 
-/** Who the shell is, and what its new files get. */
+/** The shell's user, and the defaults for its new files. */
 export interface Identity {
   readonly user: string
   readonly group: string
@@ -106,7 +105,7 @@ export interface ExecResult {
 
 export type Algorithm = 'md5' | 'sha1' | 'sha224' | 'sha256' | 'sha384' | 'sha512'
 
-/** Every question may answer Unknown on an overlay; `known()` turns that into a verdict. */
+/** In check mode any query may return Unknown; `known()` then makes the task's result unknown. */
 export interface Host {
   readonly name: string
   /** Whether changes are only predicted. */

@@ -1,6 +1,5 @@
-// The machine that this process is on, for the user that it has: files are looked at by the process
-// itself, where a shell starts a program for each question. Answers are those of remote-host.ts, to
-// which everything goes that is special. Not here: changes and commands, which are the shell's.
+// The local machine, as the current user. Files are inspected in-process, where a shell would start
+// a program for each query. Answers match those of remote-host.ts, which handles special cases.
 import { createHash } from 'node:crypto'
 import { ownGid, ownUid } from '../../shared/sys/durable-write.ts'
 import { fileMark, readText } from '../../shared/sys/files.ts'
@@ -56,8 +55,8 @@ export class NearHost extends RealHost {
 }
 
 /**
- * A group by the texts of nsswitch.conf(5) and group(5); undefined where only getent can tell: the
- * file lacks it, another source comes first or is merged with it, or the name may be a number.
+ * Looks up a group in the texts of nsswitch.conf(5) and group(5). Undefined if getent is needed:
+ * the file lacks it, another source comes first or is merged with it, or the name may be a number.
  */
 export function localGroup(name: string, order: string, groups: string): GroupState | undefined {
   if (!/^group:[ \t]+files(?:[ \t]+\w+)*[ \t]*$/m.test(order)) return undefined
@@ -85,7 +84,7 @@ function nameOf(file: string, id: number): string | undefined {
     const rows = readText(file)
       .split('\n')
       .map((line) => line.split(':'))
-    // The first of several with one number is the one that is told.
+    // If several names share an id, the first wins.
     const byId = new Map(rows.toReversed().map(([name = '', , number = '']) => [number, name]))
     known = { mark, byId }
     names.set(file, known)

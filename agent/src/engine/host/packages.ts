@@ -1,6 +1,5 @@
-// Installed packages as a picture of two layers: what a run has planned over what is there. Only
-// what is asked for is looked at below, so that a plan depends on no other package. Not here: how
-// packages are listed (remote-host.ts).
+// Installed packages in two layers: a run's planned changes over the real state. Only requested
+// packages are read from the lower layer, so that a plan depends on no others.
 import type { PackageState } from './host.ts'
 
 type Packages = ReadonlyMap<string, PackageState>

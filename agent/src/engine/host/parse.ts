@@ -1,5 +1,4 @@
-// Answers of a machine's programs, read as state. Pure functions of what was printed. Not here:
-// how the programs were asked (remote-host.ts).
+// Pure parsers that turn the output of a host's programs into state.
 import { ClusterError } from '../../shared/errors.ts'
 import type {
   Aging,

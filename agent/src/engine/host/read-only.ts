@@ -1,13 +1,13 @@
-// A command that is said only to look, run where it cannot write: in a mount namespace of its own
-// in which everything is mounted read-only. An extra guard and no prison: whoever is root may mount
-// again. Where the host does not allow it the command runs without. Not here: which commands look.
+// Runs a supposedly read-only command in a mount namespace where everything is mounted read-only.
+// This is a safeguard, not a sandbox: root can remount. If the host does not allow it, the command
+// runs unguarded.
 
 import { quoteWord } from '../connection/quote.ts'
 import type { ExecRequest } from './host.ts'
 
 /**
- * Mount points stand in /proc/self/mounts with blanks as octal escapes, which dash's %b wants with
- * a zero in front. What cannot be remounted is left as it is.
+ * /proc/self/mounts writes spaces as octal escapes, for which dash's %b needs a leading zero. A
+ * mount that cannot be remounted is left as it is.
  */
 const REMOUNT = String.raw`mount --make-rprivate / 2>/dev/null
 while read -r _ m _; do

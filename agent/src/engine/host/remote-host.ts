@@ -1,6 +1,5 @@
-// A real machine behind a Shell: questions become one line of the preamble's functions, answers
-// are parsed here. Not here: prediction (check-mode-host.ts) and transport
-// (engine/connection/ssh.ts, engine/connection/local.ts).
+// A real machine behind a Shell. Each query is one line that calls the preamble's functions, and
+// its answer is parsed here.
 
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'

@@ -1,6 +1,5 @@
-// The shells of one host: one for each user that tasks become, opened when first needed, replaced
-// when a command may have left a writer behind, and ended with everything they started. Not here:
-// how streams come to be (engine/connection/ssh.ts, engine/connection/local.ts).
+// The shells of one host, one for each `become` user. A shell is opened on first use, replaced if a
+// command may have left a process writing to it, and closed together with its child processes.
 
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
@@ -117,7 +116,7 @@ export class Session implements ShellSource {
   }
 
   async #openFirst(): Promise<Shell> {
-    // A retired shell is kept to the end, and the lease with it.
+    // A retired shell stays open until the end, and so still holds the host lock.
     const shell = await this.#open(this.#lease, this.#retired.length === 0)
     this.#opened = shell
     return shell

@@ -1,5 +1,5 @@
 // What commands that check mode did not run may have changed: whatever they name. A command is
-// believed to leave alone what its text does not name; docs/reference/playbooks/check-mode.md says
+// assumed to leave alone what its text does not name; docs/reference/playbooks/check-mode.md says
 // so to users.
 import { posix } from 'node:path'
 import type { Unknown } from '../../shared/value/value.ts'

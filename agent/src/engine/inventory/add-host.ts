@@ -1,5 +1,4 @@
-// Hosts and groups that a run adds to an inventory that has been read: what add_host and group_by
-// do. Not here: sources (builder.ts).
+// Adds hosts and groups to a loaded inventory, for add_host and group_by.
 import type { Position } from '../../shared/errors.ts'
 import { byWeight, refuseHidden } from './builder.ts'
 import type { GroupEntry, Inventory, Vars } from './inventory.ts'
@@ -79,7 +78,7 @@ function groupEntry(name: string): GroupEntry {
   return { name, hosts: [], children: [], parents: [], depth: 0, priority: 1, vars: new Map() }
 }
 
-/** The host's groups anew, with those above them. */
+/** Recomputes the host's groups, including their ancestors. */
 function settle(inventory: Inventory, host: string): void {
   const found = new Set<string>(['all'])
   const visit = (name: string): void => {

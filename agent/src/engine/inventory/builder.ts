@@ -1,5 +1,5 @@
-// An inventory while it is read: sources add hosts, groups and variables, and `finish` settles
-// what only the whole can tell. Not here: the formats of sources.
+// Builds an inventory: sources add hosts, groups and variables, and `finish` computes what depends
+// on all of them.
 import { ClusterError, formatWhere, type Position } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
 import type { Value } from '../../shared/value/value.ts'

@@ -1,5 +1,5 @@
 // Host names as inventories write them: ranges (`web[01:20]`, `db-[a:f]`, with a step) and ports
-// (`host:2222`, `[::1]:22`). Not here: patterns that choose among known hosts.
+// (`host:2222`, `[::1]:22`).
 import { ClusterError, type Position } from '../../shared/errors.ts'
 
 /** Names that one line may stand for; beyond that the range is a slip. */

@@ -1,5 +1,5 @@
 // Splits a line into words as a POSIX shell's lexer does: quotes, backslashes, comments. Each word
-// knows its column. Not here: what the words mean.
+// knows its column.
 import { ClusterError, type Position } from '../../shared/errors.ts'
 
 export interface Word {

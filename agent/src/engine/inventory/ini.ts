@@ -1,5 +1,5 @@
-// Reads an inventory in Ansible's INI form. Values are literals of Python where they can be, else
-// texts; a text with `{{` is a template, as it is the author's. Not here: other INI files.
+// Reads an inventory in Ansible's INI format. Values are Python literals if possible, and otherwise
+// strings. A string with `{{` is a template, since the file's author is trusted.
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { refuseRawBytes, textLines } from '../../shared/text/encoding.ts'
@@ -17,7 +17,7 @@ interface Section {
   kind: SectionKind
 }
 
-/** A group that a section names before it is known; settled at the end of the file. */
+/** A forward reference to a group, resolved at the end of the file. */
 interface Pending {
   group: string
   at: Position

@@ -1,6 +1,5 @@
 // Which hosts there are, in which groups, with which variables: read from YAML, INI, programs,
-// folders and host lists as Ansible reads them, and merged in the order they are given. Not here:
-// variables by precedence (precedence.ts), patterns (pattern.ts), printing (show.ts).
+// folders and host lists as Ansible reads them, and merged in the order they are given.
 
 import { dirname, extname, join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
@@ -57,7 +56,7 @@ export interface Inventory {
   readonly folders: readonly string[]
   /** Opens the vaults among its files of variables, which are read when a host is asked for. */
   readonly vault?: VaultReader
-  /** Where hosts and groups come and go: a name that is not there is told, and no mistake. */
+  /** For inventories that change: called for an unknown name, which is then not an error. */
   readonly onMissing?: (name: string) => void
 }
 

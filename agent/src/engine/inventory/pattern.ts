@@ -1,5 +1,5 @@
 // Chooses hosts by Ansible's patterns: names, globs, `~regex`, `a:b`, `!`, `&`, `web[0:2]`, and
-// `@file` for a list of them. A name that nothing bears is an error. Not here: host ranges.
+// `@file` for a list of them. A name that matches nothing is an error.
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
@@ -113,7 +113,7 @@ function matchName(inventory: Inventory, name: string, term: Term): string[] {
   const matches = isRegex || isGlob ? matcher(name, term) : (other: string) => other === name
   const groups = [...inventory.groups.keys()].filter(matches)
   const hosts = groups.flatMap((group) => hostsOf(inventory, group))
-  // A name is a group's first; hosts are looked at when there is none, or for any pattern.
+  // Groups take precedence. Hosts are searched if no group matches, or for a glob or regex.
   if (groups.length === 0 || isRegex || isGlob) {
     for (const host of inventory.hosts.keys()) if (matches(host)) hosts.push(host)
   }

@@ -1,5 +1,5 @@
 // The variables of a host in Ansible's order of precedence, its levels 3 to 10: the inventory's
-// own, then group_vars and host_vars beside inventory and playbook. Not here: plays and facts.
+// own, then group_vars and host_vars beside inventory and playbook.
 import { resolve } from 'node:path'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { Inventory, VarLayer, Vars } from './inventory.ts'
@@ -28,7 +28,7 @@ export function hostLayers(inventory: Inventory, host: string, playbookDir?: str
     folders.flatMap((folder) =>
       names.map((name) => layer(`${place} ${kind}/${name}`, cached(inventory, folder, kind, name))),
     )
-  // A folder that is the inventory's and the playbook's, however each is written, is told once.
+  // A folder shared by inventory and playbook is listed once, however its path is written.
   const folders = inventory.folders.filter((folder) =>
     plays.every((play) => resolve(folder) !== resolve(play)),
   )

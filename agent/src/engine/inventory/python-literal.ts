@@ -1,5 +1,5 @@
-// Reads a text as a literal of Python: what an INI inventory takes for a number, a list or a dict.
-// Anything else is undefined, and a plain text for the caller. Not here: expressions.
+// Parses a Python literal, as an INI inventory uses for numbers, lists and dicts. Anything else
+// gives undefined, and the caller treats it as a string.
 import { characterOf, LETTERS } from '../../shared/value/escapes.ts'
 import { int } from '../../shared/value/number.ts'
 import { type Dict, Float, float, Tuple, type Value } from '../../shared/value/value.ts'

@@ -1,5 +1,5 @@
 // Runs an inventory program and reads what it prints: `--list`, and `--host NAME` for each host
-// when the list has no `_meta`. Not here: starting programs (sys), the printing side (show.ts).
+// when the list has no `_meta`.
 import { resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { runProgram } from '../../shared/sys/process.ts'
@@ -22,7 +22,7 @@ export async function runScript(draft: Draft, path: string, vault?: VaultReader)
   const hostvars = isDict(meta) ? meta.get('hostvars') : undefined
   for (const host of draft.hostNames()) {
     const vars = isDict(hostvars) ? hostvars.get(host) : undefined
-    // One call tells all where the program knows how to; else one call a host.
+    // With `_meta`, one call returns everything; otherwise each host needs a call.
     const own = isDict(meta) ? vars : await ask(path, ['--host', host], at, vault)
     if (!isDict(own)) continue
     for (const [name, value] of own) draft.setHostVar(host, str(name), value, at)

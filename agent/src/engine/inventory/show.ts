@@ -1,5 +1,5 @@
 // Prints an inventory: as the JSON that inventory programs speak, so that ansible can use ours, as
-// the data of a YAML inventory, and as a graph for people. Not here: reading that JSON (script.ts).
+// the data of a YAML inventory, and as a graph for people.
 import { fromPlain, type Plain, toPlain } from '../../shared/value/plain-json.ts'
 import { str } from '../../shared/value/python.ts'
 import { hasTemplateMark, isDict, Sealed, Template, type Value } from '../../shared/value/value.ts'

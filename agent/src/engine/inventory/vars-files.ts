@@ -1,5 +1,4 @@
-// The files of group_vars and host_vars: which belong to a name, and what they say. Not here: the
-// order in which groups win (precedence.ts).
+// Finds and reads the group_vars and host_vars files for a name.
 import { extname, join } from 'node:path'
 import { ClusterError, formatWhere } from '../../shared/errors.ts'
 import { fileKind, listFolder, readText } from '../../shared/sys/files.ts'

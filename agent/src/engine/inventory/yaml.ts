@@ -1,5 +1,5 @@
 // Reads an inventory in Ansible's YAML form: groups with `hosts`, `vars` and `children`. Every
-// other key is refused at its place. Not here: YAML itself, and files of variables.
+// other key is refused with its location.
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { MappingEntry, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'

@@ -1,6 +1,5 @@
-// Seals what hosts and vaults have told, so that a journal that is copied away tells nothing:
-// AES-256-GCM with a key that lies beside the journals. Not here: which parts of an entry are
-// sealed (entry.ts), and vaults, which are for people's own secrets (vault/).
+// Encrypts data from hosts and vaults, so that a copied journal reveals nothing. It uses
+// AES-256-GCM, with a key stored beside the journals.
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'

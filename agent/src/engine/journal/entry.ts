@@ -1,6 +1,5 @@
-// The lines of a journal. What says where a run stands is plain; what hosts and vaults have told is
-// sealed. Not here: how the engine's own objects become the plain data in them
-// (engine/run/journal-record.ts).
+// The entries of a journal. A run's progress is in plain text; data from hosts and vaults is
+// encrypted.
 import type { Plain } from '../../shared/value/plain-json.ts'
 
 /** A task on a host: `playbook.play.batch`, the path in the play, and the host. */
@@ -16,13 +15,13 @@ export interface BeginEntry {
   readonly version: 1
   readonly run: string
   readonly atMs: number
-  /** Of the process, to tell whether it still lives. */
+  /** Identifies the process, to check whether it is still running. */
   readonly stamp: string
   /** Where it was started. */
   readonly folder: string
   readonly playbooks: readonly string[]
   readonly flags: Readonly<Record<string, Plain>>
-  /** Words of -e; those that look secret are known by their digest alone. */
+  /** The -e arguments. Of those that look secret, only the digest is stored. */
   readonly extraVars: readonly ExtraVar[]
   /** Digests by `host NAME` and `group NAME`. */
   readonly inventory: Readonly<Record<string, string>>
@@ -33,7 +32,7 @@ export interface BeginEntry {
 export interface ExtraVar {
   readonly digest: string
   readonly word?: string
-  /** Instead of a word that is not kept: the names that it gives. */
+  /** For an argument that is not stored: the names of the variables that it sets. */
   readonly names?: readonly string[]
 }
 
@@ -65,7 +64,7 @@ export type Entry =
       readonly status: string
       readonly sealed: string
     } & AtTask)
-  /** The run is through, whatever it came to. */
+  /** The run has finished, with any result. */
   | { readonly kind: 'end'; readonly atMs: number; readonly exitCode: number }
 
 export function placeKey({ batch, path, host }: TaskPlace): string {

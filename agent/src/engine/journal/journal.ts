@@ -1,6 +1,4 @@
-// The journal of one run: what has been done is written down as it happens, and found again by the
-// run that goes on with it. Not here: where journals lie (store.ts), what outcomes are made of
-// (engine/run/journal-record.ts).
+// The journal of one run. Work is recorded as it happens, and read back when the run is resumed.
 import { createHash } from 'node:crypto'
 import { ClusterError } from '../../shared/errors.ts'
 import { openRecord, type RecordFile, recordLines } from '../../shared/sys/append-log.ts'
@@ -31,7 +29,7 @@ export class Journal {
   exitCode: number | undefined
   /** Why nothing can be written any more: what is done from then on would be done again. */
   #failure: ClusterError | undefined
-  /** Told of that, once. */
+  /** Called once if the journal cannot be written. */
   onFailure: ((error: ClusterError) => void) | undefined
 
   /** A new one; `begin` is its first line. */
@@ -59,7 +57,7 @@ export class Journal {
     this.isNew = isNew
   }
 
-  /** How many tasks of hosts are through. */
+  /** The number of finished tasks, over all hosts. */
   get doneCount(): number {
     return this.#done.size
   }
@@ -97,7 +95,7 @@ export class Journal {
     this.#add({ kind: 'play', ...entry })
   }
 
-  /** What came of a task that is through; undefined for one that is not, or is another by now. */
+  /** The result of a finished task; undefined if it is unfinished or its title has changed. */
   done(place: TaskPlace, title: string): Plain | undefined {
     const entry = this.#done.get(placeKey(place))
     if (entry === undefined || entry.title !== title) return undefined
@@ -121,7 +119,7 @@ export class Journal {
     const sealed = this.#close(outcome, `done ${key}`)
     const hasActed = this.#started.has(key)
     this.#add({ kind: 'done', at: placeWord(place), host: place.host, title, status, sealed })
-    // What has only looked can look again: it comes to the disk before the next change, by `start`.
+    // A read-only task can be repeated, so its entry waits until `start` syncs for the next change.
     if (hasActed) this.#settleLater()
   }
 
@@ -159,7 +157,7 @@ export class Journal {
     this.#file = undefined
   }
 
-  /** Nobody waits for it here: a failure is told to who has asked for it. */
+  /** Syncs in the background. A failure is reported through `onFailure`. */
   #settleLater(): void {
     this.#file?.settled().catch(() => undefined)
   }
@@ -203,10 +201,10 @@ export class Journal {
 
   #takeTask(entry: Extract<Entry, { host: string }>, key: string): void {
     this.#hasTasks = true
-    // Each item of a loop begins anew.
+    // Each item of a loop has its own `start`.
     if (entry.kind === 'start') this.#started.add(key)
     else if (entry.kind !== 'loop') this.#started.delete(key)
-    // What is written by this very process is never read by it: only what was left is kept.
+    // A process never reads back its own entries, so only those of a resumed run are indexed.
     if (this.isNew) return
     if (entry.kind === 'done') this.#done.set(key, entry)
     else if (entry.kind === 'loop') this.#loops.set(key, entry.sealed)

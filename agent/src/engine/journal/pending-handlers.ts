@@ -1,6 +1,6 @@
-// Handlers that were notified and have not run, kept from run to run of one playbook, or of one
-// play of a role: whoever runs it next pays them first. Each line is the state of one host in one
-// play, the last one holds. Not here: how a run comes to owe handlers (playbook/).
+// Pending handlers: notified, but not yet run. They are stored between runs of a playbook, or of a
+// role's play, so that the next run executes them. Each line is the state of one host in one play;
+// the last one wins.
 import { join } from 'node:path'
 import type { ClusterError } from '../../shared/errors.ts'
 import { openRecord, type RecordFile, recordLines } from '../../shared/sys/append-log.ts'
@@ -33,14 +33,14 @@ export class Owed {
     this.readAgain()
   }
 
-  /** A run beside this one may have paid meanwhile, or come to owe. */
+  /** A concurrent run may have run or added pending handlers in the meantime. */
   readAgain(): void {
     this.#lines.clear()
     for (const line of recordLines(this.#path)) this.#take(JSON.parse(line) as Line)
     for (const line of this.#noted.values()) this.#take(line)
   }
 
-  /** The handlers of a play that each of the hosts owes. */
+  /** The play's pending handlers for each of the hosts. */
   of(play: string, hosts: readonly string[]): Map<string, readonly string[]> {
     const owed = new Map<string, readonly string[]>()
     for (const host of hosts) {
@@ -54,12 +54,12 @@ export class Owed {
     return this.#lines.size === 0
   }
 
-  /** Nobody owes anything any more. */
+  /** Clears all pending handlers. */
   forget(): void {
     for (const { play, host } of this.#lines.values()) this.note(play, host, [])
   }
 
-  /** From now on the host owes these, and no others of the play. */
+  /** Replaces the host's pending handlers for the play. */
   note(play: string, host: string, handlers: readonly string[]): void {
     const before = this.#lines.get(this.#key(play, host))?.handlers ?? []
     if (JSON.stringify(before) === JSON.stringify(handlers)) return
@@ -70,7 +70,7 @@ export class Owed {
     this.#file.append(`${JSON.stringify(line)}\n`)
   }
 
-  /** Leaves one line for each host that owes anything, and no file when none does. */
+  /** Compacts the file to one line per host with pending handlers, or removes it if none has. */
   async close(): Promise<void> {
     if (this.#file === undefined) return
     await this.#file.settled()

@@ -1,5 +1,4 @@
-// The journals of a machine: where they lie, which of them are unfinished, how many are kept. Not
-// here: what stands in one (journal.ts).
+// Stores this machine's journals, finds the unfinished ones, and limits their number.
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind, filesByAge, removeFile } from '../../shared/sys/files.ts'
@@ -50,8 +49,8 @@ export class Runs {
   }
 
   /**
-   * Runs that were stopped in between, the latest last. `onDamaged` hears of journals that cannot be
-   * read, as a full disk or a power cut may have left them without their beginning.
+   * Interrupted runs, the latest last. `onDamaged` is called for unreadable journals: a full disk
+   * or a power cut may have left one without its first entry.
    */
   unfinished(onDamaged: (run: string) => void = () => undefined): Journal[] {
     return this.#names().flatMap((run) => {

@@ -1,6 +1,6 @@
-// Expressions of a role whose value another machine would have to tell, or that is another one at
-// each time of asking: all members have to come to the same tasks. They are found by their text, as
-// a template cannot be rendered here. Not here: tasks (bundle-rules.ts).
+// Finds expressions in a role that depend on another machine, or that differ on each evaluation:
+// all members must derive the same tasks. It matches their text, as templates cannot be rendered
+// here.
 import type { Position } from '../../shared/errors.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
 import { moved } from '../playbook/key-value-args.ts'

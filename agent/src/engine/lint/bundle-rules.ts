@@ -1,5 +1,5 @@
-// What tasks and plays of a role cannot ask of a member that has only itself: other hosts, people,
-// and files that are not in the bundle. Not here: templates (bundle-expressions.ts).
+// Rules for what a role cannot use, because each member runs it alone: other hosts, prompts, and
+// files outside the bundle.
 import { dirname, relative, resolve } from 'node:path'
 import type { Position } from '../../shared/errors.ts'
 import type { MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'

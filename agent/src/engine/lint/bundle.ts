@@ -1,7 +1,6 @@
-// Whether the folder of a role may become a bundle: what a run would refuse, and what no member can
-// do. Each walks the play by itself, and has nothing but the bundle, signed records and the
-// cluster's configuration. Not here: rules for tasks (bundle-rules.ts), and for templates
-// (bundle-expressions.ts).
+// Checks whether a role's folder may become a bundle: it finds what a run would reject, and what no
+// member can do. Each member executes the play itself, with only the bundle, signed records and the
+// cluster's configuration.
 
 import { join, relative, resolve } from 'node:path'
 import { ClusterError, formatWhere, type Position } from '../../shared/errors.ts'
@@ -66,7 +65,7 @@ function treeOf(file: string, content: Buffer): YamlNode[] {
   try {
     return parseYaml(decodeText(content, file), file)
   } catch (error) {
-    // Told with the other mistakes.
+    // Reported with the other load errors.
     if (error instanceof ClusterError) return []
     throw error
   }

@@ -1,5 +1,5 @@
-// Rules about what tasks call: commands that a module replaces, shells that nothing needs, files
-// without a mode, versions that move. Not here: names and conditions (task-rules.ts).
+// Rules about what tasks call: commands that a module replaces, unnecessary shells, files without a
+// mode, unpinned versions.
 import type { ScalarNode } from '../../shared/yaml/node.ts'
 import type { Draft } from './finding.ts'
 import {

@@ -1,5 +1,4 @@
-// What lint has to say about a place in a file, and the change to the text that would mend it.
-// Not here: how findings are shown (cli/tools/lint.ts).
+// A lint finding: its location, its message, and the edit that would fix it.
 import type { ErrorCode, Position } from '../../shared/errors.ts'
 
 export type Severity = 'error' | 'warning' | 'info'

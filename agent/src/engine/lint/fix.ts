@@ -1,5 +1,5 @@
-// Mends a file by the edits of findings: whole or not at all, everything else byte for byte. The
-// result must still be YAML; what would not be is left as it was. Not here: what can be mended.
+// Applies the findings' edits to a file, atomically, and preserves all other bytes. If the result
+// would not be valid YAML, the text is left unchanged.
 import { ClusterError } from '../../shared/errors.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import type { Edit } from './finding.ts'

@@ -1,5 +1,5 @@
-// Files and folders looked over: every mistake that a run would refuse, then the rules. What a
-// comment "# noqa RULE" or the settings pass over is left out. Not here: rules (*rules.ts), showing.
+// Lints files and folders: first the errors that a run would reject, then the rules. Findings
+// suppressed by "# noqa RULE" or by the settings are omitted.
 import { basename, dirname, join, resolve } from 'node:path'
 import { ClusterError, isPosition } from '../../shared/errors.ts'
 import { fileKind, listFolder, readText } from '../../shared/sys/files.ts'

@@ -1,6 +1,5 @@
-// All mistakes of a playbook or a file of tasks, not only the first: what is wrong is cut out of
-// the tree and the rest is read again, until nothing is refused. What follows only from the cut is
-// not told. Not here: what is refused (playbook/).
+// Finds all load errors of a playbook or task file, not only the first. It removes the faulty node
+// from the tree and loads again until that succeeds. Errors caused by a removal are not reported.
 import { resolve } from 'node:path'
 import { ClusterError, isPosition, type Position } from '../../shared/errors.ts'
 import type { MappingEntry, MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'

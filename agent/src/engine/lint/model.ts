@@ -1,5 +1,5 @@
-// Plays and tasks as lint sees them: out of the nodes of YAML, whatever else may be wrong with
-// them, with the places of keys. Not here: plays that can be run (engine/playbook/parse.ts).
+// Lint's model of plays and tasks, with the locations of keys. It is built directly from YAML
+// nodes, so it tolerates other errors in them.
 
 import type { MappingEntry, MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import type { Module } from '../modules/common/module.ts'

@@ -1,5 +1,4 @@
-// Rules about plays, names of variables and roles, and what notifies whom across files. Not here:
-// single tasks (task-rules.ts).
+// Rules about plays, names of variables and roles, and notifications of handlers across files.
 import { basename, dirname } from 'node:path'
 import type { Position } from '../../shared/errors.ts'
 import type { MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'

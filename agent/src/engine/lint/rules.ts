@@ -1,6 +1,5 @@
-// The table of rules: names as ansible-lint has them where it has the rule, so that comments in
-// files and habits go on working. docs/reference/lint.md is made of it. Not here: the checks
-// (*rules.ts).
+// The table of rules. They use ansible-lint's names where it has the same rule, so that existing
+// `noqa` comments keep working. docs/reference/lint.md is generated from it.
 import type { Severity } from './finding.ts'
 
 export interface Rule {
@@ -11,7 +10,7 @@ export interface Rule {
   readonly hint: string
   /** Only when it is asked for. */
   readonly isOptional?: boolean
-  /** `--fix` may mend what it finds. */
+  /** `--fix` can correct this rule's findings. */
   readonly isFixable?: boolean
 }
 

@@ -1,5 +1,4 @@
-// Rules about single tasks: names, order, loops, conditions, what is ignored and what is told.
-// Not here: commands and files (command-rules.ts).
+// Rules about single tasks: names, order, loops, conditions, ignored errors and logging.
 
 import type { MappingEntry, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { BRINGING } from '../playbook/builtin-actions.ts'
@@ -53,7 +52,7 @@ const conditions: TaskRule = (task) => {
     .map(scalarOf)
     .filter((scalar) => scalar !== undefined)
     .filter(({ value }) => typeof value === 'string')
-  // Braces inside of a condition are a mistake, which is told as such.
+  // Braces in the middle of a condition are reported separately, as an error.
   const braced = nodes
     .filter(({ text }) => innerOf(text) !== undefined)
     .toSorted((a, b) => a.at.line - b.at.line || a.at.column - b.at.column)
@@ -61,7 +60,7 @@ const conditions: TaskRule = (task) => {
   if (first === undefined) return nodes.flatMap(condition)
   const [edit, ...also] = braced.flatMap((node) => bracelessEdit(node) ?? [])
   const at = first.textAt ?? first.at
-  // One finding for all conditions of a task: who mends one of them mends them all.
+  // One finding for all conditions of a task, so that they are fixed together.
   const found = { rule: 'no-jinja-when', at, ...(edit === undefined ? {} : { edit, also }) }
   return [found, ...nodes.flatMap(condition)]
 }
@@ -154,7 +153,7 @@ const handlerLike: TaskRule = ({ node, isHandler }) => {
 const becoming: TaskRule = ({ node, play }) => {
   const user = entryOf(node, 'become_user')
   if (user === undefined || entryOf(node, 'become') !== undefined) return []
-  // A play or block around it may become; only a play is looked at, and a file of tasks has none.
+  // An enclosing play or block may set `become`. Only the play is checked; a task file has none.
   if (play === undefined || entryOf(play, 'become') !== undefined) return []
   return [{ rule: 'partial-become', at: user.key.at }]
 }

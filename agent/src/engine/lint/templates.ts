@@ -1,5 +1,4 @@
-// Mistakes in the template files that tasks name, found without rendering them. Not here: templates
-// within playbooks, which are checked when those are read (engine/playbook/syntax-check.ts).
+// Mistakes in the template files that tasks name, found without rendering them.
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind, readText } from '../../shared/sys/files.ts'

@@ -1,5 +1,4 @@
-// Rules about the text itself: spaces, tabs, ends of lines, how truths and templates are written.
-// Not here: what tasks mean.
+// Rules about the text itself: spaces, tabs, line endings, how booleans and templates are written.
 import { Template } from '../../shared/value/value.ts'
 import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import type { Draft } from './finding.ts'

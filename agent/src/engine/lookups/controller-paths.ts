@@ -1,5 +1,5 @@
-// The filters and tests that look at paths of the controller. Runs started by a person have them;
-// roles that cluster members apply do not, as every member would get another answer.
+// The filters and tests that inspect paths on the controller. Runs started by a person have them;
+// roles that cluster members apply do not, as every member would get a different answer.
 import { basename, dirname, join, resolve } from 'node:path'
 import { accountHome, environment, homeFolder } from '../../shared/sys/env.ts'
 import { fileIdentity, fileKind, isLink, readFile, realPath } from '../../shared/sys/files.ts'

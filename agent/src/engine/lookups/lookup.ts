@@ -1,5 +1,5 @@
 // Lookups that reach outside the templates: a table of names, and what each may use. Pure ones are
-// the template engine's own (template/lookups). Not here: the lookups themselves.
+// the template engine's own (template/lookups).
 
 import { join, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
@@ -25,7 +25,7 @@ export interface LookupRun {
   readonly sources: Sources
   readonly isCheck: boolean
   readonly managed: string | undefined
-  /** The folder of the playbook, where programs start and passwords are kept. */
+  /** The folder of the playbook, where programs start and passwords are stored. */
   readonly folder: string
   readonly random: () => number
   readonly hostsOf: (patterns: readonly string[], at: Position) => readonly string[]

@@ -1,5 +1,4 @@
-// The lookup password: a random one, kept in a file of the controller so that the next run has the
-// same. Not here: how a password is hashed (engine/template/filters/password.ts).
+// The `password` lookup: a random password, stored in a file on the controller for later runs.
 import { dirname, isAbsolute, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { makeFolders, readTextIfThere, writeAtomic } from '../../shared/sys/files.ts'

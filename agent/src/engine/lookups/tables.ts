@@ -1,4 +1,4 @@
-// Lookups in files that hold many values: csvfile, ini and properties. Not here: finding the file.
+// Lookups in files that hold many values: csvfile, ini and properties.
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { decodeAs } from '../../shared/text/codecs.ts'

@@ -1,5 +1,5 @@
 // The list of modules. A module is one file and one line here; docs, completion, lint and the
-// editor's schema follow. Not here: `meta`, includes and imports, which are the play's own.
+// editor's schema follow.
 
 import { authorizedKey } from './accounts/authorized-key.ts'
 import { getent } from './accounts/getent.ts'

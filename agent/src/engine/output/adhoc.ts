@@ -1,5 +1,5 @@
 // The results of one module on hosts, without a playbook around them, in the form that users of
-// ad-hoc commands know: `node1 | CHANGED | rc=0 >>` and the output below it. Not here: playbooks.
+// ad-hoc commands know: `node1 | CHANGED | rc=0 >>` and the output below it.
 
 import { isDict, type Value } from '../../shared/value/value.ts'
 import type { RunEvent } from '../run/events/events.ts'

@@ -1,4 +1,4 @@
-// Colours, where a person is looking. Not here: what is coloured how.
+// Colours for terminal output.
 import { styleText } from 'node:util'
 
 export type Colour = 'green' | 'yellow' | 'red' | 'cyan' | 'blue' | 'magenta' | 'dim'

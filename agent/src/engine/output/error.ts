@@ -1,5 +1,5 @@
 // How an error is shown: what, where with the line and a caret, and what to do. All errors of the
-// command line are worded here. Not here: results of tasks (text.ts).
+// command line are worded here.
 
 import {
   ClusterError,

@@ -1,5 +1,5 @@
 // Text from hosts made safe for a terminal: what would move the cursor, change colours or turn the
-// writing direction is shown as its code instead. Not here: quoting for shells or files.
+// writing direction is shown as its code instead.
 
 /**
  * C0 and C1 controls but newline and tab, the marks and overrides of direction (U+061C, U+200E..F,

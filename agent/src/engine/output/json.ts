@@ -1,5 +1,5 @@
 // A run as JSON: one document in the shape of Ansible's json callback (plays, tasks, hosts, stats),
-// or one event a line. Our own fields stand under `cluster_os`. Secrets are kept out.
+// or one event a line. Our own fields are under `cluster_os`. Secrets are redacted.
 
 import { type Plain, toPlain } from '../../shared/value/plain-json.ts'
 import { isDict, Unknown, type Value } from '../../shared/value/value.ts'

@@ -1,5 +1,5 @@
-// How long tasks took: for each the longest of its hosts, which is what a run waits for, the
-// slowest first. Not here: the clock; durations come with the events.
+// Task durations, the slowest first. Each is that of the task's slowest host, which is what a run
+// waits for.
 import type { RunEvent } from '../run/events/events.ts'
 import { escapeLine } from './escape.ts'
 

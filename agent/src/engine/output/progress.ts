@@ -1,5 +1,5 @@
-// Signs of life where no terminal is: a line for each task that runs for long, after half a minute
-// and then after twice as long each time. Not here: the live line of a terminal (status-line.ts).
+// Progress output without a terminal: a line for each long-running task, after half a minute and
+// then at doubling intervals.
 
 import type { Clock } from '../../shared/sys/clock.ts'
 import type { RunEvent } from '../run/events/events.ts'

@@ -1,5 +1,5 @@
-// The line at the bottom of a terminal that tells what runs now and for how long; wiped before
-// anything else is written. Not here: results (text.ts).
+// The line at the bottom of a terminal that shows what is running and for how long. It is erased
+// before any other output.
 
 import type { Clock } from '../../shared/sys/clock.ts'
 import type { RunEvent } from '../run/events/events.ts'

@@ -1,6 +1,5 @@
 // A run as lines of text, in the form that Ansible's users know: PLAY, TASK, one line a host, the
-// recap. Unknown has its own word and colour. Not here: the live line at the bottom
-// (status-line.ts).
+// recap. Unknown has its own word and colour.
 import { createTwoFilesPatch } from 'diff'
 import { formatWhere } from '../../shared/errors.ts'
 import { type Plain, toPlain } from '../../shared/value/plain-json.ts'
@@ -168,7 +167,7 @@ function itemText(label: Value, isNoLog: boolean): string {
 const CENSORED =
   "the output has been hidden due to the fact that 'no_log: true' was specified for this result"
 
-/** A result as JSON, without what repeats itself; secrets are kept out. */
+/** A result as JSON, without redundant fields and with secrets redacted. */
 function dump(result: TaskResult, isSpoken = false): string {
   if (result.isNoLog)
     return JSON.stringify({ censored: CENSORED, changed: result.status === 'changed' })

@@ -1,4 +1,4 @@
-// A difference as the lines of a patch, for a plan. Not here: colours (engine/output/text.ts).
+// Formats a diff as the lines of a patch, for a plan.
 import { createTwoFilesPatch } from 'diff'
 import { Unknown } from '../../shared/value/value.ts'
 import type { Diff } from '../modules/common/module.ts'

@@ -1,5 +1,5 @@
-// Digests of what a plan rests on. What may be secret is stretched first: a short password cannot
-// be found again by trying. Not here: what is digested.
+// Digests of a plan's inputs. Possible secrets go through key stretching first, so that a short
+// password cannot be found by brute force.
 
 import { createHash, scryptSync } from 'node:crypto'
 import { LargeFile } from '../../shared/sys/large-files.ts'

@@ -1,6 +1,5 @@
-// A run that is kept to its plan: each task is held against what was planned for it before it does
-// anything, and a host on which one differs is left alone from then on, whatever rescues it. Not
-// here: what is compared beforehand (staleness.ts).
+// Enforces a plan during a run. Each task is compared with the plan before it changes anything.
+// After a mismatch the host is not touched again, not even by a `rescue` block.
 import { ClusterError } from '../../shared/errors.ts'
 import type { Value } from '../../shared/value/value.ts'
 import type { Outcome } from '../modules/common/module.ts'

@@ -1,6 +1,5 @@
-// Facts as far as a plan can rest on them: what moves by itself (clocks, free memory, the port that
-// a connection came from) is left out. What a task makes of such a fact shows in its changes. Not
-// here: gathering them (facts/).
+// The facts that a plan depends on. Volatile ones (clocks, free memory, the connection's source
+// port) are omitted; if a task uses one, that shows in its changes.
 import { isDict, type Value } from '../../shared/value/value.ts'
 import { isSecretName } from '../vault/secret-names.ts'
 import { canonical, shortDigest, written } from './digest.ts'

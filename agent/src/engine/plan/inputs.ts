@@ -1,6 +1,5 @@
-// What a plan rests on at the controller: authors' files, the inventory's hosts, groups and
-// variables, the extra variables. Private-looking variables are part of the whole digest only. Not
-// here: what hosts were asked (recording-host.ts).
+// A plan's inputs on the controller: authors' files, the inventory's hosts, groups and variables,
+// the extra variables. Private-looking variables are part of the whole digest only.
 
 import type { LargeFile } from '../../shared/sys/large-files.ts'
 import type { Value } from '../../shared/value/value.ts'

@@ -1,6 +1,5 @@
-// What a task is about to do, as data: its changes by what they leave behind, with digests. A field
-// that check mode cannot know is left open, and the run may fill it. Not here: who judges
-// (enforce.ts).
+// A task's planned changes as data: their effects, with digests. A field that check mode cannot
+// know is left open, and may have any value in the run.
 
 import type { LargeFile } from '../../shared/sys/large-files.ts'
 import { type Plain, toPlain } from '../../shared/value/plain-json.ts'

@@ -1,5 +1,5 @@
-// A prediction being made into a plan: it watches what hosts are asked and what tasks are about to
-// do, and listens to what the run tells. Not here: the run itself, which is one of check mode.
+// Records a check-mode run as a plan: the queries to hosts, the tasks' planned changes, and the
+// run's events.
 import { formatWhere } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
 import { isDict, type Value } from '../../shared/value/value.ts'
@@ -139,7 +139,8 @@ function stepOf(info: TaskInfo, intents: readonly Intent[], event: ResultEvent):
   }))
   return {
     id: info.id,
-    // Its author wrote it to be read: "Secret file" tells none. Known secrets are hidden in the whole.
+    // A name such as "Secret file" reveals no secret. Known secrets are redacted from the whole
+    // plan.
     name: info.name,
     action: info.action,
     at: formatWhere(info.at),

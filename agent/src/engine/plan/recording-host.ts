@@ -1,7 +1,6 @@
-// A machine that notes what it is asked and what it answers, in words short enough for a plan: what
-// a plan rests on. Times, inodes and sizes are left out, for they move without anything having been
-// decided by them; whatever they do decide shows in the changes. Not here: comparing
-// (staleness.ts).
+// A host that records its queries and their answers in short form, as a plan's preconditions.
+// Times, inodes and sizes are omitted, because they often change without affecting any decision;
+// when they do affect one, that shows in the changes.
 
 import { Unknown } from '../../shared/value/value.ts'
 import type { Change } from '../host/change.ts'
@@ -25,7 +24,7 @@ import { NONE, SHOWN_CHARS_MAX } from './schema.ts'
 /** Takes a question and its answer. */
 export type Note = (question: string, answer: string) => void
 
-/** A clock answers anew each time. */
+/** The output of `date` differs every time. */
 const CLOCK = /^(LC_ALL=C )?date /
 
 export class AskedHost implements Host {
@@ -198,7 +197,7 @@ function packagesDigest(installed: ReadonlyMap<string, PackageState>): string {
   return shortDigest(lines.toSorted().join('\n'))
 }
 
-/** Times as find prints them move by looking. */
+/** File times as `find` prints them. Merely reading a file can change them. */
 const FILE_TIME = /\b\d{9,10}\.\d{9,10}\b/g
 
 function execWords({ rc, stdout }: ExecResult): string {

@@ -1,5 +1,4 @@
-// Installed packages that note which of them were asked for, so that a plan rests on those alone.
-// Not here: how packages are listed (engine/host/remote-host.ts).
+// Records which installed packages were queried, so that a plan depends only on those.
 import type { PackageState } from '../host/host.ts'
 import { NONE } from './schema.ts'
 

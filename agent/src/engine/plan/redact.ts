@@ -1,5 +1,4 @@
-// What looks private and therefore does not stand in a plan: keys, passwords, tokens. Not here:
-// vault secrets and results under no_log, which are known to be secret; this catches the rest.
+// Redacts anything that looks private from a plan: keys, passwords, tokens.
 import { isSecretName } from '../vault/secret-names.ts'
 
 export const HIDDEN = '<hidden>'
@@ -16,7 +15,7 @@ const CRYPT = /\$(?:1|2[abxy]?|5|6|y|gy|7)\$[./A-Za-z0-9$=,+-]{8,}/g
 /** Longer texts are files of programs, and looking through them costs more than it finds. */
 const LOOKED_AT_CHARS_MAX = 256 * 1024
 
-/** Whether a text holds what may not be found again by trying: known secrets, or private looks. */
+/** Whether a text needs brute-force protection: it has a known secret, or looks private. */
 export type Secrecy = (text: string) => boolean
 
 /** `hide` takes known secrets out of a text. */
@@ -29,7 +28,7 @@ export function withoutPrivate(text: string): string {
   return withoutSettings(text.replace(PEM, `$1\n${HIDDEN}\n$2`)).replace(CRYPT, HIDDEN)
 }
 
-/** With a blank alone behind it, a word that goes on after the telling part is one of a sentence. */
+/** A word that continues past its secret-sounding part, followed by just a space, is prose. */
 function withoutSettings(text: string): string {
   let made = ''
   let at = 0

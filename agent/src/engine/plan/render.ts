@@ -1,5 +1,5 @@
 // A plan as a person reads it: a tree by host of what would be done, with diffs, with handlers and
-// the chain of what causes them, and with unknowns in their own colour. Not here: making it.
+// the chain of what causes them, and with unknowns in their own colour.
 
 import type { Colour, Paint } from '../output/color.ts'
 import { escapeLine, escapeText } from '../output/escape.ts'
@@ -19,7 +19,7 @@ const CAUSES_MAX = 20
 export interface TreeOptions {
   readonly paint: Paint
   readonly hasDiffs: boolean
-  /** Of -v: what stays as it is is told too. */
+  /** With -v: also show what does not change. */
   readonly isWhole: boolean
 }
 

@@ -1,5 +1,4 @@
-// What stands in a plan file, as types and as the schema that reads it back. Not here: how it comes
-// to be (record.ts) and how it is kept to (enforce.ts).
+// The contents of a plan file, as types and as the schema that reads it back.
 import * as z from 'zod'
 import { ClusterError } from '../../shared/errors.ts'
 import { readText, writeAtomic } from '../../shared/sys/files.ts'
@@ -10,12 +9,12 @@ export const FORMAT = 'cluster-os plan 1'
 /** What a plan says of what is not there. */
 export const NONE = 'none'
 
-/** What is longer is told by a digest, or cut: a plan is read by people, a line for each. */
+/** Longer values are truncated or shown as a digest, so that each fits on a readable line. */
 export const SHOWN_CHARS_MAX = 60
 
 export const NEW_PLAN_HINT = 'make one: cluster-os plan PLAYBOOK -i INVENTORY -o FILE'
 
-/** Only its owner may read it: it tells what stands on machines. */
+/** Only its owner may read a plan, as it reveals the contents of hosts. */
 const PLAN_MODE = 0o600
 
 const texts = z.record(z.string(), z.string())
@@ -43,7 +42,7 @@ const intent = z.strictObject({
   changes: z.array(change),
   /** A command that ran, or would have to, by digest. */
   command: z.string().optional(),
-  /** Whether it counts as a change, where that is not told by the changes. */
+  /** Whether the task counts as changed, where its changes do not imply that. */
   isChanged: z.boolean().optional(),
   /** The way it ends, when it does nothing. */
   end: z.enum(['failure', 'skipped']).optional(),

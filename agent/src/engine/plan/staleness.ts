@@ -1,5 +1,5 @@
 // What differs between a plan and the same plan made now, named for people: the playbook's files,
-// the inventory, what hosts answer, what tasks would do. Not here: refusing (cli/run/apply.ts).
+// the inventory, what hosts answer, what tasks would do.
 import { canonical } from './digest.ts'
 import {
   type Intent,
@@ -21,7 +21,7 @@ export interface Moved {
   readonly now: string
 }
 
-/** What moved at the controller: told before any host is asked. */
+/** The inputs that changed on the controller. They are reported before any host is contacted. */
 export function movedBasis(before: Plan, now: Omit<Plan, 'hosts' | 'machines' | 'facts'>): Moved[] {
   const moved: Moved[] = []
   const add = (where: string, what: string, was: string, is: string): void => {

@@ -1,5 +1,5 @@
 // A task's action: which module, and its arguments as they were written. Names and values that
-// need no host are checked here. Not here: keywords (parse.ts).
+// need no host are checked here.
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
@@ -36,7 +36,7 @@ interface ActionSource {
   readonly level: Level
 }
 
-/** Modules of Ansible's own collection that are not here yet: told apart from a slip. */
+/** Ansible's built-in modules that are not implemented, listed to distinguish them from typos. */
 const MISSING_MODULES = new Set('debconf dnf5 expect mount_facts subversion sysvinit'.split(' '))
 
 /** The short name of an action: fully qualified names of Ansible's own collection are cut. */

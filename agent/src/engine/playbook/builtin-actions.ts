@@ -1,6 +1,4 @@
-// Actions of the play itself, which no module does: steps of the run and files of tasks. A table,
-// as that of the modules is. Not here: what they do (engine/run/strategy/linear.ts, compile.ts,
-// engine/run/includes/include.ts).
+// The table of built-in actions, which are not modules: they control the run or include task files.
 
 /** Actions whose tasks are found when a host comes to them. */
 export const INCLUDES: readonly string[] = ['include_tasks', 'include_role']

@@ -1,7 +1,5 @@
 // Plays made ready to run: imports and roles put in, keywords inherited, every task given its place
-// in the order of the play. Reads authors' files and nothing else. Not here: what keywords mean
-// while a play runs (engine/run/task-loop.ts), and includes, which are compiled when a host comes
-// to them.
+// in the order of the play. Reads authors' files and nothing else.
 
 import { dirname, join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
@@ -98,7 +96,7 @@ export function compilePlay(written: PlayNode, context: PlayContext): Play {
   }
 }
 
-/** Files whose names are written out are read now, so that what is wrong with them is told first. */
+/** Files with literal names are read now, so that their errors are reported early. */
 function staticVarsFiles(
   files: readonly Placed[],
   { sources, folder }: PlayContext,

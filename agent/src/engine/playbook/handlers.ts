@@ -1,17 +1,16 @@
-// The handlers of a play and what notifies them. Those of roles that are included come after the
-// play's own, in the order in which the includes stand. Pure; not here: when they run
-// (engine/run/strategy/linear.ts).
+// The handlers of a play and what notifies them. Handlers of included roles come after the play's
+// own, in the order of the includes. Pure functions.
 import { listOf } from './inherit.ts'
 import { comparePaths, type Task, taskTitle } from './model.ts'
 import type { HandlerNames, Outcome, Policy } from './steps.ts'
 
 /**
- * Handlers that a host has to run, by their keys; maybe where check mode cannot tell. What an
- * earlier run has left is owed: not due before this run has come to where it was notified.
+ * The handlers that a host has to run, by key. `maybe`: check mode cannot predict it. `owed`:
+ * pending from an earlier run, and not due until this run reaches the task that notified it.
  */
 export type Notified = Map<string, 'yes' | 'maybe' | 'owed'>
 
-/** The section of the flush after a play's tasks: all that is owed is due from there on. */
+/** The section of the flush after a play's tasks: all pending handlers are due from there on. */
 export const AFTER_TASKS = 5
 
 export function isDue(state: 'yes' | 'maybe' | 'owed' | undefined): boolean {
@@ -68,7 +67,7 @@ export class Handlers {
     }
   }
 
-  /** A task that is done notifies its handlers; one that is as wanted those that are owed. */
+  /** A changed task notifies its handlers; an unchanged one only those that are pending. */
   pass(notified: Notified, host: string, task: Task, outcome: Passed): void {
     const state = outcome.status === 'unknown' ? 'maybe' : 'yes'
     for (const name of outcome.notify) {

@@ -1,5 +1,5 @@
 // Tasks that a play has without its author writing them: gathering facts, flushing handlers, and
-// the check of a role's arguments. Not here: what an author wrote (compile.ts).
+// the check of a role's arguments.
 
 import type { Position } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'

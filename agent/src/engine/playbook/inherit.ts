@@ -1,5 +1,5 @@
 // How keywords pass from plays and blocks to the tasks within: overridden, joined or not at all, as
-// the table says. Not here: the tree they pass through (compile.ts).
+// the table says.
 import type { Position } from '../../shared/errors.ts'
 import { keyText } from '../../shared/value/plain-json.ts'
 import { isDict, Template, type Value } from '../../shared/value/value.ts'

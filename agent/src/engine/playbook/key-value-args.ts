@@ -1,5 +1,5 @@
-// The old spelling of arguments: `src=a dest="b c" mode=0644`, cut where a shell would, but not
-// inside `{{ }}`; the escapes of the values are Python's. Not here: which arguments a module has.
+// Parses the legacy argument syntax: `src=a dest="b c" mode=0644`, cut where a shell would, but not
+// inside `{{ }}`; the escapes of the values are Python's.
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { characterOf, LETTERS } from '../../shared/value/escapes.ts'
 import { authored, type Value } from '../../shared/value/value.ts'
@@ -8,7 +8,7 @@ import type { Placed } from './model.ts'
 interface Word {
   readonly text: string
   readonly offset: number
-  /** The blanks and newlines behind it. */
+  /** The whitespace that follows the word. */
   readonly space: string
 }
 
@@ -16,7 +16,7 @@ interface Word {
 const TOKENS =
   /\s+|\{\{(?:'[^']*'|"[^"]*"|[^'"])*?\}\}|\{\{[\s\S]*?\}\}|\{%-?\s*raw\s*-?%\}[\s\S]*?endraw\s*-?%\}|\{%[\s\S]*?%\}|\{#[\s\S]*?#\}|\\["']|[^\s"'\\{]+|[\s\S]/g
 
-/** Words with their offsets, quotes and escapes kept. */
+/** Splits into words with their offsets, preserving quotes and escapes. */
 function cut(text: string, at: Position): Word[] {
   const found: Word[] = []
   let begin: number | undefined

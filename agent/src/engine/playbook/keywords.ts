@@ -1,6 +1,5 @@
-// The table of keywords: where each may stand, what it takes, how it is inherited. Parser, docs,
-// lint, the editor's schema and completion read it; a keyword is added by adding a row. Not here:
-// what keywords do (compile.ts, engine/run/task-loop.ts).
+// The table of keywords: where each may appear, what it takes, how it is inherited. Parser, docs,
+// lint, the editor's schema and completion read it; a keyword is added by adding a row.
 import { ORDERS, STRATEGIES } from './steps.ts'
 
 export type Level = 'play' | 'block' | 'task' | 'handler' | 'role'

@@ -1,5 +1,5 @@
 // A playbook file and all it imports, compiled to plays. Everything that can be refused without a
-// host is refused here. Not here: running them (engine/run/playbook-run.ts).
+// host is refused here.
 
 import { dirname, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'

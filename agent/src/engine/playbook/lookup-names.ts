@@ -26,7 +26,7 @@ export function isIoLookup(name: string): name is IoLookupName {
   return IO_LOOKUPS.includes(name as IoLookupName)
 }
 
-/** Why a lookup that Ansible has is not here. */
+/** Why a lookup that Ansible has is not supported. */
 const REFUSED: Readonly<Record<string, string>> = {
   config: 'settings of ansible are not those of cluster-os: write the value as a variable',
 }

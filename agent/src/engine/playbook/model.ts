@@ -1,5 +1,4 @@
 // What a playbook is once it has been read: plays, blocks and tasks as plain data with positions.
-// Not here: how YAML is read (parse.ts), how imports and roles are put in (compile.ts).
 
 import type { ClusterError, Position } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
@@ -122,7 +121,7 @@ export interface Task {
   readonly spelling: string
   /** Undefined for actions of the play itself (meta, includes). */
   readonly module: Module | undefined
-  /** What a host is told that comes to a task whose module is not here. */
+  /** The error for a host that reaches a task whose module is not available. */
   readonly missing?: ClusterError | undefined
   readonly args: Arguments
   /** The task's own and inherited ones; extending keywords are lists, outermost first. */
@@ -139,11 +138,11 @@ export interface Task {
   readonly isImplicit?: boolean
   /** The same for a handler of a role that is mentioned again. */
   readonly sameAs?: string
-  /** Told by the play's list of handlers. */
+  /** Assigned by the play's list of handlers. */
   readonly handlerKey?: string
   /** Reads other hosts, or runs on another: never ahead of the others. */
   readonly isGated: boolean
-  /** Folders that author's files are looked for in, the first wins. */
+  /** The folders to search for the playbook's files; the first match wins. */
   readonly searchFolders: readonly string[]
   /** What the tasks of an include inherit; undefined for other tasks. */
   readonly around: Inherited | undefined

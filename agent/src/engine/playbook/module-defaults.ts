@@ -1,5 +1,4 @@
-// module_defaults: arguments that tasks of a module get where they do not give them. Not here: how
-// the keyword passes to tasks within (inherit.ts).
+// module_defaults: default arguments for the tasks that use a module.
 
 import { ClusterError } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'

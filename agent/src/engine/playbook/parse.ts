@@ -1,6 +1,5 @@
-// Plays, blocks and tasks out of YAML. Every name is looked up in the keyword table or the list of
-// modules; what is not known or not supported is refused at its place. Not here: files that
-// imports and roles name (compile.ts).
+// Parses plays, blocks and tasks from YAML. Every name is looked up in the keyword table or the
+// list of modules; what is not known or not supported is refused with its location.
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'

@@ -1,6 +1,5 @@
-// The roles of a play in their order: each after those that it depends on, and what is mentioned
-// twice told apart from what is the same. Not here: how a role is read (roles.ts), and its tasks
-// (compile.ts).
+// Orders a play's roles, each after its dependencies, and decides whether two mentions of a role
+// are duplicates.
 import { dirname, join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { repr } from '../../shared/value/python.ts'
@@ -27,7 +26,7 @@ interface RoleWish {
   readonly isPublic?: boolean | undefined
   /** False: its arguments are not checked. */
   readonly isValidated?: boolean
-  /** Variables of the loop that an include stands in, which tell its roles apart. */
+  /** The loop variables of an include, which distinguish its instances of a role. */
   readonly loop?: ReadonlyMap<string, Value>
 }
 

@@ -1,5 +1,4 @@
-// A role's folder, read: tasks, handlers, defaults, vars and what it depends on. Not here: where
-// its tasks stand in a play (compile.ts).
+// Reads a role's folder: tasks, handlers, defaults, vars and what it depends on.
 import { basename, dirname, join, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { fileKind, listFolder, readTextIfThere } from '../../shared/sys/files.ts'

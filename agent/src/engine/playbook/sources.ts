@@ -1,5 +1,5 @@
-// The author's files behind a run: read once, found by Ansible's search order, and looked through
-// for the facts they use. Not here: what stands in them (parse.ts).
+// The author's files behind a run: read once, found by Ansible's search order, and scanned for the
+// facts they use.
 
 import { isAbsolute, join, relative, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
@@ -22,7 +22,7 @@ import { hasTemplatedTags, renderStatic, staticLayers, withRenderedTags } from '
 
 export interface SourceOptions {
   readonly extraVars: ReadonlyMap<string, Placed>
-  /** Folders that roles are looked for in, after those beside the playbook. */
+  /** Folders to search for roles, after those beside the playbook. */
   readonly rolesPath: readonly string[]
   /** Whether plays gather facts that do not say so; true unless given. */
   readonly isGatheringImplicit?: boolean
@@ -40,7 +40,7 @@ export interface SourceOptions {
   readonly keyring?: Keyring
   /** Reads a file's documents in place of `read`, or changes them. */
   readonly readTree?: (path: string, read: () => YamlNode[]) => YamlNode[]
-  /** Told of each file that is read, as it lies there. */
+  /** Called with the raw content of each file that is read. */
   readonly onRead?: (path: string, content: Buffer | LargeFile) => void
 }
 

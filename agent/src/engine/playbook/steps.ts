@@ -1,5 +1,5 @@
-// What goes into the order of a play and what comes out of it: the words that
-// engine/run/strategy/linear.ts and those who drive it share. Not here: the order itself.
+// The inputs and effects of a play's state machine: the types that engine/run/strategy/linear.ts
+// shares with its callers.
 import type { Item, Task } from './model.ts'
 
 export type Status = 'ok' | 'changed' | 'skipped' | 'failed' | 'unreachable' | 'unknown'
@@ -12,7 +12,7 @@ export interface Outcome<R> {
   readonly notify: readonly string[]
   /** Tasks that an include brought. */
   readonly included?: readonly Item[]
-  /** Handlers of roles that an include brought, told apart by a key: each is taken once. */
+  /** Handlers of included roles, keyed so that each is added once. */
   readonly handlers?: ReadonlyMap<string, readonly Task[]>
   readonly result: R
 }
@@ -30,7 +30,7 @@ export type Effect<R> =
       readonly kind: 'run'
       readonly host: string
       readonly task: Task
-      /** A handler that check mode cannot tell to be notified. */
+      /** Check mode cannot predict whether this handler is notified. */
       readonly isMaybe: boolean
       /** All hosts have come here already: the task need not ask. */
       readonly isReleased: boolean
@@ -60,7 +60,7 @@ export type Effect<R> =
 
 /**
  * How hosts wait for each other. linear: for every task that changes something. free: never.
- * host_pinned: never, and a host is begun when another is through.
+ * host_pinned: never, and a host starts when another has finished.
  */
 export const STRATEGIES = ['linear', 'free', 'host_pinned'] as const
 export type Strategy = (typeof STRATEGIES)[number]
@@ -84,17 +84,17 @@ export interface Policy {
   readonly anyErrorsFatal: boolean
   /** The play ends when a larger share of its hosts than this is lost. */
   readonly maxFailPercentage: number | undefined
-  /** Of how many hosts that is a share; of those that there are unless told. */
+  /** The number of hosts to which the percentage refers. Default: all hosts given. */
   readonly batchSize?: number
-  /** linear unless told. */
+  /** Default: linear. */
   readonly strategy?: Strategy
   /** Hosts under way at a time, for host_pinned. */
   readonly forks?: number
   /** A failed host still runs the handlers that it has notified. */
   readonly forceHandlers?: boolean
-  /** The truth of a boolean keyword that may be a template; written truths unless told. */
+  /** Evaluates a boolean keyword that may be a template. Default: its literal value. */
   readonly isOn?: (task: Task, keyword: 'run_once' | 'any_errors_fatal') => boolean
-  /** The names of a handler for a host; written ones unless told. */
+  /** A handler's names for a host. Default: its literal names. */
   readonly namesOf?: (handler: Task, host: string) => HandlerNames
 }
 

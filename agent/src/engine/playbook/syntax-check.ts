@@ -1,5 +1,5 @@
-// Templates and expressions of a task, read before anything runs, so that a mistake in them is told
-// at its place and not when a host comes to it. Not here: their values.
+// Parses a task's templates and expressions before anything runs, so that a syntax error is
+// reported with its location, and not only when a host reaches it.
 
 import { isDict, Template, type Value } from '../../shared/value/value.ts'
 import { namesOf } from '../template/dispatch.ts'

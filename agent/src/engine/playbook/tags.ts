@@ -1,5 +1,5 @@
 // Tasks chosen by --tags and --skip-tags, with Ansible's words always, never, tagged, untagged and
-// all. Not here: where tags are written (compile.ts).
+// all.
 import type { Item, Task } from './model.ts'
 
 export interface TagChoice {

@@ -1,5 +1,4 @@
-// The old spelling of loops: with_NAME takes its items from the lookup NAME. Not here: the lookups
-// (lookups/, template/lookups) and the loop itself (engine/vars/loop-items.ts).
+// The legacy loop syntax: with_NAME takes its items from the lookup NAME.
 
 import { ClusterError } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'

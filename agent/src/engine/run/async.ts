@@ -1,6 +1,5 @@
-// Tasks with `async`: their changes and commands are started on the host and looked at from time to
-// time, or left to async_status. Not here: the script that runs them there
-// (engine/host/async-job.ts).
+// Tasks with `async`: their changes and commands are started on the host and polled, or left to
+// async_status.
 
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
@@ -11,7 +10,7 @@ import type { Completion, JobReport, Outcome } from '../modules/common/module.ts
 
 export interface BackgroundWish {
   readonly limitSeconds: number
-  /** Between looks; 0 leaves the job to async_status. */
+  /** The polling interval; 0 leaves the job to async_status. */
   readonly pollSeconds: number
 }
 
@@ -22,14 +21,14 @@ interface Job {
   readonly stepCount: number
 }
 
-/** What a job has said that has said nothing. */
+/** The result fields of a job without output. */
 export const SILENCE = { stdout: '', stdout_lines: [], stderr: '', stderr_lines: [] } as const
 
 /** The jobs of a run. They outlive it on their hosts; what they mean is known only here. */
 export class Jobs {
   readonly #jobs = new Map<string, Job>()
 
-  /** Answers the report of a job that is through, or of one that was left running. */
+  /** Returns the job's report, once it has finished or is left running. */
   async start(
     host: Host,
     outcome: Outcome,

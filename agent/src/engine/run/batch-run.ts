@@ -32,7 +32,7 @@ export interface BatchHosts {
   readonly batch: readonly string[]
   readonly hosts: readonly string[]
   readonly all: readonly string[]
-  /** Tells the batch apart from all others of the command. */
+  /** Unique among the batches of this command. */
   readonly id: string
   survivors(): readonly string[]
   /** The runner on the host itself, or its controller's; undefined where there is none. */
@@ -53,9 +53,9 @@ export class BatchRun {
   /** Handlers of included roles. */
   readonly #brought: Task[] = []
   readonly #durations = new WeakMap<TaskResult, number>()
-  /** Results that a journal told. */
+  /** Results restored from a journal. */
   readonly #restored = new WeakSet<TaskResult>()
-  /** What partners are told, by the result. */
+  /** For each result, the record that is sent to the partner runners. */
   readonly #finished = new WeakMap<TaskResult, Finished>()
   #lastTask: string | undefined
 
@@ -166,7 +166,7 @@ export class BatchRun {
     return { batch: this.#hosts.id, path: task.path, host }
   }
 
-  /** What came of the task before the run was stopped, with all that it left behind. */
+  /** Restores the task's result and its side effects from an interrupted run. */
   #before(host: string, task: Task, started: Started): HostOutcome | undefined {
     const plain = this.#world.options.journal?.done(this.placeOf(host, task), taskTitle(task))
     if (plain === undefined) return undefined
@@ -187,7 +187,7 @@ export class BatchRun {
     report({ kind: 'again', task: this.#announce(task, host), host, isCommand })
   }
 
-  /** Nothing that a signal has ended is through. */
+  /** A task interrupted by a signal is not recorded as finished. */
   #writeDown(host: string, task: Task, record: TaskRecord): void {
     const { journal, signal } = this.#world.options
     if (journal === undefined || signal.aborted) return
@@ -214,7 +214,7 @@ export class BatchRun {
     })
   }
 
-  /** Tells of a task once, when the first host comes to it. */
+  /** Announces a task once, when the first host reaches it. */
   #announce(task: Task, host: string): TaskInfo {
     const info = this.info(task, host)
     const place = task.path.join('.')
@@ -382,7 +382,7 @@ function refusedOutcome(): HostOutcome {
   return { status: 'skipped', isIgnored: false, notify: [], result }
 }
 
-/** Actions of the play itself are told only where a condition left them out, or where they fail. */
+/** `meta` actions are reported only if a condition skipped them, or if they fail. */
 function isSilent(task: Task, status: Status): boolean {
   if (task.action.value !== 'meta' || status === 'failed') return false
   const word = keyText(task.args.free?.value ?? null)

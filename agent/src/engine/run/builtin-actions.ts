@@ -1,6 +1,5 @@
-// What the play's own actions do that concern more than their host: hosts and groups that are
-// added while a run lasts, pauses, numbers for its end. Not here: includes
-// (engine/run/includes/include.ts).
+// Built-in actions that affect more than their own host: adding hosts and groups, pausing, and
+// setting statistics for the recap.
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { keyText } from '../../shared/value/plain-json.ts'

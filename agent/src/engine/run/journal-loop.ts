@@ -1,5 +1,4 @@
-// The items of one loop in a run's journal: those that are through are not done again. Not here: the
-// loop (task-loop.ts), the passage to plain data (journal-record.ts).
+// Journals the items of a loop, so that finished ones are not repeated.
 
 import type { Value } from '../../shared/value/value.ts'
 import type { TaskPlace } from '../journal/entry.ts'
@@ -12,7 +11,7 @@ export interface LoopRecord {
   /** The items as they were when the loop began, if it had begun. */
   items(): Value[] | undefined
   begin(items: readonly Value[]): void
-  /** The result of an item that is through. */
+  /** The result of a finished item. */
   done(index: number): TaskResult | undefined
   finish(index: number, result: TaskResult): void
 }
@@ -44,7 +43,7 @@ export function loopRecord(
       return plain === undefined ? undefined : readItems(plain)
     },
     begin: (items) => {
-      // The one item of a short loop is through when the task is.
+      // A single item needs no entry of its own: it finishes with the task.
       isWritten = items.length > 1
       if (isWritten && journal.loop(place) === undefined) {
         journal.beginLoop(place, writeItems(items))

@@ -1,6 +1,5 @@
-// What came of a task as plain data, and back: the passage between the engine and a run's journal.
-// Differences of files are not written down: nothing that follows needs them. Not here: the journal
-// itself (journal/), what is done with what comes back (batch-run.ts).
+// Converts a task's result to plain data for the journal, and back. File diffs are not stored,
+// because later tasks do not need them.
 import type { Position } from '../../shared/errors.ts'
 import { fromExact, toExact } from '../../shared/value/lossless-json.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
@@ -138,7 +137,7 @@ export function readItems(plain: Plain): Value[] {
   return (plain as Plain[]).map(fromExact)
 }
 
-/** One item of a loop that is through. */
+/** A finished item of a loop. */
 export interface ItemRecord {
   readonly result: TaskResult
   readonly kept: readonly Kept[]

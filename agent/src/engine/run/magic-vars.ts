@@ -1,4 +1,4 @@
-// Names that every task of a play has, made of the play. Not here: those of the run (run-state.ts).
+// The magic variables that every task gets from its play.
 import type { Value } from '../../shared/value/value.ts'
 import { listOf } from '../playbook/inherit.ts'
 import type { Role, Task } from '../playbook/model.ts'
@@ -15,7 +15,7 @@ export function playMagic(
     case 'ansible_play_name':
       return place.play.name
     case 'ansible_play_hosts':
-      // Who is still in the play depends on how the others fared.
+      // The remaining hosts depend on the other hosts' results.
       if (!mayReadOthers) throw new NeedsOthers(name)
       return [...place.hosts()]
     case 'ansible_play_hosts_all':

@@ -55,9 +55,9 @@ export interface ModuleRun {
   /** Throws once the task's time is up. */
   readonly checkTime: () => void
   readonly keep: (outcome: Outcome) => void
-  /** Told what is about to be done; throws where that must not be. */
+  /** Called before changes are applied; throws to veto them. */
   readonly about: (outcome: Outcome) => void
-  /** Runs a command that only looks although the host is an overlay; undefined where it may not. */
+  /** Runs a read-only command in check mode; undefined if that is not allowed. */
   readonly look: Look | undefined
   /** Set for a task with `async` that is not only predicted. */
   readonly background: BackgroundWish | undefined
@@ -84,7 +84,7 @@ export async function runModule(run: ModuleRun): Promise<Attempt> {
     if (module.effect === 'runs') await run.release()
     const probe = async () => module.probe(params, probeContext(module, context))
     const outcome = await probed(run, probe)
-    // Differences are told only to who asked, whatever the module has at hand.
+    // Report diffs only in diff mode, even if the module has computed them.
     const told = context.isDiff ? outcome : { ...outcome, diffs: [] }
     return await carryOut(run, told, given, context.environment)
   } catch (error) {
@@ -97,7 +97,7 @@ export async function runModule(run: ModuleRun): Promise<Attempt> {
   }
 }
 
-/** Others may have changed what hosts share while this one looked or waited: it looks again. */
+/** Probes again if another host's task may have changed the shared machine in the meantime. */
 async function probed(run: ModuleRun, probe: () => Promise<Outcome>): Promise<Outcome> {
   const seen = await probe().catch((error: unknown) => {
     if (!run.isStale()) throw error
@@ -175,7 +175,7 @@ async function carryOut(
   return { kind: 'known', status, fields: all.set('changed', isChanged), diffs }
 }
 
-/** Whether the machine accepts what is to be changed is looked at where changes are predicted. */
+/** In check mode, tests whether the machine would accept the changes. */
 async function doubtOf({ host }: ModuleRun, outcome: Outcome): Promise<Unknown | undefined> {
   if (!host.isOverlay) return undefined
   for (const { trial } of outcome.changes ?? []) {
@@ -232,7 +232,7 @@ async function taintCommand(run: ModuleRun, outcome: Outcome, reason: Unknown): 
   await believe(run.host, words, reason)
 }
 
-/** What a task of unknown verdict names is unknown from now on. */
+/** Marks everything named by a task with an unknown result as unknown. */
 async function taint(
   { module, host }: ModuleRun,
   given: ReadonlyMap<string, Value>,

@@ -1,4 +1,4 @@
-// What a run is asked to do: the command line's words, already read. Not here: reading them.
+// The options of a run, parsed from the command line.
 import type { LeaseWish } from '../connection/host-lock.ts'
 import type { SshWay } from '../connection/ssh-options.ts'
 import type { Inventory } from '../inventory/inventory.ts'
@@ -10,7 +10,7 @@ import type { Watch } from './events/observer.ts'
 import type { Executors } from './remote-runner.ts'
 import type { ConnectionDefaults } from './targets/connection-settings.ts'
 
-/** Commands that only look, by their author's word or by the user's. */
+/** Commands that their author or the user has declared read-only. */
 export interface Probes {
   /** Names of tasks that the user takes for probes, beside those with `changed_when: false`. */
   readonly names: readonly string[]
@@ -32,7 +32,7 @@ export interface RunOptions {
   readonly connection: ConnectionDefaults
   /** Of hosts that are reached otherwise than by an address. */
   readonly wayTo?: ((host: string) => SshWay | undefined) | undefined
-  /** Files of `connection: local` are looked at by this process, and not by programs. */
+  /** With `connection: local`, inspect files in-process instead of starting programs. */
   readonly isLocalNear?: boolean | undefined
   /** The text of `ansible_managed`, when the settings have one. */
   readonly managed?: string | undefined
@@ -48,7 +48,7 @@ export interface RunOptions {
   /** The longest that a single task may take on a host, in milliseconds; undefined for no limit. */
   readonly taskLimitMs: number | undefined
   readonly signal: AbortSignal
-  /** What has been done, written down and found again; undefined where nothing is to be kept. */
+  /** Records finished work for resuming; undefined if the run is not journalled. */
   readonly journal?: Journal | undefined
   /** Handlers that earlier runs of the playbook left. */
   readonly owed?: Owed | undefined
@@ -66,7 +66,7 @@ export interface RunOptions {
   readonly onRead?: ((name: string, host?: string) => void) | undefined
   /** Which commands check mode runs after all; none unless given. */
   readonly probes?: Probes | undefined
-  /** Has hosts walk a play by themselves that have this program; none are asked unless given. */
+  /** Lets hosts that have this program execute plays themselves. Without it, all are agentless. */
   readonly executors?: (() => Executors) | undefined
   readonly report: (event: RunEvent) => void
 }

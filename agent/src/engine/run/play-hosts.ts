@@ -1,5 +1,4 @@
-// Which hosts a play is for, and in which batches: what can be said of a playbook before it runs.
-// Not here: running it (playbook-run.ts), and patterns (inventory/).
+// The hosts and batches of each play, as far as they are known before the run.
 import { str } from '../../shared/value/python.ts'
 import { warn } from '../../shared/warnings.ts'
 import { matchPattern } from '../inventory/inventory.ts'

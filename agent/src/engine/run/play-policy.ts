@@ -1,6 +1,5 @@
 // What a play says about its hosts as a whole: their order, how many at a time, and which failures
-// end it. Its keywords may be templates. Not here: what follows from them
-// (engine/run/strategy/linear.ts).
+// end it. Its keywords may be templates.
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { randomBelow } from '../../shared/sys/random.ts'
 import { str } from '../../shared/value/python.ts'
@@ -43,7 +42,7 @@ function strategyOf(play: Play, word: string): Strategy {
   })
 }
 
-/** The hosts of a play in the order that `order` wishes. */
+/** The hosts of a play, sorted by its `order` keyword. */
 export function ordered(play: Play, hosts: readonly string[], scope: VariableScope): string[] {
   const placed = play.keywords.get('order')
   const wish = keywordText(placed, scope) ?? 'inventory'

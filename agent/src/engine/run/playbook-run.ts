@@ -50,8 +50,8 @@ export async function runPlaybook(playbook: Playbook, options: RunOptions): Prom
 }
 
 /**
- * Ends remote processes as soon as the signal comes. Whoever calls the answer waits for that; a
- * signal that comes later finds nothing to end.
+ * Stops remote processes as soon as the signal aborts. The returned function waits for that; after
+ * it, a signal has nothing left to stop.
  */
 function endOnSignal(world: World, signal: AbortSignal): () => Promise<void> {
   let ended: Promise<unknown> | undefined
@@ -86,7 +86,7 @@ class PlaybookRun {
   readonly #world: World
   readonly #plays: readonly Play[]
   readonly #stats = new Map<string, HostStats>()
-  /** Hosts that take no further part, and why; `meta: clear_host_errors` takes them back. */
+  /** Hosts that take no further part, and why; `meta: clear_host_errors` reactivates them. */
   readonly #lost = new Map<string, 'failed' | 'unreachable'>()
   readonly #pending = new Map<string, string[]>()
 
@@ -120,7 +120,7 @@ class PlaybookRun {
       const left = all.filter((host) => !this.#lost.has(host))
       const survivors = await this.#batch(play, { batch, whole, index, owed }, left, all)
       if (options.signal.aborted) return false
-      // With a whole batch gone the run ends, whoever is left in others, as in Ansible.
+      // As in Ansible, losing a whole batch ends the run, even if other batches have hosts left.
       if (survivors === 'stop') return false
       if (survivors === 'end') break
       if (survivors === 'last') isLast = true
@@ -129,7 +129,7 @@ class PlaybookRun {
     return this.#lost.size === 0 || hosts.some((host) => !this.#lost.has(host))
   }
 
-  /** Batches and debts of a play as its journal tells them, or as they are now. */
+  /** A play's batches and pending handlers: from its journal if resumed, else computed now. */
   async #begin(play: Play, hosts: readonly string[], all: readonly string[]): Promise<PlayStart> {
     const { journal } = this.#world.options
     const before = journal?.play(this.#id(play))
@@ -145,7 +145,9 @@ class PlaybookRun {
     return { batches, owed, isNew: true }
   }
 
-  /** What hosts owe, read once they are held: a run beside this one may be about to pay it. */
+  /**
+   * Reads pending handlers after locking their hosts: a concurrent run may be about to run them.
+   */
   async #debts(
     play: Play,
     hosts: readonly string[],
@@ -177,7 +179,7 @@ class PlaybookRun {
       const reach = this.#world.reach({ host, scope, task, owner: host, own: scope })
       return await this.#world.links.hold(reach)
     } catch {
-      // How the host is reached cannot be told: its first task says why.
+      // The connection settings cannot be evaluated; the host's first task reports why.
       return true
     }
   }
@@ -187,7 +189,7 @@ class PlaybookRun {
     if (owed === undefined) return
     const pending = iteration.pendingHandlers
     for (const host of batch) {
-      // What the run owes that holds the host is that run's to note.
+      // Another run holds this host's lock, and records its pending handlers itself.
       if (this.#world.links.isRefused(host)) continue
       owed.note(this.#owedAs(play), host, pending.get(host) ?? [])
     }
@@ -316,7 +318,7 @@ function countTask(
   }
 }
 
-/** 129, 130, 141 or 143: bin/cli.ts tells it as the reason. */
+/** 129, 130, 141 or 143: bin/cli.ts passes it as the abort reason. */
 function signalCode(signal: AbortSignal): number {
   return typeof signal.reason === 'number' ? signal.reason : 130
 }

@@ -1,7 +1,6 @@
-// Which commands check mode runs after all, with --run-probes: those that only look, by their
-// author's word (`changed_when: false`), by the user's, or by their program. Their answer is
-// believed only while this run has planned nothing that they name. Not here: how they are kept from
-// writing (engine/host/read-only.ts).
+// The commands that check mode does run with --run-probes: those declared read-only by their author
+// (`changed_when: false`) or the user, or known to be by their program. Their output is trusted
+// only while the run has planned no change to anything that they name.
 
 import { OverlayHost } from '../host/check-mode-host.ts'
 import type { ExecRequest, ExecResult, Host } from '../host/host.ts'

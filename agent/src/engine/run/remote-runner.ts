@@ -1,7 +1,7 @@
-// Two runners of one play. Where a host has this program itself, a runner there walks the same play
-// as the controller's, and each try at the host is made by one of the two and told to the other;
-// all else (conditions, loops, verdicts, order) each does for itself. The controller's has the
-// word: nothing is changed that it has not come to. Not here: how the two speak (executor/).
+// Two runners of one play. If a host has this program, a runner there executes the same play as the
+// controller. Each attempt on the host is made by one of them and reported to the other; each
+// evaluates conditions, loops, results and order for itself. The controller has authority: nothing
+// is changed before it has reached that task.
 import { ClusterError } from '../../shared/errors.ts'
 import type { Zone } from '../../shared/sys/clock.ts'
 import type { Transport } from '../connection/transport.ts'
@@ -32,7 +32,7 @@ export interface Try {
   readonly release: (visit: Visit | undefined) => Promise<boolean>
 }
 
-/** What a task came to, for a runner that did not do it. */
+/** A task's result, for a runner that did not execute it. */
 export interface Finished {
   readonly record: TaskRecord
   /** Tasks, handlers and roles that an include brought. */
@@ -47,7 +47,7 @@ export interface Partner {
   gather(step: Try): Promise<unknown>
   /** Before something is changed here; answers whether what was seen may be stale. */
   release(task: Task, index: number): Promise<boolean>
-  /** A task is through here. */
+  /** Reports that this runner has finished a task. */
   finish(task: Task, finished: () => Finished): void
 }
 
@@ -61,7 +61,7 @@ export interface Outpost {
   readonly transport: (reach: Reach) => Transport
 }
 
-/** Thrown on a host where something is asked that only the controller can tell. */
+/** Thrown on a host that needs something which only the controller knows. */
 export class NeedsController extends Error {}
 
 /** Keywords with which a task works elsewhere, or beside those that follow. */
@@ -101,7 +101,7 @@ export function asTold(error: unknown): ClusterError | undefined {
   return error instanceof ClusterError ? error : undefined
 }
 
-/** The same for one host: what is kept of others is no business of its runner. */
+/** Filters a finished task for one host, whose runner must not get other hosts' variables. */
 export function keptFor(host: string, finished: Finished): Finished {
   const kept = finished.record.kept.flatMap((each): Kept[] => {
     if (each.kind === 'fact') return each.hosts.includes(host) ? [{ ...each, hosts: [host] }] : []

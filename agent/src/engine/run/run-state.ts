@@ -1,6 +1,4 @@
 // The state of a run over all its plays: variables of every host, magic variables, connections.
-// Not here: the order of tasks (engine/run/strategy/linear.ts, engine/run/strategy/batch.ts) and
-// single tasks (task-loop.ts).
 
 import { dirname } from 'node:path'
 import { localZone, systemClock } from '../../shared/sys/clock.ts'
@@ -271,7 +269,7 @@ export class World {
       case 'ansible_facts':
         return new FactsDict(this.variables(host), options.watch)
       case 'ansible_check_mode':
-        // A plan is for a run in which it is another: what rests on it cannot be promised.
+        // The value differs when a plan is applied, so whatever depends on it is unpredictable.
         return options.isCheck && options.watch !== undefined
           ? new Unknown('ansible_check_mode is another in a plan than when it is applied', host)
           : options.isCheck

@@ -1,4 +1,4 @@
-// The keywords that repeat or judge a task: loop, when, until, changed_when and failed_when.
+// The keywords that repeat or evaluate a task: loop, when, until, changed_when and failed_when.
 import { asLimitError, ClusterError, isPosition, withWhere } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { UnknownUsed } from '../../shared/value/python.ts'
@@ -23,7 +23,7 @@ export interface TaskEnvironment {
   scope(special: ReadonlyMap<string, Value>): VariableScope
   /** The same for the items of a loop, which do not see how the host is reached. */
   bareScope(special: ReadonlyMap<string, Value>): VariableScope
-  /** Items that a journal tells of, and where those that follow are written down. */
+  /** The loop's journal: it restores finished items and records new ones. */
   readonly loop: LoopRecord
   /** Called for each finished item and each retry, for the live view. */
   progress(note: { kind: 'item' | 'retry'; result: TaskResult; left: number }): void
@@ -289,7 +289,7 @@ function unknownBehind(error: unknown): Unknown | undefined {
   return undefined
 }
 
-/** The error of a task as a result; its place is kept, or the task's own is added. */
+/** Converts a task's error to a result, with the error's location or else the task's. */
 export function errorResult(
   error: unknown,
   task: Task,

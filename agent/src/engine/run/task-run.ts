@@ -56,7 +56,7 @@ export class TaskRun {
   readonly #partner: Partner | undefined
   /** Of tries that the host has made by itself. */
   tookMs = 0
-  /** Tries at the host that are through. */
+  /** The number of finished attempts on the host. */
   #tries = 0
   /** How to have the facts of before again, the last one first. */
   readonly #undo: (() => void)[] = []
@@ -144,7 +144,7 @@ export class TaskRun {
 
   #environment(): TaskEnvironment {
     const { options } = this.#world
-    // An include brings its files anew: what it brought is noted with the whole of it.
+    // An include reloads its files on resume, so it is journalled as a whole, not by item.
     const journal = INCLUDES.includes(this.#task.action.value) ? undefined : options.journal
     return {
       loop: loopRecord(journal, this.#place, this, options.signal),
@@ -169,8 +169,8 @@ export class TaskRun {
   }
 
   /**
-   * As `release`, and what is about to be changed is noted first. The turn comes last: who has it
-   * waits for no other host. Answers whether what was seen may be stale.
+   * Like `release`, but also journals the start of the change. The machine's lock is taken last, so
+   * that its holder waits for no other host. Returns whether the probe may be stale.
    */
   async #releaseChange(visit: Visit | undefined): Promise<boolean> {
     const hadToWait = await this.#release()
@@ -334,7 +334,7 @@ export class TaskRun {
     })
   }
 
-  /** Brings the tasks of an include again that a journal tells of. */
+  /** Reloads the tasks of an include that the journal has recorded. */
   includeAgain({ name, special }: IncludeRecord): void {
     this.#isReleased = true
     this.#include(this.#at.scope(special), special)

@@ -1,6 +1,4 @@
-// The names that a task sees on its host, and how the host that it works on is reached. Not here:
-// what of the variables, keywords and defaults has the word
-// (engine/run/targets/connection-settings.ts), connecting (engine/run/targets/connection-pool.ts).
+// The variables that a task sees, and the connection to the host that it works on.
 
 import { ClusterError } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
@@ -51,8 +49,8 @@ export class TaskReach {
   }
 
   /**
-   * The host that the task works on, and its names. `own` is a bare scope, here and below: what is
-   * added rests on these.
+   * The host that the task works on, and its variables. Here and below, `own` is a bare scope,
+   * because the variables that are added to it depend on these results.
    */
   reached(own: VariableScope) {
     const delegated = this.#delegate(own)

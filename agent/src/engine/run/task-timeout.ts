@@ -1,6 +1,4 @@
-// The time that a task may take on a host: a clock that stands still while the task waits for other
-// hosts, which is no fault of its own. Not here: the limit of a single command
-// (engine/connection/shell.ts).
+// A task's timeout on a host. The clock pauses while the task waits for other hosts.
 import { ClusterError } from '../../shared/errors.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 

@@ -1,6 +1,6 @@
-// Variables and hosts that a task made, kept for the tasks that follow: facts, those of set_fact
-// and include_vars, hosts and groups, numbers of set_stats. They are data, so that a journal holds
-// them and a resumed run has them again. Not here: registers (batch-run.ts).
+// Variables and hosts that a task made, stored for the tasks that follow: facts, those of set_fact
+// and include_vars, hosts and groups, statistics of set_stats. They are data, so that a journal
+// holds them and a resumed run has them again.
 import type { Position } from '../../shared/errors.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { addHost, addToGroup } from '../inventory/add-host.ts'
@@ -53,7 +53,7 @@ export type Kept =
       readonly isAdded: boolean
     }
 
-/** Carries out what is to be kept; answers whether a host or group is new. */
+/** Stores a task's variables or hosts in the run. Returns whether a host or group is new. */
 export function applyKept(world: World, kept: Kept): boolean {
   switch (kept.kind) {
     case 'facts': {
@@ -122,7 +122,7 @@ export function keptOf(options: {
     return kept
   }
   for (const [name, value] of values) {
-    // A name that is not written in the task came out of a template: judged by all of them.
+    // A name that is not literal in the task came from a template, so check all arguments.
     const source = task.args.named.get(name)?.value
     const isHostMade =
       source === undefined

@@ -1,5 +1,4 @@
-// From text to a program that can run: parsed and compiled once, kept by text. Not here: what a
-// program means to a caller (template.ts).
+// Parses and compiles a template, and caches the result by its text.
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { type Condition } from './compile/conditions.ts'
 import type { Run } from './compile/expressions.ts'
@@ -36,7 +35,7 @@ export interface UnknownName {
   readonly mistake: SyntaxMistake
 }
 
-/** Texts kept compiled; the oldest half goes when there are more. */
+/** The number of cached templates. Beyond it, the oldest half is evicted. */
 const CACHE_LIMIT = 5_000
 
 const cache = new Map<string, Program>()
@@ -45,7 +44,7 @@ const MUTATORS = new Set(
   'append extend insert pop popitem remove clear update setdefault sort reverse'.split(' '),
 )
 
-/** What the template module does unless told otherwise; texts in YAML are read the same way. */
+/** The template module's defaults, which also apply to strings in YAML. */
 const DEFAULTS: FileOptions = { trimBlocks: true, lstripBlocks: false, keepTrailingNewline: true }
 
 /** Of what include, import and extends name; Ansible sees only whole templates. */

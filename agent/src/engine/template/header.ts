@@ -1,5 +1,4 @@
-// The first line `#jinja2: NAME:VALUE, ...` of a template, which says how the rest is read. Not
-// here: the parameters of the template module of the same names, which it overrules.
+// The first line `#jinja2: NAME:VALUE, ...` of a template, which says how the rest is read.
 import { Tuple, type Value } from '../../shared/value/value.ts'
 import { readLiteral } from './literal.ts'
 import type { FileOptions } from './runtime/context.ts'

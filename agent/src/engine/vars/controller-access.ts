@@ -1,5 +1,5 @@
-// The author's side of a task, as modules see it: files found by Ansible's search order, templates
-// rendered with the host's variables, conditions judged. Not here: the host.
+// What modules may do on the controller: find files in Ansible's search order, render templates
+// with the host's variables, and evaluate conditions.
 
 import { isAbsolute, join, relative, resolve } from 'node:path'
 import { ClusterError, type Position } from '../../shared/errors.ts'
@@ -97,7 +97,7 @@ function outputPath(folder: string, name: string, options: ControllerOptions): s
   const root = resolve(play, folder)
   const path = resolve(root, name.replace(/^\/+/, ''))
   const way = relative(root, path)
-  // A folder named by a host is kept below the playbook as well.
+  // A folder name that came from a host is also confined to the playbook's folder.
   const influence = options.influence()
   const isConfined = influence !== undefined && !options.sources.isUnconfined(folder, influence)
   const isStray = isConfined && (isAbsolute(folder) || relative(play, root).startsWith('..'))

@@ -1,4 +1,4 @@
-// The `environment:` of a task, as its programs get it. Not here: how it is handed over (host/).
+// The `environment:` of a task, as its programs get it.
 
 import { str } from '../../shared/value/python.ts'
 import { isDict } from '../../shared/value/value.ts'

@@ -1,5 +1,4 @@
-// What a play's keywords say about the facts that it gathers. Not here: the facts (facts/), and
-// when they are gathered (engine/run/task-run.ts).
+// What a play's keywords say about the facts that it gathers.
 import { ClusterError } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
 import { type GatherOptions, wrongSubset } from '../facts/gather.ts'

@@ -1,5 +1,4 @@
-// What a task is repeated for: the items of loop or with_*, and the names that they go by. Not
-// here: the runs themselves (engine/run/task-loop.ts).
+// The items of `loop` or `with_*`, and their loop variables.
 
 import { ClusterError } from '../../shared/errors.ts'
 import { definedPart } from '../../shared/value/missing.ts'

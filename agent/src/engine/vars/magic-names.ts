@@ -51,7 +51,7 @@ export const MAGIC = new Set([
   'role_path',
 ])
 
-/** Names whose values rest on other hosts, or on how they have fared. */
+/** Variables that depend on other hosts, or on their results. */
 export const OF_OTHERS = new Set([
   'hostvars',
   'ansible_play_hosts',

@@ -1,5 +1,4 @@
-// The variables of a run, in Ansible's order of precedence, kept as layers and never copied. Not
-// here: rendering them (scope.ts), reading inventories (inventory/).
+// The variables of a run, in Ansible's order of precedence, stored as layers and never copied.
 
 import { isDict, type Unknown, type Value } from '../../shared/value/value.ts'
 import type { VarLayer } from '../inventory/inventory.ts'
@@ -41,7 +40,7 @@ export class HostVariables {
   /** Whether all facts have been gathered, or only those that the play names. */
   areFactsComplete = false
   wereFactsGathered = false
-  /** Set once check mode cannot tell which variables a file brings: any name may be one of them. */
+  /** Set once check mode cannot know which variables a file sets: any name may be one of them. */
   mayHaveMore: Unknown | undefined
   /** Views of the above, highest first: what tasks have made. */
   readonly madeLayers: readonly Layer[]

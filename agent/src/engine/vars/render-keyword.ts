@@ -1,5 +1,4 @@
-// Keywords of a task as values: rendered for a host when they are needed. Not here: which keywords
-// there are (engine/playbook/keywords.ts) and what they do.
+// Keywords of a task as values: rendered for a host when they are needed.
 import { ClusterError } from '../../shared/errors.ts'
 import { truth as isTrue, str } from '../../shared/value/python.ts'
 import { OMIT, Unknown, type Value } from '../../shared/value/value.ts'
@@ -55,7 +54,7 @@ export function isYes(text: string): boolean {
   return /^(yes|true|on|1|y|t)$/i.test(text.trim())
 }
 
-/** no_log; where it cannot be told, nothing is told. */
+/** Evaluates no_log. If that fails, the output is hidden. */
 export function isHidden(task: Task, scope: VariableScope): boolean {
   try {
     return keywordTruth(task, 'no_log', scope)

@@ -1,5 +1,5 @@
-// Names as a template sees them: the layers of a host's variables, rendered when they are asked
-// for, and the magic variables above them. Not here: the order of layers (precedence.ts).
+// Variables as a template sees them: the layers of a host's variables, rendered when they are asked
+// for, and the magic variables above them.
 import { ClusterError, isPosition } from '../../shared/errors.ts'
 import { Needy } from '../../shared/value/missing.ts'
 import { isDict, Template, Undefined, type Unknown, type Value } from '../../shared/value/value.ts'

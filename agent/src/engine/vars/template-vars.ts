@@ -1,6 +1,5 @@
-// The names that only a template's text sees: where it lies, whose it is, when it was changed, and
-// the mark that `ansible_managed` of the settings makes of these. They stand above all variables,
-// as in Ansible. Not here: rendering.
+// The variables that only a template file sees: its path, owner and modification time, and the
+// `ansible_managed` string made from them. As in Ansible, they override all other variables.
 
 import type { Value } from '../../shared/value/value.ts'
 import type { AuthorFiles } from '../playbook/files/source-files.ts'

@@ -1,6 +1,5 @@
-// Whether a value may hold words of a host: file names with such words are kept within the author's
-// folders. Judged by the names in templates, through variables of variables. Not here: the files
-// (engine/playbook/sources.ts).
+// Decides whether a value may contain data from a host; such file names are confined to the
+// playbook's folders. It follows the variables in templates, transitively.
 
 import { Template, type Value } from '../../shared/value/value.ts'
 import type { Placed, Task } from '../playbook/model.ts'

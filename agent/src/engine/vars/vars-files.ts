@@ -1,5 +1,4 @@
-// The files of variables that a play names, read for each host: their names may hold its facts. Not
-// here: where their variables stand in the order of precedence (precedence.ts).
+// Reads a play's vars_files for each host, since their names may depend on its facts.
 
 import { str } from '../../shared/value/python.ts'
 import { Template } from '../../shared/value/value.ts'

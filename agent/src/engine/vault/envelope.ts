@@ -1,6 +1,6 @@
-// The format of Ansible's vault: a line that says what it is, then hexadecimal lines of salt, check
-// and cipher text. AES-256-CTR, keys by PBKDF2-HMAC-SHA256, checked by HMAC-SHA256 before anything
-// is decrypted. Not here: which password opens what (keyring.ts).
+// The format of Ansible's vault: a header line, then hexadecimal lines of salt, HMAC and
+// ciphertext. AES-256-CTR, keys by PBKDF2-HMAC-SHA256, checked by HMAC-SHA256 before anything is
+// decrypted.
 import {
   createCipheriv,
   createDecipheriv,
@@ -19,7 +19,7 @@ const COUNTER_BYTES = 16
 const BLOCK_BYTES = 16
 const LINE_LENGTH = 80
 
-/** The bytes of a salt; whoever seals brings fresh random ones. */
+/** The salt's length. The caller supplies a fresh random salt for each encryption. */
 export const SALT_BYTES = 32
 
 export interface Envelope {

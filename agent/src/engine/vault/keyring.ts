@@ -1,6 +1,5 @@
-// The passwords of a run, each with its vault id, and what they open. Readers tell `keepSecret` what
-// came out, so that it can be kept out of what is printed. Not here: where passwords come from
-// (passwords.ts) and the format (envelope.ts).
+// The vault passwords of a run, each with its vault id. Readers pass decrypted values to
+// `keepSecret`, so that they are redacted from the output.
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { decodeWithBom } from '../../shared/text/encoding.ts'

@@ -1,5 +1,5 @@
 // Where the passwords of vaults come from: a file, a program that prints one, or the person at the
-// terminal. Spelt as Ansible spells it, `LABEL@SOURCE`. Not here: what they open (keyring.ts).
+// terminal. Spelt as Ansible spells it, `LABEL@SOURCE`.
 
 import { basename, join, resolve } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
@@ -138,7 +138,7 @@ async function runSource(id: string, path: string): Promise<string> {
   const args = CLIENT.test(basename(path)) ? ['--vault-id', id] : []
   const end = await runProgram([path, ...args], { timeoutMs: PROGRAM_LIMIT_MS })
   if (end.code === 0) return end.stdout.replace(/[\r\n]+$/, '').replace(/^[\r\n]+/, '')
-  // What it printed may be the password, so only its complaint is told.
+  // Its standard output may be the password, so only standard error is shown.
   const how = end.code === null ? `was ended by ${end.signal}` : `ended with ${end.code}`
   throw new ClusterError('VAULT', `the vault password program ${path} ${how}`, {
     hint: end.stderr.trim().split('\n').at(-1) || 'run it by hand to see why',

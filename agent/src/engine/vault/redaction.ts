@@ -1,5 +1,4 @@
-// What came out of vaults, so that it can be taken out of everything that is printed. Not here:
-// no_log, which hides a result as a whole (output/).
+// Collects the values decrypted from vaults, and redacts them from all output.
 import { escapeRegExp } from '../../shared/text/escape-regexp.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
 import { repr } from '../../shared/value/python.ts'

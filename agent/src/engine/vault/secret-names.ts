@@ -1,8 +1,7 @@
 // Which names sound as if their values were secret. Plans, explain, journals and lint go by this;
-// what is known to be secret, out of a vault or under no_log, needs no such name. Not here: texts
-// that hold secrets (engine/plan/redact.ts).
+// what is known to be secret, out of a vault or under no_log, needs no such name.
 
-/** `maybe`: a name that is not told where that costs little, and shown where it would be missed. */
+/** `maybe`: hidden where that costs little, and shown where the value would be missed. */
 export type NameSecrecy = 'yes' | 'maybe' | 'no'
 
 /** Within a word, as in `dbpassword`. */

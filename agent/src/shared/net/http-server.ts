@@ -1,4 +1,4 @@
-// One text by HTTP, on loopback only, for programs that collect figures. Not here: what it says.
+// Serves one text over HTTP, on loopback only, for metrics collectors.
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { ClusterError } from '../errors.ts'
 
@@ -8,7 +8,7 @@ export interface TextServer {
 
 /** Answers GET /metrics; PORT when the port is taken or refused. */
 export async function serveText(port: number, text: () => string): Promise<TextServer> {
-  // Only for who wants it: it brings a client with it, a fifth of the agent's time to start.
+  // Loaded on demand: node:http includes a client, and costs a fifth of the agent's startup time.
   const { createServer } = await import('node:http')
   const server = createServer((request: IncomingMessage, response: ServerResponse) => {
     const isAsked = request.method === 'GET' && request.url === '/metrics'
@@ -19,7 +19,7 @@ export async function serveText(port: number, text: () => string): Promise<TextS
   const close = (): Promise<void> =>
     new Promise((done) => {
       server.close(() => done())
-      // Who has connected and asks nothing would hold up the end for minutes.
+      // An idle connection would delay the shutdown for minutes.
       server.closeAllConnections()
     })
   return new Promise((resolve, reject) => {

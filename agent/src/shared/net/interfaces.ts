@@ -1,5 +1,4 @@
-// The network interfaces of this machine as they are now. Not here: which of them a cluster uses
-// (cluster/node/interfaces.ts).
+// The network interfaces of this machine as they are now.
 import { networkInterfaces } from 'node:os'
 
 export interface InterfaceAddress {

@@ -19,7 +19,7 @@ export function connectTcp(target: TcpTarget): Promise<Socket> {
     socket.once('connect', () => {
       socket.setTimeout(0)
       socket.off('error', reject)
-      // An error between two listeners must not end the process; the close that follows tells.
+      // An error while no listener is attached must not end the process; `close` follows anyway.
       socket.on('error', () => undefined)
       resolve(writingTogether(socket))
     })

@@ -1,5 +1,5 @@
-// UDP, the only way to it: one socket for each family, datagrams in and out, errors counted and
-// never thrown. Not here: what datagrams mean (gossip/) and which interfaces there are (links.ts).
+// All UDP access goes through here: one socket for each address family. Errors are counted, never
+// thrown.
 import { createSocket, type Socket } from 'node:dgram'
 import { ClusterError } from '../errors.ts'
 
@@ -12,9 +12,9 @@ export interface UdpAddress {
 
 export interface UdpPort {
   send(to: UdpAddress, bytes: Uint8Array): void
-  /** Hears what is sent to a group on an interface; again is no error. */
+  /** Joins a multicast group on an interface. Joining twice is not an error. */
   join(group: string, interfaceName: string): void
-  /** Resolves when nothing more will be heard. */
+  /** Resolves when no more datagrams will be delivered. */
   close(): Promise<void>
   /** Datagrams that the system did not take, by its word for why. */
   readonly failures: ReadonlyMap<string, number>
@@ -71,8 +71,8 @@ function open(family: 4 | 6, { port, address, onDatagram }: UdpOptions): Promise
       type: family === 4 ? 'udp4' : 'udp6',
       ipv6Only: family === 6,
       recvBufferSize: BUFFER_BYTES,
-      // Hosts are addresses here, and Node's look-up would hold each datagram back for a tick:
-      // what is said just before the socket is closed would be lost.
+      // Hosts are already addresses. Node's lookup would delay each datagram by a tick, so one sent
+      // just before the socket closes would be lost.
       lookup: (host, _options, found) => found(null, host, family),
     })
     socket.once('error', (error) => {
@@ -85,7 +85,7 @@ function open(family: 4 | 6, { port, address, onDatagram }: UdpOptions): Promise
       socket.on('error', () => undefined)
       socket.setBroadcast(true)
       socket.on('message', (bytes, { address: host, port: from }) => {
-        // Port 0 answers nobody, and a socket cannot be told to send there.
+        // Drop datagrams from port 0, to which no reply can be sent.
         if (from !== 0) onDatagram({ family, host, port: from }, bytes)
       })
       resolve({ family, socket })

@@ -1,6 +1,5 @@
-// Unix sockets, the only way to them: one request and its answers for each connection, as lines of
-// JSON, or bytes both ways. Only the owner of the socket's file gets in, and a group that is named.
-// Not here: what is asked (cluster/agent/control/server.ts, gate/).
+// All Unix socket access goes through here. A connection carries one request and its answers as
+// lines of JSON, or raw bytes both ways. Only the socket's owner and an optional group may connect.
 import { chmodSync, existsSync, rmSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
 import { dirname } from 'node:path'
@@ -21,7 +20,7 @@ export interface UnixServer {
 
 /** The longest request holds a configuration of 256 KiB, escaped as JSON. */
 const REQUEST_BYTES = 1024 * 1024
-/** Whoever reads more slowly than this behind is let go. */
+/** A client that falls this far behind is disconnected. */
 const BEHIND_BYTES = 4 * 1024 * 1024
 
 /** Lines of JSON. PORT when there cannot be a socket. */
@@ -122,7 +121,7 @@ function answerOn(socket: Socket): Answer {
         socket.destroy()
         return false
       }
-      // What is said at one time goes at once.
+      // Coalesce the writes of one tick.
       socket.cork()
       socket.write(`${JSON.stringify(value)}\n`)
       process.nextTick(() => socket.uncork())
@@ -140,14 +139,14 @@ export function connectBytes(path: string): Promise<Socket> {
     opened.once('error', reject)
     opened.once('connect', () => {
       opened.off('error', reject)
-      // An error between two listeners must not end the process; the close that follows tells.
+      // An error while no listener is attached must not end the process; `close` follows anyway.
       opened.on('error', () => undefined)
       resolve(opened)
     })
   })
 }
 
-/** Who answers at once, as an agent does, and says nothing for so long stands still. */
+/** A server that normally answers at once, such as the agent, counts as hung after this long. */
 export const SILENCE_MS = 30_000
 
 export interface AskOptions {

@@ -1,5 +1,4 @@
-// A file that only grows, for records that must survive the end of this process and of the machine.
-// Not here: what the records say (journal/).
+// An append-only file, for records that must survive a crash of the process or the machine.
 import {
   closeSync,
   fsync,
@@ -22,8 +21,8 @@ export interface RecordFile {
 }
 
 /**
- * Opens a file for its owner alone; a line that was torn off at its end is removed. When it cannot
- * be written any more `onFailure` is told, and so is the caller.
+ * Opens a file that only its owner can read, and removes an incomplete last line. A write error is
+ * reported both to `onFailure` and to the caller.
  */
 export function openRecord(
   path: string,
@@ -71,9 +70,7 @@ export function openRecord(
   }
 }
 
-/**
- * The whole lines of such a file, none where there is no file; one that was torn off is not told.
- */
+/** The file's lines, without an incomplete last one; empty if the file is missing. */
 export function recordLines(path: string): string[] {
   const text = readTextIfThere(path) ?? ''
   const whole = text.slice(0, text.lastIndexOf('\n') + 1)

@@ -1,4 +1,4 @@
-// Time, the only way to it. Not here: simulated time, which lives beside the simulator.
+// All access to time goes through here.
 import { openSync, readSync } from 'node:fs'
 import { uptime } from 'node:os'
 
@@ -22,7 +22,7 @@ export interface Zone {
 /** The names of zones differ by the English that is asked. */
 const ENGLISH = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-ZA']
 
-/** Its name is looked for when it is asked for: most ask for the offset, and names take 50 ms. */
+/** The zone's name is computed lazily: it takes 50 ms, and most callers need only the offset. */
 export function localZone(ms: number): Zone {
   const date = new Date(ms)
   const offsetMinutes = -date.getTimezoneOffset()

@@ -1,5 +1,4 @@
-// Whole folders with all that is in them: read, and written so that they are complete or not there.
-// Not here: single files (files.ts, durable-write.ts).
+// Reads directory trees, and writes them atomically.
 import { lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { disk } from './durable-write.ts'

@@ -1,6 +1,5 @@
-// Files that are whole after a crash at any moment: written beside, synced, renamed, and the folder
-// synced. Each step is a call of its own, so that a test can end the process between any two. Not
-// here: what the files say.
+// Crash-safe writes: write a temporary file, sync it, rename it, and sync the folder. Each step is
+// a call of its own, so that a test can end the process between any two.
 import {
   chmodSync,
   chownSync,
@@ -54,7 +53,7 @@ export const disk: Disk = {
   },
 }
 
-/** For files that are made anew at each start, as those in /run: whole or not there, and no more. */
+/** Atomic but not durable: for files that are recreated at each start, such as those in /run. */
 export const passing: Disk = { ...disk, sync: () => undefined, syncFolder: () => undefined }
 
 /** Writes a file of that mode whole or not at all, and returns when it will survive a power cut. */
@@ -138,7 +137,7 @@ function nearestFolder(path: string): string {
 const isFolder = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false
 
-/** Who we are to the file system. */
+/** This process's user and group ids. */
 export const ownUid = (): number => process.getuid?.() ?? 0
 export const ownGid = (): number => process.getgid?.() ?? 0
 

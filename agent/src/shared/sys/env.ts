@@ -1,4 +1,4 @@
-// What the process was started with. Not here: settings, which callers read from what they get.
+// The environment that the process was started with.
 import { homedir, hostname, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { readTextIfThere } from './files.ts'

@@ -1,4 +1,4 @@
-// Files of the controller. Not here: files of hosts, which are reached through host/.
+// Files of the controller.
 
 import {
   appendFileSync,
@@ -310,7 +310,7 @@ export function isLink(path: string): boolean {
   )
 }
 
-/** What tells a file apart from all others of this machine; links are followed. */
+/** Uniquely identifies a file on this machine; links are followed. */
 export function fileIdentity(path: string): { device: number; inode: number } | undefined {
   const stats = statIfThere(path)
   return stats && { device: stats.dev, inode: stats.ino }

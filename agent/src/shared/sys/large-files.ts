@@ -1,5 +1,4 @@
-// Large files, in pieces, while other things go on. Not here: small ones, read and written whole
-// (files.ts, durable-write.ts).
+// Asynchronous access to large files, in chunks.
 import { createHash } from 'node:crypto'
 import {
   closeSync,

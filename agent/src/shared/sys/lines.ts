@@ -1,4 +1,4 @@
-// What comes in pieces, line by line. Not here: where it comes from.
+// Splits a stream of chunks into lines.
 import type { Readable } from 'node:stream'
 
 /**

@@ -1,5 +1,4 @@
-// What this machine is and how it is doing, read from the kernel. Not here: what of it is told to
-// others (cluster/node/details.ts).
+// This machine's hardware and health, read from the kernel.
 import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs'
 import { cpus, hostname, loadavg, totalmem } from 'node:os'
 
@@ -77,10 +76,7 @@ export function interfaceSpeeds(): Record<string, number> {
   return Object.fromEntries(speeds.filter(([, speed]) => speed > 0))
 }
 
-/**
- * What the kernel counts an interface as, and 0 where there is none; one that is made anew by the
- * same name has another number.
- */
+/** The kernel's index of an interface, or 0 if it is missing. Recreating it changes the index. */
 export const interfaceNumber = (name: string): number =>
   Number(textOf(`/sys/class/net/${name}/ifindex`))
 

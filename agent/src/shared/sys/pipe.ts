@@ -1,5 +1,4 @@
-// A program whose input and output are a connection, as ssh and OpenSSH's ProxyCommand are. Not
-// here: programs that are waited for (process.ts).
+// A program whose input and output are a connection, as ssh and OpenSSH's ProxyCommand are.
 import { spawn } from 'node:child_process'
 import { Duplex, type Readable, type Writable } from 'node:stream'
 import { environment } from './env.ts'
@@ -22,7 +21,7 @@ export interface StreamedProgram {
   readonly kill: () => Promise<void>
 }
 
-/** Of what a program complains with only the end is kept. */
+/** Only this much of the end of standard error is retained. */
 const COMPLAINT_CHARS_MAX = 4096
 
 /** A program whose input is closed has this long to end by itself. */
@@ -34,7 +33,7 @@ export function connectProgram(command: string): PipedProgram {
   const shell = environment('SHELL') ?? '/bin/sh'
   const { input, output, ending } = streamProgram([shell, '-c', `exec ${command}`])
   const socket = Duplex.from({ readable: input, writable: output })
-  // The close that follows tells.
+  // The `close` event that follows signals the failure.
   socket.on('error', () => undefined)
   return { socket, ending }
 }

@@ -1,5 +1,4 @@
-// Programs started on this machine, with a limit on how long they may take. Not here: commands on
-// hosts, which go through host/, and deciding which program to start.
+// Programs started on this machine, with a limit on how long they may take.
 
 import { spawn, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -26,14 +25,14 @@ export interface ProgramEnd {
   /** Null when a signal ended it. */
   code: number | null
   signal: string | null
-  /** Bytes that are not UTF-8 are kept; `encodeText` restores them. */
+  /** Bytes that are not UTF-8 are preserved; `encodeText` restores them. */
   stdout: string
   stderr: string
 }
 
 /**
  * Runs a program without a shell and collects its output. Throws FILE_UNREADABLE when it cannot be
- * started and TIMEOUT at its limit; an exit code is the caller's to judge.
+ * started and TIMEOUT at its limit; the caller must check the exit code.
  */
 export function runProgram(
   argv: readonly [string, ...string[]],
@@ -170,7 +169,7 @@ export function endGroup(pid: number): void {
   }
 }
 
-/** What tells a living process from one that had its number before: boot, number, start. */
+/** Identifies a process even if its pid is reused: boot id, pid and start time. */
 export function processStamp(pid = process.pid): string | undefined {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()

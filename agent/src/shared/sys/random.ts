@@ -1,4 +1,4 @@
-// Randomness, the only way to it. Not here: seeded randomness of simulations.
+// All access to randomness goes through here.
 import { randomBytes } from 'node:crypto'
 
 /** `bytes` of the system's randomness in hexadecimal, for names that nobody can guess. */

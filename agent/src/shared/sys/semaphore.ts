@@ -1,4 +1,4 @@
-// Counted turns, which forks, throttle and machines are made of. Not here: what waits for which.
+// A counting semaphore, used for forks, throttle and the mutex of each machine.
 
 /** First come, first served. */
 export class Slots {
@@ -24,7 +24,7 @@ export class Slots {
   }
 }
 
-/** Does it with each, so many at the same time, until it `isOver`: then no other is begun. */
+/** Runs `act` on each item, `atOnce` at a time. Starts no more once `isOver` returns true. */
 export async function withEach<T>(
   items: readonly T[],
   atOnce: number,

@@ -1,5 +1,4 @@
-// This machine's files as the kernel tells of them, for a host that looks at itself. Not here:
-// files of the controller (files.ts).
+// Reads the state of local files directly from the kernel, for the local host.
 import { lstatSync, readFileSync, readlinkSync, statSync } from 'node:fs'
 
 export interface Look {
@@ -24,7 +23,7 @@ const CONTENT_BYTES_MAX = 1024 * 1024
 
 const NS = 1_000_000_000n
 
-/** Null when nothing is there; undefined where somebody else should look. */
+/** Null if the path does not exist; undefined if the caller must fall back to the shell. */
 export function lookAt(path: string, isFollowed: boolean): Look | null | undefined {
   try {
     const own = lstatSync(path, { bigint: true })
@@ -52,7 +51,7 @@ export function lookAt(path: string, isFollowed: boolean): Look | null | undefin
 export function contentAt(path: string): Buffer | null | undefined {
   try {
     const state = statSync(path)
-    // A pipe would keep this process waiting, and /proc tells no sizes.
+    // A pipe would block this process, and files in /proc report no size.
     if (!state.isFile() || state.size > CONTENT_BYTES_MAX) return undefined
     return readFileSync(path)
   } catch (error) {

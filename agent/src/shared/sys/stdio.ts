@@ -1,5 +1,4 @@
-// The standard streams as a connection, for programs that another program speaks to. Not here: what
-// people read and type (bin/cli.ts, terminal.ts).
+// The standard streams as a connection, for programs that another program speaks to.
 import type { Readable, Writable } from 'node:stream'
 
 export function standardStreams(): { readonly input: Readable; readonly output: Writable } {

@@ -1,4 +1,4 @@
-// The person at the terminal. Not here: what is written to them (output/).
+// Interaction with the user at the terminal.
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { ClusterError } from '../errors.ts'

@@ -1,5 +1,5 @@
-// The one timer of something that knows when it next has work. What an idle agent costs goes by how
-// often it wakes with cold caches, far more than by what it then does. Not here: what is done.
+// A single timer for a component that knows its next deadline. An idle agent's cost depends far
+// more on how often it wakes with cold caches than on the work that it then does.
 import type { Clock } from './clock.ts'
 
 export class Alarm {

@@ -1,10 +1,10 @@
-// The JavaScript engine: its flags for processes that run for long and do little, and its end.
-// Flags are set after the start and not on the command line, as flags there make Node compile its
-// own library anew at each start, half a second of work.
+// V8's flags for long-running, mostly idle processes, and its shutdown. Flags are set after
+// startup, because flags on the command line make Node recompile its own library at each start,
+// which takes half a second.
 import { readdirSync, readFileSync } from 'node:fs'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 
-/** Mostly the threads are asleep already, and the first look tells without a pause. */
+/** The threads are usually asleep already, and the first check shows that without a pause. */
 const LOOK_MS = 1
 /** A second and more: threads that never come to rest are not to hold up an exit for ever. */
 const LOOKS_MOST = 1000
@@ -40,13 +40,13 @@ export function runInBursts(): void {
  */
 export function guardExit(): void {
   process.on('exit', () => {
-    // Or the looks themselves would give them more to do.
+    // Otherwise the polling itself would give the compiler threads more work.
     set(['--no-concurrent-sparkplug', '--no-maglev'])
     const never = new Int32Array(new SharedArrayBuffer(4))
     let before = engineThreads()
     for (let looks = 0; looks < LOOKS_MOST; looks++) {
       Atomics.wait(never, 0, 0, looks === 0 ? 0 : LOOK_MS)
-      // One that sleeps may be waiting for a collection; then it has moved by the next look.
+      // A sleeping thread may be waiting for garbage collection; the next poll then shows a change.
       const now = engineThreads()
       if (now === before && !/State:\t[RD]/.test(now)) return
       before = now
@@ -63,7 +63,7 @@ function engineThreads(): string {
       .flatMap((status) => status.match(/^(?:State|\w+_ctxt_switches):.*/gm))
       .join()
   } catch {
-    // Only Linux tells; elsewhere the exit is Node's own.
+    // Only Linux exposes the threads' state; elsewhere Node exits normally.
     return ''
   }
 }

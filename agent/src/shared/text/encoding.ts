@@ -1,6 +1,7 @@
 // Decodes the files that users write. UTF-8 and UTF-16 are understood. A byte that is neither is
-// kept as the lone surrogate U+DC00 + byte, as in Python's surrogateescape (PEP 383): a template
-// or password gets it back from `encodeText`, and a parser refuses it with `refuseRawBytes`.
+// preserved as the lone surrogate U+DC00 + byte, as in Python's surrogateescape (PEP 383): a
+// template or password gets it back from `encodeText`, and a parser refuses it with
+// `refuseRawBytes`.
 import { isUtf8 } from 'node:buffer'
 import { ClusterError, type ErrorCode, type Position } from '../errors.ts'
 
@@ -32,7 +33,7 @@ export function decodeWithBom(bytes: Buffer, file: string): string {
   return units.toString('utf16le').replace(/^\ufeff/, '')
 }
 
-/** UTF-8 in which invalid bytes are kept. */
+/** UTF-8 in which invalid bytes are preserved. */
 export function decodeUtf8(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString('utf8')
   return bytes.toString('latin1').replace(HIGH_BYTES, (run) => {
@@ -54,7 +55,7 @@ function utf16Order(bytes: Buffer): 'le' | 'be' | undefined {
   return /^(?:\0[^\0]){2,}$/.test(start) ? 'be' : undefined
 }
 
-/** UTF-8, with the bytes that decoding kept put back. */
+/** Encodes as UTF-8, and restores the invalid bytes that decoding preserved. */
 export function encodeText(text: string): Buffer {
   if (!hasRawBytes(text)) return Buffer.from(text, 'utf8')
   const parts = text.split(/([\udc80-\udcff])/u)
@@ -69,12 +70,12 @@ export function hasRawBytes(text: string): boolean {
   return !text.isWellFormed() && RAW_BYTE.test(text)
 }
 
-/** The text with U+FFFD for each kept byte; offsets stay the same. */
+/** The text with U+FFFD for each invalid byte; offsets stay the same. */
 export function maskRawBytes(text: string): string {
   return hasRawBytes(text) ? text.replace(RAW_BYTES, '\ufffd') : text
 }
 
-/** Throws at the first kept byte. `at` gives the location of an offset in the text. */
+/** Throws at the first invalid byte. `at` gives the location of an offset in the text. */
 export function refuseRawBytes(
   text: string,
   at: (offset: number) => Position | undefined,

@@ -1,6 +1,5 @@
-// A bound on work: templates come from people, values from hosts, and either may hold what would
-// run or grow for ever. Whoever walks values or repeats a body spends from here. Not here: limits
-// of time, which belong to whoever waits.
+// A work budget. Templates come from users and values from hosts, and either could run or grow
+// without end. All code that traverses values or repeats a body is charged to it.
 import { ClusterError } from '../errors.ts'
 
 /** Steps (visited values, loop passes, calls) that one evaluation may take: about a second. */

@@ -1,4 +1,4 @@
-// The escapes of Python's strings. Not here: which text has them, and which of them count there.
+// The escapes of Python's strings.
 
 /** What stands behind the backslash, for those of one letter. */
 export const LETTERS: Readonly<Record<string, string>> = {

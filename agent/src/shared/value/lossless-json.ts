@@ -1,5 +1,5 @@
-// Values as JSON that comes back as it was: ints and floats, tuples, keys that are no texts and the
-// order of dicts survive. Not here: JSON as other programs expect it (plain-json.ts).
+// A lossless JSON encoding of values. It preserves ints and floats, tuples, non-string keys and the
+// order of dicts.
 
 import type { Plain } from './plain-json.ts'
 import {
@@ -43,7 +43,7 @@ export function toExact(value: Value): Plain {
   }
   if (value instanceof Unknown) return { unknown: value.reason, origin: value.origin }
   if (value instanceof Omit) return { omit: true }
-  // A function is made anew by what names it, never out of a record.
+  // A function is never restored from a record; the expression that names it recreates it.
   return { undefined: value instanceof Undefined ? value.message : `a function: ${value.name}` }
 }
 

@@ -24,7 +24,7 @@ export class Missing extends Undefined {
   }
 }
 
-/** A variable that is there and needs what is not: it is told where the missing name stands. */
+/** A defined variable that uses an undefined one. The error points at the undefined name. */
 export class Needy extends Undefined {
   readonly hint: string | undefined
 
@@ -42,7 +42,7 @@ export class Needy extends Undefined {
     this.hint = hint
   }
 
-  /** As it is told where `name` is used, which may be a variable again. */
+  /** Adds the location where `name` is used to the hint. That may be in another variable. */
   usedBy(name: string, { file, line, column }: Position): Needy {
     const use = `${name} needs it and is used at ${file}:${line}:${column}`
     const hint = this.hint === undefined ? use : `${this.hint}; ${use}`
@@ -66,7 +66,7 @@ export function nearest(wanted: string, names: Iterable<string>): string | undef
   return best
 }
 
-// Damerau-Levenshtein with adjacent swaps (optimal string alignment), rows kept one at a time.
+// Damerau-Levenshtein with adjacent swaps (optimal string alignment), computed row by row.
 function editDistance(a: string, b: string): number {
   let before: number[] = []
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j)

@@ -6,7 +6,7 @@ import { Float, isNumber, type Value } from './value.ts'
 /** The most bits an int may have; what CPython can print without being asked twice. */
 const INT_BITS_LIMIT = 16_384
 
-/** An int as it is kept: a plain number where that is exact. */
+/** Normalises an int: a plain number where that is exact. */
 export function int(value: bigint): number | bigint {
   const asNumber = Number(value)
   if (Number.isSafeInteger(asNumber)) return asNumber

@@ -1,4 +1,4 @@
-// Versions of Python packages and what is wished of them, by PEP 440.
+// Python package versions and version specifiers, by PEP 440.
 
 interface Version {
   readonly epoch: number

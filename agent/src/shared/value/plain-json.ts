@@ -1,4 +1,4 @@
-// The passage between values and plain JSON. Not here: YAML and Jinja's own spellings.
+// Converts between values and plain JSON.
 
 import {
   type Dict,

@@ -1,6 +1,5 @@
 // How values behave and print: Python's truth, equality, order, repr and str. Everything that
-// compares or prints a value asks here, so that a playbook means what it means under Ansible. Not
-// here: arithmetic and methods, which only templates have (template/).
+// compares or prints a value asks here, so that a playbook means what it means under Ansible.
 
 import { ClusterError } from '../errors.ts'
 import { boundText, checkTextLength, spend } from './budget.ts'
@@ -72,7 +71,7 @@ export function truth(value: Value): boolean {
   return true
 }
 
-/** What check mode cannot know was needed to go on: the task's verdict is unknown then. */
+/** Thrown when a value that check mode cannot know is needed. The task's result is then unknown. */
 export class UnknownUsed extends ClusterError {
   readonly unknown: Unknown
   constructor(unknown: Unknown) {

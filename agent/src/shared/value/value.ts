@@ -1,6 +1,5 @@
 // The values that playbooks, inventories and templates speak of: Python's, held in JavaScript. A
-// dict is a Map (insertion order, any scalar key), a list is an Array. Not here: how they compare
-// and print (python.ts), and their passage from and to plain JSON (plain-json.ts).
+// dict is a Map (insertion order, any scalar key), a list is an Array.
 //
 // Trust is a type. A text that an author wrote and that holds `{{`, `{%` or `{#` is a Template,
 // made only by readers of authors' files. Every other string is data and is never rendered, so a
@@ -27,7 +26,7 @@ export class Tuple extends Array<Value> {
   }
 }
 
-/** A date or a datetime of YAML, kept as the text that Python's str() would print. */
+/** A date or a datetime of YAML, stored as the text that Python's str() would print. */
 export class Timestamp {
   readonly text: string
   readonly isDate: boolean

@@ -1,5 +1,5 @@
 // Writes values as YAML the way PyYAML's safe dump does, which is what the filters to_yaml and
-// to_nice_yaml print. Not here: the layout of text (emit.ts) and reading (parse.ts).
+// to_nice_yaml print.
 import { ClusterError } from '../errors.ts'
 import { isFloat, numberText, toNumber } from '../value/number.ts'
 import { compare, typeName } from '../value/python.ts'
@@ -18,15 +18,15 @@ import { type ScalarType, scalarType } from './scalar.ts'
 export interface DumpOptions {
   /** Spaces per level, 2 to 9; anything else means 2. */
   indent?: number
-  /** Columns after which a line is broken at the next space; 80 unless told. */
+  /** Columns after which a line is broken at the next space; 80 by default. */
   width?: number
-  /** True unless told. Keys that do not compare with each other keep their order. */
+  /** True by default. Keys that do not compare with each other keep their order. */
   sortKeys?: boolean
   /** True: all in brackets; false: none; null: collections of plain scalars only. */
   flowStyle?: boolean | null
   explicitStart?: boolean
   explicitEnd?: boolean
-  /** True unless told: `...` follows a plain scalar at the root. libyaml, so Ansible, omits it. */
+  /** True by default: `...` follows a plain scalar at the root. libyaml, so Ansible, omits it. */
   marksOpenEnd?: boolean
 }
 

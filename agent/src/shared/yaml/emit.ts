@@ -1,5 +1,4 @@
-// Lays out nodes as PyYAML's emitter does, byte for byte: same quotes, same line breaks. Not here:
-// which nodes a value has (dump.ts), and reading.
+// Lays out nodes as PyYAML's emitter does, byte for byte: same quotes, same line breaks.
 import { analyse, isBreak, type ScalarShape } from './scalar-style.ts'
 
 export type EmitNode =

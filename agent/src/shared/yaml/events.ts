@@ -1,6 +1,6 @@
 // The events of a YAML text. Inside brackets and quotes PyYAML takes lines of any indentation, tabs
 // too, where js-yaml wants them deeper than the entry around: such lines are joined to the one
-// before, in a copy whose offsets stay the same. Not here: what the events mean (parse.ts).
+// before, in a copy whose offsets stay the same.
 
 import { EVENT_ID, type Event, parseEvents, YAMLException } from 'js-yaml'
 import { ClusterError } from '../errors.ts'
@@ -49,7 +49,7 @@ export function readEvents(source: Source): Event[] {
       if (!(error instanceof YAMLException)) throw error
       first ??= error
       const joined = joins < JOINS_MAX ? joinLine(text, error) : undefined
-      // What cannot be mended is told as it was met first, in the text as it is.
+      // If joining lines does not help, report the first error, against the original text.
       if (joined === undefined) throw explainSyntax(first, source)
       text = joined
     }

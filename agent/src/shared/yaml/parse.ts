@@ -1,6 +1,5 @@
 // Reads YAML as Ansible does: 1.1 types, anchors, merge keys, `!unsafe` and `!vault`, and every
-// node with its place. js-yaml finds the structure; what scalars mean is ours. Not here: plain
-// values (value.ts), writing (dump.ts), and what the nodes of a play or an inventory mean.
+// node with its location. js-yaml finds the structure; scalars are interpreted here.
 
 import { EVENT_ID, type Event, getScalarValue } from 'js-yaml'
 import type { ClusterError, Position } from '../errors.ts'
@@ -36,7 +35,7 @@ const CORE_TAGS: Record<string, ScalarType | undefined> = {
   '!!timestamp': 'timestamp',
 }
 
-/** What opens vaults, and is told what came out of them. */
+/** Decrypts vaults, and records the decrypted values for redaction. */
 export interface VaultReader {
   /** The text inside a vault; a text that is no vault comes back as it is. */
   openText(text: string, where: Position): string
@@ -79,7 +78,7 @@ class Builder {
   readonly #vault: VaultReader | undefined
   /** The whole file came out of a vault, so its texts are secrets. */
   readonly #isSecret: boolean
-  /** Names are told, in hints and reports, of a vault's variables too. */
+  /** Keys are not secret, even in a vault: hints and reports show variable names. */
   #isKey = false
   readonly #duplicates: DuplicateKeys
   #isJson: boolean | undefined

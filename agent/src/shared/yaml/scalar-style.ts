@@ -1,5 +1,5 @@
-// What a text allows: whether it can stand without quotes, in single quotes, or only in double
-// ones. The rules are PyYAML's. Not here: what an unquoted text would be read as (scalar.ts).
+// Decides whether a string can be written without quotes, in single quotes, or only in double ones.
+// The rules are PyYAML's.
 
 export interface ScalarShape {
   empty: boolean

@@ -1,5 +1,5 @@
 // What a plain scalar means: the types of YAML 1.1 as PyYAML reads them, so that `0644` is 420,
-// `yes` is true and `1e3` is a string. Not here: quoted scalars, which are always strings.
+// `yes` is true and `1e3` is a string.
 import { int } from '../value/number.ts'
 import { float, Timestamp, type Value } from '../value/value.ts'
 

@@ -1,4 +1,4 @@
-// A source text with its lines, to turn offsets into places. Not here: the parser.
+// A source text with its lines, to turn offsets into lines and columns.
 import { ClusterError, type Position } from '../errors.ts'
 
 export interface Source {

@@ -1,5 +1,5 @@
 // Turns what the YAML parser says into an error a person can act on: the place where the mistake
-// was made rather than where the parser gave up, and a hint. Not here: finding mistakes.
+// was made rather than where the parser gave up, and a hint.
 
 import type { YAMLException } from 'js-yaml'
 import type { ClusterError } from '../errors.ts'

@@ -1,6 +1,5 @@
-// Makes plain values of a YAML tree. Here an author's text becomes a Template, and only here and
-// in the inventory's INI reader; a text without template marks is data for ever. Not here: places
-// of values, which the tree keeps.
+// Makes plain values of a YAML tree. Here an author's text becomes a Template, and only here and in
+// the inventory's INI reader; a string without template delimiters always stays data.
 import { authored, type Dict, Sealed, type Value } from '../value/value.ts'
 import type { ScalarNode, YamlNode } from './node.ts'
 import { yamlError } from './source.ts'

@@ -1,5 +1,5 @@
-// Goal: whoever hands a statement over learns what became of it and why. Method: a book with one
-// member, and each kind of statement that it does not take.
+// Goal: submitting a statement returns its result and the reason. Method: a trust store with one
+// member, and each kind of statement that it refuses.
 import assert from 'node:assert/strict'
 import { addStatement } from '../../../../agent/src/cluster/agent/control/add-statement.ts'
 import { makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'

@@ -1,5 +1,5 @@
-// Goal: whoever wonders about a node is told what is wrong with it. Method: a healthy node's symptoms
-// with one of them changed. Finding symptoms out is tested on nodes (test/lab/membership-hosts).
+// Goal: doctor names what is wrong with a node. Method: a healthy node's symptoms with one of them
+// changed. Collecting symptoms is tested on nodes (test/lab/membership-hosts).
 import assert from 'node:assert/strict'
 import {
   certificateSymptoms,

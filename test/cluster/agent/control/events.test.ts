@@ -1,5 +1,5 @@
-// Goal: who listens to events can read each, and the log has what is news. Method: a node of a
-// simulated cluster and its copy.
+// Goal: every event is readable for subscribers, and the log has only the significant ones. Method:
+// a node of a simulated cluster and its copy.
 import assert from 'node:assert/strict'
 import { logLine, timedEvent } from '../../../../agent/src/cluster/agent/control/events.ts'
 import type { GossipEvent } from '../../../../agent/src/cluster/gossip/state/types.ts'

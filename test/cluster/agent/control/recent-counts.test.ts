@@ -1,4 +1,4 @@
-// Goal: what went wrong long ago is no longer told as wrong. Method: counts and a clock by hand.
+// Goal: old failures are no longer reported. Method: counters and a manual clock.
 import assert from 'node:assert/strict'
 import {
   RECENT_MS,

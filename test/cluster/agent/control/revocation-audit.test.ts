@@ -1,6 +1,5 @@
-// Goal: who asks what a member still has of a revoked node hears of all of it, and never that there
-// is nothing where nobody could look. Method: the question as a member asks it, with programs that
-// end in each way.
+// Goal: the audit reports all that remains of a revoked node, and never reports a failed check as
+// clean. Method: a member's request, with programs that exit in each possible way.
 import assert from 'node:assert/strict'
 import {
   answerTraces,
@@ -15,7 +14,7 @@ const test = suite('cluster/agent/control/revocation-audit')
 
 const MEMBER = { id: member('a').id, state: 'alive', wireguardKey: 'KEY' }
 
-/** What is said of tunnels where this script lists them. */
+/** The audit's result for tunnels when this script lists them. */
 async function tunnelBy(script: string): Promise<string> {
   const handlers: Handler[] = []
   answerTraces({ add: (_, one) => handlers.push(one) } as Pick<Calls, 'add'> as Calls, {

@@ -1,5 +1,5 @@
-// Goal: what an agent tells of itself is right whatever is done to the machine's date. Method: a
-// node of a simulated cluster, and a clock by hand.
+// Goal: an agent's status stays correct when the machine's date changes. Method: a node of a
+// simulated cluster, and a manual clock.
 import assert from 'node:assert/strict'
 import { Overview, type StatusSources } from '../../../../agent/src/cluster/agent/control/status.ts'
 import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'

@@ -1,5 +1,5 @@
-// Goal: whoever asks a machine whether all is well hears what its roles could not do there, and why
-// nobody is elected. Method: what a role remembers between two visits, and voters that are gone.
+// Goal: a node's status warns of roles that failed there, and explains why no coordinator is
+// elected. Method: a role's run history, and missing voters.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,7 +15,7 @@ import { suite } from '../../../harness.ts'
 
 const test = suite('cluster/agent/control/warnings')
 
-/** Of five voters so many are gone. */
+/** The warning when `gone` of five voters are down. */
 function warning(gone: number): string | undefined {
   const voters = Array.from({ length: 5 }, (_, at) => {
     return { id: `id${at}`, hostname: `node${at + 1}`, isHere: at >= gone }

@@ -1,5 +1,4 @@
-// What an agent answers by its control socket. Not here: how commands ask
-// (cluster/client/control-client.ts).
+// Queries an agent through its control socket.
 import { askUnix } from '../../../../agent/src/shared/net/unix.ts'
 
 /** All lines of an answer. */

@@ -1,5 +1,4 @@
-// A cluster of keys that no other has, so that agents of several runs on one machine are strangers
-// to each other. Not here: one that is the same in every run (test/cluster/identity/cluster.ts).
+// A cluster with unique keys, so that agents of concurrent test runs ignore each other.
 
 import { Store } from '../../../../agent/src/cluster/identity/files/node-store.ts'
 import { joinBy, type Seed } from '../../../../agent/src/cluster/identity/files/seed-file.ts'

@@ -1,6 +1,6 @@
-// The agent, which ends itself by SIGKILL at a step of its work below a folder: before the step,
-// after it, or when half of the bytes of a write are there. Steps are calls that change what is on
-// disk, each named with its path and which time it is. Not here: what is expected (kills.test.ts).
+// An agent that sends itself SIGKILL at a given step below a folder: before the step, after it, or
+// halfway through a write. A step is a call that changes the disk, named by its path and the number
+// of its occurrence.
 //
 //   KILL_FOLDER=/f KILL_AT='write identity/.seed.new 1@half' KILL_STEPS=/steps node killed.ts
 import fs from 'node:fs'

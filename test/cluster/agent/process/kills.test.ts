@@ -1,8 +1,7 @@
-// Goal: an agent that is killed at any step of its work on its disk is a working member at its next
-// start, as the same node, and uses no boot twice. Method: real agents on loopback addresses; one
-// of them, killed.ts, ends itself by SIGKILL at a step, of its first start, which has a seed, or of
-// a later one. COUNT says how many are drawn by SEED of all steps, or `all`. Not here: each step of
-// the store on a disk that ends (test/cluster/identity/files/node-store.test.ts); a power cut.
+// Goal: an agent killed at any disk operation restarts as a working member with the same identity,
+// and never reuses a boot number. Method: real agents on loopback addresses. One, killed.ts, sends
+// itself SIGKILL at a step of its first start (with a seed) or of a later one. COUNT is the number
+// of steps, drawn by SEED, or `all`.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,5 @@
-// A cluster of an agent that stays and of nodes that are killed, one after the other: what such a
-// node does in a life, and what holds after it. Not here: at which steps they are killed
-// (kills.test.ts), and how (killed.ts).
+// A cluster with one permanent agent, and nodes that are killed one after another. Defines what
+// such a node does while it runs, and what must hold afterwards.
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -31,7 +30,7 @@ export class Lane {
   readonly #cluster = newCluster()
   readonly #folder: string
   readonly #network: string
-  /** Who may be in the table of the agent that stays. */
+  /** The nodes that may be in the permanent agent's member table. */
   readonly #ids = new Set<NodeId>()
   #count = 0
   #anchor: RunningAgent | undefined
@@ -93,7 +92,7 @@ export class Lane {
     return steps
   }
 
-  /** A life that ends at a point, `write identity/.seed.new 1@half`; whether it came to that. */
+  /** Runs a node until a kill point, `write identity/.seed.new 1@half`; true if it was reached. */
   async kill(node: Node, point: string): Promise<boolean> {
     const running = this.#begin(node, { KILL_AT: point })
     const failure: unknown = await this.#live(node, running).catch((error: unknown) => error)
@@ -142,7 +141,7 @@ export class Lane {
     return spawnAgent(KILLED, node.folder, { KILL_FOLDER: node.folder, ...environment })
   }
 
-  /** Joins, learns something to remember soon and once more later, and is told to end. */
+  /** The node joins, twice receives something that it must store, and gets SIGTERM. */
   async #live(node: Node, running: RunningAgent): Promise<void> {
     await this.#working(node, running)
     await this.#remember(node, running)

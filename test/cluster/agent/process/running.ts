@@ -1,5 +1,5 @@
-// Agents as processes of this machine, each on a loopback address of its own: started, asked by
-// their control sockets, waited for by their events. Not here: agents on nodes (lab/agents.ts).
+// Runs agents as local processes, each on its own loopback address. Queries their control sockets
+// and waits for their events.
 import { spawn } from 'node:child_process'
 import { type FSWatcher, watch } from 'node:fs'
 import { connect, type Socket } from 'node:net'
@@ -36,7 +36,7 @@ export function spawnAgent(
   let text = ''
   child.stderr.on('data', (chunk: Buffer) => {
     text += chunk.toString('utf8')
-    // Said once it has served its control socket.
+    // The agent logs this once its control socket is open.
     if (text.includes('links: addresses are now')) ready.resolve()
   })
   child.on('exit', (code, signal) => {
@@ -57,7 +57,7 @@ export async function membersAt({ socket }: RunningAgent): Promise<MemberView[]>
   return (await answersAt(socket, { ask: 'members' })) as MemberView[]
 }
 
-/** Calls back when an agent tells of events, and once at first. */
+/** Calls back once on connecting, and then whenever the agent sends events. */
 function listen(agent: RunningAgent, onEvent: () => void): Socket {
   const socket = connect(agent.socket)
   socket.on('error', () => socket.destroy())
@@ -71,7 +71,7 @@ export interface Sources {
   readonly folder?: string
 }
 
-/** Waits until something holds: looks at first, and whenever an agent tells or a folder changes. */
+/** Waits for a condition. Checks it at once, and on each agent event or change in the folder. */
 export async function until(
   what: string,
   { agents = [], folder }: Sources,

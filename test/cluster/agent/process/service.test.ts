@@ -1,6 +1,6 @@
-// Goal: an agent that systemd starts again and again does not say each second what is wrong with
-// its files, and ends, to be started, once they are mended. Method: the agent's process with
-// settings or a seed that cannot be, as a service and by hand.
+// Goal: under systemd, an agent with invalid files does not log the error every second, and exits
+// to be restarted once they are fixed. Method: the agent's process with invalid settings or an
+// invalid seed, as a service and by hand.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,5 +1,5 @@
-// Goal: a coordinator hears how a play went on a member and is led by nothing else that it says.
-// Method: a member that is a stream of lines, and a report whose keepers are streams too.
+// Goal: a coordinator receives a member's result, and nothing else that the member sends can
+// mislead it. Method: streams in place of the member and of the nodes that store the report.
 import assert from 'node:assert/strict'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Goal: a role has one secret, whichever node coordinates it and whoever dies, and another once
-// others are revoked. Method: machines that are entries of a table, some of them away.
+// Goal: a role's secret survives a change of coordinator and the loss of any node, and is rotated
+// after a revocation. Method: a table of fake nodes, some of them down.
 import assert from 'node:assert/strict'
 import { chooseSharedSecret } from '../../../../agent/src/cluster/reconciler/coordinator/shared-secret.ts'
 import type { RoleSecret } from '../../../../agent/src/cluster/reconciler/role-secrets.ts'
@@ -69,7 +69,7 @@ test('nobody is waited for once most machines have said the same', async () => {
   assert.deepEqual(await agreed(held, { clock }), OURS)
 })
 
-/** Ten seconds pass each time it is looked at. */
+/** A clock that advances ten seconds each time it is read. */
 function hasty(): Clock {
   let nowMs = 0
   return { ...systemClock, now: () => (nowMs += 10_000) }

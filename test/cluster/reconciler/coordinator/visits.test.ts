@@ -19,7 +19,7 @@ const GOOD = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 0 }
 const FAILED = { ...GOOD, failure: 'no room' }
 const RESTED = { event: 'settled', did: 'rested', untilMs: 1, failure: 'no room' }
 
-/** Who is asked in a round where the first one answers so, and how that ends. */
+/** The hosts visited and the exit code of a round in which the first host gives this answer. */
 async function roundWith(
   answer: object,
   more: Partial<RoundStage> = {},

@@ -1,6 +1,6 @@
-// Goal: a member brings about what its own files say, and no coordinator can have it do anything
-// else; it does nothing where nothing would change, and remembers what failed. Method: plays on
-// this machine in a folder of their own, and an agent that is a socket.
+// Goal: a member applies only its own copy of a role, whatever a coordinator asks. It does nothing
+// when converged, and records failures. Method: local plays in a temporary folder, and a socket in
+// place of the agent.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import {
@@ -341,7 +341,7 @@ test('a round that cannot begin fails, and says why in its report', async () => 
   )
 })
 
-/** What a coordinator may have taken for the basis, as it is told by a member's own agent. */
+/** Ways in which the member's inputs can differ from the coordinator's. */
 const OTHERS: readonly [string, () => void][] = [
   ['other files', () => void (work = { ...work, bundle: 'c'.repeat(64) })],
   ['other variables', () => void (work = { ...work, vars: { ...work.vars, text: '$(id)' } })],

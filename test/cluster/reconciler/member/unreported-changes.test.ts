@@ -1,5 +1,5 @@
-// Goal: each change that a play makes is told with its difference, also where the coordinator that
-// asked for it never heard it. Method: plays on this machine, which nobody says to have heard.
+// Goal: each change is reported with its diff, even if the coordinator that requested it never
+// received it. Method: local plays whose results are never acknowledged.
 import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -43,7 +43,7 @@ test.after.each(async () => {
   rmSync(folder, { recursive: true })
 })
 
-/** The tasks that it tells: each with its status, whether it was done before, and what was there. */
+/** The reported tasks, each with its status, whether it was restored, and the previous content. */
 async function settle(wishes: ConvergeMode = {}): Promise<string[]> {
   const environment = (name: string): string | undefined =>
     name === 'CLUSTER_OS_SOCKET' ? join(folder, 'agent.sock') : undefined

@@ -1,6 +1,6 @@
-// Goal: a report is kept as the member wrote that coordinated, any member reads it, and none writes
-// in the name of another, hides what others wrote or fills the disk. Method: wires to a gate's
-// socket, as relays open them.
+// Goal: a report is stored as its coordinator wrote it, and any member can read it. No member can
+// forge or hide another's report, or fill the disk. Method: connections to a gate's socket, as
+// relays open them.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -64,7 +64,7 @@ async function read(lane: GateStream): Promise<string> {
   return text
 }
 
-/** Gives the reason where it is not kept. */
+/** Returns the reason if the report is not stored. */
 async function put(wire: Mux, run: unknown, text: string | Buffer = 'a\n'): Promise<string> {
   const lane = wire.open({ kind: 'report', run })
   lane.end(text)

@@ -1,5 +1,5 @@
-// Goal: of a run its coordinator hears what changed, failed or is unknown, within bounds, and the
-// machine remembers what tasks have named. Method: events as the engine reports them.
+// Goal: the coordinator receives a run's changed, failed and unknown tasks, within size limits, and
+// the node records the files and units that tasks named. Method: events as the engine reports them.
 import assert from 'node:assert/strict'
 import {
   type ApplyEvent,

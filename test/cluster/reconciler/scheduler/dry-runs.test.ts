@@ -1,5 +1,5 @@
-// Goal: any member is told what a coordinator would have done, and no round waits for that. Method:
-// wires to a gate's socket, with a shell in place of the unit that looks.
+// Goal: any member can get a coordinator's dry run, and no round waits for one. Method: connections
+// to a gate's socket, with a shell in place of the unit.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { text as textOf } from 'node:stream/consumers'

@@ -1,6 +1,6 @@
-// Goal: who is elected for a role goes round whenever something has changed, by a token that holds,
-// and stops when another has it; no member has it go round more often by crying. Method: elections,
-// members, units and the gate made up, and a clock that is moved by hand.
+// Goal: a role's coordinator starts a round after each change, with a valid token, and stops when
+// it is replaced. Repeated drift reports cause no extra rounds. Method: fake elections, members,
+// units and gate, and a manual clock.
 import assert from 'node:assert/strict'
 import type { Election } from '../../../../agent/src/cluster/election/core.ts'
 import type { Input } from '../../../../agent/src/cluster/election/types.ts'
@@ -39,7 +39,7 @@ const workOf = (role: string): RoleWork => ({
 
 class Bench {
   readonly clock = handClock()
-  /** What units have been told, in order. */
+  /** The calls to units, in order. */
   readonly units: string[] = []
   readonly inputs: Input[] = []
   readonly logged: string[] = []
@@ -110,7 +110,7 @@ class Bench {
     await this.clock.pass(1000)
   }
 
-  /** A member says that its machine has moved; gives the reason where nobody wants to hear it. */
+  /** A member reports drift. Returns the reason if the report is refused. */
   async cries(from: NodeId, role: unknown, isLate?: true): Promise<string> {
     assert.ok(this.#drifted?.for === 'members')
     const call = { from, nonce: '', ask: { role, isLate }, lane: { begin: () => undefined } }

@@ -1,4 +1,4 @@
-// A round's unit, here a shell script, starts after the last has stopped and tells how it ended.
+// A round's unit, here a shell script, starts after the last has stopped, and reports its result.
 import assert from 'node:assert/strict'
 import { SystemdRoles } from '../../../../agent/src/cluster/reconciler/scheduler/units.ts'
 import { suite } from '../../../harness.ts'

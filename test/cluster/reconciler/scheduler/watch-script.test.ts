@@ -1,6 +1,6 @@
-// Goal: the watch tells each drift, and asks systemd only when its answer may have changed. Method:
-// the package's program with a second between looks and its paths in a folder of the test; an agent
-// and a systemctl that stand in. Not here: systemd's own folders (lab/coordinators.test.ts).
+// Goal: the watcher reports each drift, and queries systemd only when the answer may have changed.
+// Method: the package's program, polling once a second in a test folder, with a fake agent and
+// systemctl.
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -28,7 +28,7 @@ const env = () => ({ PATH: `${root}:${process.env['PATH']}` })
 const keep = () => execFileSync(join(root, 'watch'), ['keep', join(root, WATCHED)], { env: env() })
 const timesAsked = (): number => readFileSync(join(root, 'asked'), 'utf8').length
 
-/** The watch stands still until `meanwhile` has run and it has its answer. */
+/** The watcher blocks until `meanwhile` has run and it has its answer. */
 async function nextDrift(word: 'told' | 'busy', meanwhile?: () => void): Promise<void> {
   const [answer] = (await once(requests, 'drifted')) as [Answer]
   meanwhile?.()

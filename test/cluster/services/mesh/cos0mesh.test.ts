@@ -1,6 +1,6 @@
 // Goal: a tunnel goes to the address of a member that this machine has a network for, and stays
-// there while nothing changes. Method: the program behind cos0.service, with files of a test, and
-// `ip` and `wg` that say what they are to. Not here: real tunnels (test/lab/mesh.test.ts).
+// there while nothing changes. Method: the program behind cos0.service, with test files and stubs
+// for `ip` and `wg`.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -37,7 +37,7 @@ function setInterface(name: string, mtu: number, state = 'up'): void {
   writeFileSync(at(`net/${name}/operstate`), `${state}\n`)
 }
 setInterface('lo', 65_536)
-// The tunnels: a heard one, whose addresses are right.
+// One tunnel has a recent handshake and the right addresses.
 program(
   'wg',
   `case "$*" in
@@ -81,7 +81,7 @@ function call(word: string): string {
   return stdout
 }
 
-/** Where the peers are told to be. */
+/** The endpoints that are set for the peers. */
 function placesTold(): string[] {
   call('reload')
   return readFileSync(at('told'), 'utf8').trim().split('\n')

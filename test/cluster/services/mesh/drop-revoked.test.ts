@@ -33,7 +33,7 @@ test('who is revoked is cut off once, and nobody else is', () => {
   cutOff.look()
   cutOff.look()
   assert.deepEqual(cut, [keyOf('a')])
-  // Of who came meanwhile it was said, and of nobody else.
+  // A check of named members does not cover the others.
   members.delete('c')
   revoked.add('c')
   cutOff.look(['b'])

@@ -1,6 +1,5 @@
-// Goal: the mesh has its interface made anew where that is broken, and only where a new one would
-// come up. Method: the script of the task that asks, with files of a test, and `ip` and `systemctl`
-// that say what they are to. Not here: real interfaces (test/lab/tunnels.test.ts).
+// Goal: a broken mesh interface is recreated, but only if a new one would come up. Method: the
+// probing task's script, with test files and stubs for `ip` and `systemctl`.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,5 @@
-// Goal: the key of a host's tunnels is the one that others know it by, whatever was there before.
-// Method: the tasks for it on this machine, with programs that only say which key they would make.
-// Not here: tunnels (test/lab/tunnels.test.ts).
+// Goal: a host's WireGuard key is the one that its peers know, whatever key it had before. Method:
+// the tasks run locally, with stubs that only print a key.
 import assert from 'node:assert/strict'
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Goal: a program that the host lacks is lacking only where nothing of this run may bring it.
-// Method: a host in memory without programs, under an overlay that believes what tasks planned.
+// Goal: a program counts as missing only if no task of this run may install it. Method: an
+// in-memory host without programs, under an overlay that simulates the planned changes.
 import assert from 'node:assert/strict'
 import type { Effect } from '../../../../agent/src/engine/host/change.ts'
 import { UnknownVerdict } from '../../../../agent/src/engine/modules/common/module.ts'

@@ -1,5 +1,5 @@
-// Our report of the oracle's playbooks beside ansible-core's answers, and our prediction beside our
-// own run. Differences are lists of words. Not here: which differences are known (known.json).
+// Compares our results for the oracle's playbooks with ansible-core's, and our prediction with our
+// own run. Differences are returned as lists of messages.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 

@@ -1,5 +1,4 @@
-// The playbooks of books/ and what came of them, here and under ansible-core, in one shape. Not
-// here: asking ansible-core (generate.py), which values are kept is decided there too.
+// The playbooks of books/, with our results and ansible-core's in a common format.
 import { createHash } from 'node:crypto'
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -176,8 +175,8 @@ function describe(path: string, work: string): string {
 }
 
 /**
- * Our answer with only those values that theirs has too: a result may tell more, as those of check
- * mode do.
+ * Our answer with only those values that theirs has too: a result may have more fields, as those of
+ * check mode do.
  */
 export function narrowed(mine: Answer, theirs: Answer, { isFree }: Case): Answer {
   const others = isFree === true ? byHost(theirs.rows) : theirs.rows

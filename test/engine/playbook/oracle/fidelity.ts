@@ -1,9 +1,9 @@
-// A prediction beside the run that follows it, and how much of it was known. Not here: the runs.
+// Compares a prediction with the run that follows, and measures how much was predictable.
 
 interface Told {
   readonly cluster_os: { readonly status: string }
   readonly unknown?: unknown
-  /** Of a loop: what came of its items. */
+  /** The results of a loop's items. */
   readonly results?: readonly { readonly unknown?: unknown }[]
 }
 
@@ -47,7 +47,7 @@ export function shares({ known, byCommand, otherwise }: Tally) {
   }
 }
 
-/** Verdicts by host, task and how often the host has come to it. */
+/** Results by host, task and occurrence of that task. */
 function verdictsOf(report: Report): Map<string, Verdict> {
   const found = new Map<string, Verdict>()
   for (const [play, { tasks }] of report.plays.entries()) {

@@ -1,6 +1,5 @@
-// What the playbooks of books/ use of the language, read from their text: each keyword with its
-// place, each action, and the words that some of these take. Not here: what must be used
-// (usage.test.ts), and what the playbooks mean.
+// Scans the playbooks of books/ for the language features that they use: each keyword and its
+// level, each action, and the values of some of them.
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join, sep } from 'node:path'
 import { findModule } from '../../../../agent/src/engine/modules/index.ts'

@@ -1,4 +1,4 @@
-// A playbook run by ansible-core and by us, and what differs. Not here: which playbooks (plays.ts).
+// Runs a playbook with ansible-core and with this engine, and returns the differences.
 import assert from 'node:assert/strict'
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,8 +1,7 @@
 // Random plays out of the keyword table: structure (blocks, rescue, always, handlers, includes,
-// roles), who it is for (serial, run_once, delegate_to), what fails where, and which tags are asked
-// for. Each is plain YAML, so that ansible-core and we read the very same text. Left out is what
-// docs/reference/playbooks/ansible-differences.md names, with a sentence here. Not here: single
-// tasks (tasks.ts), and comparing what became of the plays (both.ts).
+// roles), targeting (serial, run_once, delegate_to), what fails where, and which tags are asked
+// for. Each is plain YAML, so that ansible-core and we read the very same text. The cases in
+// docs/reference/playbooks/ansible-differences.md are excluded, each with a comment.
 import fc from 'fast-check'
 import { condition, defined, host, type Json, loop, names, rarely, tag, task } from './tasks.ts'
 

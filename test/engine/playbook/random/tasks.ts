@@ -1,5 +1,4 @@
-// Random tasks: what they do, and the keywords that they bear. Not here: what they stand in
-// (plays.ts).
+// Random tasks, with their actions and keywords.
 import fc from 'fast-check'
 import { BRINGING } from '../../../../agent/src/engine/playbook/builtin-actions.ts'
 

@@ -65,7 +65,7 @@ interface PublicKey {
 
 const TYPES = /^(ssh-(ed25519|rsa|dss)|ecdsa-sha2-nistp\d+|(sk-)?(ssh|ecdsa)-[\w-]+@openssh\.com)$/
 
-/** Options may hold blanks within quotes, so the type is the first word that is one. */
+/** Options may contain quoted spaces, so search for the first word that is a key type. */
 function parseKey(line: string): PublicKey | undefined {
   const words = line.trim().match(/(?:"(?:\\.|[^"\\])*"|[^\s"])+/g) ?? []
   const at = words.findIndex((word) => TYPES.test(word))

@@ -1,4 +1,4 @@
-// getent: entries of the system's databases, as facts. Not here: accounts as tasks want them.
+// getent: entries of the system's databases, as facts.
 import * as z from 'zod'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { Unknown, type Value } from '../../../shared/value/value.ts'

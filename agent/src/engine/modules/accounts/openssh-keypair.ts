@@ -1,6 +1,4 @@
-// openssh_keypair: a private key and its public one, made by ssh-keygen on the host. Not here: keys
-// of accounts (user-ssh-key.ts), passphrases, and what a public key says of itself
-// (ssh-public-key.ts).
+// openssh_keypair: a private key and its public one, made by ssh-keygen on the host.
 import { posix } from 'node:path'
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
@@ -78,7 +76,7 @@ export const opensshKeypair = defineModule({
     const files = { path: params.path, key: known(key), pub: known(pub) }
     if (files.key?.type === 'directory') return { failure: `${params.path} is a directory` }
     const isGone = params.state === 'absent'
-    // Nothing depends on what goes, or is made anew in any case.
+    // Skip reading a key that will be removed or regenerated anyway.
     const isOpen = isGone && context.host.isPlanned([params.path])
     const isRead = files.key !== null && !isOpen && !isForced(params)
     const found = isRead ? await readKey(context.host, params.path) : undefined
@@ -100,7 +98,7 @@ function refusalOf({ type, comment = '' }: Params, size: number): string | undef
   return undefined
 }
 
-/** What check mode believes of keys that this run makes. */
+/** The simulated state of a key that this run would generate. */
 function plannedKey({ path, type }: Params, size: number, comment: string): Effect {
   return { kind: 'state', key: stateKey(path), value: JSON.stringify({ type, size, comment }) }
 }
@@ -109,7 +107,7 @@ function stateKey(path: string): string {
   return `openssh_keypair ${path}`
 }
 
-/** A key that is there, or one that check mode believes and that has no blob yet. */
+/** An existing key, or a simulated one that has no blob yet. */
 type Found = Pick<PublicKey, 'type' | 'size' | 'comment'> & { readonly own?: PublicKey }
 
 /** Undefined when it cannot be read. */

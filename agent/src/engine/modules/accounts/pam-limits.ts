@@ -1,5 +1,4 @@
-// pam_limits: lines of limits.conf, which say how much of something users may have. Not here: what
-// limits apply to a session (pam_limits.so reads the files when one begins).
+// pam_limits: users' resource limits in limits.conf.
 import * as z from 'zod'
 import { defineModule } from '../common/module.ts'
 import { bool, choice, path, text } from '../common/params.ts'

@@ -1,5 +1,4 @@
-// The lines of a PAM service as rules, and rules as lines (pam.conf(5)). Not here: what is done to
-// them (pamd.ts).
+// Parses and formats the rules of a PAM service (pam.conf(5)).
 
 export interface Rule {
   readonly type: string
@@ -33,7 +32,7 @@ function parse(raw: string): Rule | undefined {
   return { type, control: spelled, module, args: wordsOf(rest), comment }
 }
 
-/** Arguments; one in brackets may hold blanks. */
+/** Splits arguments; one in brackets may contain spaces. */
 export function wordsOf(text: string): string[] {
   return text.match(/\[[^\]]*\]|\S+/g) ?? []
 }

@@ -1,5 +1,5 @@
-// pamd: rules of a PAM service, found by their type, control and module. Lines that no rule of the
-// task is about stay as they are. Not here: limits (pam-limits.ts).
+// pamd: rules of a PAM service, found by their type, control and module. Lines that the task does
+// not match stay as they are.
 import { posix } from 'node:path'
 import * as z from 'zod'
 import { defineModule, known, type Outcome } from '../common/module.ts'

@@ -1,5 +1,4 @@
-// A new SSH key pair in the place of what is there, whole or not at all. Not here: whether one is
-// needed (openssh-keypair.ts).
+// Generates an SSH key pair, and replaces the existing one only if that succeeds.
 import { posix } from 'node:path'
 import { Unknown } from '../../../shared/value/value.ts'
 import { pathWord, quoteWord, quoteWords } from '../../connection/quote.ts'

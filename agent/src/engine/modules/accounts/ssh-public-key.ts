@@ -1,5 +1,4 @@
-// What a public SSH key says of itself: its kind, bits and fingerprint (RFC 4253, 6.6; RFC 5656,
-// 3.1; RFC 8709). Not here: private keys, which only ssh-keygen on the host reads.
+// Parses a public SSH key's type, bits and fingerprint (RFC 4253, 6.6; RFC 5656, 3.1; RFC 8709).
 import { createHash } from 'node:crypto'
 
 export interface PublicKey {

@@ -1,4 +1,4 @@
-// When an account and its password end: fields of the shadow file. Not here: the account (user.ts).
+// The expiry of an account and its password: fields of the shadow file.
 
 import { quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'

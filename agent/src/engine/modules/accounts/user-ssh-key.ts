@@ -1,4 +1,4 @@
-// The SSH key pair of an account: where it is, and how it is made. Not here: the account (user.ts).
+// The SSH key pair of an account: where it is, and how it is made.
 
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'

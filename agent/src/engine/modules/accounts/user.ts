@@ -113,7 +113,7 @@ async function believedAfter(
   return (planned?.state ?? known(await host.user(params.name))) as UserState
 }
 
-/** What is told of an account only when it is made. */
+/** Result fields that are returned only when the account is created. */
 function made(params: Params, state: UserState | null): Record<string, unknown> {
   if (state !== null) return {}
   return { create_home: params.create_home, system: params.system }
@@ -330,7 +330,7 @@ async function modify(
   ]
 }
 
-/** Tells the groups to set, when they are not those of the account; its primary one is apart. */
+/** Calls `set` if the account's groups must change. Its primary group is handled separately. */
 async function planGroups(
   params: Params,
   state: UserState,

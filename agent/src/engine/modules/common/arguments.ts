@@ -135,7 +135,7 @@ interface Signature {
   readonly raw: ReadonlySet<string>
 }
 
-/** Found once: a task names three of its module's twenty arguments, on each host anew. */
+/** Cached: every host needs the signature, though a task sets only a few of the arguments. */
 const signatures = new Map<Module, Signature>()
 
 function signatureOf(module: Module): Signature {
@@ -162,7 +162,7 @@ export type ParsedArguments =
   | { readonly unknown: Unknown }
   | { readonly mistake: ArgumentMistake }
 
-/** Rendered arguments as the module takes them; an Unknown where it cannot take one is told. */
+/** Converts rendered arguments for the module, and reports an Unknown that it cannot accept. */
 export function parseArguments(module: Module, given: ReadonlyMap<string, Value>): ParsedArguments {
   const { defaults, required, raw } = signatureOf(module)
   const params = { ...defaults }
@@ -221,7 +221,7 @@ export function pathParams(module: Module): string[] {
     .map(([name]) => name)
 }
 
-/** All strings in the arguments: what an unknown verdict may touch. */
+/** All strings in the arguments: what a task with an unknown result may affect. */
 export function wordsIn(value: Value): string[] {
   if (typeof value === 'string') return [value]
   if (Array.isArray(value)) return value.flatMap(wordsIn)

@@ -1,4 +1,4 @@
-// Owner, group and mode, which every module that makes files takes. Not here: the files.
+// Owner, group and mode, which every module that makes files takes.
 import { posix } from 'node:path'
 import { Unknown } from '../../../shared/value/value.ts'
 import type { AttributeWish, Ownership } from '../../host/file-changes.ts'
@@ -23,7 +23,7 @@ export function asksAttributes({ mode, owner, group }: AttributeParams): boolean
   return mode !== undefined || owner !== undefined || group !== undefined
 }
 
-/** A wish that cannot be carried out; the module fails with these words. */
+/** A requested attribute cannot be set; the module fails with this message. */
 export class AttributeFailure extends Error {}
 
 /**
@@ -83,7 +83,7 @@ export function modeText(bits: number): string {
   return `0${bits.toString(8).padStart(3, '0')}`
 }
 
-/** Who shall own a path: what the task says, else what is there, else who we are. */
+/** A path's desired ownership: the task's, else the existing one, else the current user's. */
 export async function wantedOwnership(
   host: Host,
   params: AttributeParams,

@@ -1,5 +1,4 @@
-// A file with a wanted content: what copy, template, lineinfile and others have in common. Not
-// here: where the content comes from.
+// Gives a file the desired content. Shared by copy, template, lineinfile and others.
 
 import { createHash } from 'node:crypto'
 import { dirname } from 'node:path'
@@ -26,7 +25,7 @@ export interface ContentWish extends AttributeParams {
   readonly content: Content
   readonly hasBackup: boolean
   readonly validate: string | undefined
-  /** A link at the path is kept and its target written. */
+  /** If the path is a link, write to its target. */
   readonly isFollowed: boolean
   /** Where the content came from, for the diff. */
   readonly source: string
@@ -39,7 +38,7 @@ export interface ContentPlan {
   readonly after: FileState
   readonly diffs: readonly Diff[]
   readonly isContentChanged: boolean
-  /** In check mode: that an old file will be kept, under a name that nobody knows yet. */
+  /** In check mode: a backup will be made, under a name that is not known yet. */
   readonly backup?: Unknown
   /** SHA-1 of the wanted content. */
   readonly checksum: string | Unknown
@@ -98,7 +97,7 @@ export async function planContent(context: ModuleContext, wish: ContentWish): Pr
   }
 }
 
-/** Whether both digests are known and equal; with an unknown one the verdict is unknown. */
+/** Whether the digests are equal. An unknown digest makes the task's result unknown. */
 function isSameContent(wanted: string | Unknown, now: string | null | Unknown): boolean {
   return known(wanted) === known(now)
 }
@@ -241,7 +240,7 @@ export async function planContentBelow(
   return { ...plan, changes: [...above.changes, ...plan.changes] }
 }
 
-/** The context in which some changes are believed already, to plan what comes after them. */
+/** The context in which some changes are already simulated, to plan what comes after them. */
 export async function stage(
   context: ModuleContext,
   changes: readonly Change[],

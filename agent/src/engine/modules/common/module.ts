@@ -1,6 +1,6 @@
 // What a module is: a schema of arguments and a probe that reads the host and says what would have
-// to change. The runner applies the changes, or lets an overlay believe them: a module never asks
-// whether it runs in check mode. Not here: loops, conditions and registers (playbook/).
+// to change. The runner applies the changes, or simulates them in check mode: a module never asks
+// whether it runs in check mode.
 
 import type * as z from 'zod'
 import type { Position } from '../../../shared/errors.ts'
@@ -23,7 +23,7 @@ export interface Diff {
 export interface Outcome {
   /** What has to be done, in order; none when the host is as wanted. */
   readonly changes?: readonly Change[]
-  /** A command to run for its output; `finish` reads what it said. */
+  /** A command to run for its output, which `finish` reads. */
   readonly run?: ExecRequest
   readonly result?: ResultFields
   /** Overrides "changed when there are changes". */
@@ -78,7 +78,7 @@ export interface Controller {
   outputPath(folder: string, name: string): string
   /** A controller's file, or undefined when none is there. */
   readIfThere(path: string): Buffer | undefined
-  /** Has check mode believe from now on what `writeFile` would do. */
+  /** Simulates `writeFile` for the rest of a check-mode run. */
   planFile(path: string, content: Buffer | undefined): void
   /** Writes what `outputPath` names; folders are made. Never called in check mode. */
   writeFile(folder: string, name: string, content: Buffer): void
@@ -144,7 +144,7 @@ export interface JobReport {
 /** The way to the host, for modules that wait until it is there again. */
 export interface Connection {
   readonly isLocal: boolean
-  /** Drops what is open and connects anew; rejects when the host is not there within the time. */
+  /** Closes the connection and reconnects; rejects if the host is not back within the limit. */
   reopen(limitMs: number): Promise<Host>
   pause(delayMs: number): Promise<void>
   /** Milliseconds of a clock that never goes back. */
@@ -152,7 +152,7 @@ export interface Connection {
 }
 
 export interface ModuleContext {
-  /** Looks at a job that a task with `async` left running, or removes what is left of it. */
+  /** Gets the status of an `async` task's job, or removes its files. */
   readonly job: (id: string, mode: 'status' | 'cleanup') => Promise<JobReport>
   readonly host: Host
   readonly controller: Controller
@@ -187,7 +187,7 @@ export interface ModuleSpec<S extends z.ZodObject> {
   readonly isOpen?: boolean
   /** Arguments that are not rendered before the module sees them. */
   readonly rawParams?: readonly string[]
-  /** Arguments that may be Unknown: the verdict can still be told. */
+  /** Arguments that may be Unknown without making the task's result unknown. */
   readonly unknownParams?: readonly string[]
   readonly returns: Readonly<Record<string, string>>
   /** YAML, a task or more. */
@@ -209,7 +209,7 @@ export function defineModule<S extends z.ZodObject>(spec: ModuleSpec<S>): Module
   return spec as unknown as Module
 }
 
-/** Thrown by `known` and caught by the runner: the verdict cannot be told. */
+/** Thrown by `known` and caught by the runner: the result cannot be predicted. */
 export class UnknownVerdict extends Error {
   readonly unknown: Unknown
   constructor(unknown: Unknown) {
@@ -218,7 +218,7 @@ export class UnknownVerdict extends Error {
   }
 }
 
-/** The answer of an overlay as a fact; ends the probe with the verdict unknown otherwise. */
+/** Returns a known answer. An Unknown ends the probe with an unknown result. */
 export function known<T>(answer: T | Unknown): T {
   if (answer instanceof Unknown) throw new UnknownVerdict(answer)
   return answer

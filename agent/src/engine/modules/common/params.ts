@@ -1,14 +1,13 @@
-// The types of module arguments, as Ansible's argument specs have them, built on zod: what YAML
-// gives is bent to the type wanted (`yes` to true, `5` to '5', `a,b` to a list). Not here: which
-// arguments a module has.
+// The types of module arguments, as Ansible's argument specs have them, built on zod: YAML values
+// are coerced to the declared type (`yes` to true, `5` to '5', `a,b` to a list).
 import * as z from 'zod'
 
 const TRUE_WORDS = new Set(['y', 'yes', 'on', '1', 'true', 't', '1.0'])
 const FALSE_WORDS = new Set(['n', 'no', 'off', '0', 'false', 'f', '0.0'])
 
 /**
- * One schema for all arguments of a type. A schema never changes, and making them anew for a
- * thousand arguments is a tenth of a short run.
+ * One schema for all arguments of a type. Schemas are immutable, and building one for each of a
+ * thousand arguments would take a tenth of a short run.
  */
 function shared<T>(make: () => T): () => T {
   const schema = make()

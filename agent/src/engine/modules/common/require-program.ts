@@ -1,4 +1,4 @@
-// Programs of the host that a module needs. Not here: packages that bring them.
+// Programs of the host that a module needs.
 
 import { quoteWord } from '../../connection/quote.ts'
 import type { Host } from '../../host/host.ts'

@@ -61,7 +61,7 @@ export function readRsyncOptions(words: readonly string[]): RsyncOptions | strin
     else if (Object.hasOwn(FLAGS, word)) Object.assign(options, FLAGS[word])
     else if (!WITHOUT_EFFECT.test(word)) return word
   }
-  // The first rule that matches decides, and nothing below an excluded folder is looked at.
+  // The first rule that matches decides, and nothing below an excluded folder is examined.
   const isExcluded = (name: string, isFolder: boolean): boolean => {
     if (name === '.' || name === '') return false
     const rule = rules.find((each) => (isFolder || !each.isForFolders) && each.pattern.test(name))

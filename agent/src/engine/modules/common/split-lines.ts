@@ -1,4 +1,4 @@
-// Output cut into lines where Python's str.splitlines cuts. Not here: lines of files.
+// Output cut into lines where Python's str.splitlines cuts.
 
 /** Line feeds, separators of records (U+001C to U+001E), NEL and the two of Unicode. */
 // oxlint-disable-next-line no-control-regex -- these are the characters that Python splits at

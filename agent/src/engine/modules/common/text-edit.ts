@@ -1,5 +1,5 @@
-// The edit of a text that is there: what lineinfile, blockinfile, replace and ini_file have in
-// common once they know the new text. Not here: what the new text is.
+// Writes an edited text file. Shared by lineinfile, blockinfile, replace and ini_file once they
+// have computed the new text.
 
 import type { Unknown } from '../../../shared/value/value.ts'
 import type { FileState } from '../../host/host.ts'
@@ -23,9 +23,9 @@ export interface EditWish extends AttributeParams {
   readonly content: Buffer
   readonly hasBackup: boolean
   readonly validate?: string | undefined
-  /** What is said when the content is another than before. */
+  /** The message for changed content. */
   readonly message: string
-  /** A link at the path is kept and its target written. */
+  /** If the path is a link, write to its target. */
   readonly isFollowed?: boolean
 }
 
@@ -33,7 +33,7 @@ export interface EditPlan {
   readonly outcome: Outcome
   readonly isContentChanged: boolean
   readonly areAttributesOff: boolean
-  /** In check mode: that an old file will be kept, under a name that nobody knows yet. */
+  /** In check mode: a backup will be made, under a name that is not known yet. */
   readonly backup?: Unknown | undefined
   /** Owner, group, mode and size as they will be. */
   readonly fields: Record<string, unknown>
@@ -89,7 +89,7 @@ export function backupField({ backup }: EditPlan, name: string): Record<string, 
   return backup === undefined ? {} : { [name]: backup }
 }
 
-/** The name of the old file, which the change that kept it prints. */
+/** Adds the backup's name to the result. The change that made the backup prints it. */
 export function backupFinish(hasBackup: boolean, name: string): NonNullable<Outcome['finish']> {
   return (ran) => {
     const backup = hasBackup ? (ran.at(-1)?.stdout.toString('utf8') ?? '') : ''
@@ -104,7 +104,7 @@ export function encodingOf(content: Buffer): Encoding {
   return content.equals(Buffer.from(content.toString('utf8'), 'utf8')) ? 'utf8' : 'latin1'
 }
 
-/** An author's text as it is looked for in a file of that encoding. */
+/** Converts a playbook's string so that it can be searched for in a file of that encoding. */
 export function inEncoding(text: string, encoding: Encoding): string {
   return encoding === 'utf8' ? text : Buffer.from(text, 'utf8').toString('latin1')
 }

@@ -1,5 +1,4 @@
-// Files of text that a module edits as a whole: tables, lists of sources, settings. Not here: what
-// is to stand in them; attributes and backups of file-content.ts.
+// Files of text that a module edits as a whole: tables, lists of sources, settings.
 import type { Change } from '../../host/change.ts'
 import { removePath } from '../../host/file-changes.ts'
 import type { Host } from '../../host/host.ts'

@@ -1,5 +1,5 @@
-// All that lies below a folder, with its state. A real host tells it in one question; a predicted
-// one is walked, so that what this run has planned is among it. Not here: which of it is wanted.
+// Lists everything below a folder, with its state. A real host answers in one query; a check-mode
+// host is traversed, so that the run's planned changes are included.
 import { posix } from 'node:path'
 import { ClusterError } from '../../../shared/errors.ts'
 import { pathWord } from '../../connection/quote.ts'

@@ -39,7 +39,9 @@ export const debug = defineModule({
   },
 })
 
-/** What is not there is told, not refused: that is what one prints variables for. */
+/**
+ * An undefined variable is printed as such, not an error: finding that out is what debug is for.
+ */
 function valueOf(template: Template, controller: Controller): Value {
   try {
     return controller.render(template)

@@ -1,6 +1,5 @@
-// validate_argument_spec: variables against what a role says that it takes. A role that has
-// meta/argument_specs.yml is checked by it before its first task. Not here: the arguments of
-// modules (engine/modules/common/arguments.ts).
+// validate_argument_spec: checks variables against a role's declared arguments. A role that has
+// meta/argument_specs.yml is checked by it before its first task.
 import * as z from 'zod'
 import { nearest } from '../../../shared/value/did-you-mean.ts'
 import { keyText } from '../../../shared/value/plain-json.ts'

@@ -1,4 +1,4 @@
-// wait_for_connection: until a shell of the host answers. Not here: ports and files (wait-for.ts).
+// wait_for_connection: waits until a shell of the host answers.
 import * as z from 'zod'
 import { ClusterError } from '../../../shared/errors.ts'
 import type { Host } from '../../host/host.ts'
@@ -43,7 +43,7 @@ export interface Patience {
   readonly connect_timeout: number
 }
 
-/** Connects anew until the host is as wanted: `back`, or the last words when the time is up. */
+/** Reconnects until `isWanted` holds. Returns `back`, or the last error message on timeout. */
 export async function awaitHost(
   connection: Connection,
   deadlineMs: number,

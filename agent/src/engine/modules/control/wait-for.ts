@@ -77,7 +77,7 @@ function timeoutMessage(params: Params, host: string): string {
     : `Timeout when waiting for file ${params.path}`
 }
 
-/** Looks, sleeps, looks again; prints the seconds that passed. */
+/** A script that polls, and prints the elapsed seconds. */
 function script(params: Params): string {
   const isWanted = params.state === 'started' || params.state === 'present'
   const begin = 's=$(date +%s); e() { echo $(( $(date +%s) - s )); }'

@@ -1,4 +1,4 @@
-// fetch: a file of the host, kept on the controller. Check mode writes nothing there.
+// fetch: copies a file from the host to the controller. Check mode writes nothing there.
 
 import { posix } from 'node:path'
 import * as z from 'zod'

@@ -1,4 +1,4 @@
-// The arguments of the file module and what its parts are given. Not here: what they plan.
+// The arguments of the file module, and the types that its parts share.
 import * as z from 'zod'
 import type { FileState } from '../../host/host.ts'
 import { attributeParams } from '../common/file-attributes.ts'

@@ -212,7 +212,7 @@ async function planFile({ params, context, state }: Situation): Promise<Outcome>
   const attributes = plan.wish === undefined ? [] : [setAttributes(plan.wish)]
   return {
     changes: [...attributes, ...(await planTimes(params, context, path, plan.after, 'preserve'))],
-    // A file with several names is told as a hard link, as Ansible does.
+    // A file with several names is reported as a hard link, as Ansible does.
     result: { ...(isHard ? { dest: path } : { path }), ...attributeFields(plan.after) },
     diffs: plan.wish === undefined ? [] : [attributeDiff(path, plan.before, plan.wanted)],
   }

@@ -90,7 +90,7 @@ export const find = defineModule({
         continue
       }
       const levels = params.recurse ? params.depth || undefined : 1
-      // One level more is looked at than told of, as ansible-core counts.
+      // Examine one level more than is returned, to match ansible-core's count.
       const most = params.recurse && levels !== undefined ? levels + 1 : levels
       const entries = await entriesBelow(host, root, { levels: most, isFollowed: params.follow })
       examined += entries.length
@@ -140,7 +140,7 @@ function bytesOf(size: string): number | undefined {
   return count === undefined ? undefined : Number(count) * 1024 ** 'bkmgt'.indexOf(unit)
 }
 
-/** A wish below zero is the most, any other the least. */
+/** A negative limit is a maximum; any other is a minimum. */
 function isWithin(value: number, wish: number, isNegative: boolean): boolean {
   return isNegative ? value <= Math.abs(wish) : value >= wish
 }

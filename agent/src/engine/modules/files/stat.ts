@@ -94,7 +94,7 @@ async function accessFields(host: Host, state: FileState | null | Unknown) {
   }
 }
 
-/** The fields of `stat` and of each file that `find` tells of. */
+/** The fields of `stat` and of each file that `find` returns. */
 export function statFields(path: string, state: FileState): Record<string, unknown> {
   const bit = (mask: number): boolean => (state.mode & mask) !== 0
   // A file that this run would make has no number before it is made.

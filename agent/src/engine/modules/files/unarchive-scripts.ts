@@ -1,5 +1,5 @@
-// Archives on a host: which program reads one, and scripts that compare, unpack and list it. tar's
-// kinds are read by GNU tar, zip files by unzip. Not here: what is wanted of them (unarchive.ts).
+// Archives on a host: which program reads one, and scripts that compare, unpack and list it. Tar
+// formats are read by GNU tar, zip files by unzip.
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
 
 export interface Archive {
@@ -50,7 +50,7 @@ export function compareScript(wish: ArchiveWish, prefix = ''): string {
   return `{ ${command}; } | grep -v${ignored}`
 }
 
-/** Prints the exit code, and what the program said. */
+/** Prints the exit code and the program's output. */
 export function unpackScript(wish: ArchiveWish): string {
   if (wish.archive.program === 'unzip') {
     const keep = wish.isNewerKept ? ' -u' : ''

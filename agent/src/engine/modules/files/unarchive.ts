@@ -45,7 +45,7 @@ type Params = z.output<typeof schema>
 /** A larger archive of the controller is not sent to be compared in check mode. */
 const CHECKED_BYTES_MAX = 8 * 1024 * 1024
 
-/** Members of which check mode looks whether this run has planned something. */
+/** Limit on the archive members that check mode compares with the run's planned changes. */
 const LOOKED_AT_MAX = 2000
 
 export const unarchive = defineModule({

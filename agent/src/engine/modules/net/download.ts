@@ -1,4 +1,4 @@
-// A small file behind a URL, fetched by the host to standard output. Not here: files that are kept.
+// A small file behind a URL, fetched by the host to standard output.
 import { quoteWord } from '../../connection/quote.ts'
 
 /** A pipeline's first command: prints the content, or ends with an error and says why. */

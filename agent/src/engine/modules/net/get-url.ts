@@ -1,5 +1,5 @@
-// get_url: a file of the host with the content of an address. The host fetches it, in check mode
-// too, where the content is looked at and thrown away.
+// get_url: downloads a URL to a file on the host. The host fetches it even in check mode, where the
+// content is compared and discarded.
 import { posix } from 'node:path'
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
@@ -241,7 +241,7 @@ function ifModified(state: FileState): readonly [string, string] {
   return ['If-Modified-Since', new Date(known(state.modifyTime) * 1000).toUTCString()]
 }
 
-/** What was kept and is not wanted is removed again. */
+/** Removes a downloaded file that turned out not to be needed. */
 async function dropping(
   { host }: ModuleContext,
   { keptAt }: HttpAnswer,

@@ -1,5 +1,4 @@
-// The scripts that clone and update a repository. They print the commit of HEAD at their end. Not
-// here: whether anything has to be done (git.ts).
+// The scripts that clone and update a repository. They print the commit of HEAD at their end.
 import { pathWord, quoteWord } from '../../connection/quote.ts'
 import type { GitParams } from './git.ts'
 
@@ -67,7 +66,7 @@ export function cloneScript({ params, kind }: GitWish): string {
     ...begin(params),
     `mkdir -p -- "$(dirname -- ${pathWord(params.dest)})" || exit 1`,
     `${program} clone ${words} -- ${quoteWord(params.repo)} ${pathWord(params.dest)} || exit 1`,
-    // A bare clone has no remote of its own unless it is told one.
+    // A bare clone has no remote unless one is set explicitly.
     ...(params.bare ? [setUrl(params)] : []),
     ...(params.refspec === undefined ? [] : [`g fetch -q ${remoteWords(params)} || exit 1`]),
     ...(kind === 'commit' || kind === 'ref' ? atCommit(params) : []),

@@ -147,7 +147,7 @@ function readFound(lines: readonly string[], said: string): Found {
 
 interface Target {
   readonly kind: GitWish['kind']
-  /** Empty when only the fetch can tell. */
+  /** Empty if it is known only after the fetch. */
   readonly commit: string
 }
 

@@ -1,4 +1,4 @@
-// The arguments that get_url and uri share, and the request that they make. Not here: the sending.
+// The arguments that get_url and uri share, and the request that they make.
 import * as z from 'zod'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { str } from '../../../shared/value/python.ts'
@@ -80,7 +80,7 @@ function basicAuthorization(user: string, password: string): readonly [string, s
   return ['Authorization', `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`]
 }
 
-/** `OK (12 bytes)`, as Ansible tells an answer. */
+/** `OK (12 bytes)`, as Ansible formats a response. */
 export function answerWords(reason: string, length: string | undefined): string {
   return `${reason === '' ? 'OK' : reason} (${length ?? 'unknown'} bytes)`
 }

@@ -1,7 +1,6 @@
-// One HTTP exchange as a script for the host, by the client that is there: curl, else wget, else
+// One HTTP exchange as a script for the host, using the available client: curl, else wget, else
 // python3. What may be secret (address, headers, body, password) goes through standard input and
-// private files, never through a program's arguments. Not here: redirects, and what an answer means
-// (http.ts).
+// private files, never through a program's arguments.
 import { ClusterError } from '../../../shared/errors.ts'
 import { exportLines, quoteWord } from '../../connection/quote.ts'
 import type { Algorithm } from '../../host/host.ts'
@@ -23,11 +22,11 @@ export interface HttpRequest {
   readonly clientKey?: string | undefined
   readonly caPath?: string | undefined
   readonly unixSocket?: string | undefined
-  /** The digest that the answer tells besides SHA-1 and MD5. */
+  /** The digest to compute besides SHA-1 and MD5. */
   readonly algorithm: Algorithm
   /** The content comes back with the answer. */
   readonly isTold: boolean
-  /** A folder in which a content with another SHA-1 than `unlessSha1` is kept. */
+  /** A folder in which to save the content, unless its SHA-1 is `unlessSha1`. */
   readonly keepIn?: string | undefined
   readonly unlessSha1?: string | undefined
 }
@@ -242,7 +241,7 @@ function wget(request: HttpRequest): string {
     `cat > "$t/request" <<'COS_END'\n${lines.join('\n')}\nCOS_END`,
     `wget --config="$t/request" --method=${quoteWord(request.method)}${data} ${flags} 2>"$t/errors"`,
     'rc=$?; sed -n "s/^  //p" "$t/errors" > "$t/headers"',
-    // 6 and 8 say that the server refused; the status tells more.
+    // Exit codes 6 and 8 mean that the server refused; the HTTP status has the details.
     '[ "$rc" = 0 ] || { [ "$rc" = 6 -o "$rc" = 8 ] && grep -q ^HTTP "$t/headers"; }',
   ].join('\n')
 }

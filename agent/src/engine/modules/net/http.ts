@@ -1,6 +1,5 @@
-// HTTP from the host: an exchange, redirects by the rule that a task chooses, and the answer as
-// data. Every hop is a request of its own, so that all clients follow alike. Not here: the clients
-// (http-script.ts), and what a module makes of the answer.
+// HTTP requests from the host, with the task's redirect policy and a parsed response. Each hop is a
+// separate request, so that all clients follow redirects alike.
 import type { ExecResult } from '../../host/host.ts'
 import { type HttpRequest, requestScript } from './http-script.ts'
 
@@ -20,7 +19,7 @@ export interface HttpAnswer {
   readonly md5: string
   /** In the algorithm that was asked for. */
   readonly digest: string
-  /** Where the content was kept on the host; empty when it was not. */
+  /** Where the content was saved on the host; empty when it was not. */
   readonly keptAt: string
   readonly body: Buffer
   /** The address that answered in the end. */
@@ -96,7 +95,7 @@ function redirected(
     ((status === 302 || status === 303) && request.method !== 'HEAD')
   const isElsewhere = url.origin !== new URL(request.url).origin
   const left = new Set(unredirected.map((name) => name.toLowerCase()))
-  // What another server may not learn: Ansible's own client would tell it.
+  // Do not send credentials to another server, although Ansible's client would.
   if (isElsewhere) left.add('authorization').add('cookie')
   const bodyless = new Set(['content-type', 'content-length'])
   const kept = request.headers.filter(([name]) => {
@@ -113,7 +112,7 @@ function redirected(
   }
 }
 
-/** What the script printed: a line of numbers, the kept file's path, headers and content. */
+/** What the script printed: a line of numbers, the saved file's path, headers and content. */
 function readAnswer(ran: ExecResult, url: string): HttpAnswer {
   const { stdout } = ran
   const lineEnd = stdout.indexOf(10)

@@ -1,5 +1,5 @@
 // apt_key: keys that apt trusts for every source, by the program apt-key, which newer systems no
-// longer have. Not here: keys of one source (deb822-repository.ts).
+// longer have.
 import * as z from 'zod'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'

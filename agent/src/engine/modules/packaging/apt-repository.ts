@@ -1,5 +1,5 @@
 // apt_repository: sources of packages as single lines, in /etc/apt/sources.list and the *.list
-// files beside it. Not here: sources as paragraphs (deb822-repository.ts) and keys (apt-key.ts).
+// files beside it.
 import * as z from 'zod'
 import { pathWord, quoteWord } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
@@ -68,7 +68,7 @@ export const aptRepository = defineModule({
     }
     const before = await readSources(context.host)
     if (params.state === 'absent' && !hasSource(before, wish)) {
-      // A file that a planned package or an unknown task may bring leaves the verdict open.
+      // The result is unknown if a planned package or an unknown task may create this file.
       known(await context.host.stat(fileFor(params)))
     }
     const after =
@@ -111,7 +111,7 @@ function linesOf(content: string): string[] {
   return lines
 }
 
-/** The file's name: that of the archive without its scheme, account and signs. */
+/** The file's name: the repository's URL without its scheme, credentials and punctuation. */
 function fileFor(params: Params): string {
   if (params.filename !== undefined) {
     const { filename } = params

@@ -1,6 +1,5 @@
-// apt: software of Debian and its kin. What a planned package brings is unknown to check mode,
-// which the overlay sees to. Not here: package, which
-// takes the package manager of the host (package.ts).
+// apt: packages on Debian and its derivatives. The check-mode host treats the files of a planned
+// package as unknown.
 
 import * as z from 'zod'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
@@ -173,7 +172,7 @@ async function select(
     const candidate = candidates.get(name)
     const now = installed.get(bare(name))?.version
     if (candidate === undefined && now === undefined) {
-      // A virtual package, or lists that are still to be fetched, are apt's to judge.
+      // Leave the decision to apt for a virtual package, or if the lists will be updated first.
       if (params.update_cache !== true && !(await isVirtual(name, host))) unknown.push(name)
     }
     if (isLatest && now !== undefined && now === candidate) continue

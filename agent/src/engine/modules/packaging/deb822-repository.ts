@@ -1,5 +1,5 @@
 // deb822_repository: sources of packages as paragraphs, one file for each, with the key beside it
-// or within. Not here: sources as lines (apt-repository.ts).
+// or within.
 import * as z from 'zod'
 import { defineModule, type ModuleContext, type Outcome } from '../common/module.ts'
 import { bool, choice, int, mode, text, words } from '../common/params.ts'

@@ -1,5 +1,5 @@
-// dnf and yum: packages of Fedora, Red Hat and their kin. One module with two names; it calls dnf,
-// or yum where there is no dnf. Not here: apt (apt.ts), which package is there too.
+// dnf and yum: packages of Fedora, Red Hat and their derivatives. One module with two names; it
+// calls dnf, or yum where there is no dnf.
 import * as z from 'zod'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
 import type { Change, Effect } from '../../host/change.ts'
@@ -129,7 +129,7 @@ function isPlain(name: string): boolean {
   return /^[A-Za-z0-9][\w.+:~^-]*$/.test(name) && !name.endsWith('.rpm')
 }
 
-/** Names that rpm does not answer for already; groups, URLs and patterns are dnf's to judge. */
+/** The names that rpm does not show as satisfied. Groups, URLs and patterns are left to dnf. */
 async function select(
   names: readonly string[],
   state: 'present' | 'absent' | 'latest',

@@ -1,4 +1,4 @@
-// package_facts: the packages of the host, as facts. Not here: installing them.
+// package_facts: the packages of the host, as facts.
 import * as z from 'zod'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { Unknown, type Value } from '../../../shared/value/value.ts'

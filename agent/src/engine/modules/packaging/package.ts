@@ -1,5 +1,5 @@
-// package: software of the host by the package manager that it has, apt or dnf. It takes what
-// either of them takes, as a role names arguments for both. Not here: what the package managers do.
+// package: manages packages with the host's package manager, apt or dnf. It accepts the arguments
+// of both, as a role may give arguments for either.
 import * as z from 'zod'
 import { defineModule, type ModuleContext } from '../common/module.ts'
 import { choice, words } from '../common/params.ts'

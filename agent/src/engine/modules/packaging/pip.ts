@@ -1,5 +1,4 @@
-// pip: packages of Python, of the system or of a virtual environment. Not here: versions and what
-// fits them (pep440.ts).
+// pip: packages of Python, of the system or of a virtual environment.
 import * as z from 'zod'
 import {
   fits,
@@ -207,7 +206,7 @@ function regroup(names: readonly string[]): string[] {
   return whole
 }
 
-/** The version of what this run would install, where only pip can know it: it is what was wished. */
+/** Stands for a planned version that only pip can determine. It counts as the requested one. */
 const PLANNED = '*'
 
 type Verdict = 'same' | 'differs' | Unknown
@@ -281,7 +280,7 @@ function commandOf(params: Params, tool: string, wishes: readonly string[]): str
   const last: string[] = []
   for (const wish of wishes) last.push(...(params.editable ? ['-e', wish] : [wish]))
   if (params.requirements !== undefined) last.push('-r', params.requirements)
-  // The extra words are the author's own line of a shell's words, without a shell's other signs.
+  // extra_args is split into words as in a shell, but only quotes are special.
   const extra = (params.extra_args ?? '').match(/"[^"]*"|'[^']*'|\S+/g) ?? []
   const plain = extra.map((word) => word.replace(/^(["'])(.*)\1$/, '$2'))
   return quoteWords([...list, ...plain, ...last])

@@ -1,4 +1,4 @@
-// alternatives: which of several programs a common name stands for. Not here: their packages.
+// alternatives: which of several programs a common name stands for.
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWords } from '../../connection/quote.ts'

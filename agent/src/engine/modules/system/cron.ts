@@ -1,5 +1,5 @@
-// cron: jobs and variables in the table of a user, or in a file of /etc/cron.d. A job stands below
-// a comment with its name, the same that Ansible writes. Not here: the lines (crontab.ts).
+// cron: jobs and variables in a user's crontab, or in a file of /etc/cron.d. A job is marked by a
+// comment with its name, the same that Ansible writes.
 import * as z from 'zod'
 import { quoteWord } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'

@@ -1,5 +1,5 @@
-// The lines of a table of cron: jobs under comments with their names, and variables. Pure functions
-// on lists of lines. Not here: where a table is kept (cron.ts).
+// The lines of a crontab: jobs under comments with their names, and variables. Pure functions on
+// lists of lines.
 
 export type CronTable = readonly string[]
 

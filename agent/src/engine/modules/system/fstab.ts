@@ -1,5 +1,5 @@
-// The lines of fstab and of /proc/self/mounts. Pure functions on texts; lines that say something
-// else stay as they are. Not here: mounting (mount.ts).
+// The lines of fstab and of /proc/self/mounts. Pure functions on texts; unrelated lines stay as
+// they are.
 
 export interface Entry {
   readonly src: string
@@ -10,7 +10,7 @@ export interface Entry {
   readonly passno: string
 }
 
-/** Blanks within a field are octal numbers, as fstab(5) has it. */
+/** Whitespace within a field is written as octal escapes; see fstab(5). */
 function escape(field: string): string {
   return field
     .replaceAll('\\', '\\134')
@@ -49,7 +49,7 @@ function spell(entry: Entry): string {
   return [src, path, fstype, opts, dump, passno].map(escape).join(' ')
 }
 
-/** An entry of swap or none has no place: it is told by its source. */
+/** An entry for swap or none has no mount point, so its source identifies it. */
 function isSame(entry: Entry, wish: { path: string; src?: string | undefined }): boolean {
   if (entry.path !== wish.path) return false
   return !['none', 'swap'].includes(entry.path) || wish.src === undefined || entry.src === wish.src

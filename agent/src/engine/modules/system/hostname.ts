@@ -1,4 +1,4 @@
-// hostname: the name of the machine, now and after the next boot. Not here: names in /etc/hosts.
+// hostname: the name of the machine, now and after the next boot.
 import * as z from 'zod'
 import type { Value } from '../../../shared/value/value.ts'
 import { quoteWord } from '../../connection/quote.ts'

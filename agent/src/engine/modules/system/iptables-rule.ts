@@ -1,5 +1,4 @@
-// How arguments spell a rule of iptables. A pure function; the order of the words is Ansible's.
-// Not here: whether the rule is there (iptables.ts).
+// Builds an iptables rule from the module's arguments, in Ansible's order. A pure function.
 import * as z from 'zod'
 import { bool, choice, text, words } from '../common/params.ts'
 

@@ -1,5 +1,4 @@
-// iptables: rules, policies and chains of the running packet filter. Not here: how a rule is
-// spelled (iptables-rule.ts), and keeping rules over a boot.
+// iptables: rules, policies and chains of the running packet filter.
 import type * as z from 'zod'
 import { quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
@@ -114,7 +113,7 @@ function plannedOf(params: Params, host: Host): Planned {
   return planned === undefined ? NOTHING : (JSON.parse(planned) as Planned)
 }
 
-/** A change, with what is believed of the table afterwards. */
+/** A change, with the table's simulated state afterwards. */
 function change(params: Params, summary: string, words: readonly string[], after: Planned): Change {
   return {
     summary,

@@ -1,4 +1,4 @@
-// locale_gen: locales that the host makes, by /etc/locale.gen. Not here: the locale that is used.
+// locale_gen: generates locales through /etc/locale.gen.
 
 import * as z from 'zod'
 import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'

@@ -1,4 +1,4 @@
-// modprobe: modules of the kernel, now and at boot. Not here: settings of the kernel (sysctl.ts).
+// modprobe: modules of the kernel, now and at boot.
 import * as z from 'zod'
 import { quoteWords } from '../../connection/quote.ts'
 import { splitWords } from '../../connection/shell-split.ts'

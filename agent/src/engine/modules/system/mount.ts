@@ -1,5 +1,4 @@
-// mount: entries of fstab, and what is mounted now. Not here: the lines of fstab (fstab.ts) and
-// partitions or file systems.
+// mount: entries of fstab, and what is mounted now.
 import * as z from 'zod'
 import { pathWord, quoteWord, quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'

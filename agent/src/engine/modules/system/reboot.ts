@@ -1,5 +1,4 @@
-// reboot: starts the host anew and waits until it is back, which another boot id tells. Not here:
-// turning it off.
+// reboot: restarts the host and waits until it is back with a new boot id.
 import * as z from 'zod'
 import { ClusterError } from '../../../shared/errors.ts'
 import { Unknown } from '../../../shared/value/value.ts'
@@ -27,7 +26,7 @@ const schema = z.object({
 
 type Params = z.output<typeof schema>
 
-/** Between two looks at a host that is going down or coming up. */
+/** The polling interval while the host restarts. */
 const SLEEP_SECONDS = 1
 
 export const reboot = defineModule({
@@ -114,7 +113,7 @@ async function shutdownCommand(params: Params, host: Host): Promise<string | und
   return `${quoteWord(found.stdout.toString('utf8'))} -r ${minutes} ${quoteWord(params.msg)}`
 }
 
-/** What the host said against it; a connection that breaks is what was asked for. */
+/** Returns the command's error, if any. A broken connection is expected, and is no error. */
 async function send(command: string, host: Host): Promise<string | undefined> {
   try {
     const answer = await host.exec({ script: command, limitMs: 60_000 })

@@ -1,4 +1,4 @@
-// service_facts: the services of the host, as facts. Not here: starting them (service.ts).
+// service_facts: the services of the host, as facts.
 import * as z from 'zod'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import type { Value } from '../../../shared/value/value.ts'

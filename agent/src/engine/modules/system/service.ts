@@ -1,4 +1,4 @@
-// service and systemd: units of the host. Not here: other init systems.
+// service and systemd: units of the host.
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWords } from '../../connection/quote.ts'
@@ -169,7 +169,7 @@ function planStates(
         { enabled: params.enabled ? 'enabled' : 'disabled' },
         flags,
       )
-      // These have systemd read its units anew by themselves; it takes longer than all else here.
+      // These make systemd reload its units anyway, and a reload is the slowest step here.
       readings = first.filter((change) => change !== RELOAD)
     }
   }

@@ -1,4 +1,4 @@
-// timezone: the zone of the machine, and what its hardware clock shows. Not here: the time itself.
+// timezone: the machine's time zone, and whether its hardware clock uses UTC or local time.
 import * as z from 'zod'
 import { quoteWord } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'

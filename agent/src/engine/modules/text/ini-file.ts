@@ -171,7 +171,7 @@ class Edit {
     return 'option added'
   }
 
-  /** Lines that have a wanted value are kept first; others are used up, or go. */
+  /** Lines that already have a desired value are matched first; others are reused or removed. */
   #putValues(): string {
     const { option = '', values, isExclusive, mayLackValue } = this.#wish
     const left = [...values]

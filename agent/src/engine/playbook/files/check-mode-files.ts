@@ -1,5 +1,5 @@
-// Files of the controller as check mode leaves them: what fetch would bring, what the lookup
-// password would keep, and what tasks on this machine would make. Not here: machines (overlay.ts).
+// The controller's files as check mode predicts them: those that `fetch`, the `password` lookup and
+// local tasks would write.
 
 import { Unknown } from '../../../shared/value/value.ts'
 import type { OverlayHost } from '../../host/check-mode-host.ts'

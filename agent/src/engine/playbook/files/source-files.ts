@@ -1,6 +1,5 @@
 // The author's files as a run reads them: from the disk of the controller, or, for a runner on a
-// host, out of what the controller has sent. Not here: what stands in them
-// (engine/playbook/sources.ts).
+// host, out of what the controller has sent.
 
 import { accountName, hostName } from '../../../shared/sys/env.ts'
 import {

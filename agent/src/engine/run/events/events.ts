@@ -1,5 +1,4 @@
-// What a run tells while it goes: text, JSON, JUnit and the live view are all made of these and of
-// nothing else. Not here: how they are shown (output/).
+// The events of a run. All output is derived from them alone: text, JSON, JUnit and the live view.
 import type { Position } from '../../../shared/errors.ts'
 import { isDict, type Value } from '../../../shared/value/value.ts'
 import type { Status } from '../../playbook/steps.ts'
@@ -13,17 +12,17 @@ export interface PlayInfo {
 
 export interface TaskInfo {
   readonly id: string
-  /** The name with its role, rendered for the first host that tells. */
+  /** The name with its role, rendered for the first host that reports. */
   readonly name: string
   readonly action: string
   readonly at: Position
   readonly isHandler: boolean
-  /** What it comes to is said always: debug, and assert unless it is quiet. */
+  /** The result is always printed: for debug, and for assert unless it is quiet. */
   readonly isSpoken?: boolean
 }
 
 export type RunEvent =
-  /** Told for each batch of `serial`, with its hosts. */
+  /** Emitted for each batch of `serial`, with its hosts. */
   | {
       readonly kind: 'play-start'
       readonly play: PlayInfo

@@ -1,6 +1,5 @@
-// What may stand beside a run: it sees what hosts are asked, which facts are used, and what each
-// task is about to do, and may refuse that. A plan is made by one and kept to by another. Not here:
-// either of them (plan/).
+// An observer of a run sees the queries to hosts, the facts used, and each task's planned changes,
+// which it may veto. One observer records a plan, and another enforces it.
 
 import type { Value } from '../../../shared/value/value.ts'
 import type { Host } from '../../host/host.ts'

@@ -1,5 +1,5 @@
-// What a task came to on a host: the status, and the dict that register gets. Loops are put
-// together here. Not here: how results are shown (output/).
+// A task's result on a host: the status, and the dict for `register`. Also combines the results of
+// a loop.
 
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { type Dict, isDict, Unknown, type Value } from '../../../shared/value/value.ts'
@@ -10,7 +10,7 @@ export interface TaskResult {
   readonly status: Status
   /** A failure that goes on as if it were none. */
   readonly isIgnored: boolean
-  /** What register gets; an Unknown when nothing of it can be told. */
+  /** The value for `register`; an Unknown if none of it can be predicted. */
   readonly value: Value
   readonly diffs: readonly Diff[]
   /** The loop item, for one run of a loop. */
@@ -36,7 +36,7 @@ export function asFailed(result: TaskResult): TaskResult {
   return { ...result, status: 'failed', value }
 }
 
-/** The status as register tells it: `changed`, `failed`, `skipped`. */
+/** Adds the status flags of a registered result: `changed`, `failed`, `skipped`. */
 export function withFlags(dict: Dict, status: Status): Dict {
   const flagged = new Map(dict)
   if (!flagged.has('changed')) flagged.set('changed', status === 'changed')
@@ -99,7 +99,7 @@ function message(count: number, status: Status): string {
   return status === 'failed' ? 'One or more items failed' : 'All items completed'
 }
 
-/** What register holds when check mode cannot tell what a task would do. */
+/** What register holds when check mode cannot predict what a task would do. */
 export function unknownResult(unknown: Unknown, isNoLog: boolean): TaskResult {
   return { status: 'unknown', isIgnored: false, value: unknown, diffs: [], isNoLog, unknown }
 }

@@ -1,5 +1,4 @@
-// include_tasks and include_role: tasks of a file or role that is named while a host is at it. Not
-// here: imports, which are put in beforehand (engine/playbook/compile.ts).
+// include_tasks and include_role: load a file or role whose name is resolved at run time.
 
 import { dirname } from 'node:path'
 import { ClusterError, type Position } from '../../../shared/errors.ts'
@@ -33,7 +32,7 @@ export interface IncludeOptions {
   readonly scope: VariableScope
   /** Variables of the loop, which the tasks see too. */
   readonly special: ReadonlyMap<string, Value>
-  /** Tells the runs of a loop apart. */
+  /** Distinguishes the iterations of a loop. */
   readonly index: number
   readonly sources: Sources
   readonly choice: TagChoice
@@ -132,7 +131,7 @@ function inheritedBy(options: IncludeOptions, around: Inherited): Inherited {
   for (const [key, value] of own) vars.set(key, { value, at: task.at })
   const loop = new Map<string, Placed>()
   for (const [key, value] of special) loop.set(key, { value, at: task.at })
-  // Once rendered, an item no longer tells where it came from; its layer does.
+  // A rendered item no longer shows whether it came from a host, so its layer records that.
   const isHostMade = isMadeByHost(task.keywords.get('loop')?.value ?? null, scope, task)
   const keywords = new Map<string, Placed>()
   for (const [key, value] of asVariables(task.args.named.get('apply')?.value ?? null)) {

@@ -54,7 +54,7 @@ function from(items: readonly Item[], first: Task): Item[] {
   return [{ ...item, block: from(item.always, first), rescue: [], always: [] }, ...rest]
 }
 
-/** Files are included while hosts are at them: where a run begins is settled before. */
+/** Includes are loaded at run time, but the starting task must be found before that. */
 function insideInclude(
   pattern: string,
   playbook: Playbook,

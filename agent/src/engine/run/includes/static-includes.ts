@@ -1,5 +1,4 @@
-// What includes will bring, as far as it is known without a host: where the names of files and
-// roles are written out. Not here: what a run does with them (include.ts).
+// Resolves includes without a host, where the names of their files and roles are literals.
 
 import { ClusterError } from '../../../shared/errors.ts'
 import { INCLUDES } from '../../playbook/builtin-actions.ts'

@@ -1,6 +1,6 @@
-// One batch of hosts through one play: what the iteration asks for is started, what hosts did is
-// fed back. At most `forks` tasks run at a time; a host that waits for others holds no fork. Not
-// here: the order (linear.ts), a single task (engine/run/task-loop.ts).
+// Runs one play on one batch of hosts: starts the tasks that the state machine requests, and feeds
+// their results back. At most `forks` tasks run at a time; a host that waits for others holds no
+// fork.
 
 import { Slots } from '../../../shared/sys/semaphore.ts'
 import type { Task } from '../../playbook/model.ts'

@@ -1,6 +1,5 @@
-// What failures of some hosts mean for the others: those that are fatal, and those that are too
-// many, as Ansible counts them. Pure; not here: how a host goes on after its failure
-// (host-cursor.ts).
+// Decides when the failures of some hosts stop the others: if one is fatal, or if there are too
+// many by Ansible's count. Pure functions.
 
 import { comparePaths, type Task } from '../../playbook/model.ts'
 import type { EndReason } from '../../playbook/steps.ts'
@@ -30,7 +29,7 @@ export interface Judgement {
 export interface Judged {
   readonly losses: readonly Loss[]
   readonly hostCount: number
-  /** Losses are judged once every host is through with their task; undefined when all are. */
+  /** A failure is evaluated once all hosts are past its task. Undefined when all have finished. */
   readonly front: readonly number[] | undefined
   readonly maxFailPercentage: number | undefined
   readonly batchSize: number

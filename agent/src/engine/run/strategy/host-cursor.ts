@@ -1,5 +1,5 @@
-// Where one host stands in a play: a stack of lists, and what a failure does to it. The rules of
-// block, rescue and always live here and nowhere else. Pure; not here: several hosts (linear.ts).
+// One host's position in a play, as a stack of task lists, and how a failure moves it. All rules of
+// block, rescue and always are here. It does no I/O.
 import type { Block, Item, Task } from '../../playbook/model.ts'
 
 type Section = 'list' | 'block' | 'rescue' | 'always' | 'handlers'
@@ -10,13 +10,13 @@ interface Frame {
   /** The block that the section belongs to. */
   readonly block: Block | undefined
   index: number
-  /** A failure that goes on outwards once `always` is through. */
+  /** A failure that propagates once `always` has finished. */
   isFailing: boolean
 }
 
 export class Cursor {
   readonly #stack: Frame[]
-  /** Roles: those of which a task has run, and those that are through. */
+  /** Roles that have run at least one task, and roles that have finished. */
   readonly #begun = new Set<string>()
   readonly #done = new Set<string>()
   /** Set once a failure has left the outermost block. */

@@ -2,8 +2,7 @@
 // with what to do next. Linear order without a barrier for each task: a host runs ahead while its
 // tasks change nothing, and is held at the first that would until all have come that far. Results
 // are reported in the order of the play; what a host did ahead of a play's end is dropped, which
-// loses nothing because it changed nothing. Pure; not here: how a task is run
-// (engine/run/task-loop.ts).
+// loses nothing because it changed nothing. It does no I/O.
 
 import { keyText } from '../../../shared/value/plain-json.ts'
 import { ONCE_ACTIONS, OWN_META } from '../../playbook/builtin-actions.ts'
@@ -111,7 +110,7 @@ export class Iteration<R> {
     return this.#hosts.filter((host) => host.fate === undefined).map((host) => host.name)
   }
 
-  /** Survivors that have not left by `meta: end_host`; kept until a host ends or is forgiven. */
+  /** Survivors that have not left by `meta: end_host`. Cached until a host ends or recovers. */
   get present(): readonly string[] {
     return (this.#present ??= this.#hosts.filter(isPresent).map((host) => host.name))
   }
@@ -161,12 +160,12 @@ export class Iteration<R> {
       if (task === undefined) {
         host.activity = 'finished'
         this.#present = undefined
-        // A failure may leave the outermost block only once its `always` is through.
+        // A failure may leave the outermost block only once its `always` has finished.
         if (host.cursor.isFailed) host.fate ??= 'failed'
         if (this.#force(host)) continue
         return
       }
-      // A flush with conditions is a task like others until they have been judged.
+      // A flush with conditions is a task like others until they have been evaluated.
       if (!isFlush(task) || task.whens.length > 0) {
         host.activity = 'held'
         return
@@ -273,7 +272,7 @@ export class Iteration<R> {
     }
   }
 
-  /** Reports what is due, judges failures, and lets hosts go on. */
+  /** Reports the results that are due, evaluates failures, and lets hosts continue. */
   #settle(effects: Effect<R>[]): void {
     for (const host of this.#hosts) {
       while (host.activity === 'held' && host.task !== undefined) {

@@ -1,5 +1,4 @@
-// What a task notifies, held against the handlers that there are. Not here: when they run
-// (linear.ts).
+// Checks the names that a task notifies against the existing handlers.
 
 import { ClusterError } from '../../../shared/errors.ts'
 import { nearest } from '../../../shared/value/did-you-mean.ts'

@@ -1,6 +1,5 @@
 // The machines of a run: transports, the shells of the users that tasks become, and, in check mode,
-// one overlay for each machine. Opened when a task first needs them. Not here: where a host's
-// variables come from.
+// one overlay for each machine. Opened when a task first needs them.
 import { ClusterError } from '../../../shared/errors.ts'
 import { systemClock, withLimit } from '../../../shared/sys/clock.ts'
 import type { LeaseWish } from '../../connection/host-lock.ts'
@@ -47,9 +46,9 @@ export interface LinkOptions {
   readonly onUnheld?: (host: string) => void
   /** SSH arguments that mean nothing here, once for each host. */
   readonly onIgnored?: (host: string, words: readonly string[]) => void
-  /** The way to the machine that this process is on, where variables tell how others reach it. */
+  /** Overrides the transport for the local machine, whose variables describe remote access. */
   readonly transport?: ((reach: Reach) => Transport) | undefined
-  /** Files of `connection: local` are looked at by this process, and not by programs. */
+  /** With `connection: local`, inspect files in-process instead of starting programs. */
   readonly isLocalNear?: boolean | undefined
   /** Of hosts that are reached otherwise than by an address. */
   readonly wayTo?: ((host: string) => SshWay | undefined) | undefined
@@ -131,7 +130,7 @@ export class Links {
       const host = await this.real(reach)
       await host.ask(':')
     } catch (error) {
-      // What else is wrong with the host is told by its first task.
+      // The host's first task reports any other error.
       if (!(error instanceof ClusterError) || error.code !== 'LEASE') return true
       this.#refused.set(reach.host, error)
     }
@@ -162,7 +161,7 @@ export class Links {
     return new OverlayHost(seen(await this.real(reach)), state)
   }
 
-  /** Drops the connections of a host; the next task connects anew. */
+  /** Drops the connections of a host; the next task reconnects. */
   async reset(host: string): Promise<void> {
     for (const [key, opening] of this.#links) {
       if ((JSON.parse(key) as [string])[0] !== host) continue
@@ -179,7 +178,7 @@ export class Links {
     this.#leaving.delete(host)
   }
 
-  /** Connects to a host anew and has its shell answer; what was open is dropped. */
+  /** Drops a host's connections, reconnects, and waits for its shell to answer. */
   async reopen(reach: Reach, limitMs: number): Promise<Host> {
     for (const [key, opening] of this.#links) {
       if ((JSON.parse(key) as [string])[0] !== reach.host) continue
@@ -224,7 +223,7 @@ export class Links {
   }
 }
 
-/** Nobody waits twice to be told that there is no connection. */
+/** Remembers a connection failure, so that the next caller does not wait for it again. */
 function linkBy(transport: Transport): Link {
   let failure: Error | undefined
   const openShell = (command: string): Promise<ShellStreams> => {

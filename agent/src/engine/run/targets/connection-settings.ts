@@ -1,5 +1,5 @@
 // How a task reaches its host: variables of the inventory first, then keywords, then the command
-// line, as in Ansible. Values that came from hosts are never asked. Not here: connecting.
+// line, as in Ansible. Values that came from hosts are never used.
 import { ClusterError } from '../../../shared/errors.ts'
 import { userName } from '../../../shared/sys/env.ts'
 import { str } from '../../../shared/value/python.ts'

@@ -1,7 +1,6 @@
-// Variables that say how the host of a task is reached, where nobody has set them: as in Ansible,
-// templates of a task see what came of keywords, the command line and settings. They stand below
-// every other variable, and what says how to connect never asks them. Not here: how it is reached
-// (connection-settings.ts).
+// Defaults for a task's connection variables. As in Ansible, templates see the values that result
+// from keywords, the command line and settings. They have the lowest precedence, and are never used
+// to make the connection.
 
 import { Template, type Value } from '../../../shared/value/value.ts'
 import { CONNECT_LIMIT_MS } from '../../connection/transport.ts'

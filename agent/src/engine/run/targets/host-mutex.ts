@@ -1,7 +1,6 @@
-// Turns at machines: tasks of several hosts that work on one machine, by delegation or because the
-// hosts are one, read and change the same files there, so what changes it goes one after the other.
-// A task looks without a turn; it looks again where others had theirs meanwhile. Not here: how many
-// tasks run at a time at all (engine/run/strategy/batch.ts).
+// A mutex for each machine. Tasks of several hosts may work on the same files of one machine,
+// through delegation or aliases, so their changes are serialised. A task probes without the lock,
+// and probes again if another has held it in the meantime.
 
 import { Slots } from '../../../shared/sys/semaphore.ts'
 import type { Reach } from './connection-pool.ts'
@@ -16,7 +15,7 @@ class Line {
 export class Turns {
   readonly #lines = new Map<string, Line>()
 
-  /** A task begins to look at a machine. */
+  /** Call when a task begins to probe a machine. */
   visit(machine: string): Visit {
     const line = this.#lines.get(machine) ?? new Line()
     this.#lines.set(machine, line)
@@ -26,7 +25,7 @@ export class Turns {
 
 export class Visit {
   readonly #line: Line
-  /** The turns that were over when it began to look; undefined while another's is under way. */
+  /** The number of finished turns when the probe began; undefined if another task held the lock. */
   readonly #seen: number | undefined
   #isMine = false
 
@@ -35,7 +34,7 @@ export class Visit {
     this.#seen = line.isTaken ? undefined : line.count
   }
 
-  /** Whether others may have changed the machine while this one looked. */
+  /** Whether other tasks may have changed the machine during this task's probe. */
   get isStale(): boolean {
     return this.#seen !== this.#line.count
   }

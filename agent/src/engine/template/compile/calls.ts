@@ -1,5 +1,5 @@
-// Calls, filters and tests compiled to closures: arguments are evaluated, Unknowns kept away from
-// code that would look at them, and errors get the place of the call.
+// Compiles calls, filters and tests to closures. They evaluate arguments, withhold Unknowns from
+// code that would inspect them, and add the call's location to errors.
 import { spend } from '../../../shared/value/budget.ts'
 import { asDict, str, typeError, typeName, undefinedError } from '../../../shared/value/python.ts'
 import { Callable, Undefined, Unknown, type Value } from '../../../shared/value/value.ts'

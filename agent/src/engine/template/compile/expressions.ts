@@ -1,6 +1,5 @@
 // The compiler: node trees become closures, so that what runs often is parsed once. This file has
 // expressions; conditions.ts has truth, calls.ts filters, tests and calls, statements.ts the rest.
-// Not here: what an operation means (operators.ts, access.ts) and who runs a program (template.ts).
 import { ClusterError } from '../../../shared/errors.ts'
 import { checkListLength } from '../../../shared/value/budget.ts'
 import { dictSet, str } from '../../../shared/value/python.ts'

@@ -23,7 +23,7 @@ export interface Reuse {
 
 let reuse: Reuse | undefined
 
-/** Told once by source.ts, which stands above the compiler. */
+/** Injected once by compile-source.ts, which the compiler cannot import. */
 export function setReuse(door: Reuse): void {
   reuse = door
 }
@@ -75,7 +75,7 @@ function printBlock(frame: Frame, name: string, level: number, out: Sink): void 
   const chain = frame.runtime.blocks.get(name) ?? []
   const found = chain[level]
   if (found === undefined) return
-  // A mistake in the body is in the template that wrote it, whoever prints it.
+  // An error in the body is located in the template that defines it, not the one that renders it.
   const inner = new Frame(found.runtime, frame)
   inner.names.set(
     'super',

@@ -49,7 +49,7 @@ export class Runtime {
     return { file, line: line + spot.lineno, column: column + spot.colno }
   }
 
-  /** Runs a part of this template for another one: its mistakes are told where they are written. */
+  /** Runs a part of this template for another one, so that errors get this template's location. */
   within<T>(run: () => T): T {
     try {
       return run()

@@ -1,5 +1,5 @@
-// The filters of ansible.utils for addresses and networks: on one text, or on each of a list, where
-// what does not fit is left out. Not here: what can be asked (address/queries.ts).
+// The filters of ansible.utils for addresses and networks: they take a string, or a list from which
+// non-matching items are dropped.
 import { isFloat, numeric, toBigInt } from '../../../shared/value/number.ts'
 import { str, truth, typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'

@@ -1,5 +1,5 @@
 // Hashes of passwords as /etc/shadow has them: the SHA-crypt of Ulrich Drepper's description, and
-// the MD5 form of FreeBSD. Not here: bcrypt, which a library does, and salts (password.ts).
+// the MD5 form of FreeBSD.
 import { createHash, hash } from 'node:crypto'
 
 const ALPHABET = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'

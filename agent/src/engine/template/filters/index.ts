@@ -1,5 +1,4 @@
 // The list of all filters. A filter is one row in its family's table; a family is one line here.
-// Not here: how arguments are bound and who may see Undefined or Unknown (engine.ts).
 import type { Filter } from '../runtime/plugin.ts'
 import { ADDRESSES } from './address.ts'
 import { CHOOSING } from './choose.ts'

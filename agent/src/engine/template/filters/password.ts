@@ -1,5 +1,4 @@
-// Filters that hash passwords, and that seal and open texts as vaults. Not here: the hashes
-// themselves (crypt.ts) and the format of vaults (vault/).
+// Filters that hash passwords, and that encrypt and decrypt vault strings.
 
 import { hashSync } from 'bcryptjs'
 import { ClusterError } from '../../../shared/errors.ts'

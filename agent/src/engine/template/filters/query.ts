@@ -1,5 +1,4 @@
 // Filters of community.general that roles use everywhere: json_query, and small ones for dicts.
-// Not here: JMESPath itself, which a library does.
 import { search } from 'jmespath'
 import { fromPlain, toPlain } from '../../../shared/value/plain-json.ts'
 import { str, typeError } from '../../../shared/value/python.ts'

@@ -40,7 +40,7 @@ function title(text: string): string {
     .join('')
 }
 
-// Walks from mark to mark: a pattern would look for the end of a tag from every `<` anew.
+// Scans with indexOf: a regular expression would search for the tag's end from every `<`.
 function stripTags(text: string): string {
   let kept = ''
   let from = 0

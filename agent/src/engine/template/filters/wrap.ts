@@ -1,5 +1,5 @@
-// Word wrapping with the rules of Python's textwrap: each line of the text on its own, blanks kept
-// inside a line and dropped at its end.
+// Word wrapping by the rules of Python's textwrap. Each line is wrapped separately; whitespace is
+// preserved inside a line and dropped at its end.
 
 /** Wraps at `width` columns; lines of one paragraph are joined by `mark`. */
 export function wrap(
@@ -42,7 +42,7 @@ function wrapLine(line: string, width: number, breaksWords: boolean, hyphens: bo
   return lines
 }
 
-// Words and the blanks between them; a word may also end behind a hyphen between letters.
+// Splits into words and whitespace. A word may also end after a hyphen between letters.
 function splitChunks(line: string, hyphens: boolean): string[] {
   const words = line.split(/(\s+)/).filter((chunk) => chunk !== '')
   if (!hyphens) return words

@@ -1,5 +1,5 @@
 // Addresses and networks of IPv4 and IPv6 as whole numbers, read and written as Python's netaddr
-// does. Not here: what templates ask of them (queries.ts).
+// does.
 
 export interface Address {
   readonly version: 4 | 6

@@ -1,5 +1,5 @@
-// What the filter ipaddr can be asked: a table from the words of ansible.utils to answers. Null is
-// "does not apply", false "is not one". Not here: reading addresses, and lists of them (filters/).
+// The queries of the `ipaddr` filter, by their names in ansible.utils. Null means "does not apply",
+// and false "is not one".
 import { typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
 import {
@@ -128,7 +128,7 @@ function sixToFour(address: Address): Value {
   return `2002:${digits.slice(0, 4)}:${digits.slice(4)}::1/48`
 }
 
-/** Hosts are told with a prefix, networks with `otherwise`. */
+/** Returns a host address with its prefix, and `otherwise` for a network. */
 function hostWith(otherwise: null | false): Query {
   return (address) => (isUsable(address) ? withPrefix(address) : otherwise)
 }

@@ -1,5 +1,4 @@
-// The list of all tests. A test is one row in its family's table. Not here: tests that look at
-// files, whose answers are the caller's (TemplateContext.pathTest).
+// The list of all tests. A test is one row in its family's table.
 import { ADDRESS_TESTS } from '../filters/address.ts'
 import { FILTERS } from '../filters/index.ts'
 import type { Test } from '../runtime/plugin.ts'

@@ -1,4 +1,4 @@
-// Versions compared as Ansible's version test does: loosely unless told otherwise.
+// Versions compared as Ansible's version test does: loosely by default.
 import { compareVersions as comparePep440 } from '../../../shared/value/pep440.ts'
 import { typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'

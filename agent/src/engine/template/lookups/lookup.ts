@@ -1,5 +1,4 @@
-// lookup(), query() and q() with the plugins that are pure. Not here: plugins that read files, the
-// environment or programs, which are the caller's (TemplateContext.lookup).
+// lookup(), query() and q() with the plugins that are pure.
 
 import { ClusterError } from '../../../shared/errors.ts'
 import { boundText, checkListLength } from '../../../shared/value/budget.ts'

@@ -1,6 +1,5 @@
 // The methods that templates may call on texts, lists, dicts and numbers: one table per type, and
-// nothing outside the tables can be called. Here is their shape and how they read arguments. Not
-// here: how a template reaches them (access.ts).
+// nothing outside the tables can be called. Here is their shape and how they read arguments.
 import { numeric, toNumber } from '../../../shared/value/number.ts'
 import { typeError, typeName, undefinedError } from '../../../shared/value/python.ts'
 import { Undefined, type Value } from '../../../shared/value/value.ts'

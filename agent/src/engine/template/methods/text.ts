@@ -15,7 +15,7 @@ import { indexOf, slice } from '../runtime/slice.ts'
 import { characters } from '../runtime/text.ts'
 import { intArg, type Methods, table, textArg } from './method.ts'
 
-/** `' a  b '.split()` splits at runs of blanks; with a separator, at each one. */
+/** `' a b '.split()` splits at runs of whitespace; with a separator, at each one. */
 export function split(text: string, separator: Value | undefined, most = -1): string[] {
   if (separator === undefined || separator === null) return splitBlanks(text, most)
   const mark = textArg([separator], 0)
@@ -49,7 +49,7 @@ function rsplit(text: string, separator: Value | undefined, most: number): strin
   return split(turn(text), mark, most).map(turn).toReversed()
 }
 
-/** Takes the given characters, or blanks, from the chosen ends. */
+/** Strips the given characters, or whitespace, from the chosen ends. */
 export function strip(
   text: string,
   chosen: Value | undefined,

@@ -45,9 +45,9 @@ export interface TemplateContext {
 export interface FileOptions {
   /** Default true: the newline after a block is dropped. */
   readonly trimBlocks?: boolean
-  /** Default false: blanks before a block that begins its line are dropped. */
+  /** Default false. If true, indentation before a block tag is dropped. */
   readonly lstripBlocks?: boolean
-  /** Default true: the newline at the end of the file is kept. */
+  /** Default true: the newline at the end of the file is preserved. */
   readonly keepTrailingNewline?: boolean
   /** Default true: a first line `#jinja2:` says more, and overrules these. */
   readonly hasHeader?: boolean

@@ -96,7 +96,7 @@ export function formatInt(value: bigint, type: string, alternate: boolean): stri
   return value < 0n ? `-${text}` : text
 }
 
-/** A float in Python's `e`, `f` or `g` form with so many digits. */
+/** A float in Python's `e`, `f` or `g` form with the given number of digits. */
 export function formatFloat(value: number, type: string, digits: number): string {
   const upper = type === type.toUpperCase()
   const text = floatForm(value, type.toLowerCase(), Math.min(digits, 100))

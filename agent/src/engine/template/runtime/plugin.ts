@@ -1,6 +1,5 @@
 // The shape of filters, tests, globals and pure lookups: rows of tables, each with its parameters
-// and a function from values to a value. Not here: the rows (filters/, tests/, lookups/) and who
-// calls them (engine/template/dispatch.ts).
+// and a function from values to a value.
 import { typeError } from '../../../shared/value/python.ts'
 import type { Unknown, Value } from '../../../shared/value/value.ts'
 import type { TemplateContext } from './context.ts'

@@ -123,7 +123,7 @@ export interface Match {
   readonly named: Readonly<Record<string, string | undefined>>
 }
 
-/** The matches in a text, at most so many, leftmost first. */
+/** Up to `most` matches in a text, leftmost first. */
 export function matchAll(regex: RegExp, text: string, most = Infinity): Match[] {
   return isRisky(regex.source) && text.length > SHORT_TEXT
     ? matchWithLimit(regex, text, most)

@@ -46,7 +46,7 @@ export function includes(list: Value[], wanted: Value): boolean {
   return list.some((item) => equals(item, wanted))
 }
 
-/** Items without repetition, first ones kept; scalars by hash, the rest one by one. */
+/** Removes later duplicates. Scalars are hashed; other values are compared one by one. */
 export function unique(list: Value[], key: (item: Value) => Value): Value[] {
   const seen = new ValueSet()
   return list.filter((item) => seen.add(key(item)))

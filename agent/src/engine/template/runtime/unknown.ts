@@ -1,4 +1,4 @@
-// Unknowns inside values: what check mode cannot know makes unknown whatever looks at it.
+// Unknowns inside values: any result that depends on one is unknown too.
 import { spend } from '../../../shared/value/budget.ts'
 import { isDict, Unknown, type Value } from '../../../shared/value/value.ts'
 

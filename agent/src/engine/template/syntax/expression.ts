@@ -1,5 +1,5 @@
 // Jinja's expressions: a Pratt parser over nunjucks' tokens. It makes nunjucks' nodes, and ours
-// where nunjucks has none. Not here: statements (parser.ts) and what expressions mean (compile/).
+// where nunjucks has none.
 import type { Token } from 'nunjucks/src/lexer.js'
 import { int } from '../../../shared/value/number.ts'
 import { Float } from '../../../shared/value/value.ts'

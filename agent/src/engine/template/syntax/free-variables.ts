@@ -6,8 +6,8 @@ import { type Node, walk } from './nodes.ts'
 const LOCAL = new Set(['loop', 'caller', 'varargs', 'kwargs', 'super', 'self'])
 
 /**
- * The names looked up in the scope. A name that the template both makes and takes counts as taken
- * only where it is read outside of what makes it; when in doubt it is in.
+ * The names looked up in the scope. A name that the template also defines counts only if it is read
+ * outside that definition; when in doubt, it is included.
  */
 export function freeNamesOf(root: Node): ReadonlySet<string> {
   const free = new Set<string>()

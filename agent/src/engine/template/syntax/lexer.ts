@@ -1,6 +1,5 @@
 // Jinja's lexer, on nunjucks' tokenizer: its tokens, its cursor and its tags stay; how text and
 // code are cut into tokens is Jinja's (numbers, escapes, braces before `}}`, trimmed newlines).
-// Not here: what tokens mean (parser.ts, expression.ts).
 
 import nunjucksLexer, { type Token, type Tokenizer } from 'nunjucks/src/lexer.js'
 import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
@@ -180,7 +179,7 @@ export class JinjaLexer extends BaseTokenizer {
     return this.take('data', length, start.tag === 'VARIABLE' ? text : this.stripLine(text, start))
   }
 
-  // Takes the blanks before a block or comment that begins its line away, where that is asked for.
+  // With lstrip_blocks, strips the indentation before a block tag or comment.
   private stripLine(text: string, start: Start): string {
     if (!this.lstripBlocks || start.text.endsWith('+')) return text
     const lineStart = text.lastIndexOf('\n') + 1

@@ -1,5 +1,4 @@
-// Mistakes that the lexer and the parsers find, and their words. Not here: the error that a person
-// sees, which has the place in the file (engine/template/compile-source.ts).
+// Syntax errors of the lexer and the parsers, and their messages.
 import type { Token } from 'nunjucks/src/lexer.js'
 
 /** A mistake in a template's text; lines and columns count from 0 inside the text. */
