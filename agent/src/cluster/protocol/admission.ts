@@ -1,5 +1,5 @@
-// The chain from the root key of a cluster to a member: operator, delegation, certificate, receipt.
-// Not here: whether a chain is good (gossip/), and what takes it back (revocation.ts).
+// Wire formats of the certificate chain from a cluster's root key to a member: operator,
+// delegation, certificate and receipt.
 import {
   type Codec,
   checked,
@@ -29,12 +29,12 @@ export interface DelegationBody {
   readonly notBefore: number
   readonly notAfter: number
   readonly mayCoordinate: boolean
-  /** 0: without bound. */
+  /** 0 means no limit. */
   readonly mostJoins: number
-  /** 0: without bound. */
+  /** 0 means no limit. */
   readonly mostCoordinators: number
   readonly expectedMembers: number
-  /** Rising; none: every role. */
+  /** Sorted. An empty list allows every role. */
   readonly roles: readonly string[]
   readonly name: string
 }
@@ -56,7 +56,7 @@ export interface ReceiptBody {
   readonly acceptor: NodeId
 }
 
-/** By which people speak of it, so it is never empty. */
+/** People refer to operators and seeds by name, so a name is never empty. */
 const name = checked(text(32), (value) => value !== '', 'text')
 
 interface Dated {
@@ -64,7 +64,7 @@ interface Dated {
   readonly notAfter: number
 }
 
-/** Papers that are good at no time are none. */
+/** Rejects a validity period that ends before it begins. */
 function dated<T extends Dated>(body: Codec<T>): Codec<T> {
   return checked(body, ({ notBefore, notAfter }) => notBefore <= notAfter, 'bound')
 }

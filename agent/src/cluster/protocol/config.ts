@@ -1,14 +1,14 @@
-// What an operator wants the cluster to be, by the name of a document: all members hold the newest
-// of these and fetch the document elsewhere. Not here: what it says (cluster/config/document.ts).
+// The signed reference to the cluster's configuration document. Every member holds the newest
+// reference and fetches the document separately.
 import { type Codec, checked, date, digest, struct, varint } from './encoding/codec.ts'
 import { edwardsKey } from './encoding/node-id.ts'
 
-/** Every member keeps some of them, and reads each whole. */
+/** Bounded because every member stores several documents and reads each into memory. */
 export const DOCUMENT_MOST_BYTES = 256 * 1024
 
 /** Signed by the operator. */
 export interface ConfigBody {
-  /** From 1; the highest counts. */
+  /** Starts at 1. The highest version wins. */
   readonly version: number
   /** Seconds since 1970. */
   readonly date: number

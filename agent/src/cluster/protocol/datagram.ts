@@ -1,7 +1,5 @@
-// The frame of a datagram: version, tag, form and header in the open, the rest sealed. Strangers
-// are turned away by the tag, at the price of one SipHash. Not here: which key opens what
-// (session-keys.ts), the messages within (message.ts), and replays
-// (cluster/protocol/crypto/replay-window.ts).
+// Datagram framing. The version, tag, form and header are in clear text, and the rest is encrypted.
+// The tag rejects datagrams from outside the cluster at the cost of one SipHash.
 
 import type { Suite } from './crypto/suite.ts'
 import { Reader, Writer } from './encoding/bytes.ts'
@@ -13,7 +11,7 @@ export type Form = 'pair' | 'discovery'
 
 export interface PairHeader {
   readonly form: 'pair'
-  /** Of the sender. */
+  /** The sender's short id. */
   readonly short: ShortId
   readonly epoch: number
   readonly counter: number
@@ -21,21 +19,21 @@ export interface PairHeader {
 
 export interface DiscoveryHeader {
   readonly form: 'discovery'
-  /** Of the sender, 16 bytes. */
+  /** The sender's salt, 16 bytes. */
   readonly salt: Uint8Array
   readonly counter: number
 }
 
 export type Header = PairHeader | DiscoveryHeader
 
-/** A datagram of one who knows the discovery secret; `associated` is what the seal covers too. */
+/** A datagram with a valid tag, not yet decrypted. `associated` is the AEAD's associated data. */
 export interface Opened {
   readonly header: Header
   readonly sealed: Uint8Array
   readonly associated: Uint8Array
 }
 
-/** So that it passes every link whole: 1,280 of IPv6, less its headers, a VPN's and UDP's. */
+/** Avoids fragmentation: IPv6's minimum MTU of 1,280, less the IP, VPN and UDP headers. */
 export const DATAGRAM_MAX_BYTES = 1200
 export const DATAGRAM_MIN_BYTES = 40
 
@@ -44,7 +42,7 @@ const TAG_BYTES = 8
 const FORM_AT = 1 + TAG_BYTES
 const HEADER_AT = FORM_AT + 1
 const SEAL_BYTES = 16
-/** The tag covers so many of the sealed bytes. */
+/** The number of ciphertext bytes that the tag covers. */
 const TAGGED_BYTES = 8
 
 const HEADERS: { [F in Form]: { code: number; bytes: number; codec: Codec<Header> } } = {
@@ -71,13 +69,13 @@ const HEADERS: { [F in Form]: { code: number; bytes: number; codec: Codec<Header
 
 const BY_CODE = [undefined, HEADERS.pair, HEADERS.discovery]
 
-/** The most bytes of messages that a datagram of a form carries. */
+/** The maximum payload of each datagram form. */
 export const PLAIN_MAX_BYTES: Readonly<Record<Form, number>> = {
   pair: DATAGRAM_MAX_BYTES - HEADER_AT - HEADERS.pair.bytes - SEAL_BYTES,
   discovery: DATAGRAM_MAX_BYTES - HEADER_AT - HEADERS.discovery.bytes - SEAL_BYTES,
 }
 
-/** Looks at length, version, form and tag, in this order; what is sealed may still be forged. */
+/** Checks length, version, form and tag, in this order. The ciphertext may still be forged. */
 export function openHeader(
   datagram: Uint8Array,
   tagKey: Uint8Array,
@@ -98,7 +96,7 @@ export function openHeader(
   return { header, sealed: datagram.subarray(sealedAt), associated }
 }
 
-/** 12 bytes; never the same twice under one key, as no counter is. */
+/** 12 bytes, unique under a key because counters never repeat. */
 export function nonceOf(header: Header): Uint8Array<ArrayBuffer> {
   const nonce = new Uint8Array(12)
   const view = new DataView(nonce.buffer)
@@ -107,7 +105,7 @@ export function nonceOf(header: Header): Uint8Array<ArrayBuffer> {
   return nonce
 }
 
-/** A whole datagram. Throws when there is nothing to seal or more than a datagram carries. */
+/** Encrypts and frames a payload. Throws if it is empty or too large. */
 export function sealDatagram(
   header: Header,
   key: Uint8Array,
@@ -134,7 +132,7 @@ export function sealDatagram(
   return datagram
 }
 
-/** The messages' bytes; refused when another key sealed them or anything was changed. */
+/** Decrypts the payload. Refuses it if the key is wrong or the datagram was modified. */
 export function openSealed(opened: Opened, key: Uint8Array, suite: Suite): Uint8Array | Refused {
   const plain = suite.open(key, nonceOf(opened.header), opened.associated, opened.sealed)
   return plain ?? refuse('seal')

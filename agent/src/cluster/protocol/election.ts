@@ -1,5 +1,4 @@
-// What candidates, coordinators and voters say to each other. Not here: what is signed and held by
-// all (mandate.ts), and who votes for whom (election/).
+// Wire formats of the messages between candidates, coordinators and voters.
 import {
   type Codec,
   choice,
@@ -19,9 +18,9 @@ import { role } from './mandate.ts'
 import { statement, type VotersStatement } from './statement.ts'
 
 /**
- * One node coordinates at most so many roles, that of the voters among them. From this follow how
- * many can be on (cluster/config/document.ts), and how many connections members take of one
- * (gate/).
+ * The most roles that one node can coordinate, including the voters role. It determines how many
+ * roles can be enabled (cluster/config/document.ts) and how many connections a member accepts from
+ * one peer (gate/).
  */
 export const LEADER_LEASES_MOST = 16
 
@@ -30,7 +29,7 @@ export interface LeaderLease {
   readonly term: number
 }
 
-/** A node asks to be coordinator; a trial asks only whether it would be, and binds nobody. */
+/** Requests a vote. A trial (Raft's pre-vote) only asks whether the vote would be granted. */
 export interface VoteRequestMessage extends LeaderLease {
   readonly type: 'vote-request'
   readonly isTrial: boolean
@@ -40,8 +39,8 @@ export interface VoteRequestMessage extends LeaderLease {
 }
 
 /**
- * The set, if any, that the voter has agreed to and that may count already: its majority is needed
- * too.
+ * The next voter set, if the voter has consented to one. That set may already be in effect, so its
+ * majority is needed too.
  */
 type Successor = readonly VotersStatement[]
 
@@ -55,7 +54,7 @@ export interface VoteMessage extends LeaderLease {
   readonly verdict: Verdict
   /** The highest term of the role that the voter knows. */
   readonly highest: number
-  /** Of a vote that is granted; else zeros. */
+  /** All zeros unless the vote is granted. */
   readonly signature: Uint8Array
   readonly successor: Successor
 }
@@ -71,7 +70,7 @@ export interface RenewMessage {
 export interface RenewedMessage {
   readonly type: 'renewed'
   readonly sequence: number
-  /** Those of the roles that are not renewed, with the highest term that the voter knows. */
+  /** The roles that were not renewed, each with the highest term that the voter knows. */
   readonly refused: readonly LeaderLease[]
   readonly successor: Successor
 }
@@ -84,14 +83,14 @@ export interface ConsentMessage {
   readonly signature: Uint8Array
 }
 
-/** The coordinator gives its lease back; the successor is to stand at once. */
+/** The coordinator releases its lease. The successor should start an election at once. */
 export interface ResignMessage extends LeaderLease {
   readonly type: 'resign'
   /** At most one. */
   readonly successor: readonly NodeId[]
 }
 
-/** A voter tells the best candidate, which has no vote, that a role has nobody. */
+/** A voter notifies the best candidate, a non-voter, that a role has no coordinator. */
 export interface VacantMessage extends LeaderLease {
   readonly type: 'vacant'
 }
@@ -128,7 +127,7 @@ const proposal: Codec<VotersStatement> = {
 }
 const successor = list(1, proposal)
 
-/** With the codes of their types. */
+/** The wire code and codec of each message type. */
 export const ELECTION_MESSAGES: {
   [T in ElectionMessage['type']]: readonly [
     code: number,

@@ -1,5 +1,4 @@
-// The message by which two nodes get to know each other, with what makes the sender a member. Not
-// here: which hellos are looked at, and where answers go (gossip/).
+// The handshake message (hello), which carries the sender's record and credentials.
 
 import { PLAIN_MAX_BYTES } from './datagram.ts'
 import { type Address, address } from './encoding/address.ts'
@@ -10,12 +9,12 @@ import { type Statement, statement } from './statement.ts'
 
 export interface HandshakeMessage {
   readonly type: 'hello'
-  /** A question; it fills its datagram, so that an answer is never larger. */
+  /** Marks a request. It is padded to a full datagram, so that the answer is never larger. */
   readonly wantsAnswer: boolean
   readonly isAnswer: boolean
-  /** Where the sender sends it to. */
+  /** The destination address that the sender used. */
   readonly sentTo: Address
-  /** The salt of the other in an answer, else zeros; 16 bytes. */
+  /** 16 bytes: the requester's salt in an answer, otherwise zeros. */
   readonly echo: Uint8Array
   /** The sender's record first; at most HANDSHAKE_STATEMENTS_MOST. */
   readonly statements: readonly Statement[]
@@ -27,14 +26,14 @@ interface Flags {
 }
 
 export const HANDSHAKE_STATEMENTS_MOST = 8
-/** Bytes of them: type u8, flags u8, family u8, at most 16 bytes, port u16, echo, count u8. */
+/** Space for statements after type u8, flags u8, family u8, 16 bytes, port u16, echo, count u8. */
 export const HANDSHAKE_ROOM_BYTES = PLAIN_MAX_BYTES.discovery - (1 + 1 + 1 + 16 + 2 + 16 + 1)
 
 const FLAGS = flags<Flags>(['wantsAnswer', 'isAnswer'])
 const ECHO = raw(16)
 const STATEMENTS = list(HANDSHAKE_STATEMENTS_MOST, statement)
 
-/** An answer has an echo and asks nothing, as it would be answered without end; others have none. */
+/** Only an answer has an echo. It must not request an answer, or the exchange would never end. */
 function isEchoed({
   wantsAnswer,
   isAnswer,
@@ -44,7 +43,7 @@ function isEchoed({
   return isAnswer ? hasEcho && !wantsAnswer : !hasEcho
 }
 
-/** It takes all bytes to the end, as padding is whatever follows. */
+/** Consumes the rest of the payload, because everything after the statements is padding. */
 export const hello: Codec<HandshakeMessage> = {
   read: (reader) => {
     const { wantsAnswer, isAnswer } = FLAGS.read(reader)

@@ -1,6 +1,5 @@
-// What elections leave behind, signed and held by all: who may vote, and who coordinates a role by
-// whose votes. Not here: the messages by which it comes about (election.ts), and who votes for whom
-// (election/).
+// Wire formats of the signed election results that every member stores: voter sets, and the quorum
+// certificates (mandates) that prove who coordinates a role.
 import { Writer } from './encoding/bytes.ts'
 import {
   type Codec,
@@ -19,32 +18,30 @@ import { edwardsKey, type NodeId, nodeId, type ShortId, shortId } from './encodi
 import { isRole } from './encoding/text.ts'
 
 export const VOTERS_MOST = 9
-/** A majority of one set, and one of the set that takes its place. */
+/** Enough for a majority of a voter set plus a majority of its successor. */
 const SIGNATURES_MOST = 10
-/** Who may vote. A history begins with a set that has no other before it. */
+/** The nodes that may vote. Successive sets form a chain, called a history. */
 export interface VoterSet {
-  /** Digest of the first set of the history; zeros in that one itself. */
+  /** Digest of the history's first set. Zeros in the first set itself. */
   readonly genesis: string
   /** From 1. */
   readonly version: number
-  /** Digest of the set before; of a first set that an operator has made, of the reset; or zeros. */
+  /** Digest of the previous set. A first set has the digest of the operator's reset, or zeros. */
   readonly previous: string
-  /** Rising, odd in number. */
+  /** Sorted. The number of voters is odd. */
   readonly voters: readonly NodeId[]
 }
 
-/**
- * A voter agrees to a set: by its place among the voters, or 128 and its place among those before.
- */
+/** A voter's approval of a set. `voter` is its index there, or 128 + its index in the old set. */
 export interface Consent {
   readonly voter: number
-  /** 64 bytes, over what `consentBytes` gives. */
+  /** 64 bytes, over the result of `consentBytes`. */
   readonly signature: Uint8Array
 }
 
 /** Signed by the proposer. Without consents it is a proposal. */
 export interface VotersBody extends VoterSet {
-  /** Of the proposer, as coordinator of the voters; 0 in a first set. */
+  /** The proposer's term as coordinator of the voters role. 0 in a first set. */
   readonly term: number
   readonly proposer: NodeId
   readonly consents: readonly Consent[]
@@ -52,31 +49,29 @@ export interface VotersBody extends VoterSet {
 
 export interface Vote {
   readonly voter: ShortId
-  /** 64 bytes, over what `voteBytes` gives. */
+  /** 64 bytes, over the result of `voteBytes`. */
   readonly signature: Uint8Array
 }
 
 export const REASONS = ['vacant', 'lost', 'resigned', 'moved', 'raised'] as const
-/** Why there was an election: nobody had the role, its lease ran out, it was given away ... */
+/** Why the election was held, such as a vacant role, an expired lease or a resignation. */
 export type ElectionReason = (typeof REASONS)[number]
 
-/** That a majority of the voters has elected a coordinator. Signed by it. */
+/** Proves that a majority of the voters elected a coordinator. Signed by that coordinator. */
 export interface QuorumCertificateBody {
   readonly genesis: string
   readonly role: string
   readonly term: number
   readonly coordinator: NodeId
-  /** Of the set that the votes are of. */
+  /** The version of the voter set that cast the votes. */
   readonly version: number
-  /** Seconds since 1970, by the coordinator's clock: for people. */
+  /** Seconds since 1970, by the coordinator's clock. For display only. */
   readonly since: number
   readonly reason: ElectionReason
   readonly votes: readonly Vote[]
 }
 
-/**
- * An operator makes a first set anew, as a majority of the voters is lost. Signed by the operator.
- */
+/** Starts a new history after a majority of the voters is lost. Signed by an operator. */
 export interface ResetBody {
   readonly voters: readonly NodeId[]
   /** Seconds since 1970; a later one wins. */
@@ -104,15 +99,15 @@ const SET = {
   voters: voterIds,
 }
 
-/** In a first set, where a set has no other before it. */
+/** The placeholder digest in a first set, which has no predecessor. */
 export const NONE = '0'.repeat(64)
 
-/** The first set of a history names none, and all others do. */
+/** Requires `genesis` to be NONE in version 1, and only there. */
 function begins<T extends VoterSet>(set: Codec<T>): Codec<T> {
   return checked(set, ({ genesis, version }) => (genesis === NONE) === (version === 1), 'bound')
 }
 
-/** Its digest names the set, whoever has proposed it. */
+/** The digest of this encoding identifies a set, regardless of its proposer. */
 export const voterSet: Codec<VoterSet> = begins(struct<VoterSet>(SET))
 
 const signature = raw(64)
@@ -143,9 +138,7 @@ export const reset: Codec<ResetBody> = struct<ResetBody>({
   signer: edwardsKey,
 })
 
-/**
- * What a voter signs when it votes: whatever set of the history it is in, and whatever follows it.
- */
+/** The bytes signed for a vote. They name no voter set, so a vote is valid across a set change. */
 export function voteBytes(
   body: Pick<QuorumCertificateBody, 'genesis' | 'role' | 'term' | 'coordinator'>,
   clusterId: Uint8Array,
@@ -158,7 +151,7 @@ export function voteBytes(
   return writer.finish()
 }
 
-/** What a voter signs when it agrees to a set, by its digest, that was proposed in a term. */
+/** The bytes signed to consent to the set with digest `set`, proposed in `term`. */
 export function consentBytes(
   set: string,
   term: number,

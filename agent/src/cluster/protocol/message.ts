@@ -1,5 +1,4 @@
-// What datagrams say: one or more messages, each a type and its fields. Not here: the frame around
-// them (datagram.ts) and who answers what (gossip/).
+// The payload of a datagram: one or more messages, each a type code followed by its fields.
 
 import type { Suite } from './crypto/suite.ts'
 import { type Form, PLAIN_MAX_BYTES } from './datagram.ts'
@@ -32,7 +31,7 @@ interface Sequenced {
 }
 
 interface Viewed extends Sequenced {
-  /** What the sender holds, in 64 bits. */
+  /** A 64-bit checksum of the sender's state. */
   readonly view: bigint
 }
 
@@ -50,12 +49,12 @@ export interface PingRequestMessage {
   readonly target: ShortId
 }
 
-/** The target did not answer the one who was asked to ping it. */
+/** The target of a ping-req did not answer. */
 export interface NackMessage extends Sequenced {
   readonly type: 'nack'
 }
 
-/** The target did answer. */
+/** The target of a ping-req answered. */
 export interface RelayedAckMessage extends Sequenced {
   readonly type: 'relayed-ack'
 }
@@ -64,29 +63,29 @@ export interface StatementsMessage {
   readonly type: 'statements'
   /** At most STATEMENTS_MOST. */
   readonly statements: readonly Statement[]
-  /** Why statements among them were passed over; left out when none was, and never sent. */
+  /** Set by the decoder, and only if it skipped statements: the reasons. Never sent. */
   readonly passedOver?: readonly RefusalReason[]
 }
 
 export interface WantMessage {
   readonly type: 'want'
-  /** Of statements; at most DIGESTS_MOST. */
+  /** Digests of the requested statements, at most DIGESTS_MOST. */
   readonly digests: readonly string[]
 }
 
 export interface BucketsMessage {
   readonly type: 'buckets'
-  /** One of each bucket: short ids by their first 4 bits. */
+  /** One checksum per bucket. The first 4 bits of a short id select its bucket. */
   readonly sums: readonly bigint[]
 }
 
 export interface IdsMessage {
   readonly type: 'ids'
   readonly bucket: number
-  /** Ids of the bucket stand before these, in another message that ends with the first of these. */
+  /** This continues an earlier message for the bucket, whose last id is the first id here. */
   readonly hasBefore: boolean
   readonly hasMore: boolean
-  /** Rising, at most IDS_MOST; the version is the first 32 bits of what is called so. */
+  /** Sorted, at most IDS_MOST. `version` is the first 32 bits of the entry's version hash. */
   readonly ids: readonly { readonly short: ShortId; readonly version: number }[]
 }
 
@@ -113,11 +112,11 @@ export interface BlobPartMessage {
 
 export interface BeaconMessage {
   readonly type: 'beacon'
-  /** For one receiver, who is to say hello whatever it thinks of the sender. */
+  /** Set in a unicast beacon: the receiver must send a hello, whatever it knows of the sender. */
   readonly asksAnswer: boolean
   readonly nodeId: NodeId
   readonly boot: number
-  /** Of the sender; a beacon that comes from elsewhere is not answered. */
+  /** The sender's addresses. A beacon from any other address is not answered. */
   readonly addresses: readonly Address[]
 }
 
@@ -147,9 +146,9 @@ export const BUCKETS = 16
 export const IDS_MOST = 64
 export const BLOB_PART_MOST_BYTES = 1024
 
-/** What a datagram has room for beside the type and the count of one message that is a list. */
+/** The space for list items in a datagram, after the message's type and count. */
 export const LIST_ROOM_BYTES = PLAIN_MAX_BYTES.pair - 2
-/** Of a message of ids: all but the ids, and an id with its version. */
+/** Sizes in an `ids` message: its header, and one id with its version. */
 export const IDS_HEAD_BYTES = 5
 export const VERSIONED_ID_BYTES = 12
 export const SHORT_ID_BYTES = 8
@@ -198,7 +197,7 @@ function isRising(ids: readonly Id[]): boolean {
   return ids.every(({ short }, index) => index === 0 || (ids[index - 1]?.short ?? '') < short)
 }
 
-/** One line for each type, as the page has them. */
+/** One entry per message type, as in the protocol reference. */
 const TYPES: { [T in MessageType]: TypeEntry<Extract<Message, { type: T }>> } = {
   ping: pair(1, struct<PingMessage>({ type: constant('ping'), sequence, view: u64 })),
   ack: pair(2, struct<AckMessage>({ type: constant('ack'), sequence, view: u64 })),
@@ -280,8 +279,8 @@ function discovery<M>(code: number, codec: Codec<M>): TypeEntry<M> {
 }
 
 /**
- * The bytes that are sealed. A hello that asks is padded as it must be; `padTo` pads another one to
- * that many bytes. Throws for what has no spelling, and for more than a datagram carries.
+ * Encodes a datagram's payload. A hello request is always padded to full size, and `padTo` pads any
+ * other hello. Throws if a message cannot be encoded or the payload is too large.
  */
 export function encodeMessages(messages: readonly Message[], padTo = 0): Uint8Array<ArrayBuffer> {
   const isLong = messages.some(({ type }) => type === 'statements' || type === 'hello')
@@ -303,7 +302,7 @@ export function encodeMessages(messages: readonly Message[], padTo = 0): Uint8Ar
   return writer.finish()
 }
 
-/** All or nothing, but for what follows a type that is not known: that is not read. */
+/** One malformed message refuses the whole payload. An unknown type just ends the decoding. */
 export function decodeMessages(bytes: Uint8Array, form: Form, suite: Suite): Message[] | Refused {
   if (bytes.length === 0) return refuse('empty')
   const reader = new Reader(bytes, suite)

@@ -1,5 +1,4 @@
-// What a node says of itself: where it is, which keys it has, how it is. Not here: which of two
-// records is newer and who is believed (gossip/).
+// The record that a node publishes about itself: its addresses, keys and health.
 import { type Address, addressList, ipv4 } from './encoding/address.ts'
 import { Reader, Writer } from './encoding/bytes.ts'
 import {
@@ -50,7 +49,7 @@ interface Head {
   /** 16 bytes, new with each start. */
   readonly salt: Uint8Array
   readonly gossipKey: Uint8Array
-  /** The best first. */
+  /** In order of preference. */
   readonly addresses: readonly Address[]
 }
 
@@ -70,20 +69,20 @@ interface Fields {
   readonly leftAt?: number
 }
 
-/** A field that this version does not know and may pass over. */
+/** An optional field that this version does not know. */
 export interface OtherField {
   readonly number: number
   readonly bytes: Uint8Array
 }
 
 export interface RecordBody extends Head, Fields {
-  /** Rising; the field is left out when there are none. */
+  /** Sorted. Omitted on the wire if empty. */
   readonly roles: readonly string[]
   /** Left out when there are none. */
   readonly otherFields?: readonly OtherField[]
 }
 
-/** Of the blob that `details` names. */
+/** The size limit of the blob that `details` refers to. */
 export const DETAILS_MOST_BYTES = 16 * 1024
 const MAX_FIELDS = 32
 const FIRST_OPTIONAL_NUMBER = 128
@@ -103,7 +102,7 @@ const HEAD = struct<Head>({
   addresses: addressList,
 })
 
-/** The fields with their numbers, rising. */
+/** The known fields, in ascending order of their numbers. */
 const FIELDS: {
   [K in keyof Fields]-?: readonly [number: number, codec: Codec<NonNullable<Fields[K]>>]
 } = {
@@ -149,14 +148,14 @@ const KNOWN: readonly Field[] = Object.entries(FIELDS).map(([name, [number, code
 }))
 const BY_NUMBER: ReadonlyMap<number, Field> = new Map(KNOWN.map((field) => [field.number, field]))
 
-/** Each field as it lies there, whether it is known or not. */
+/** The undecoded fields, both known and unknown. */
 const FIELD_LIST: Codec<readonly OtherField[]> = checked(
   list(MAX_FIELDS, struct<OtherField>({ number: u8, bytes: sized })),
   (fields) => fields.every(({ number }, index) => (fields[index - 1]?.number ?? 0) < number),
   'order',
 )
 
-/** A record's codec; the body keeps fields that are not known, so that it is written as it was. */
+/** Preserves unknown fields, so that a decoded record encodes to the same bytes. */
 export const record: Codec<RecordBody> = {
   read: (reader) => {
     const head = HEAD.read(reader)
@@ -185,7 +184,7 @@ function isThere(body: RecordBody, name: keyof Fields): boolean {
   return name === 'roles' ? body.roles.length > 0 : body[name] !== undefined
 }
 
-/** A field that is refused refuses its record. */
+/** An invalid field invalidates the whole record. */
 function readField(reader: Reader, codec: Codec<unknown>, bytes: Uint8Array): unknown {
   const part = new Reader(bytes)
   const value = part.finish(codec.read(part))

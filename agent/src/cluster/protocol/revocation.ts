@@ -1,5 +1,5 @@
-// Statements against something: a revocation against a key, an accusation against a member that
-// does not answer, a rotation against the root key before. Not here: what follows (gossip/).
+// Wire formats of revocations, suspicions (accusations) of unresponsive members, and rotations of
+// the root key.
 import { type Codec, checked, choice, date, flag, raw, struct, varint } from './encoding/codec.ts'
 import { edwardsKey, type NodeId, nodeId } from './encoding/node-id.ts'
 
@@ -10,14 +10,14 @@ export interface RevocationBody {
     readonly key: Uint8Array
   }
   readonly date: number
-  /** Whether what the target admitted goes with it. */
+  /** Also revokes the nodes that the target admitted. */
   readonly takesAdmitted: boolean
   readonly signer: Uint8Array
 }
 
 /**
- * Signed by the accuser; it counts for this boot and incarnation only. Since when it has been so,
- * as far as the accuser knows, is in seconds since 1970.
+ * Signed by the accuser, and valid only for this boot and incarnation of the subject. `since` is
+ * when the failure began as far as the accuser knows, in seconds since 1970.
  */
 export interface SuspicionBody {
   readonly accuser: NodeId
@@ -27,12 +27,12 @@ export interface SuspicionBody {
   readonly since: number
 }
 
-/** Signed by the root key before. */
+/** Signed by the previous root key. */
 export interface RotationBody {
   readonly rootKey: Uint8Array
   /** From 1. */
   readonly number: number
-  /** 64 bytes by the new root key, over what countersignedBytes of statement.ts gives. */
+  /** The new root key's 64-byte signature over `countersignedBytes` (statement.ts). */
   readonly countersignature: Uint8Array
 }
 

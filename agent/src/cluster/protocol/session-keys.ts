@@ -1,13 +1,12 @@
-// The keys of datagrams, all made from the discovery secret, the gossip keys and the salts of the
-// two sides (docs/reference/protocol/keys.md). Not here: where secrets lie and which keys are
-// kept.
+// Derives datagram keys from the discovery secret, the gossip keys and the two sides' salts
+// (docs/reference/protocol/keys.md).
 
 import type { Suite } from './crypto/suite.ts'
 import { keyOf, type NodeId } from './encoding/node-id.ts'
 
 const TAG_KEY_BYTES = 16
 
-/** Tells whoever knows the discovery secret from strangers: 16 bytes. */
+/** The 16-byte key for datagram tags, which show that the sender knows the discovery secret. */
 export function tagKey(
   discoverySecret: Uint8Array,
   clusterId: Uint8Array,
@@ -17,7 +16,9 @@ export function tagKey(
   return key.slice(0, TAG_KEY_BYTES)
 }
 
-/** Seals what one side says to whoever knows the discovery secret: 32 bytes. */
+/**
+ * The 32-byte key of one sender's beacons and hellos. The discovery secret is enough to read them.
+ */
 export function discoveryKey(
   discoverySecret: Uint8Array,
   salt: Uint8Array,
@@ -38,18 +39,18 @@ export interface Direction {
 }
 
 export interface Pair extends Direction {
-  /** The own secret half of X25519, and the public half of the other. */
+  /** Our X25519 secret. `publicKey` is the peer's. */
   readonly secret: Uint8Array
   readonly publicKey: Uint8Array
 }
 
-/** Seals what one node says to one other: 32 bytes; undefined when the public key is not good. */
+/** The 32-byte key for one direction between two nodes. Undefined if the public key is invalid. */
 export function pairKey(pair: Pair, suite: Suite): Uint8Array<ArrayBuffer> | undefined {
   const agreed = suite.agree(pair.secret, pair.publicKey)
   return agreed === undefined ? undefined : directionKey(agreed, pair, suite)
 }
 
-/** The same from what X25519 gave, which serves both directions and all epochs. */
+/** Like pairKey, from the X25519 shared secret, which serves both directions and all epochs. */
 export function directionKey(
   agreed: Uint8Array,
   { senderSalt, receiverSalt, clusterId, senderId, receiverId, epoch }: Direction,

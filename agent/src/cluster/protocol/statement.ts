@@ -1,6 +1,5 @@
-// Signed statements, the only thing that a cluster believes: their frame, their names and their
-// signatures. What each kind says is in record.ts, admission.ts, revocation.ts, mandate.ts and
-// config.ts. Not here: who must have signed what, and what follows from it (gossip/).
+// Framing, digests and signatures of statements, the signed objects that hold all trusted cluster
+// state. The bodies are in record.ts, admission.ts, revocation.ts, mandate.ts and config.ts.
 import {
   type CertificateBody,
   certificate,
@@ -53,9 +52,9 @@ export type StatementKind = keyof Bodies
 
 export interface StatementOf<K extends StatementKind> {
   readonly kind: K
-  /** All of it, the signature too; an array of its own. */
+  /** A private copy of the whole encoding, including the signature. */
   readonly bytes: Uint8Array
-  /** SHA-256 of the bytes in hexadecimal digits: the name of the statement. */
+  /** Identifies the statement: the SHA-256 of `bytes`, in hexadecimal. */
   readonly digest: string
   readonly body: Bodies[K]
 }
@@ -72,12 +71,12 @@ export type QuorumCertificateStatement = StatementOf<'mandate'>
 export type VotersStatement = StatementOf<'voters'>
 export type ResetStatement = StatementOf<'reset'>
 export type ConfigStatement = StatementOf<'config'>
-/** Of elections, which say themselves whether they are good. */
+/** Statements that the election code validates. */
 export type ElectionStatement = QuorumCertificateStatement | VotersStatement | ResetStatement
 export const isOfElections = (statement: Statement): statement is ElectionStatement =>
   statement.kind === 'mandate' || statement.kind === 'voters' || statement.kind === 'reset'
 
-/** By which nodes become members, and stop being so; and what an operator wants of them. */
+/** Statements that the trust store validates: credentials, revocations and the configuration. */
 export type AdmissionStatement = Exclude<
   Statement,
   RecordStatement | SuspicionStatement | ElectionStatement
@@ -88,18 +87,18 @@ export const isOfAdmission = (statement: Statement): statement is AdmissionState
 
 export type Statement = { [K in StatementKind]: StatementOf<K> }[StatementKind]
 
-/** Whoever signs: the cluster for which, and an Ed25519 signature of 64 bytes. */
+/** Produces 64-byte Ed25519 signatures for one cluster. */
 export interface Signer {
   readonly clusterId: Uint8Array
   sign(message: Uint8Array): Uint8Array
 }
 
-/** A set of nine voters with the consents of ten; one of them fills a datagram. */
+/** Fits a set of nine voters with ten consents. Such a statement fills a datagram. */
 export const STATEMENT_MAX_BYTES = 1120
 const FRAME_BYTES = 3
 const SIGNATURE_BYTES = 64
 const BODY_MAX_BYTES = STATEMENT_MAX_BYTES - FRAME_BYTES - SIGNATURE_BYTES
-/** Two of the others fit into any datagram, and a hello has room for what admits its node. */
+/** The limit for all kinds but `mandate` and `voters`, which must share datagrams and hellos. */
 export const CERTIFICATE_MAX_BYTES = 640
 
 function bodyMost(kind: StatementKind): number {
@@ -127,15 +126,15 @@ const BY_CODE: ReadonlyMap<number, StatementKind> = new Map(
   Object.entries(KINDS).map(([kind, { code }]) => [code, kind as StatementKind]),
 )
 
-/** Whole and in its one spelling; whether it is signed is asked by isSignedBy. */
+/** Requires a complete, canonical encoding. Use isSignedBy to verify the signature. */
 export function decodeStatement(bytes: Uint8Array, suite: Suite): Statement | Refused {
   const reader = new Reader(bytes, suite)
   return reader.finish(statement.read(reader))
 }
 
 /**
- * One statement among others. A frame that is not whole refuses what the reader reads; a statement
- * that is void within a good frame is passed and given as Refused, so that the caller decides.
+ * A statement inside a message. A broken frame fails the whole reader. An invalid statement in a
+ * valid frame is skipped and returned as Refused, so that the caller decides.
  */
 export const statement: Codec<Statement | Refused> = {
   read: (reader) => {
@@ -164,8 +163,8 @@ export const statement: Codec<Statement | Refused> = {
 }
 
 /**
- * Statements read lately, by all their bytes: each comes from several members within a moment, and
- * reading is dearer than finding it here. First in, first out.
+ * Size of the FIFO cache of decoded statements, keyed by their bytes. A statement arrives from
+ * several members in quick succession, and a lookup is cheaper than decoding.
  */
 const RECALLED_MOST = 1024
 const read = new WeakMap<Suite, Map<string, Statement>>()
@@ -192,9 +191,7 @@ function nameOf(bytes: Uint8Array, suite: Suite): string {
   return Buffer.from(digest.buffer, digest.byteOffset, digest.length).toString('hex')
 }
 
-/**
- * Signs a body. Throws when it has no spelling or is too long: what we say is ours to keep right.
- */
+/** Signs a body. Throws if it cannot be encoded or is too long, which is a bug in the caller. */
 export function makeStatement<K extends StatementKind>(
   kind: K,
   body: Bodies[K],
@@ -212,7 +209,7 @@ export function makeStatement<K extends StatementKind>(
   return made as Statement & StatementOf<K>
 }
 
-/** The message that the signature is over. */
+/** The bytes that the signature covers. */
 export function signedBytes(
   statement: Pick<Statement, 'bytes'>,
   clusterId: Uint8Array,
@@ -221,7 +218,7 @@ export function signedBytes(
   return withDomain(bytes.subarray(0, bytes.length - SIGNATURE_BYTES), clusterId)
 }
 
-/** Whether a statement has room for a body that has a spelling. */
+/** Whether the body is within the size limit of its kind. The body must be encodable. */
 export function isRoomFor<K extends StatementKind>(kind: K, body: Bodies[K]): boolean {
   return frame(kind, body).length - FRAME_BYTES <= bodyMost(kind)
 }
@@ -236,7 +233,7 @@ export function isSignedBy(
   return suite.verify(publicKey, signedBytes(statement, clusterId), signature)
 }
 
-/** The message that the countersignature of a rotation is over: the same, without itself. */
+/** The bytes that a rotation's countersignature covers: the signed bytes, minus that field. */
 export function countersignedBytes(
   body: Pick<RotationBody, 'rootKey' | 'number'>,
   clusterId: Uint8Array,

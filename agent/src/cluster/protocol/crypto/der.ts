@@ -1,10 +1,9 @@
-// Keys of 32 bytes as OpenSSL takes them: RFC 8410's DER around them, and back. Not here: what they
-// sign and agree on (suite.ts).
+// Converts raw 32-byte keys to and from the DER encoding of RFC 8410, which OpenSSL requires.
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto'
 
 export type Curve = 'ed25519' | 'x25519'
 
-/** What RFC 8410 puts before the 32 bytes of a key. */
+/** The DER header that precedes the 32 key bytes. */
 const PREFIX: Readonly<Record<Curve, { readonly secret: Buffer; readonly public: Buffer }>> = {
   ed25519: {
     secret: Buffer.from('302e020100300506032b657004220420', 'hex'),
@@ -16,7 +15,7 @@ const PREFIX: Readonly<Record<Curve, { readonly secret: Buffer; readonly public:
   },
 }
 
-/** Of a seed of Ed25519, or a scalar of X25519. */
+/** Imports an Ed25519 seed or an X25519 scalar. */
 export const secretKey =
   (curve: Curve) =>
   (secret: Uint8Array): KeyObject => {
@@ -24,7 +23,7 @@ export const secretKey =
     return createPrivateKey({ key, format: 'der', type: 'pkcs8' })
   }
 
-/** As text: of an object Node asks by an exception whether it is a key, which takes longer. */
+/** Imports as PEM text: given an object, Node tests its type by throwing, which is slower. */
 export const publicKey =
   (curve: Curve) =>
   (bytes: Uint8Array): KeyObject => {
@@ -32,7 +31,7 @@ export const publicKey =
     return createPublicKey(`-----BEGIN PUBLIC KEY-----\n${key}\n-----END PUBLIC KEY-----\n`)
   }
 
-/** The public half, 32 bytes, of a secret of 32 bytes. */
+/** Derives the 32-byte public key from a 32-byte secret. */
 export function publicHalf(curve: Curve, secret: Uint8Array): Uint8Array {
   const spki = createPublicKey(secretKey(curve)(secret)).export({ format: 'der', type: 'spki' })
   return new Uint8Array(spki.subarray(spki.length - 32))

@@ -1,6 +1,5 @@
-// Which 32 bytes are a public key: the canonical spelling of a point that is not of small order
-// (docs/reference/protocol/keys.md). Whether they lie on the curve is seen when they are
-// used. Not here: signatures and agreement (suite.ts).
+// Validates public keys: a key is the canonical encoding of a point that is not of small order
+// (docs/reference/protocol/keys.md). Whether the point is on the curve is checked on use.
 
 /** The field's prime is 2^255 - 19, little-endian: `ed`, thirty times `ff`, `7f`. */
 const PRIME_LOWEST_BYTE = 0xed
@@ -38,7 +37,7 @@ export function isMontgomeryKey(key: Uint8Array): boolean {
   return !MONTGOMERY_SMALL.some((small) => isSameNumber(key, small))
 }
 
-/** Of 255 bits; the highest of the 256 is left out. */
+/** Compares the low 255 bits and ignores the top bit. */
 function isBelowPrime(key: Uint8Array): boolean {
   if (key.length !== 32) return false
   if (((key[31] ?? 0) & 0x7f) !== 0x7f) return true

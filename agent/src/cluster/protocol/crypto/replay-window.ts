@@ -1,9 +1,8 @@
-// Which counters were seen, so that a datagram counts once: the sliding window of RFC 6479, in a
-// ring of words. Not here: for which sender and epoch a window is.
+// Replay protection for datagram counters: the sliding window of RFC 6479, as a ring of words.
 
 const WINDOW = 1024
 const WORD_BITS = 32
-/** One word more than the window fills, as its ends seldom lie on the ends of words. */
+/** One extra word, because the window is rarely aligned to word boundaries. */
 const WORDS = WINDOW / WORD_BITS + 1
 
 export class ReplayWindow {
@@ -12,8 +11,8 @@ export class ReplayWindow {
   #highest = -1
 
   /**
-   * Marks a counter (u32) and says whether it was new; what is 1,024 or more behind the highest is
-   * not. Only what opened is marked, or a forger could push the window on.
+   * Marks a counter (u32) as seen. Returns false if it was seen before, or is 1,024 or more behind
+   * the highest. Call only after authentication, or a forger could advance the window.
    */
   take(counter: number): boolean {
     if (counter <= this.#highest - WINDOW) return false

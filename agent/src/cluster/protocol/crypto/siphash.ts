@@ -1,8 +1,7 @@
-// SipHash-2-4 by its authors' paper (Aumasson and Bernstein, 2012), in halves of 32 bits. Each
-// datagram of a stranger costs one, and with objects or bigints that would be most of its price.
-// Not here: what is tagged (cluster/protocol/datagram.ts).
+// SipHash-2-4 (Aumasson and Bernstein, 2012) on 32-bit halves. Rejecting a foreign datagram costs
+// one hash, and objects or bigints would dominate that cost.
 
-/** The 32 bits at a place, least byte first; zeros from the end on. */
+/** Reads a little-endian 32-bit word. Bytes from `end` on read as zero. */
 function wordAt(bytes: Uint8Array, at: number, end: number): number {
   let word = 0
   for (let next = Math.min(at + 4, end) - 1; next >= at; next--) {
@@ -12,19 +11,19 @@ function wordAt(bytes: Uint8Array, at: number, end: number): number {
 }
 
 /**
- * The high half of a sum, by its low half and one that went into that. A choice between 0 and 1 is
- * slower: the processor cannot foresee it where bytes are random.
+ * The high half of a 64-bit sum. The carry comes from comparing the sum's low half with one
+ * addend's. A branch would be slower, because it is unpredictable on random input.
  */
 const sumHigh = (a: number, b: number, low: number, part: number): number =>
   (a + b + Number(low >>> 0 < part >>> 0)) | 0
 
-/** A half of what is turned left by fewer than 32 bits. */
+/** One half of a 64-bit word rotated left by fewer than 32 bits. */
 const turned = (half: number, other: number, bits: number): number =>
   (half << bits) | (other >>> (32 - bits))
 
 /**
- * Of the bytes from one place to another: cutting them out would cost more than this. The key is
- * four words, low ones first. The paper's v0 is h0 and l0 here, and so on.
+ * Hashes `bytes[from..to)` in place, because slicing would cost more than the hash. The key is four
+ * words, low words first. The specification's v0 is h0 and l0 here, and so on.
  */
 export function sipHash(
   key: readonly number[],
@@ -36,7 +35,7 @@ export function sipHash(
   let [h0, l0, h1, l1] = [k1 ^ 0x736f6d65, k0 ^ 0x70736575, k3 ^ 0x646f7261, k2 ^ 0x6e646f6d]
   let [h2, l2, h3, l3] = [k1 ^ 0x6c796765, k0 ^ 0x6e657261, k3 ^ 0x74656462, k2 ^ 0x79746573]
   const last = (to - from) >>> 3
-  // After the last block, which has the length in its highest byte, comes an end of zeros.
+  // The last block has the length in its top byte. An extra block of zeros does the finalisation.
   for (let block = 0; block <= last + 1; block++) {
     const at = from + 8 * block
     const low = wordAt(bytes, at, to)
@@ -46,7 +45,7 @@ export function sipHash(
     l3 ^= low
     for (let round = block > last ? 4 : 2; round > 0; round--) {
       let half = (l0 + l1) | 0
-      // The halves of v0 change places here, and those of v2 at the end: a turn by 32 bits.
+      // Swapping the halves rotates by 32 bits: v0 here, and v2 at the end of the round.
       l0 = sumHigh(h0, h1, half, l1)
       h0 = half
       half = turned(h1, l1, 13) ^ l0

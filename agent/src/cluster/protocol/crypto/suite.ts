@@ -1,7 +1,5 @@
-// All cryptography of the protocol behind one interface, so that a simulator of hundreds of nodes
-// may put a fast one in its place. Keys that are used again and again are prepared once. Not here:
-// which key is for what (cluster/protocol/session-keys.ts), which statement needs whose signature
-// (cluster/protocol/statement.ts), and where secrets come from.
+// The protocol's cryptography behind one interface, so that a simulation of hundreds of nodes can
+// substitute a fast fake. Imported keys are cached.
 import {
   createCipheriv,
   createDecipheriv,
@@ -20,7 +18,7 @@ import { sipHash } from './siphash.ts'
 export interface Suite {
   /** SipHash-2-4 under a key of 16 bytes: 8 bytes, most significant first. */
   tag(key: Uint8Array, bytes: Uint8Array): Uint8Array
-  /** Whether the 8 bytes at a place are the tag of those from one place to another. */
+  /** Whether the 8 bytes at offset `at` are the tag of `bytes[from..to)`. */
   isTagged(key: Uint8Array, bytes: Uint8Array, at: number, from: number, to: number): boolean
   /** AES-256-GCM under a key of 32 bytes and a nonce of 12; the tag of 16 bytes is at the end. */
   seal(
@@ -29,20 +27,20 @@ export interface Suite {
     associated: Uint8Array,
     plain: Uint8Array,
   ): Uint8Array<ArrayBuffer>
-  /** Undefined when anything of it is not what was sealed. */
+  /** Decrypts. Returns undefined if authentication fails. */
   open(
     key: Uint8Array,
     nonce: Uint8Array,
     associated: Uint8Array,
     sealed: Uint8Array,
   ): Uint8Array<ArrayBuffer> | undefined
-  /** Ed25519, by the seed of 32 bytes: 64 bytes. */
+  /** Returns the 64-byte Ed25519 signature for a 32-byte seed. */
   sign(secretSeed: Uint8Array, message: Uint8Array): Uint8Array<ArrayBuffer>
   /** False also for a key that is not canonical or of small order. */
   verify(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean
   /** X25519: 32 bytes; undefined for a key that is not canonical and for a result of zeros. */
   agree(secret: Uint8Array, publicKey: Uint8Array): Uint8Array<ArrayBuffer> | undefined
-  /** HKDF with SHA-256, 32 bytes unless said. */
+  /** HKDF with SHA-256. The default length is 32 bytes. */
   hkdf(
     secret: Uint8Array,
     salt: Uint8Array,
@@ -58,12 +56,12 @@ const TAG_BYTES = 16
 const AUTH = { authTagLength: TAG_BYTES }
 
 /**
- * Public keys that are kept prepared: four times the members of a large cluster, as each has a key
- * for signatures, one for agreement, and old ones are forgotten first come, first gone.
+ * Size of the FIFO cache of imported public keys: four times the members of a large cluster, each
+ * of which has a signing key and a key-agreement key.
  */
 const PUBLIC_KEYS_LIMIT = 4096
 
-/** Prepared by the very array, and gone with it: a secret is copied into no other place. */
+/** Caches weakly by array identity, so that no copy of a secret outlives its array. */
 function perKey<T extends object>(prepare: (key: Uint8Array) => T): (key: Uint8Array) => T {
   const prepared = new WeakMap<Uint8Array, T>()
   return (key) => {
@@ -76,7 +74,7 @@ function perKey<T extends object>(prepare: (key: Uint8Array) => T): (key: Uint8A
   }
 }
 
-/** Prepared by the bytes, as public keys come in arrays that are new each time. */
+/** Caches by content, because a public key arrives in a new array each time. */
 function perBytes(prepare: (key: Uint8Array) => KeyObject): (key: Uint8Array) => KeyObject {
   const prepared = new Map<string, KeyObject>()
   return (key) => {
@@ -102,12 +100,14 @@ const montgomerySecret = perKey(secretKey('x25519'))
 const edwardsPublic = perBytes(publicKey('ed25519'))
 const montgomeryPublic = perBytes(publicKey('x25519'))
 
-/** As a plain array of its own: a Buffer may be a window into memory that others share. */
+/** Copies into a plain array, because a Buffer may be a view of a shared pool. */
 function owned(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   return new Uint8Array(bytes)
 }
 
-/** The real one. Secret keys are prepared by identity: an array that holds one is never rewritten. */
+/**
+ * The production suite. Secret keys are cached by array identity, so never modify such an array.
+ */
 export const suite: Suite = {
   tag(key, bytes) {
     const { high, low } = sipHash(tagWords(key), bytes)
@@ -118,7 +118,7 @@ export const suite: Suite = {
     }
     return tag
   },
-  // Nothing is made for it: this is what a stranger's datagram costs.
+  // Allocates no arrays, because it runs for every foreign datagram.
   isTagged(key, bytes, at, from, to) {
     const { high, low } = sipHash(tagWords(key), bytes, from, to)
     for (let index = 0; index < 4; index++) {

@@ -1,17 +1,16 @@
-// Where a node is reached: an address of IPv4 or IPv6 and a port, in one spelling as text and one
-// as bytes. Not here: sockets, names that must be resolved, and networks (template/address).
+// An IPv4 or IPv6 address and a port, with one canonical text form and one binary form.
 import { type Codec, checked, list, port } from './codec.ts'
 
 export interface Address {
   readonly family: 4 | 6
-  /** For IPv4 four decimals, for IPv6 as RFC 5952 says. */
+  /** Dotted decimal for IPv4, and the form of RFC 5952 for IPv6. */
   readonly host: string
   readonly port: number
 }
 
 /**
- * From any spelling of a host, as sockets and the system give them; an IPv4 address within IPv6
- * becomes the IPv4 address that it is. Undefined for what is no address, for a zone and for port 0.
+ * Normalises any textual IP address. An IPv4-mapped IPv6 address becomes IPv4. Returns undefined
+ * for an invalid address, an address with a zone, or port 0.
  */
 export function makeAddress(host: string, port: number): Address | undefined {
   if (!Number.isInteger(port) || port < 1 || port > 0xffff) return undefined
@@ -23,7 +22,7 @@ export function makeAddress(host: string, port: number): Address | undefined {
   return { family: 4, host: six.slice(6).flatMap(bytesOf).join('.'), port }
 }
 
-/** `host:port` or `[host]:port`: the one name of an address. */
+/** The canonical text form: `host:port` or `[host]:port`. */
 export function addressKey(address: Address): string {
   const { family, host, port } = address
   return family === 4 ? `${host}:${port}` : `[${host}]:${port}`
@@ -34,7 +33,7 @@ export function isAmong(address: Address, addresses: readonly Address[]): boolea
   return addresses.some((other) => addressKey(other) === wanted)
 }
 
-/** Takes only what addressKey writes. */
+/** Accepts only the canonical form that addressKey produces. */
 export function parseAddress(text: string): Address | undefined {
   const [, six, four, port] = /^(?:\[([0-9a-f:.]+)\]|([0-9.]+)):([0-9]{1,5})$/.exec(text) ?? []
   const address = makeAddress(six ?? four ?? '', Number(port))
@@ -62,21 +61,21 @@ export const address: Codec<Address> = {
   },
 }
 
-/** One that a node can have: not unspecified, not of a group and not the broadcast to all. */
+/** False for the unspecified address, multicast addresses and the limited broadcast address. */
 export function isUnicast({ family, host }: Address): boolean {
   if (family === 6) return host !== '::' && !host.startsWith('ff')
   const first = Number.parseInt(host, 10)
   return first > 0 && (first < 224 || first > 239) && host !== '255.255.255.255'
 }
 
-/** An address in a record or a beacon, where others will send to. */
+/** An address advertised in a record or beacon. Peers send to it, so it must be unicast. */
 const place: Codec<Address> = checked(address, isUnicast, 'address')
 
 export const ADDRESSES_MOST = 8
-/** Where a node says to be, the best first. */
+/** A node's advertised addresses, in order of preference. */
 export const addressList: Codec<readonly Address[]> = list(ADDRESSES_MOST, place)
 
-/** An IPv4 address alone. */
+/** An IPv4 address without a port. */
 export const ipv4: Codec<string> = {
   read: (reader) => reader.bytes(4).join('.'),
   write: (writer, value) => {
@@ -86,7 +85,7 @@ export const ipv4: Codec<string> = {
   },
 }
 
-/** A byte without leading zeros, which some read as octal. */
+/** Rejects leading zeros, which some parsers read as octal. */
 function isDecimal(part: string): boolean {
   return /^(?:0|[1-9][0-9]{0,2})$/.test(part) && Number(part) < 256
 }
@@ -96,7 +95,7 @@ function readFour(text: string): number[] | undefined {
   return parts.length === 4 && parts.every(isDecimal) ? parts.map(Number) : undefined
 }
 
-/** The eight groups of an IPv6 address in any spelling of RFC 4291. */
+/** Parses any text form of RFC 4291 into the address's eight groups. */
 function readSix(text: string): number[] | undefined {
   const dotted = /^(.*:)([0-9.]+)$/.exec(text.includes('.') ? text : '')
   const four = dotted === null ? undefined : readFour(dotted[2] ?? '')
@@ -119,7 +118,7 @@ function bytesOf(group: number): number[] {
   return [group >>> 8, group & 0xff]
 }
 
-/** `::ffff:a.b.c.d`, an IPv4 address that a socket of IPv6 shows. */
+/** `::ffff:a.b.c.d`, the form in which an IPv6 socket reports an IPv4 address. */
 function isMapped(groups: readonly number[]): boolean {
   return groups.slice(0, 5).every((group) => group === 0) && groups[5] === 0xffff
 }

@@ -1,12 +1,11 @@
-// Bytes one after another: a Reader that is total and a Writer that is bounded. A Reader keeps its
-// first refusal and reads zeros and nothing from there on, so that what is read needs one look at
-// the end and no exception. Not here: what the bytes mean (codec.ts and the files above it).
+// Sequential binary I/O. The Writer checks ranges. The Reader never throws: it records the first
+// error and returns zeros or empty values afterwards, so callers check once, at the end.
 
 import type { Suite } from '../crypto/suite.ts'
 import { type RefusalReason, type Refused, refuse } from './decode-error.ts'
 import { decodeText, encodeText, isPrintable } from './text.ts'
 
-/** A varint holds at most 48 bits, which are seven times seven. */
+/** A varint holds at most 48 bits, which fit in seven bytes of seven bits. */
 export const VARINT_MAX = 2 ** 48 - 1
 const VARINT_BYTES = 7
 
@@ -16,17 +15,17 @@ export class Reader {
   readonly #bytes: Uint8Array
   #at = 0
   #refused: RefusalReason | undefined
-  /** What names statements; only messages with statements need one. */
+  /** Computes statement digests. Needed only for messages that contain statements. */
   readonly suite: Suite | undefined
 
   constructor(bytes: Uint8Array, suite?: Suite) {
-    // A Buffer would give Buffers for its parts, which no comparison of plain arrays expects.
+    // Slices of a Buffer are Buffers, which do not compare equal to plain arrays.
     const isPlain = bytes.constructor === Uint8Array
     this.#bytes = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
     this.suite = suite
   }
 
-  /** Where the next byte is. */
+  /** The offset of the next byte. */
   get at(): number {
     return this.#at
   }
@@ -40,13 +39,13 @@ export class Reader {
     return this.#refused
   }
 
-  /** The first reason stays. */
+  /** Stops reading. Only the first reason is recorded. */
   refuse(reason: RefusalReason): void {
     this.#refused ??= reason
     this.#at = this.#bytes.length
   }
 
-  /** What was read, if nothing was refused and nothing is left over. */
+  /** Returns `value`, or the refusal if reading failed or bytes are left over. */
   finish<T>(value: T): T | Refused {
     if (this.left > 0) this.refuse('leftover')
     return this.#refused === undefined ? value : refuse(this.#refused)
@@ -94,13 +93,13 @@ export class Reader {
     return 0
   }
 
-  /** A copy. */
+  /** Returns a copy. */
   bytes(length: number): Uint8Array<ArrayBuffer> {
     const at = this.skip(length)
     return at < 0 ? NOTHING : this.#bytes.slice(at, at + length)
   }
 
-  /** A copy of all from a place before up to here. */
+  /** Copies the bytes from `start` up to the current offset. */
   since(start: number): Uint8Array<ArrayBuffer> {
     return this.#bytes.slice(start, this.#at)
   }
@@ -123,12 +122,12 @@ export class Reader {
     return text ?? ''
   }
 
-  /** Passes all that is left, which must be zeros. */
+  /** Consumes the remaining bytes, which must be zeros. */
   zeros(): void {
     while (this.left > 0) if (this.u8() !== 0) this.refuse('padding')
   }
 
-  /** The start of the next `length` bytes, which are passed; -1 when there are not as many. */
+  /** Advances by `length` bytes. Returns their offset, or -1 if the input is too short. */
   skip(length: number): number {
     const at = this.#at
     if (at + length > this.#bytes.length) {
@@ -140,7 +139,7 @@ export class Reader {
   }
 }
 
-/** Small, as most datagrams are; it doubles as long as needed. */
+/** The initial capacity. Most datagrams are small, and the buffer doubles as needed. */
 const WRITER_BYTES = 64
 
 export class Writer {
@@ -155,7 +154,7 @@ export class Writer {
     return this.#length
   }
 
-  /** What was written, as a copy. */
+  /** Returns a copy of the bytes written. */
   finish(): Uint8Array<ArrayBuffer> {
     return this.#bytes.slice(0, this.#length)
   }
@@ -206,7 +205,7 @@ export class Writer {
     this.#bytes.set(value, at)
   }
 
-  /** Of lowercase hexadecimal digits, `length` bytes. */
+  /** Writes `length` bytes given as lowercase hexadecimal digits. */
   hex(value: string, length: number): void {
     const bytes = Buffer.from(value, 'hex')
     if (bytes.length !== length || value.length !== 2 * length) {
@@ -223,7 +222,7 @@ export class Writer {
     this.bytes(bytes)
   }
 
-  /** Zeros up to a length of all that was written. */
+  /** Appends zeros until the total length is `length`. */
   pad(length: number): void {
     if (length > this.#length) this.bytes(new Uint8Array(length - this.#length))
   }
@@ -240,7 +239,7 @@ export class Writer {
   }
 }
 
-/** What is written is ours: a number that does not fit is a mistake of the program. */
+/** Throws, because writing a number that is out of range is a bug in this program. */
 function whole(value: number, max: number): void {
   if (!Number.isInteger(value) || value < 0 || value > max) {
     throw new RangeError(`${value} is not a whole number up to ${max}`)

@@ -1,15 +1,13 @@
-// The notation of docs/reference/protocol.md as values: a codec reads and writes one thing, and a
-// struct puts codecs one after another, so that a table of fields reads as the page does. Each
-// takes exactly one spelling. Not here: which fields there are (cluster/protocol/record.ts,
-// cluster/protocol/admission.ts, cluster/protocol/message.ts).
+// Composable codecs that mirror the notation of docs/reference/protocol.md, so that a struct reads
+// like its table in the specification. Each codec accepts exactly one encoding of a value.
 import type { Reader, Writer } from './bytes.ts'
 import type { RefusalReason } from './decode-error.ts'
 import { HOSTNAME_MOST_BYTES, isHostname, isRole, ROLE_MOST_BYTES } from './text.ts'
 
 export interface Codec<T> {
-  /** What it reads after a refusal is of its type and of no use. */
+  /** After a refusal the result has the right type but is meaningless. */
   read(reader: Reader): T
-  /** Throws RangeError for what has no spelling, as that is a mistake of the program. */
+  /** Throws RangeError for a value that cannot be encoded, which is a bug in the caller. */
   write(writer: Writer, value: T): void
 }
 
@@ -39,7 +37,7 @@ export const varint: Codec<number> = {
   write: (writer, value) => writer.varint(value),
 }
 
-/** Bytes as they are, a copy. */
+/** A fixed number of bytes. Reading copies them. */
 export function raw(length: number): Codec<Uint8Array> {
   return {
     read: (reader) => reader.bytes(length),
@@ -59,7 +57,7 @@ export const sized: Codec<Uint8Array> = {
   },
 }
 
-/** Bytes that are a name: in lowercase hexadecimal digits. */
+/** A fixed-length identifier, represented as lowercase hexadecimal digits. */
 export function hex(length: number): Codec<string> {
   return {
     read: (reader) => reader.hex(length),
@@ -77,7 +75,7 @@ export function text(max: number): Codec<string> {
   }
 }
 
-/** A codec that takes only some values. */
+/** Restricts a codec to the values that satisfy `isGood`. */
 export function checked<T>(
   codec: Codec<T>,
   isGood: (value: T) => boolean,
@@ -96,7 +94,6 @@ export function checked<T>(
   }
 }
 
-/** A port that something can be sent to. */
 export const port = checked(u16, (value) => value > 0, 'address')
 
 /** The index in `names` as `u8`, counted from `first`. */
@@ -159,7 +156,7 @@ export function list<T>(max: number, item: Codec<T>): Codec<readonly T[]> {
   }
 }
 
-/** Exactly so many items, without a count. */
+/** A fixed number of items, with no count prefix. */
 export function times<T>(count: number, item: Codec<T>): Codec<readonly T[]> {
   return {
     read: (reader) => Array.from({ length: count }, () => item.read(reader)),
@@ -170,12 +167,12 @@ export function times<T>(count: number, item: Codec<T>): Codec<readonly T[]> {
   }
 }
 
-/** What no byte says, as the place says it. */
+/** A value implied by its context. It takes no bytes on the wire. */
 export function constant<T>(value: T): Codec<T> {
   return { read: () => value, write: () => undefined }
 }
 
-/** Fields one after another, in the order of the table. */
+/** Encodes the fields in the order in which they are declared. */
 export function struct<T extends object>(fields: { [K in keyof T]-?: Codec<T[K]> }): Codec<T> {
   const names = Object.keys(fields) as (keyof T)[]
   return {
@@ -191,7 +188,7 @@ export function struct<T extends object>(fields: { [K in keyof T]-?: Codec<T[K]>
 }
 
 export const ROLES_MOST = 16
-/** Names of roles: ASCII, so that the order of characters is the order of bytes. */
+/** Sorted role names. They are ASCII, so string order equals byte order. */
 export const roles: Codec<readonly string[]> = checked(
   checked(list(ROLES_MOST, text(ROLE_MOST_BYTES)), (names) => names.every(isRole), 'text'),
   (names) => names.every((name, index) => index === 0 || (names[index - 1] ?? '') < name),

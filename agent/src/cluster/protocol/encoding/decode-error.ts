@@ -1,8 +1,6 @@
-// Why bytes of another were not taken. A refusal is a value and never thrown: whoever reads counts
-// it by its reason and goes on. Not here: who counts, and what is refused for other reasons than
-// its spelling (gossip/).
+// Reasons for rejecting a peer's bytes. A refusal is returned, never thrown: the caller counts it
+// by reason and continues.
 
-/** Each reason with what it says of the bytes. */
 const REASONS = {
   length: 'a datagram shorter or longer than any',
   version: 'another version of the protocol',

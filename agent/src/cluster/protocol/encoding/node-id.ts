@@ -1,4 +1,4 @@
-// Names of nodes: a node is its public key, written in one way. Not here: keys' secret halves.
+// Node ids. A node is identified by its public key, in one canonical text form.
 
 import { isEdwardsKey, isMontgomeryKey } from '../crypto/point.ts'
 import { type Codec, checked, hex, raw } from './codec.ts'
@@ -11,19 +11,19 @@ export type ShortId = string
 const PREFIX = 'ed25519:'
 const NODE_ID = /^ed25519:[0-9a-f]{64}$/
 
-/** The name of a key of 32 bytes; whether it is a good key is seen where it comes from outside. */
+/** Formats a 32-byte key as an id. Keys are validated on input, so this checks only the length. */
 export function nodeIdOf(key: Uint8Array): NodeId {
   if (key.length !== 32) throw new Error(`a key has ${key.length} bytes`)
   return PREFIX + Buffer.from(key.buffer, key.byteOffset, key.length).toString('hex')
 }
 
-/** The 32 bytes of the key. Throws for what is no node id: texts from outside are parsed first. */
+/** Returns the 32-byte key. Throws for an invalid id: pass untrusted text to parseNodeId first. */
 export function keyOf(id: NodeId): Uint8Array<ArrayBuffer> {
   if (!NODE_ID.test(id)) throw new Error(`${id} is not a node id`)
   return new Uint8Array(Buffer.from(id.slice(PREFIX.length), 'hex'))
 }
 
-/** Undefined for any other spelling and for a key that no node can have. */
+/** Returns undefined unless the text is canonical and the key is valid. */
 export function parseNodeId(text: string): NodeId | undefined {
   return NODE_ID.test(text) && isEdwardsKey(keyOf(text)) ? text : undefined
 }

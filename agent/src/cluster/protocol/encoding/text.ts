@@ -1,9 +1,8 @@
-// Texts as the protocol lets them through: UTF-8 without characters that steer a terminal or turn
-// the direction of a line, for names and roles of others are shown to people. Not here: how long a
-// text may be (codec.ts).
+// Validates protocol strings. Peers' names and roles are shown to people, so a string must be UTF-8
+// without terminal control characters or bidirectional marks.
 import { isUtf8 } from 'node:buffer'
 
-/** Control characters, line and paragraph separators, and the marks that turn the direction. */
+/** Control characters, line and paragraph separators, and bidirectional marks. */
 const UNPRINTABLE = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u
 
 const ROLE = /^[a-z][a-z0-9-]*$/
@@ -31,7 +30,7 @@ export function isHostname(text: string): boolean {
   return text.length <= HOSTNAME_MOST_BYTES && HOSTNAME.test(text) && !NUMBER_AT_END.test(text)
 }
 
-/** Undefined when the bytes are not UTF-8 or hold what is not let through. */
+/** Returns undefined for invalid UTF-8 or unprintable characters. */
 export function decodeText(bytes: Uint8Array): string | undefined {
   if (!isUtf8(bytes)) return undefined
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('utf8')
