@@ -1,5 +1,4 @@
-// Times as operators write and read them: durations such as 7d, and dates in UTC. Not here: what
-// is judged by them (cluster/identity/trust/trust-store.ts).
+// Parses durations such as 7d, and formats dates in UTC.
 
 const UNITS: Readonly<Record<string, number>> = {
   s: 1,
@@ -9,19 +8,19 @@ const UNITS: Readonly<Record<string, number>> = {
   w: 7 * 86_400,
 }
 
-/** Longer than any machine lives, and short enough for every date to have a spelling. */
+/** Longer than any machine lives, and short enough that every resulting date can be encoded. */
 const DURATION_MOST = 100 * 366 * 86_400
 
-/** Seconds of `90s 15m 12h 7d 52w`; undefined for any other text, for none and for 100 years. */
+/** Converts `90s 15m 12h 7d 52w` to seconds. Undefined if malformed, zero or over 100 years. */
 export function parseDuration(text: string): number | undefined {
   const [, digits = '', unit = ''] = /^([1-9][0-9]{0,9})([smhdw])$/.exec(text) ?? []
   const seconds = Number(digits) * (UNITS[unit] ?? 0)
   return seconds > 0 && seconds <= DURATION_MOST ? seconds : undefined
 }
 
-/** `2027-01-15 08:00:00 UTC` of seconds since 1970. */
+/** Formats seconds since 1970 as `2027-01-15 08:00:00 UTC`. */
 export function utcText(dateS: number): string {
-  // Papers of others may hold dates that no calendar has.
+  // A peer's certificate may have a date outside the range of Date.
   const date = new Date(dateS * 1000)
   if (Number.isNaN(date.getTime())) return `second ${dateS}`
   return `${date

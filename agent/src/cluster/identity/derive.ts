@@ -1,13 +1,12 @@
-// All keys of a node out of its one seed, each for its own purpose, so that none can be used in
-// the place of another; an index lets one be renewed. An Ed25519 key is never turned into an X25519
-// one. Not here: the seed (cluster/identity/files/node-store.ts).
+// Derives a node's keys from its seed, one per purpose, so that no key can stand in for another.
+// The index allows a key to be rotated. An Ed25519 key is never converted to an X25519 key.
 import { suite } from '../protocol/crypto/suite.ts'
 import { exchangeKeyOf, publicKeyOf } from './keys.ts'
 
 export type Purpose = 'wireguard' | 'gossip' | 'ssh-user' | 'ssh-host'
 
 export interface KeyPair {
-  /** 32 bytes: a seed of Ed25519, or a scalar of X25519 as RFC 7748 takes it. */
+  /** 32 bytes: an Ed25519 seed, or an X25519 scalar (RFC 7748). */
   readonly secret: Uint8Array
   readonly publicKey: Uint8Array
 }
@@ -24,7 +23,7 @@ export function deriveKey(seed: Uint8Array, purpose: Purpose, index = 0): KeyPai
 
 const SALT = Buffer.from('cluster-os/1')
 
-/** RFC 7748, section 5; `wg` prints secrets so, and X25519 does it anyway. */
+/** RFC 7748, section 5. X25519 clamps anyway, but this matches the secrets that `wg` prints. */
 function clamp(secret: Uint8Array): Uint8Array {
   const clamped = new Uint8Array(secret)
   clamped[0] = (clamped[0] ?? 0) & 248

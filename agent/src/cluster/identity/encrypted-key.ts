@@ -1,7 +1,5 @@
-// A secret key in a file that only a password opens: scrypt makes the key, AES-256-GCM seals. The
-// public half stands beside it, is sealed in as associated data, and must fit what comes out. Not
-// here: where the password comes from (cli/common/password-prompt.ts), and vaults of playbooks
-// (vault/).
+// Password-protected key files, using scrypt and AES-256-GCM. The public key is stored in clear
+// text, is authenticated as associated data, and must match the decrypted secret.
 import { scryptSync } from 'node:crypto'
 import { ClusterError } from '../../shared/errors.ts'
 import { randomBuffer } from '../../shared/sys/random.ts'
@@ -21,7 +19,7 @@ import {
 
 export type SealedKind = 'root' | 'operator'
 
-/** RFC 7914; 128 MiB and some 0.4 s for each try, so that a short password is not guessed at once. */
+/** RFC 7914. Each attempt costs 128 MiB and about 0.4 s, which slows down password guessing. */
 const SCRYPT = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 }
 const SALT_BYTES = 16
 const NONCE_BYTES = 12
@@ -34,7 +32,7 @@ const KIND: FileKind = {
   names: ['kind', 'key', 'salt', 'nonce', 'ciphertext'],
 }
 
-/** The text of the file: a secret of 32 bytes, sealed with the password. */
+/** Encrypts a 32-byte secret with the password, and returns the text of the key file. */
 export function sealKey(kind: SealedKind, secret: Uint8Array, password: string): string {
   const key = publicKeyOf(secret)
   const salt = new Uint8Array(randomBuffer(SALT_BYTES))
@@ -52,12 +50,12 @@ export function sealKey(kind: SealedKind, secret: Uint8Array, password: string):
   return `# The ${kind} key of a cluster, sealed with a password.\n${yaml}`
 }
 
-/** The public half that a sealed file names, without opening it. */
+/** Reads the public key from a key file, without the password. */
 export function sealedKeyOf(text: string, file: string, kind: SealedKind): Uint8Array {
   return read(text, file, kind).key
 }
 
-/** Opens a file of that kind. ADMISSION for a wrong password, and for any damage. */
+/** Decrypts a key file. Throws ADMISSION if the password is wrong or the file is damaged. */
 export function openKey(
   text: string,
   file: string,
@@ -92,12 +90,12 @@ function read(text: string, file: string, kind: SealedKind) {
   }
 }
 
-/** By the password as it is typed everywhere: accents may come composed or not. */
+/** Normalises the password, because systems differ in how they compose accented letters. */
 function keyOf(password: string, salt: Uint8Array): Uint8Array {
   return new Uint8Array(scryptSync(password.normalize('NFC'), salt, SEED_BYTES, SCRYPT))
 }
 
-/** A file cannot be passed off as one of another kind or of another key. */
+/** Binds the ciphertext to the file's kind and public key, so that neither can be swapped. */
 function associated(kind: SealedKind, key: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.from(`cluster-os/1 sealed ${kind} `), key])
 }

@@ -1,7 +1,4 @@
-// Papers of admission made from the keys that sign them, as values: nothing is read, asked or kept.
-// Not here: where the keys lie (cluster/identity/files/operator-store.ts,
-// cluster/identity/files/seed-file.ts), and what the papers mean
-// (cluster/identity/trust/trust-store.ts).
+// Creates and signs certificates, revocations and the other operator statements. Does no I/O.
 
 import type { CertificateBody, DelegationBody, OperatorBody } from '../protocol/admission.ts'
 import type { ConfigBody } from '../protocol/config.ts'
@@ -28,17 +25,15 @@ export interface SigningKey {
   readonly secret: Uint8Array
 }
 
-/**
- * By which a cluster's first machine comes in, where the cluster is made; no other can be called so.
- */
+/** The name of the seed that admits a cluster's first machine. Users cannot choose this name. */
 export const FIRST_SEED = 'init --here'
 
-/** The root key says who is an operator. */
+/** Certifies an operator key with the root key. */
 export function makeOperator(root: SigningKey, body: OperatorBody): OperatorStatement {
   return makeStatement('operator', body, signer(root), suite)
 }
 
-/** An operator makes the right to admit, for a key that is thrown away later. */
+/** Delegates the right to admit nodes to a disposable admission key. */
 export function makeDelegation(
   operator: SigningKey,
   by: OperatorStatement,
@@ -47,7 +42,7 @@ export function makeDelegation(
   return makeStatement('delegation', { ...body, operator: by.digest }, signer(operator), suite)
 }
 
-/** The admission key makes a node a member, with the rights of its delegation if none is named. */
+/** Certifies a node with the admission key. By default it gets the delegation's rights. */
 export function makeCertificate(
   admission: SigningKey,
   delegation: DelegationStatement,
@@ -58,7 +53,7 @@ export function makeCertificate(
   return makeStatement('certificate', body, signer(admission), suite)
 }
 
-/** An operator or the root takes back a node, a seed or an operator. */
+/** Revokes a node, a seed or an operator. Signed by an operator or the root. */
 export function makeRevocation(
   by: SigningKey,
   target: RevocationBody['target'],
@@ -69,18 +64,18 @@ export function makeRevocation(
   return makeStatement('revocation', body, signer(by), suite)
 }
 
-/** An operator names the voters anew, as a majority of them is lost; `voters` rise. */
+/** Replaces the voters after a majority of them is lost. `voters` must be sorted. */
 export function makeReset(by: SigningKey, voters: readonly NodeId[], date: number): ResetStatement {
   const body = { voters, date, signer: publicKeyOf(by.secret) }
   return makeStatement('reset', body, signer(by), suite)
 }
 
-/** An operator says what the cluster is to be. */
+/** Signs a reference to a configuration document with an operator key. */
 export function makeConfig(by: SigningKey, body: Omit<ConfigBody, 'signer'>): ConfigStatement {
   return makeStatement('config', { ...body, signer: publicKeyOf(by.secret) }, signer(by), suite)
 }
 
-/** The root key before names the next one, which agrees to it; numbers count from 1. */
+/** The old root key signs the new one, which countersigns. Rotations are numbered from 1. */
 export function makeRotation(
   before: SigningKey,
   next: Uint8Array,

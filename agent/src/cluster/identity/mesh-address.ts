@@ -1,12 +1,11 @@
-// The IPv6 address of a member in the cluster's own network: a hash of both, so that nobody has to
-// give it out and nobody can claim another's; and the IPv4 addresses that it may claim. Not here:
-// whose one is that two claim (cluster/gate/members.ts).
+// Mesh addresses. A member's IPv6 address is a hash of the cluster id and node id, so it needs no
+// allocator and no other node can claim it. IPv4 addresses are candidates that may collide.
 
 import { suite } from '../protocol/crypto/suite.ts'
 import { makeAddress } from '../protocol/encoding/address.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 
-/** Of all members, a /64 with subnet 0 of a /48 as RFC 4193 has it: 16 hexadecimal digits. */
+/** The mesh's /64 prefix in 16 hexadecimal digits: subnet 0 of a unique local /48 (RFC 4193). */
 function networkDigits(clusterId: Uint8Array): string {
   const digest = suite.digest(Buffer.concat([Buffer.from('cluster-os/1 ula'), clusterId]))
   return `fd${Buffer.from(digest.subarray(0, 5)).toString('hex')}0000`
@@ -24,10 +23,7 @@ export function meshIpv6(clusterId: Uint8Array, id: NodeId): string {
   return written(networkDigits(clusterId) + host)
 }
 
-/**
- * One of 65,534 addresses of the network, the first for place 0; others follow for whoever finds it
- * taken.
- */
+/** One of the network's 65,534 addresses. A node tries `place` 0, and the next on a collision. */
 export function meshIpv4(
   { clusterId, ipv4 }: { readonly clusterId: Uint8Array; readonly ipv4: number },
   id: NodeId,
@@ -39,7 +35,7 @@ export function meshIpv4(
   return `10.${ipv4}.${host >>> 8}.${host & 255}`
 }
 
-/** One of those; the first and the last address of the network are nobody's. */
+/** Whether the address is in the mesh, excluding the network and broadcast addresses. */
 export function isMeshIpv4({ ipv4 }: { readonly ipv4: number }, address: string): boolean {
   const start = `10.${ipv4}.`
   return address.startsWith(start) && !['0.0', '255.255'].includes(address.slice(start.length))

@@ -1,8 +1,8 @@
-// The IPv4 network of a cluster's overlay, 10.A.0.0/16: from the cluster id unless its operator has
-// said another. Not here: which address of it a node claims.
+// The mesh's IPv4 network, 10.A.0.0/16. A is derived from the cluster id unless the operator sets
+// it.
 import { suite } from '../protocol/crypto/suite.ts'
 
-/** What k3s takes for pods and services unless set otherwise. */
+/** The default pod and service networks of k3s. */
 const TAKEN: readonly number[] = [42, 43]
 
 /** The A of 10.A.0.0/16; undefined for any other text. */
@@ -20,11 +20,11 @@ export function prefixText(second: number): string {
   return `10.${second}.0.0/16`
 }
 
-/** Clear of what homes, clouds, VPNs and container runtimes take by default. */
+/** The range avoids the defaults of home routers, clouds, VPNs and container runtimes. */
 const FIRST_CHOICE = 100
 const CHOICES = 128
 
-/** From the cluster id, or the next that is not in use; where all are, the id's own. */
+/** Derives A from the cluster id, skipping values in use. If all are in use, skips none. */
 export function prefixOf(clusterId: Uint8Array, inUse: ReadonlySet<number> = new Set()): number {
   const [drawn = 0] = suite.digest(Buffer.concat([Buffer.from('cluster-os/1 ipv4'), clusterId]))
   const choiceAt = (step: number): number => FIRST_CHOICE + ((drawn + step) % CHOICES)

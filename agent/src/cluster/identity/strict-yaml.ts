@@ -1,6 +1,5 @@
-// Files of few known names, read strictly: every mistake has its place and a hint, and none shows
-// what stands there, as that may be a secret. Not here: which names a file has
-// (cluster/identity/files/seed-file.ts, cluster/identity/files/cluster-file.ts, encrypted-key.ts).
+// Strict reader for small YAML files with fixed keys. An error has a location and a hint, and does
+// not quote the value, which may be a secret.
 import { ClusterError, type ErrorCode, isPosition, type Position } from '../../shared/errors.ts'
 import { readShortText } from '../../shared/sys/files.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
@@ -18,14 +17,14 @@ import {
 
 export interface FileKind {
   readonly code: ErrorCode
-  /** `seed`: what a person calls it. */
+  /** The file's name in error messages, such as `seed`. */
   readonly what: string
-  /** What to do about one that is broken. */
+  /** How to fix a broken file. */
   readonly hint: string
   readonly names: readonly string[]
 }
 
-/** Reads a value or throws by `fail`, which knows the place. */
+/** Reads a value, or throws the result of `fail`, which adds the location. */
 export type FieldReader<T> = (node: YamlNode, fail: Fail) => T
 export type Fail = (message: string, hint?: string, at?: Position) => ClusterError
 
@@ -44,7 +43,7 @@ export class Fields {
     for (const entry of node.entries) this.#take(entry)
   }
 
-  /** The value of a name that must be there. */
+  /** Reads a required field. */
   get<T>(name: string, read: FieldReader<T>): T {
     const value = this.maybe(name, read)
     if (value !== undefined) return value
@@ -62,7 +61,7 @@ export class Fields {
     )
   }
 
-  /** An error at the value of a name, for what only the whole file shows. */
+  /** Creates an error located at a field's value, for checks that span several fields. */
   fail(
     name: string,
     message: string,
@@ -86,7 +85,7 @@ export class Fields {
   }
 }
 
-/** The fields of a text that is a file of that kind, in the one version that there is. */
+/** Parses the text of a file. Only version 1 is supported. */
 export function parseFields(text: string, file: string, kind: FileKind): Fields {
   const top = { file, line: 1, column: 1 }
   const fail = (message: string, where: Position, hint = kind.hint) =>
@@ -113,7 +112,7 @@ export function parseFields(text: string, file: string, kind: FileKind): Fields 
   })
 }
 
-/** Reads a file of that kind, if it is one and no longer than it may be. */
+/** Reads and parses a file, which must be a regular file within the size limit. */
 export function fieldsOf(file: string, kind: FileKind): Fields {
   const text = readShortText(file, FILE_MOST_BYTES)
   if (text !== undefined) return parseFields(text, file, kind)
@@ -126,7 +125,7 @@ export function fieldsOf(file: string, kind: FileKind): Fields {
   )
 }
 
-/** A text as it is written, whatever YAML would make of it. */
+/** A scalar's literal text, even if YAML would read it as a number or boolean. */
 export const plainText: FieldReader<string> = (node, fail) => {
   if (node.kind !== 'scalar' || node.tag !== undefined)
     throw fail('must be a string', undefined, node.at)
@@ -143,7 +142,7 @@ export function wholeNumber(least: number, most: number): FieldReader<number> {
   }
 }
 
-/** Base64 in its one spelling. */
+/** Accepts canonical base64 only. */
 export function base64(most: number): FieldReader<Uint8Array> {
   return (node, fail) => {
     const text = plainText(node, fail)

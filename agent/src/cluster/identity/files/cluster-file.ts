@@ -1,5 +1,5 @@
-// What an operator needs to know of the cluster besides keys: cluster.yml. Its discovery secret is
-// one, so the file is for its owner alone. Not here: the folder it lies in (operator-store.ts).
+// Reads and writes cluster.yml, the operator's description of the cluster. The file contains the
+// discovery secret, so only its owner may read it.
 import type { Value } from '../../../shared/value/value.ts'
 import { dumpYaml } from '../../../shared/yaml/dump.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
@@ -23,7 +23,7 @@ import { type CertificateChain, verifyChain } from '../trust/verify-chain.ts'
 export interface Cluster extends CertificateChain {
   readonly name: string
   readonly discoverySecret: Uint8Array
-  /** The A of the overlay's 10.A.0.0/16. */
+  /** The A in the mesh network 10.A.0.0/16. */
   readonly ipv4: number
   /** The built-in services that are on by default; left out where there are none. */
   readonly services?: readonly string[]
@@ -38,12 +38,12 @@ const KIND: FileKind = {
   names: ['name', 'cluster', 'discovery', 'ipv4', 'operator', 'rotations', 'services'],
 }
 
-/** Names of clusters, seeds and operators: they become names of files. */
+/** Validates the name of a cluster, seed or operator. These names are used as file names. */
 export function isName(text: string): boolean {
   return /^[a-z0-9][a-z0-9-]{0,31}$/.test(text)
 }
 
-/** The root key now: that of the last rotation. */
+/** The current root key. */
 export function rootOf({ clusterId, rotations }: CertificateChain): Uint8Array {
   return rotations.at(-1)?.body.rootKey ?? clusterId
 }

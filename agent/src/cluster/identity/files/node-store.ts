@@ -1,7 +1,5 @@
-// What a node keeps of itself on disk: its seed, the count of its starts, and the papers of its
-// cluster. A seed is made once and never again where something stands in its place. Not here:
-// keys that follow from the seed (cluster/identity/derive.ts), and what the papers mean
-// (cluster/identity/trust/trust-store.ts).
+// A node's identity on disk: its key seed, boot counter and cluster credentials. The seed is
+// generated once, and never regenerated while any part of an identity exists.
 import { join } from 'node:path'
 import { ClusterError } from '../../../shared/errors.ts'
 import {
@@ -27,18 +25,18 @@ import {
 import { SEED_BYTES } from '../keys.ts'
 
 export const IDENTITY_FOLDER = '/var/lib/cluster-os/identity'
-/** Where an agent remembers its cluster, unless its settings say otherwise. */
+/** The default folder for the agent's cluster state. */
 export const STATE_FOLDER = '/var/lib/cluster-os/state'
 
-/** The agent sets aside by itself what it remembers of that cluster, once it is of another. */
+/** Omits the state folder: the agent moves that aside itself when it joins another cluster. */
 export const howToLeaveCluster = (folder: string): string =>
   `to leave permanently, stop the agent and move ${folder} away`
 
-/** What a node needs to know of its cluster before it knows anybody. */
+/** The cluster parameters that a node needs before it can contact a peer. */
 export interface Membership {
   readonly clusterId: Uint8Array
   readonly discoverySecret: Uint8Array
-  /** The A of the overlay's 10.A.0.0/16. */
+  /** The A in the mesh network 10.A.0.0/16. */
   readonly ipv4: number
   /** The built-in services that are on by default; left out where there are none. */
   readonly services?: readonly string[]
@@ -46,12 +44,10 @@ export interface Membership {
 
 const FOLDER_MODE = 0o700
 const FILE_MODE = 0o600
-/**
- * Bytes of a checksum at the end of each file: a file torn by a broken disk never passes for good.
- */
+/** Length of the checksum at the end of each file, which detects torn or corrupted writes. */
 const SUM_BYTES = 8
 const KEY_BYTES = 32
-/** What is there beside a seed: without the seed it shows that there was one. */
+/** If one of these files exists without the seed, the seed has been lost. */
 const REST = ['boot', 'cluster', 'papers']
 
 const HINTS = {
@@ -68,7 +64,7 @@ export function encodeCertificates(statements: Iterable<AdmissionStatement>): Bu
   return Buffer.concat(parts)
 }
 
-/** What does not read is left out, as any member has it. */
+/** Skips statements that fail to decode, because any member can supply them again. */
 export function decodeCertificates(
   bytes: Uint8Array = new Uint8Array(),
   by: Suite,
@@ -88,7 +84,7 @@ export function decodeCertificates(
 export class Store {
   readonly folder: string
   readonly #disk: Disk
-  /** The papers as this store has last written them: they are handed in far more often than new. */
+  /** The credentials last written. Most calls pass the same ones, and then skip the write. */
   #papers: Buffer | undefined
 
   constructor(folder = IDENTITY_FOLDER, on: Disk = disk) {
@@ -110,7 +106,7 @@ export class Store {
     return seed
   }
 
-  /** IDENTITY where this user can write no identity here. */
+  /** Throws IDENTITY if this user cannot write to the folder. */
   checkWritable(): void {
     this.#try('make', this.folder, () => tryFolder(this.folder))
   }
@@ -119,14 +115,14 @@ export class Store {
     return this.#read('seed') !== undefined
   }
 
-  /** Counts this start, on disk before it is answered. */
+  /** Increments the boot counter, and persists it before returning. */
   raiseBoot(): number {
     const boot = this.boot() + 1
     this.keepBoot(boot)
     return boot
   }
 
-  /** Starts so far. */
+  /** The number of starts so far. */
   boot(): number {
     const held = this.#read('boot')
     if (held === undefined) return 0
@@ -152,7 +148,7 @@ export class Store {
     }
   }
 
-  /** The papers are there before the cluster is named: a start between the two begins anew. */
+  /** Writes the `cluster` file last, so that an interrupted join starts over. */
   keepMembership(membership: Membership, statements: Iterable<AdmissionStatement>): void {
     this.keepStatements(statements)
     const { clusterId, discoverySecret, ipv4, services = [] } = membership
@@ -160,7 +156,7 @@ export class Store {
     this.#write('cluster', Buffer.concat([clusterId, discoverySecret, Buffer.from([ipv4])]))
   }
 
-  /** Where root keys of its cluster were written on this machine. */
+  /** The paths on this machine to which the cluster's root keys were written. */
   rootKeyPlaces(): string[] {
     const held = this.#read('root-key-place')
     return held === undefined ? [] : Buffer.from(held).toString('utf8').split('\0')
@@ -171,7 +167,6 @@ export class Store {
     this.#write('root-key-place', Buffer.from([...places].join('\0')))
   }
 
-  /** Papers that were kept. */
   statements(): AdmissionStatement[] {
     return decodeCertificates(this.#read('papers'), suite)
   }

@@ -1,7 +1,5 @@
-// The folder of an operator, ~/.cluster-os/NAME: keys under a password, what is to know of the
-// cluster, and what was made with the keys. Nothing in it is replaced unless that is asked for.
-// Not here: how the papers are made (cluster/identity/issue.ts), and what a member keeps
-// (node-store.ts).
+// The operator's folder, ~/.cluster-os/NAME: encrypted keys, the cluster file, and the statements
+// signed with those keys. Files are overwritten only on request.
 import { basename, dirname, join } from 'node:path'
 import { ClusterError } from '../../../shared/errors.ts'
 import {
@@ -34,7 +32,7 @@ const KEY_FILE_MOST_BYTES = 4096
 export class OperatorFolder {
   readonly path: string
 
-  /** ADMISSION when others may enter the folder; one that is not there is made by the first file. */
+  /** Throws ADMISSION unless the folder is private. The first write creates a missing folder. */
   constructor(path: string) {
     this.path = path
     const entry = entryAt(path)
@@ -53,17 +51,17 @@ export class OperatorFolder {
     return join(this.path, 'operator.key')
   }
 
-  /** By which members know the operator of this folder, where another has made it. */
+  /** This operator's certificate, if another operator created this folder. */
   get operatorStatementFile(): string {
     return join(this.path, `operator${ENDING}`)
   }
 
-  /** Of the root key after so many rotations. */
+  /** The file of the root key after the given number of rotations. */
   rootKeyFile(rotations: number): string {
     return join(this.path, rotations === 0 ? 'root.key' : `root-${rotations}.key`)
   }
 
-  /** What stood in its place is kept beside it, under a name that is no cluster's. */
+  /** Renames an existing folder to a hidden name, which cannot be a cluster's name. */
   moveAway(dateS: number): void {
     if (entryAt(this.path) === undefined) return
     disk.rename(this.path, join(dirname(this.path), `.${basename(this.path)}-${dateS}`))
@@ -77,7 +75,7 @@ export class OperatorFolder {
     putPrivate(this.clusterFile, Buffer.from(clusterText(cluster)))
   }
 
-  /** Of the seeds that were made with the operator key, by name. */
+  /** The delegations of the seeds created with the operator key, by name. */
   seeds(): DelegationStatement[] {
     return this.#all('seeds', 'delegation')
   }
@@ -86,7 +84,7 @@ export class OperatorFolder {
     return join(this.path, 'seeds', name + ENDING)
   }
 
-  /** Operators that were made with the root key, besides the own one. */
+  /** The other operators that were created with the root key. */
   operators(): OperatorStatement[] {
     return this.#all('operators', 'operator')
   }
@@ -116,7 +114,7 @@ export class OperatorFolder {
     return join(this.path, 'rotations', number + ENDING)
   }
 
-  /** Documents of desired state that were signed where no agent is, by version. */
+  /** Stores a configuration document that was signed on a machine without an agent. */
   configFile(version: number): string {
     return join(this.path, 'config', `${version}.yml`)
   }
@@ -145,7 +143,7 @@ function readPaper<K extends StatementKind>(
   })
 }
 
-/** The text of a key file of that kind and public half; only a password is lacking then. */
+/** Reads a key file and checks its kind and public key, without decrypting it. */
 export function readKeyFile(file: string, kind: SealedKind, publicKey: Uint8Array): string {
   const text = entryAt(file) === undefined ? undefined : readShortText(file, KEY_FILE_MOST_BYTES)
   if (text === undefined) {
@@ -159,7 +157,7 @@ export function readKeyFile(file: string, kind: SealedKind, publicKey: Uint8Arra
   })
 }
 
-/** Throws when any of these is there; asked before anything changes. */
+/** Throws if any of the files exists, unless forced. Call it before changing anything. */
 export function refuseOverwrite(
   files: readonly string[],
   isForced: boolean,
@@ -173,8 +171,8 @@ export function refuseOverwrite(
 }
 
 /**
- * A key file that stands where another is to be written is kept beside it: without a root key
- * nobody is taken back any more. Gives its new name, or undefined where none stood there.
+ * Renames a key file instead of overwriting it, because a lost root key can revoke nobody. Returns
+ * the new name, or undefined if there was no file.
  */
 export function setAside(file: string, dateS: number): string | undefined {
   if (entryAt(file) === undefined) return undefined
@@ -184,7 +182,7 @@ export function setAside(file: string, dateS: number): string | undefined {
   return `${file}-${number}`
 }
 
-/** Writes a file for its owner alone, whole or not at all. */
+/** Atomically writes a file that only its owner can read. */
 export function putPrivate(file: string, bytes: Uint8Array): void {
   try {
     makePrivateFolder(dirname(file))

@@ -1,6 +1,5 @@
-// The seed bundle, by which a machine comes into a cluster without anybody at it: a file on a stick
-// or on its disk that holds the right to admit, for as long and as often as its delegation says.
-// Not here: how one is made (cli/operator/seed.ts), and what the node keeps (node-store.ts).
+// The seed file, a join token on a USB stick or disk that lets a machine join unattended. Its
+// delegation limits how long it is valid and how many nodes it admits.
 import { ClusterError } from '../../../shared/errors.ts'
 import type { Value } from '../../../shared/value/value.ts'
 import { dumpYaml } from '../../../shared/yaml/dump.ts'
@@ -37,12 +36,12 @@ export interface Wifi {
 
 export interface Seed extends CertificateChain {
   readonly discoverySecret: Uint8Array
-  /** Of the throw-away key that signs certificates; it is kept nowhere else. */
+  /** The disposable key that signs node certificates. It is stored only in the seed file. */
   readonly admissionSecret: Uint8Array
   readonly delegation: DelegationStatement
-  /** Where members may be found besides the own network. */
+  /** Addresses at which to look for members, in addition to the local network. */
   readonly hints: readonly Address[]
-  /** The A of the overlay's 10.A.0.0/16. */
+  /** The A in the mesh network 10.A.0.0/16. */
   readonly ipv4: number
   /** For the node image: undefined keeps its default network. */
   readonly wifi: Wifi | 'off' | undefined
@@ -54,7 +53,7 @@ export interface Seed extends CertificateChain {
 
 export const HINTS_MOST = 16
 export const SSH_KEYS_MOST = 16
-/** More members than any cluster of ours has. */
+/** Larger than any supported cluster. */
 export const EXPECT_MOST = 16_384
 
 const KIND: FileKind = {
@@ -77,7 +76,7 @@ const KIND: FileKind = {
   ],
 }
 
-/** Reads a seed and looks at every part of it. SEED with the place of a mistake. */
+/** Reads and validates a seed file. Throws SEED with the location of the error. */
 export function readSeed(file: string): Seed {
   return seedOf(fieldsOf(file, KIND))
 }
@@ -153,17 +152,17 @@ export const SSH_KEY = /^(?:sk-)?(?:ssh|ecdsa)-[a-z0-9@.-]+ [A-Za-z0-9+/]+=*(?: 
 
 export const isSshKey = (text: string): boolean => SSH_KEY.test(text)
 
-/** IEEE 802.11 allows any 32 bytes; what cannot be shown is left out. */
+/** IEEE 802.11 allows any 32 bytes, but only printable text is accepted here. */
 export function isSsid(text: string): boolean {
   return text !== '' && Buffer.byteLength(text) <= 32 && isPrintable(text)
 }
 
-/** As WPA takes it (IEEE 802.11, annex J.4.1). */
+/** A valid WPA passphrase or key (IEEE 802.11, annex J.4.1). */
 export function isPassphrase(text: string): boolean {
   return /^[ -~]{8,63}$/.test(text) || /^[0-9a-fA-F]{64}$/.test(text)
 }
 
-/** The file of a seed, to be written for its owner alone. */
+/** The text of a seed file. It contains secrets, so write it with private permissions. */
 export function seedText(seed: Seed): string {
   const { delegation, wifi, sshKeys = [] } = seed
   const { name, expectedMembers } = delegation.body
@@ -188,9 +187,9 @@ export function seedText(seed: Seed): string {
 }
 
 /**
- * Makes this machine a node of the seed's cluster, and its papers, on disk when it returns. A node
- * of that cluster already stays as it is; the admission secret is left behind. Dates are not looked
- * at: members judge them, as the clock of a new machine may be wrong.
+ * Issues and persists this machine's credentials for the seed's cluster, unless it has joined
+ * already. The admission secret is not stored. Expiry is left to the members to check, because a
+ * new machine's clock may be wrong.
  */
 export function joinBy(store: Store, seed: Seed): NodeId {
   const membership = store.membership()

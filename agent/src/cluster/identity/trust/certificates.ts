@@ -1,26 +1,25 @@
-// Which certificates of a node are held. Whoever has a seed, and be it one that is over, signs any
-// number of them for any node, so what is held follows from what has come and not from what came
-// first: those that receipts name, then the lowest digest of each delegation. Not here: whether one
-// is signed by its admission key (chains.ts), and whether its dates are good (trust-store.ts).
+// Chooses which of a node's certificates to store. Anyone with a seed, even an expired one, can
+// sign any number of certificates for any node, so the choice must not depend on arrival order.
+// Certificates named by a receipt come first, then the lowest digest of each delegation.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { CertificateStatement } from '../../protocol/statement.ts'
 
-/** Of one node: that of its own seed, and of some others while nobody has accepted it by any. */
+/** Per node: the certificate from its own seed, and a few others until a receipt names one. */
 const CERTIFICATES_MOST = 4
 /**
- * Of one delegation, as many as a cluster has members; in wrong hands it fills no memory. Whoever
- * has its seed, and be that over, fills it up. So beyond it those are let in that a receipt names
- * or that their own node brings, in the place of the oldest whose node nobody has admitted: no
- * member is kept out, and where all are members it is the seed that is used up.
+ * Per delegation: the size of the largest cluster. This bounds the memory that a stolen seed, even
+ * an expired one, can fill. At the limit, a certificate that a receipt names or that its own node
+ * presents evicts the oldest one of an unadmitted node, so a flood locks no member out. If all the
+ * nodes are members, the seed is used up.
  */
 export const CERTIFICATES_OF_DELEGATION_MOST = 16_384
 
 export interface Preference {
-  /** A receipt that counts, or will once this is held, is for this very certificate. */
+  /** Whether a receipt names this certificate and is valid, or will be once it is stored. */
   isNamed(certificate: CertificateStatement): boolean
   /**
-   * Until when the delegation of this digest admits; 0 when it was taken back. Of several those
-   * that admit longest are preferred: one that is over bars none that is not.
+   * When the delegation with this digest expires, or 0 if it is revoked. Later expiry is preferred,
+   * so that an expired delegation never displaces a valid one.
    */
   endOf(delegation: string): number
   isAdmitted(id: NodeId): boolean
@@ -29,11 +28,11 @@ export interface Preference {
 export class Certificates {
   readonly #preference: Preference
   readonly #byNode = new Map<NodeId, Map<string, CertificateStatement>>()
-  /** How many of each delegation are held. */
+  /** The number of stored certificates per delegation. */
   readonly #made = new Map<string, number>()
   /**
-   * Delegations all of whose nodes are members, as was found the last time: whoever has such a seed
-   * comes with one node after another, and each would have all of them looked at.
+   * Delegations whose nodes were all members at the last scan. Without this cache, each further
+   * node from such a seed would cause a full scan.
    */
   readonly #usedUp = new Set<string>()
 
@@ -53,7 +52,7 @@ export class Certificates {
     return this.#byNode.keys()
   }
 
-  /** Looked at before the signature, as many come. `isBrought`: by its own node. */
+  /** A cheap check to run before the signature's. `isBrought`: the node itself presented it. */
   mayKeep(statement: CertificateStatement, isBrought: boolean): boolean {
     const { nodeId, delegation } = statement.body
     const held = this.of(nodeId)
@@ -65,7 +64,7 @@ export class Certificates {
     return this.#due([...held, statement]).includes(statement)
   }
 
-  /** Puts one among those of its node and gives what it displaces. */
+  /** Stores a certificate, and returns those that it evicts. */
   keep(statement: CertificateStatement): CertificateStatement[] {
     const { nodeId, delegation } = statement.body
     const held = this.#byNode.get(nodeId) ?? new Map<string, CertificateStatement>()
@@ -79,9 +78,9 @@ export class Certificates {
     return [...dropped, idle]
   }
 
-  /** Anew, as others may be named than before; gives those that are held no more. */
+  /** Repeats the choice for a node, whose receipts may have changed. Returns the evicted ones. */
   trim(id: NodeId): CertificateStatement[] {
-    // Whoever is kept anew, and all after a revocation, come by here.
+    // Every insertion and every revocation reaches this point, so invalidate the cache here.
     this.#usedUp.clear()
     const held = this.of(id)
     if (held.length < 2) return []
@@ -102,7 +101,7 @@ export class Certificates {
     return this.#made.get(delegation) ?? 0
   }
 
-  /** Of a node that is nobody's member, and not this one. */
+  /** The delegation's oldest certificate for an unadmitted node other than `but`. */
   #oldestIdle(delegation: string, but?: NodeId): CertificateStatement | undefined {
     if (this.#usedUp.has(delegation)) return undefined
     for (const [id, held] of this.#byNode) {
@@ -113,7 +112,7 @@ export class Certificates {
     return undefined
   }
 
-  /** Which of them are held: the same whatever their order. */
+  /** Selects the certificates to store, independently of their order. */
   #due(all: readonly CertificateStatement[]): CertificateStatement[] {
     const named = all.filter((certificate) => this.#preference.isNamed(certificate))
     const lowest = new Map<string, CertificateStatement | undefined>()

@@ -1,6 +1,5 @@
-// Chains from the root key of a cluster to a node: rotations of the root, operators, delegations
-// and certificates, each kept only if who had to sign it did. Not here: dates, receipts and what
-// was taken back (trust-store.ts).
+// Certificate chains from the cluster's root key to a node: root rotations, operators, delegations
+// and node certificates. A link is stored only if its issuer's signature is valid.
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
@@ -19,9 +18,9 @@ export interface Authority {
   readonly clusterId: Uint8Array
   readonly suite: Suite
   /**
-   * Public keys that may stand in papers; strict as cluster/identity/keys.ts is. It takes as long
-   * as ten signatures, so it is asked of papers that are signed well; and the key of a node is
-   * looked at by whoever accepts it, and not by all who hear of it.
+   * Strict key validation, as in cluster/identity/keys.ts. It costs as much as ten signature
+   * checks, so it runs after the signature is verified. A node's key is validated only by the
+   * members that accept the node.
    */
   isKey(key: Uint8Array): boolean
 }
@@ -34,17 +33,17 @@ export interface Chain {
 
 export type Refusal = 'signature' | 'rights' | 'key' | 'bound'
 
-/** Why a statement was not taken: others must come first, of these digests if any; or never. */
+/** `missing`: it depends on other statements, given by digest if known. `refused` is final. */
 export type NotAccepted =
   | { readonly kind: 'missing'; readonly digests: readonly string[] }
   | { readonly kind: 'refused'; readonly reason: Refusal }
 
-/** Taken, and what is held no more in its place. */
+/** `dropped` lists the statements that the new one evicted. */
 export type Verdict =
   | { readonly kind: 'new'; readonly dropped: readonly ChainStatement[] }
   | NotAccepted
 
-/** What others know of chains, by which some are preferred; nothing, where a file is looked at. */
+/** Trust store state that decides which chains are preferred. Empty when verifying a file. */
 export interface Others {
   isNamed(certificate: CertificateStatement, chain: Chain): boolean
   isTakenBack(chain: Omit<Chain, 'certificate'>): boolean
@@ -64,15 +63,15 @@ export type ChainStatement =
   | RotationStatement
 
 const NEW: Verdict = { kind: 'new', dropped: [] }
-/** Only who has a root key fills this up, and he can do worse: a cluster ends with its root. */
+/** Needs no eviction: only the root key can fill this, and a stolen root key is fatal anyway. */
 const OPERATORS_MOST = 256
 /**
- * Of one operator key, so that a stolen one leaves room for the others. Beyond it one is let in
- * that a node lacks here whose certificate it brings, in the place of the oldest by which nobody is
- * a member: so many false ones keep nobody out that came by a true one.
+ * Per operator key, so that a stolen key leaves room for the others. At the limit, a delegation
+ * needed for a certificate that a node presented evicts the oldest one that admitted no member. A
+ * flood of bogus delegations therefore locks no legitimate node out.
  */
 const DELEGATIONS_MOST = 1024
-/** Delegations that nodes lack: more than say hello before they send theirs. */
+/** Limit on missing delegations to track: more than the handshakes that wait for one at a time. */
 const LACKED_MOST = 64
 export const ROTATIONS_MOST = 64
 
@@ -84,9 +83,9 @@ export class Chains {
   readonly #delegations = new Map<string, DelegationStatement>()
   readonly #certificates: Certificates
   #newestBeginning = 0
-  /** How many delegations of each operator key are held. */
+  /** The number of stored delegations per operator key. */
   readonly #made = new Map<string, number>()
-  /** Digests of delegations that nodes lack here for the certificates that they bring. */
+  /** Digests of the missing delegations of certificates that their own nodes presented. */
   readonly #lacked = new Set<string>()
   readonly #others: Others
 
@@ -110,7 +109,7 @@ export class Chains {
     })
   }
 
-  /** `isBrought`: a certificate by the node that it is for. */
+  /** `isBrought`: the statement is a certificate presented by its own node. */
   add(statement: ChainStatement, isBrought = false): Verdict {
     switch (statement.kind) {
       case 'operator':
@@ -124,13 +123,13 @@ export class Chains {
     }
   }
 
-  /** Chains of a node, the lowest digest first, so that all prefer the same. */
+  /** A node's chains, sorted by digest so that all members prefer the same one. */
   of(id: NodeId): Chain[] {
     const certificates = this.#certificates.of(id).toSorted(byDigest)
     return certificates.flatMap((certificate) => this.by(certificate) ?? [])
   }
 
-  /** The chain of a certificate, held or not. */
+  /** The chain of a certificate, which need not be stored itself. */
   by(certificate: CertificateStatement): Chain | undefined {
     const delegation = this.#delegations.get(certificate.body.delegation)
     const operator = this.#operators.get(delegation?.body.operator ?? '')
@@ -144,7 +143,7 @@ export class Chains {
     return certificate === undefined ? undefined : this.by(certificate)
   }
 
-  /** Others of its certificates may be named than before; gives those that are held no more. */
+  /** Chooses again which of a node's certificates to store, and returns the evicted ones. */
   trim(id: NodeId): CertificateStatement[] {
     return this.#certificates.trim(id)
   }
@@ -161,7 +160,7 @@ export class Chains {
     return [...this.#operators.values()].some(({ body }) => isSame(body.operatorKey, key))
   }
 
-  /** By a paper that holds this date, in seconds since 1970. */
+  /** Whether the key has an operator certificate valid on `date` (seconds since 1970). */
   isOperatorOn(key: Uint8Array, date: number): boolean {
     return [...this.#operators.values()].some(
       ({ body }) =>
@@ -169,13 +168,13 @@ export class Chains {
     )
   }
 
-  /** Until when the newest paper of an operator's key is good; 0 for other keys. */
+  /** The latest expiry of the key's operator certificates, or 0 if it has none. */
   operatorEnd(key: Uint8Array): number {
     const own = [...this.#operators.values()].filter(({ body }) => isSame(body.operatorKey, key))
     return Math.max(0, ...own.map(({ body }) => body.notAfter))
   }
 
-  /** When the newest of the operators and delegations begins. */
+  /** The latest `notBefore` of all operators and delegations. */
   get newestBeginning(): number {
     return this.#newestBeginning
   }
@@ -215,7 +214,7 @@ export class Chains {
     return { kind: 'new', dropped: [idle] }
   }
 
-  /** Of those of an operator's key by which nobody is a member. */
+  /** The operator key's oldest delegation that has admitted no member. */
   #oldestIdle({ body: { operatorKey } }: OperatorStatement): DelegationStatement | undefined {
     const used = new Set<string>()
     for (const id of this.nodes()) {
@@ -265,7 +264,7 @@ export class Chains {
   }
 }
 
-/** A date, in seconds since 1970, that is within those of its delegation and of its operator. */
+/** Whether both the delegation and its operator are valid on `date` (seconds since 1970). */
 export function isGoodOn({ delegation, operator }: Chain, date: number): boolean {
   return [delegation, operator].every(({ body }) => date >= body.notBefore && date <= body.notAfter)
 }
@@ -274,7 +273,7 @@ export function refused(reason: Refusal): NotAccepted {
   return { kind: 'refused', reason }
 }
 
-/** Not now: perhaps when these have come, or without digests when something else has. */
+/** The statement may be accepted once its dependencies arrive. No digests: they are unknown. */
 export function missing(...digests: string[]): NotAccepted {
   return { kind: 'missing', digests }
 }

@@ -1,19 +1,18 @@
-// By which of its papers each node is a member: of several chains one counts, and of some we have
-// looked at the dates ourselves, or taken another's word. Not here: who is admitted by that
-// (trust-store.ts), and which chains there are (chains.ts).
+// Selects each node's effective certificate chain, and records the chains whose validity period
+// this node has checked or another member has vouched for.
 import type { ReceiptBody } from '../../protocol/admission.ts'
 import { keyOf, type NodeId } from '../../protocol/encoding/node-id.ts'
 import { type Chain, type Chains, isGoodOn } from './chains.ts'
 import type { Receipts } from './receipts.ts'
 import type { Revocations } from './revocations.ts'
 
-/** Who has said that a node is a member, and when. */
+/** The member that vouched for a node, and when. */
 export type Acceptance = Pick<ReceiptBody, 'acceptor' | 'date'>
 
 interface Judged {
   /** Digest of the delegation. */
   readonly delegation: string
-  /** Undefined where we have seen it ourselves. */
+  /** Undefined if this node checked the dates itself. */
   readonly word: Acceptance | undefined
 }
 
@@ -37,8 +36,8 @@ export class NodeCredentials {
   }
 
   /**
-   * The one that counts: one that its receipts name, or whose dates we have looked at, as anybody
-   * who has a seed that is over could make another; the lowest digest first.
+   * The effective chain. Prefers one named by a receipt, then one whose dates were checked, because
+   * anyone with an expired seed can create others. The lowest digest breaks ties.
    */
   of(id: NodeId): Chain | undefined {
     const chains = this.good(id)
@@ -51,7 +50,7 @@ export class NodeCredentials {
     return chains.find(isNamed) ?? chains.find(isJudged) ?? chains[0]
   }
 
-  /** One whose dates are good then, in seconds since 1970. */
+  /** An unrevoked chain that is valid on `date` (seconds since 1970). */
   goodOn(id: NodeId, date: number): Chain | undefined {
     return this.good(id).find(
       (chain) => !this.#revocations.isTakenBack(chain) && isGoodOn(chain, date),
@@ -59,8 +58,8 @@ export class NodeCredentials {
   }
 
   /**
-   * From now on its node needs no receipt by this chain. False where there is none, or the word
-   * counts no more.
+   * Trusts the node through this chain without a receipt. Returns false if there is no chain, or if
+   * the member that vouched had already been revoked.
    */
   trust(id: NodeId, chain: Chain | undefined, word?: Acceptance): boolean {
     if (chain === undefined || (word !== undefined && this.isLate(word))) return false
@@ -72,7 +71,9 @@ export class NodeCredentials {
     return this.#judged.keys()
   }
 
-  /** Our own papers are good in our eyes. */
+  /**
+   * Whether the node is trusted without a receipt. Revocations do not end our trust in ourselves.
+   */
   isJudged(id: NodeId): boolean {
     const judged = this.#judged.get(id)
     if (judged === undefined || id === this.#self) return judged !== undefined
@@ -80,7 +81,7 @@ export class NodeCredentials {
     return this.good(id).some(({ delegation }) => delegation.digest === judged.delegation)
   }
 
-  /** Said when its speaker was revoked already. */
+  /** Whether the acceptor was already revoked on that date. */
   isLate({ acceptor, date }: Acceptance): boolean {
     const revokedAt = this.#revocations.date('node', keyOf(acceptor))
     return revokedAt !== undefined && date >= revokedAt

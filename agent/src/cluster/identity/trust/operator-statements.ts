@@ -1,6 +1,5 @@
-// What operators tell the whole cluster: who is to vote, and what is to run. Of the latter one word
-// is kept, the newest by an operator who is one still. Not here: who may be a member
-// (trust-store.ts).
+// Validates operators' voter resets and configurations. Only the newest configuration signed by an
+// unrevoked operator is active.
 import type { ConfigStatement, ResetStatement } from '../../protocol/statement.ts'
 import { type Chains, missing, type NotAccepted, refused } from './chains.ts'
 import type { Revocations } from './revocations.ts'
@@ -20,20 +19,20 @@ export class OperatorStatements {
     this.#revocations = revocations
   }
 
-  /** The desired state that counts; undefined when there is none. */
+  /** The active configuration, if any. */
   get config(): ConfigStatement | undefined {
     return this.#config
   }
 
   /**
-   * The last that was good too and does not count beside the one that does: an old one, or that of
-   * another cluster of this root which was met, or of an operator who was at it at the same time.
+   * The latest valid configuration that lost to the active one. It is outdated, or comes from a
+   * merged cluster with the same root, or another operator signed it concurrently.
    */
   get other(): ConfigStatement | undefined {
     return this.#other
   }
 
-  /** Whether an operator who is one still has signed it. */
+  /** Whether an operator signed the reset, with a date before any revocation of that operator. */
   isByOperator(reset: ResetStatement): boolean {
     const { signer, date } = reset.body
     const until = this.#revocations.date('operator', signer) ?? Number.POSITIVE_INFINITY
@@ -61,13 +60,15 @@ export class OperatorStatements {
   #refusalOf(config: ConfigStatement): NotAccepted | undefined {
     const { signer, date } = config.body
     if (!this.#chains.isOperator(signer)) return missing()
-    // Whoever has a key that was taken back can put any date on what it signs.
+    // The revocation's date is ignored, because the holder of a revoked key can backdate.
     const isTakenBack = this.isRevoked(signer)
     if (isTakenBack || !this.#chains.isOperatorOn(signer, date)) return refused('rights')
     return this.#chains.isBy(config, signer) ? undefined : refused('signature')
   }
 
-  /** Somebody was taken back; gives what counts no more by that. */
+  /**
+   * Call after a revocation. Drops and returns the active configuration if its signer is revoked.
+   */
   reckon(): ConfigStatement[] {
     const [config, other] = [this.#config, this.#other]
     if (other !== undefined && this.isRevoked(other.body.signer)) {
@@ -80,7 +81,7 @@ export class OperatorStatements {
   }
 }
 
-/** All members are to hold the same, also of two of one version. */
+/** The digest breaks ties between equal versions, so that all members choose the same one. */
 function isNewer(config: ConfigStatement, before: ConfigStatement): boolean {
   const [one, other] = [config.body.version, before.body.version]
   return one === other ? config.digest < before.digest : one > other

@@ -1,17 +1,18 @@
-// Receipts by node: the earliest few of each, one of each acceptor; and those that wait for the
-// certificate that they name. Not here: which of them count (trust-store.ts), and in which order
-// nodes were accepted (seed-quota.ts).
+// Stores each node's earliest receipts, one per acceptor, and the receipts whose certificate has
+// not arrived yet.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { ReceiptStatement } from '../../protocol/statement.ts'
 import { compareReceipts } from './seed-quota.ts'
 
-/** The earliest are kept; two are wanted, a third serves when an acceptor turns out bad. */
+/** Per node. Two are wanted, and the third is a spare in case an acceptor is revoked. */
 const RECEIPTS_MOST = 3
-/** Nodes whose receipts wait. A member can accept any number that do not exist. */
+/**
+ * Limits the nodes with waiting receipts, because a member can sign receipts for invented nodes.
+ */
 export const EXPECTED_MOST = 1024
 
 export class Receipts {
-  /** Signed well, for certificates that are not held; by node, the earliest few as well. */
+  /** Each node's earliest verified receipts whose certificate is missing. */
   readonly #waiting = new Map<NodeId, readonly ReceiptStatement[]>()
   readonly #byNode = new Map<NodeId, Map<NodeId, ReceiptStatement>>()
 
@@ -29,12 +30,12 @@ export class Receipts {
     return this.#byNode.get(id)?.has(acceptor) ?? false
   }
 
-  /** It is not later than all that are wanted: looked at before the signature, as many come. */
+  /** Whether the receipt is early enough to store. A cheap check to run before the signature's. */
   mayKeep(statement: ReceiptStatement): boolean {
     return earliest([...this.of(statement.body.nodeId), statement]).includes(statement)
   }
 
-  /** Puts one among those of its node and gives what it displaces. */
+  /** Stores a receipt, and returns those that it evicts. */
   keep(statement: ReceiptStatement): ReceiptStatement[] {
     const { nodeId } = statement.body
     const held = this.of(nodeId)
@@ -43,7 +44,7 @@ export class Receipts {
     return held.filter((receipt) => !kept.includes(receipt))
   }
 
-  /** Its certificate is let in when it comes, whatever other is held in its place by now. */
+  /** Remembers a receipt, so that its certificate takes priority over others when it arrives. */
   expect(statement: ReceiptStatement): void {
     const { nodeId } = statement.body
     if (this.isExpected(statement)) return
@@ -56,13 +57,13 @@ export class Receipts {
     return this.#waiting.get(body.nodeId)?.some((receipt) => receipt.digest === digest) ?? false
   }
 
-  /** Those that wait for this certificate and would be kept. */
+  /** The receipts that wait for this certificate and are early enough to store. */
   expected(id: NodeId, certificate: string): readonly ReceiptStatement[] {
     const waiting = this.#waiting.get(id) ?? []
     return waiting.filter((one) => one.body.certificate === certificate && this.mayKeep(one))
   }
 
-  /** Keeps only those that count, and gives the others; those that wait have to come again. */
+  /** Removes and returns the receipts that fail `counts`. Waiting ones must be received again. */
   drop(counts: (receipt: ReceiptStatement) => boolean): ReceiptStatement[] {
     this.#waiting.clear()
     const dropped: ReceiptStatement[] = []
@@ -77,7 +78,7 @@ export class Receipts {
   }
 }
 
-/** One of each acceptor, the earliest, and few of all. */
+/** The RECEIPTS_MOST earliest receipts, at most one per acceptor. */
 function earliest(all: readonly ReceiptStatement[]): ReceiptStatement[] {
   const byAcceptor = new Map<NodeId, ReceiptStatement>()
   for (const receipt of all.toSorted(compareReceipts)) {

@@ -1,18 +1,17 @@
-// What a node has held before, in whatever order it lies on the disk. Not here: the disk
-// (cluster/identity/files/node-store.ts), and what is taken (trust-store.ts).
+// Reloads the trust store from the statements on disk, which may be in any order.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { AdmissionStatement } from '../../protocol/statement.ts'
 import { compareReceipts } from './seed-quota.ts'
 
 export interface Reader {
   readonly add: (statement: AdmissionStatement) => string
-  /** Without a look at dates; true when the node was none of the members before. */
+  /** Admits a node without checking dates. Returns true if it was not a member before. */
   readonly admit: (id: NodeId) => boolean
 }
 
 /**
- * All whose receipts were held were members. Some may have come by seeds that are over now, and
- * have been accepted by one another alone: the first of them needs no receipt that counts.
+ * Every node with a stored receipt was a member. Some may have joined with seeds that have since
+ * expired and have receipts only from each other, so the earliest is admitted without one.
  */
 export function readHeld(held: readonly AdmissionStatement[], { add, admit }: Reader): void {
   addAll(held, add)
@@ -23,12 +22,12 @@ export function readHeld(held: readonly AdmissionStatement[], { add, admit }: Re
 }
 
 /**
- * Each may rest on another that comes later, and a certificate that was displaced is wanted again
- * when a receipt that names it comes. What a first turn names a second takes, so where two turns
- * take nothing all are taken that ever will be.
+ * Adds statements until nothing changes. One may depend on a later one, and a receipt can bring
+ * back an evicted certificate. That takes one pass to note the receipt and another to add the
+ * certificate, so only two idle passes prove that the work is done.
  */
 function addAll<T>(held: readonly T[], add: (statement: T) => string): void {
   const turn = (): number => held.filter((statement) => add(statement) === 'new').length
-  // Each round takes one at least that stays.
+  // Each round adds at least one statement for good, which bounds the loop.
   for (const _ of held) if (turn() + turn() === 0) return
 }

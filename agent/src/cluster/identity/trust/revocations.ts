@@ -1,6 +1,6 @@
-// What was taken back: nodes, seeds, operators. The set only grows, and the earliest word on a key
-// counts. What an operator says counts up to the date from which the root has taken the operator
-// back, in whatever order the two are heard. Not here: who may take back what (trust-store.ts).
+// Revocations of nodes, seeds and operators. The set only grows, and a key's earliest revocation
+// date applies. An operator's revocations are valid only if dated before the root revoked that
+// operator, regardless of arrival order.
 import type {
   DelegationStatement,
   OperatorStatement,
@@ -10,12 +10,12 @@ import type {
 type Kind = RevocationStatement['body']['target']['kind']
 
 /**
- * More than all keys of a large cluster in its life; each is one statement of some 180 bytes. Those
- * of the root come on top: who stole an operator's key fills this up, and can be taken back still.
+ * More keys than a large cluster has in its lifetime, at about 180 bytes each. The root's
+ * revocations are exempt, so that a stolen operator key that fills the set can still be revoked.
  */
 const REVOCATIONS_MOST = 16_384
 
-/** By what nodes are let in. */
+/** The links of a chain above the node's certificate. */
 interface Admitting {
   readonly delegation: DelegationStatement
   readonly operator: OperatorStatement
@@ -29,11 +29,10 @@ interface Revoked {
 export class Revocations {
   readonly #statements: RevocationStatement[] = []
   readonly #revoked = new Map<string, Revoked>()
-  /** The newest date that each signer has put on one. */
   readonly #newestDates = new Map<string, number>()
   #byOperators = 0
 
-  /** By the key of the signer in hexadecimal digits: what it said last of those that count. */
+  /** The date of each signer's latest valid revocation, by the signer's key in hexadecimal. */
   newestDates(): Iterable<[string, number]> {
     return this.#newestDates
   }
@@ -56,13 +55,13 @@ export class Revocations {
     return this.#of(kind, key)?.date
   }
 
-  /** What an operator has said from the date on from which it was taken back is nothing. */
+  /** False if it is dated at or after the revocation of the operator that signed it. */
   counts({ body }: RevocationStatement): boolean {
     const until = this.date('operator', body.signer)
     return until === undefined || body.date < until
   }
 
-  /** Whether one of these was taken back. */
+  /** Whether the seed or its operator is revoked. */
   isTakenBack({ delegation, operator }: Admitting): boolean {
     return (
       this.has('admission', delegation.body.admissionKey) ||
@@ -70,7 +69,7 @@ export class Revocations {
     )
   }
 
-  /** Whether what these have admitted goes with one of them. */
+  /** Whether the seed or its operator is revoked together with the nodes that it admitted. */
   takes({ delegation, operator }: Admitting): boolean {
     return (
       this.#takesAdmitted('admission', delegation.body.admissionKey) ||
@@ -82,12 +81,12 @@ export class Revocations {
     return this.#of(kind, key)?.takesAdmitted ?? false
   }
 
-  /** Asked for each chain of each node, and mostly nothing was ever taken back. */
+  /** Called for every chain of every node, so the usual empty set has a fast path. */
   #of(kind: Kind, key: Uint8Array): Revoked | undefined {
     return this.#revoked.size === 0 ? undefined : this.#revoked.get(nameOf(kind, key))
   }
 
-  /** Anew: what a revoked operator has said may count no more. */
+  /** Rebuilds the index, because revoking an operator may void that operator's revocations. */
   #reckon(): void {
     this.#revoked.clear()
     this.#newestDates.clear()

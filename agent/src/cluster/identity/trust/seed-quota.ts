@@ -1,5 +1,5 @@
-// In which order the nodes of a delegation were accepted, so that those beyond its bound are known,
-// the newest first, and the same ones everywhere. Not here: what happens to them (trust-store.ts).
+// Orders each delegation's nodes by acceptance, so that all members agree on which ones exceed its
+// join limit: the newest.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { ReceiptStatement } from '../../protocol/statement.ts'
 import type { Chain } from './chains.ts'
@@ -10,22 +10,22 @@ interface Place {
   readonly date: number
   readonly digest: string
   readonly mayCoordinate: boolean
-  /** Joins that its delegation allows; 0: any number. */
+  /** The delegation's join limit. 0 means no limit. */
   readonly most: number
 }
 
 export class SeedQuota {
   /** By delegation, in the order of acceptance. */
   readonly #places = new Map<string, Place[]>()
-  /** A node has one place, whatever other delegations it knows. */
+  /** A node counts against one delegation only, even if it has certificates from several. */
   readonly #placeOf = new Map<NodeId, Place>()
   /** The newest date of each acceptor. */
   readonly #dates = new Map<NodeId, number>()
 
   /**
-   * Notes when a node was accepted first; without a chain or a receipt it is in no order. What is
-   * as before costs nothing, as all are counted again after a revocation. Gives those at the bound
-   * of a delegation whose order it has changed: one more or fewer before them counts for them.
+   * Records when a node was first accepted, or removes it if it has no chain or receipt. An
+   * unchanged entry is cheap, because all nodes are recounted after a revocation. Returns the nodes
+   * next to the join limit, which the change may have moved across it.
    */
   set(
     id: NodeId,
@@ -53,33 +53,33 @@ export class SeedQuota {
     return [...moved, ...this.#atBound(after)]
   }
 
-  /** The last within the bound and the first beyond it. */
+  /** The last node within the join limit and the first beyond it. */
   #atBound(place: Place | undefined): NodeId[] {
     if (place === undefined || place.most === 0) return []
     const places = this.#places.get(place.delegation) ?? []
     return places.slice(place.most - 1, place.most + 1).map(({ id }) => id)
   }
 
-  /** How many of the same delegation were accepted before. */
+  /** The number of the delegation's nodes that were accepted before this one. */
   place(delegation: string, id: NodeId): number {
     const places = this.#places.get(delegation) ?? []
     const at = places.findIndex((place) => place.id === id)
     return at < 0 ? places.length : at
   }
 
-  /** The same among those who may coordinate. */
+  /** Like `place`, counting only the nodes that may coordinate. */
   coordinatorPlace(delegation: string, id: NodeId): number {
     const places = (this.#places.get(delegation) ?? []).filter(({ mayCoordinate }) => mayCoordinate)
     const at = places.findIndex((place) => place.id === id)
     return at < 0 ? places.length : at
   }
 
-  /** Dates are gathered anew: receipts were dropped. */
+  /** Call after dropping receipts. `set` then collects the dates again. */
   forgetDates(): void {
     this.#dates.clear()
   }
 
-  /** The second newest date of all acceptors: no single one can put it forward. */
+  /** The second newest of the acceptors' dates, so that no single acceptor can advance it. */
   newestDate(): number {
     const [, second] = [...this.#dates.values()].toSorted((a, b) => b - a)
     return second ?? 0

@@ -1,20 +1,21 @@
-// Which date has passed for sure, by what was signed with dates on it, so that a clock that was put
-// back lets nobody in by a seed that is over. One clock that was wrong when something was signed
-// must not make all seeds look over, so each signer's word has a bound. Not here: our own clock.
+// A lower bound on the current time, from signed dates, so that setting a clock back does not
+// revive an expired seed. Each signer's influence is capped, so that one wrong clock cannot make
+// all seeds appear expired.
 import type { Chains } from './chains.ts'
 import type { Revocations } from './revocations.ts'
 import type { SeedQuota } from './seed-quota.ts'
 
 /**
- * So far beyond what others have dated may the root put the date. It is rarely used and is taken
- * back by nobody, so a year that it has wrong takes a day from each seed and not the cluster.
+ * How far the root may advance the bound beyond other signers' dates. The root key is rarely used
+ * and cannot be revoked. With this cap, a wrong year only costs each seed one day.
  */
 const ROOT_MOST_S = 86_400
 
 /**
- * Seconds since 1970: the second newest date of what members have signed, so that no single one
- * can put it forward; what an operator has dated, up to the end of its own paper; and what the
- * root has, up to a day beyond those and the beginning of the newest seed.
+ * In seconds since 1970, the latest of:
+ * - the second newest date signed by members, so that no single member can advance it;
+ * - each operator's dates, capped at the expiry of its certificate;
+ * - the root's dates, capped at a day after those or after the start of the newest seed.
  */
 export function newestDate(chains: Chains, revocations: Revocations, counting: SeedQuota): number {
   const signers = [...revocations.newestDates()].map(([name, date]) => {

@@ -1,7 +1,6 @@
-// The book of admission: what a cluster's papers say about who is a member. It takes statements in
-// any order, keeps those whose signatures chain to the root, and answers for each node. The same
-// statements give the same answers, whatever their order; only whose dates we have judged is our
-// own. Not here: keys on disk (cluster/identity/files/node-store.ts), and who is told (gossip/).
+// The trust store decides which nodes are members. It stores the statements whose signatures chain
+// to the root. The same statements give the same answers in any order, except that each node checks
+// validity periods by its own clock.
 import { keyOf, type NodeId, nodeIdOf } from '../../protocol/encoding/node-id.ts'
 import {
   type AdmissionStatement,
@@ -29,7 +28,7 @@ import { SeedQuota } from './seed-quota.ts'
 import { newestDate } from './time-floor.ts'
 
 export type Added =
-  /** Taken and held; the standing of these nodes may be another, and these are held no more. */
+  /** Stored. The status of the `affected` nodes may have changed, and `dropped` were evicted. */
   | {
       readonly kind: 'new'
       readonly affected: readonly NodeId[]
@@ -38,12 +37,12 @@ export type Added =
   | { readonly kind: 'known' }
   | NotAccepted
 
-/** `unjudged`: the papers are good, and nobody who counts has looked at their dates. */
+/** `unjudged`: the chain is valid, but no trusted member has checked its validity period. */
 export type Standing = 'unknown' | 'unjudged' | 'admitted' | 'quarantined' | 'revoked'
 
 export interface TrustStoreOptions extends Authority {
   readonly self: NodeId
-  /** What this node has held before, from its own disk. */
+  /** The statements that this node has on disk. */
   readonly held: readonly AdmissionStatement[]
 }
 
@@ -52,29 +51,29 @@ const KNOWN: Added = { kind: 'known' }
 export class TrustStore {
   readonly orders: OperatorStatements
   readonly #self: NodeId
-  /** By digest, all that is held. */
+  /** All stored statements, by digest. */
   readonly #held = new Map<string, AdmissionStatement>()
   readonly #isKey: (key: Uint8Array) => boolean
   readonly #chains: Chains
   readonly #receipts = new Receipts()
-  /** Whom each member has accepted. */
+  /** The nodes that each member has accepted. */
   readonly #acceptedBy = new Map<NodeId, Set<NodeId>>()
   readonly #revocations = new Revocations()
   readonly #papers: NodeCredentials
   readonly #admitted = new Set<NodeId>()
   readonly #counting = new SeedQuota()
-  /** Answers since the last change: they are asked for with every datagram. */
+  /** Caches each node's status, which is looked up for every datagram. */
   readonly #standings = new Map<NodeId, Standing>()
-  /** Nobody has accepted us yet, so whoever does is one of those we came to. */
+  /** True until our first receipt, whose signer is trusted as a member of the cluster we join. */
   #isJoining = true
-  /** What is read from our own disk was taken before. */
+  /** True while loading statements from disk, all of which were accepted before. */
   #isReading = true
 
   constructor(options: TrustStoreOptions) {
     this.#self = options.self
     this.#isKey = (key) => options.isKey(key)
     this.#chains = new Chains(options, {
-      // By a receipt that is held, or by one that waits for it and would be taken with it.
+      // Either a stored receipt names it, or a waiting one that would be accepted with it.
       isNamed: ({ digest, body: { nodeId } }, chain) =>
         this.#receipts.of(nodeId).some(({ body }) => body.certificate === digest) ||
         this.#receipts
@@ -98,7 +97,7 @@ export class TrustStore {
 
   holds = ({ digest }: AdmissionStatement): boolean => this.#held.has(digest)
 
-  /** `isBrought`: by the node that it is about. */
+  /** `isBrought`: the statement came from the node that it is about. */
   add(statement: AdmissionStatement, isBrought = false): Added {
     if (this.holds(statement)) return KNOWN
     if (statement.kind === 'receipt') return this.#addReceipt(statement)
@@ -108,12 +107,12 @@ export class TrustStore {
 
   standing(id: NodeId): Standing {
     const standing = this.#standings.get(id) ?? this.#look(id)
-    // Whoever names ids that nobody has is to fill no memory.
+    // Unknown ids are not cached, or a peer could fill memory by inventing them.
     if (standing !== 'unknown') this.#standings.set(id, standing)
     return standing
   }
 
-  /** Nodes of which something is kept besides statements. */
+  /** The number of per-node entries held in addition to the statements. */
   get noted(): number {
     return this.#standings.size + this.#receipts.expecting
   }
@@ -125,9 +124,7 @@ export class TrustStore {
     return this.#isExcess(id) ? 'quarantined' : 'admitted'
   }
 
-  /**
-   * Whether a coordinator may be made of it: by its certificate, and within the bound of its seed.
-   */
+  /** Whether the node's certificate and its seed's coordinator limit allow it to coordinate. */
   mayCoordinate(id: NodeId): boolean {
     const chain = this.chainOf(id)
     if (chain === undefined || this.standing(id) !== 'admitted') return false
@@ -138,8 +135,8 @@ export class TrustStore {
   }
 
   /**
-   * What a node was let in by was taken back, a seed or an operator. It stays one if it was
-   * accepted before and is not taken along.
+   * Whether the node's seed or operator is revoked. A node that was accepted earlier remains a
+   * member, unless the revocation includes admitted nodes.
    */
   isTakenBack(id: NodeId): boolean {
     const chain = this.chainOf(id)
@@ -147,7 +144,7 @@ export class TrustStore {
     return chains.some((one) => this.#revocations.isTakenBack(one))
   }
 
-  /** False where its signer was taken back from an earlier date on. */
+  /** False if the signer was already revoked on the statement's date. */
   counts(statement: RevocationStatement): boolean {
     return this.#revocations.counts(statement)
   }
@@ -159,8 +156,9 @@ export class TrustStore {
   }
 
   /**
-   * Looks at the dates of an unjudged node, once; true when it is admitted by us from now on. Who
-   * comes to us has its key looked at too; of who is only heard of, whoever it came to has done so.
+   * Checks the validity period of an `unjudged` node, and returns true if that admits it. `isHere`
+   * means that the node contacted us directly, so its key is validated too. Otherwise the member
+   * that it contacted has done that.
    */
   judge(id: NodeId, dateS: number, isHere = true): boolean {
     if (this.standing(id) !== 'unjudged') return false
@@ -170,9 +168,9 @@ export class TrustStore {
   }
 
   /**
-   * Takes the word of a member that it holds an unjudged node as one; true when it is admitted by
-   * that. Only of who has accepted us: where the seeds of old members are over a newcomer could
-   * tell them from nobody else. It counts until that member is taken back from `date` on or before.
+   * Admits an `unjudged` node because `acceptor` lists it as a member, and returns true on success.
+   * Only a member that accepted us may vouch. A newcomer has no other way to recognise old members
+   * whose seeds have expired. Revoking the acceptor as of `date` or earlier undoes this.
    */
   believe(acceptor: NodeId, id: NodeId, date: number): boolean {
     if (this.standing(id) !== 'unjudged' || !this.hasReceipt(this.#self, acceptor)) return false
@@ -186,22 +184,21 @@ export class TrustStore {
     return isTrusted
   }
 
-  /** Seconds since 1970 that have passed for sure. */
+  /** A lower bound on the current time, in seconds since 1970. */
   newestDate(): number {
     return newestDate(this.#chains, this.#revocations, this.#counting)
   }
 
-  /** Receipts of members for a node. */
+  /** The number of valid receipts for a node. */
   receipts(id: NodeId): number {
     return this.#receipts.of(id).filter((receipt) => this.#counts(receipt)).length
   }
 
-  /** A key that a receipt may be given to. */
+  /** Whether the node's key passes the strict validation that a receipt requires. */
   hasKey(id: NodeId): boolean {
     return this.#isKey(keyOf(id))
   }
 
-  /** This acceptor's receipt for a node is held. */
   hasReceipt(id: NodeId, acceptor: NodeId): boolean {
     return this.#receipts.has(id, acceptor)
   }
@@ -210,12 +207,12 @@ export class TrustStore {
     return this.chainOf(id)?.certificate
   }
 
-  /** The chain by which a node is a member, of those that are not revoked. */
+  /** The node's effective, unrevoked chain. */
   chainOf(id: NodeId): Chain | undefined {
     return this.#papers.of(id)
   }
 
-  /** Certificate, delegation, operator and receipts: what shows that a node is a member. */
+  /** A node's credentials: certificate, delegation, operator and receipts. */
   statementsOf(id: NodeId): readonly AdmissionStatement[] {
     const chain = this.chainOf(id)
     if (chain === undefined) return []
@@ -231,7 +228,7 @@ export class TrustStore {
     if (nodeId === this.#self) this.#papers.trust(nodeId, this.chainOf(nodeId))
     const admitted = this.#spread(nodeId)
     const others = verdict.dropped.flatMap(({ body }) => ('nodeId' in body ? body.nodeId : []))
-    // It may be preferred to the one by which the node was counted so far.
+    // Recount, because the new certificate may replace the node's effective one.
     const affected = [nodeId, ...others, ...admitted, ...this.#count(nodeId)]
     return this.#taken(statement, affected, verdict.dropped)
   }
@@ -244,7 +241,7 @@ export class TrustStore {
     if (chain !== undefined && this.#isForNothing(statement, chain)) return refused('rights')
     if (!this.#receipts.mayKeep(statement)) return refused('bound')
     const lacking = chain === undefined ? [digest] : []
-    // Its own papers may be on their way.
+    // The acceptor's credentials may still be in transit.
     if (!this.#isHeeded(statement)) return missing(...lacking)
     if (!this.#receipts.isExpected(statement) && !this.#chains.isBy(statement, keyOf(acceptor))) {
       return refused('signature')
@@ -260,7 +257,7 @@ export class TrustStore {
     return this.#taken(statement, [nodeId, ...affected, ...this.#count(nodeId)], dropped)
   }
 
-  /** By a member, or by one of those that we came to. */
+  /** Whether the acceptor is a member, or is a certified node that accepts us as we join. */
   #isHeeded({ body: { nodeId, acceptor } }: ReceiptStatement): boolean {
     if (this.#admitted.has(acceptor)) return true
     const isWelcome = nodeId === this.#self && (this.#isJoining || this.#isReading)
@@ -271,7 +268,7 @@ export class TrustStore {
     const { signer, target } = statement.body
     const isByRoot = this.#chains.isRoot(signer)
     if (!isByRoot && !this.#chains.isOperator(signer)) return missing()
-    // An operator takes back nodes and seeds; another operator only the root.
+    // An operator may revoke nodes and seeds. Only the root may revoke an operator.
     if (target.kind === 'operator' && !isByRoot) return refused('rights')
     if (!this.#chains.isBy(statement, signer)) return refused('signature')
     if (!this.#revocations.add(statement, isByRoot)) return refused('bound')
@@ -300,8 +297,8 @@ export class TrustStore {
   }
 
   /**
-   * Admits whoever may be, and those whom they accepted, and so on; gives them, and who has a place
-   * within the bound of its seed by it or none any more.
+   * Admits `start` if it qualifies, and transitively the nodes that it accepted. Returns them, and
+   * the nodes that may have crossed a seed's join limit as a result.
    */
   #spread(start: NodeId): NodeId[] {
     const affected: NodeId[] = []
@@ -316,16 +313,16 @@ export class TrustStore {
     return affected
   }
 
-  /** Also of who was revoked since: whom it had accepted before stays. */
+  /** True also for a node revoked since, so that the nodes it accepted earlier stay members. */
   #mayBe(id: NodeId): boolean {
     if (this.chainOf(id) === undefined) return false
     if (this.#papers.isJudged(id)) return true
     const receipts = this.#receipts.of(id)
-    // Whoever has accepted us is one of those we came to.
+    // A node that accepted us is a member of the cluster that we joined.
     return receipts.some((receipt) => this.#counts(receipt)) || this.hasReceipt(this.#self, id)
   }
 
-  /** By a member, not after it was revoked, and for papers that are good. */
+  /** A receipt is valid if a member signed it before being revoked, and its chain is valid. */
   #counts(receipt: ReceiptStatement): boolean {
     const { nodeId, acceptor, certificate: digest } = receipt.body
     if (!this.#admitted.has(acceptor) || this.#papers.isLate(receipt.body)) return false
@@ -334,8 +331,8 @@ export class TrustStore {
   }
 
   /**
-   * The papers that it accepts were taken back, or were not good on its date: the acceptor's clock
-   * is wrong, and what it says of dates is nothing.
+   * Whether the receipt's chain is revoked, or was not valid on the receipt's date. The latter
+   * means that the acceptor's clock is wrong, so its date check is worthless.
    */
   #isForNothing({ body: { date } }: ReceiptStatement, chain: Chain): boolean {
     return this.#revocations.takes(chain) || !isGoodOn(chain, date)
@@ -349,9 +346,9 @@ export class TrustStore {
   }
 
   /**
-   * From the beginning, as what was taken back may have carried others. Gives the receipts that
-   * count no more, and the certificates that only they have named: who hears them only now does not
-   * take them either.
+   * Recomputes membership from scratch, because other nodes may have depended on a revoked key.
+   * Drops and returns the receipts that became invalid and the certificates that only they named,
+   * which a member receiving them now would reject too.
    */
   #reckon(): AdmissionStatement[] {
     const dropped: AdmissionStatement[] = []
@@ -370,7 +367,7 @@ export class TrustStore {
     return dropped
   }
 
-  /** Gives who may have a place within the bound of its seed now, or none any more. */
+  /** Updates the seed quota. Returns the nodes that may have crossed a join limit. */
   #count(id: NodeId): readonly NodeId[] {
     const moved = this.#counting.set(id, this.chainOf(id), this.#receipts.of(id))
     for (const one of [id, ...moved]) this.#standings.delete(one)

@@ -1,5 +1,5 @@
-// Whether the papers of a file lead to the cluster that it names, by the very rules that members
-// have (chains.ts), and where in the file they do not. Not here: dates and revocations.
+// Verifies that the certificates in a file chain to its cluster's root, by the rules that members
+// use (chains.ts). Dates and revocations are ignored.
 
 import { suite } from '../../protocol/crypto/suite.ts'
 import type { OperatorStatement, RotationStatement } from '../../protocol/statement.ts'
@@ -7,14 +7,14 @@ import { isStrictKey } from '../keys.ts'
 import type { Fields } from '../strict-yaml.ts'
 import { type ChainStatement, Chains } from './chains.ts'
 
-/** What a file says of the way from the root to an operator. */
+/** The chain from the root to an operator, as a file gives it. */
 export interface CertificateChain {
   readonly clusterId: Uint8Array
   readonly rotations: readonly RotationStatement[]
   readonly operator: OperatorStatement
 }
 
-/** Looks at `cluster`, `rotations` and `operator`, and then at more; throws at what is wrong. */
+/** Verifies `cluster`, `rotations`, `operator` and then `more`. Throws at the first bad field. */
 export function verifyChain(
   fields: Fields,
   { clusterId, rotations, operator }: CertificateChain,
