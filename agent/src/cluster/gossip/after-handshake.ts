@@ -1,7 +1,6 @@
-// What follows from a hello that is genuine: its papers are taken, and views are compared. Where
-// many come at once each is told of another member besides and asks that one, as the one that all
-// have for a hint would have to serve the whole room. Not here: the hello itself
-// (cluster/gossip/join/handshake.ts).
+// Handles an authenticated hello: merges its statements and starts anti-entropy. When many nodes
+// join at once, each is referred to another member, because the member in their seed's hint would
+// otherwise have to serve them all.
 import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RecordStatement, Statement } from '../protocol/statement.ts'
@@ -36,7 +35,7 @@ const isReceipt = ({ kind }: Statement): boolean => kind === 'receipt'
 
 export class HandshakeFollowUp {
   readonly #parts: Parts
-  /** The member that was named to us, until it answers. */
+  /** The member that we were referred to, until it answers. */
   #another: NodeId | undefined
   #wasNamed = false
 
@@ -59,7 +58,7 @@ export class HandshakeFollowUp {
     this.#parts.inbox.remind(member)
     if (before !== undefined && !wasHere) this.#giveReceipts(member, statements)
     if (!isAnswer) return
-    // Who has just been met knows what we do not; the one who asked begins.
+    // A new peer probably has state that we lack. The side that sent the request starts the sync.
     const isFew = this.#parts.roster.count() <= 2
     if (isFew && another?.kind === 'record' && this.#ask(another)) return
     if (!wasHere || isFew || id === this.#another) this.#parts.sync.begin(member)
@@ -67,8 +66,8 @@ export class HandshakeFollowUp {
   }
 
   /**
-   * A newcomer whose clock is wrong answers nobody until it has a receipt, and so may be dead by
-   * the time that one is signed; and the dead are told no news.
+   * A newcomer with a wrong clock answers no probes until it has a receipt. It may be declared dead
+   * before one is signed, and dead members get no broadcasts, so send its receipts directly.
    */
   #giveReceipts(member: Member, brought: readonly Statement[]): void {
     if (brought.some(isReceipt)) return
@@ -76,7 +75,7 @@ export class HandshakeFollowUp {
     if (statements.length > 0) this.#parts.answers.giveStatements(member, statements)
   }
 
-  /** For a member that says hello while many come: one that it may ask instead. */
+  /** During a burst of joins, picks a random other member to refer this one to. */
   recordOfAnother(id: NodeId): Statement[] {
     const { admission, roster, runtime, storm } = this.#parts
     if (!storm.isOn() || !admission.isMember(id)) return []
@@ -84,7 +83,7 @@ export class HandshakeFollowUp {
     return runtime.dice.pick(others, 1).map(({ record }) => record)
   }
 
-  /** What keeps a node out that has good papers: nobody else would tell it. */
+  /** The revocations that keep out a node with a valid chain. It cannot learn of them otherwise. */
   takenBack(id: NodeId): Statement[] {
     const { admission, book, holdings } = this.#parts
     const chain = book.chainOf(id)
@@ -94,7 +93,7 @@ export class HandshakeFollowUp {
     return keys.flatMap((key) => holdings.revocationsOf(key))
   }
 
-  /** Not what the sender holds of ourselves. */
+  /** Whether this is the record of a third node: neither the sender nor ourselves. */
   #isOfAnother(statement: Statement, sender: NodeId): boolean {
     if (statement.kind !== 'record') return false
     const { nodeId } = statement.body
@@ -102,8 +101,8 @@ export class HandshakeFollowUp {
   }
 
   /**
-   * Once, as whoever is asked may name another again, and who has the discovery secret can name any
-   * address. If it does not answer, pings tell who named it that views differ.
+   * Follows one referral only, because referrals could chain, and anyone with the discovery secret
+   * can name any address. If no answer comes, pings show the referrer that our views differ.
    */
   #ask({ body }: RecordStatement): boolean {
     const [address] = body.addresses

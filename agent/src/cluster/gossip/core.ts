@@ -1,6 +1,5 @@
-// Membership as one pure machine: `handle(input, moment)` gives effects, and the same inputs give
-// the same effects. This file only says which part hears what; the parts decide. Not here: sockets,
-// clocks and disks (daemon/), elections, and what members are used for.
+// Membership as a deterministic state machine without I/O: `handle(input, moment)` returns effects.
+// This file only connects the components and routes inputs to them.
 import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { Suite } from '../protocol/crypto/suite.ts'
 import { type Address, isAmong } from '../protocol/encoding/address.ts'
@@ -40,11 +39,11 @@ export interface GossipOptions extends SelfOptions {
   readonly suite: Suite
   readonly discoverySecret: Uint8Array
   readonly gossipSecret: Uint8Array
-  /** 32 bits for the dice. */
+  /** The 32-bit seed of the random number generator. */
   readonly seed: number
   readonly hints: readonly Address[]
   readonly book: TrustStore
-  /** How long the dead are remembered, if not a day. */
+  /** How long dead members are remembered. The default is one day. */
   readonly deadRememberedMs?: number
 }
 
@@ -52,14 +51,14 @@ export interface Held {
   readonly members: number
   /** Records of nodes that are not admitted. */
   readonly pending: number
-  /** Receipts that came before other papers. */
+  /** Receipts that arrived before the statements they depend on. */
   readonly early: number
-  /** Of admission. */
+  /** Admission statements. */
   readonly statements: number
-  /** Nodes that the book has noted something of besides. */
+  /** The trust store's per-node entries. */
   readonly noted: number
   readonly sessions: number
-  /** Statements waiting to be told on. */
+  /** Statements queued for broadcast. */
   readonly rumours: number
   readonly timers: number
 }
@@ -160,7 +159,7 @@ export class Gossip {
     this.#meetings = new HandshakeFollowUp({ ...parts, ...taking, book: options.book, storm })
   }
 
-  /** What the input brings about, in this order. */
+  /** Returns the effects of an input, in the order in which to perform them. */
   handle(input: Input, moment: Moment): readonly Effect[] {
     this.#pace.passed(moment.nowMs, this.#agenda.nextMs())
     this.#moment = moment
@@ -205,19 +204,19 @@ export class Gossip {
   }
 
   /**
-   * Whether a datagram need not be handed in, as it is a stranger's. Asked first it keeps a flood
-   * at the price of one tag each.
+   * Whether a datagram is from outside the cluster and can be dropped. Calling this before `handle`
+   * limits the cost of a flood to one tag check per datagram.
    */
   isStrange(bytes: Uint8Array): boolean {
     return this.#inbox.isStrange(bytes)
   }
 
-  /** Whether the datagram that was handed in last, from there, was sealed by a member. */
+  /** Whether the last datagram handled came from `from` and was authenticated as a member's. */
   isMemberAt(from: Address): boolean {
     return this.#inbox.provenSource === from
   }
 
-  /** When `wake` is to come; undefined when nothing waits. */
+  /** When the next `wake` input is due, or undefined if no timer is set. */
   get wakeAtMs(): number | undefined {
     return this.#agenda.nextMs()
   }
@@ -226,17 +225,17 @@ export class Gossip {
     return this.#self.record
   }
 
-  /** What the node tells about itself, as it was last published. */
+  /** The fields that this node last published about itself. */
   get particulars(): LocalFields {
     return this.#self.particulars
   }
 
-  /** This process stood still a moment ago and believes its timeouts less. */
+  /** Whether this process stalled recently, which makes its timeouts unreliable. */
   get isTilted(): boolean {
     return this.#pace.isTilted(this.#moment.nowMs)
   }
 
-  /** How many times longer than usual members take to answer, or this process to ask. */
+  /** The factor by which members' replies, or this process's probes, are slower than usual. */
   get slowness(): number {
     return this.#pace.seenSlowness
   }
@@ -245,7 +244,7 @@ export class Gossip {
     return this.#sync.view()
   }
 
-  /** How much is held of what others have said: each has a bound, whoever says how much. */
+  /** Sizes of the state received from peers. Each is bounded, however much the peers send. */
   get held(): Held {
     return {
       members: this.roster.size,
@@ -259,7 +258,7 @@ export class Gossip {
     }
   }
 
-  /** Whatever a datagram or a statement may be for. */
+  /** The components that handle datagrams and statements. */
   #parts() {
     return {
       runtime: this.#runtime,
@@ -312,17 +311,17 @@ export class Gossip {
     }
   }
 
-  /** What a member has told of its machine: bytes that it made, not looked at. */
+  /** The details that a member published about its machine, as unvalidated bytes. */
   detailsOf(member: Member): Uint8Array | undefined {
     return this.#blobs.of(member)
   }
 
-  /** The same, or the details before while the new ones are on their way. */
+  /** Like `detailsOf`, but returns the previous details while new ones are being fetched. */
   latestDetailsOf(member: Member): Uint8Array | undefined {
     return this.#blobs.latestOf(member)
   }
 
-  /** As it was last reported. */
+  /** The member's state as last reported in an event. */
   stateOf(member: Member): MemberState {
     return this.#reports.stateOf(member)
   }
@@ -354,7 +353,7 @@ export class Gossip {
   #leave(): void {
     this.#self.leave(this.#admission.dateS)
     this.#intake.publish()
-    // Nobody sends it on for us once we are gone, so all are told at once, bounded by a burst.
+    // We will not be there to retransmit, so notify the members at once, in one bounded burst.
     const hearers = this.#runtime.dice.pick(this.roster.living(), 64)
     for (const member of hearers) {
       this.#tell(member, [{ type: 'statements', statements: [this.#self.record] }], 0)
@@ -363,7 +362,7 @@ export class Gossip {
 
   #tell(member: Member, messages: readonly Message[], turn: number): void {
     const to = addressOf(member, turn)
-    // What was to be said later may be for one that was revoked meanwhile.
+    // The recipient of a delayed message may have been revoked in the meantime.
     const isListed = this.roster.get(member.id) === member
     if (to === undefined || member.isSelf || !isListed) return
     this.#tellAt(member.record, to, messages)

@@ -1,5 +1,5 @@
-// Datagrams as they come in: opened, and each message handed to the part that it is for. Who was
-// not admitted is heard in what may admit it, and in nothing else. Not here: what the parts decide.
+// Decrypts incoming datagrams and dispatches their messages. A node that is not yet admitted may
+// only exchange the statements needed to admit it.
 
 import { type Opened, openHeader } from '../protocol/datagram.ts'
 import type { Address } from '../protocol/encoding/address.ts'
@@ -38,23 +38,23 @@ interface Parts {
   readonly sync: Sync
   readonly intake: StatementMerger
   readonly blobs: DetailsFetcher
-  /** Sealed messages for who is not in the roster. */
+  /** Sends encrypted messages to a node that is not in the member table. */
   readonly tellAt: (record: RecordStatement, to: Address, messages: readonly Message[]) => void
 }
 
 export class Inbox {
   readonly #parts: Parts
-  /** The datagram that was asked about, until it is handed in: its tag is not looked at twice. */
+  /** The last result of `isStrange`, so that `datagram` need not check the tag again. */
   #looked: { readonly bytes: Uint8Array; readonly opened: Opened | Refused } | undefined
 
-  /** Where the last datagram came from, if a member has sealed it; as it was handed in. */
+  /** The `from` object of the last datagram, if that was authenticated as a member's. */
   provenSource: Address | undefined
 
   constructor(parts: Parts) {
     this.#parts = parts
   }
 
-  /** Not of anybody who knows the discovery secret: counted, and nothing else is done. */
+  /** Whether the datagram fails the header and tag checks. If so, it is only counted. */
   isStrange(bytes: Uint8Array): boolean {
     const opened = openHeader(bytes, this.#parts.tagKey, this.#parts.runtime.suite)
     this.#looked = { bytes, opened }
@@ -90,7 +90,7 @@ export class Inbox {
     this.#demands(member, messages)
   }
 
-  /** All that a datagram asks for, each thing once, so that one bound holds for the answer. */
+  /** Merges a datagram's requests, without duplicates, so that one limit applies to the reply. */
   #demands(member: Member, messages: readonly Message[]): void {
     const lists = messages.filter((message) => message.type === 'ids')
     if (lists.length > 0) this.#parts.sync.ids(member, lists)
@@ -100,14 +100,14 @@ export class Inbox {
     if (wanted.length > 0) this.#parts.answers.giveStatements(member, wanted)
   }
 
-  /** Of who was not admitted yet, only what may admit it is looked at. */
+  /** Handles only `statements` and `want`, which the sender needs to get admitted. */
   #fromPending(record: RecordStatement, from: Address, messages: readonly Message[]): void {
     for (const message of messages) {
       if (message.type === 'statements') {
         for (const statement of message.statements) this.#parts.intake.take(statement, record)
       } else if (message.type !== 'want') this.#parts.runtime.ignore('not admitted')
     }
-    // No more than it has sent, as nobody knows that it is where it says.
+    // Reply with one datagram at most, because the source address may be spoofed.
     const [statements] = packed(this.#parts.admission.wanted(digestsOf(messages)), 1)
     if (statements !== undefined)
       this.#parts.tellAt(record, from, [{ type: 'statements', statements }])
@@ -142,8 +142,8 @@ export class Inbox {
       case 'vacant':
       case 'voters-request':
         return this.#parts.runtime.emit({ kind: 'message', from: member.id, message })
-      // Who asked is not helped by a nack; what asks for statements is taken together; the others
-      // come in form 2.
+      // A nack needs no action. #demands handles requests for statements. Beacons and hellos arrive
+      // only in discovery datagrams.
       case 'nack':
       case 'ids':
       case 'pull':
@@ -155,14 +155,14 @@ export class Inbox {
   }
 
   #ping(member: Member, sequence: number, view: bigint): void {
-    // Who left is not kept in the belief that it takes part.
+    // A node that has left does not ack, so that peers do not take it for an active member.
     if (this.#parts.self.status !== 'here') return
     this.#parts.runtime.tell(member, [{ type: 'ack', sequence, view: this.#parts.sync.view() }])
     this.#parts.sync.compare(member, view)
     this.remind(member)
   }
 
-  /** Tells a member that is there what is said against it, so that it can answer. */
+  /** Sends a live member the suspicions against it, so that it can refute them. */
   remind(member: Member): void {
     const { graves, runtime, suspicions } = this.#parts
     const statements = [...suspicions.against(member), ...graves.against(member)]
@@ -178,7 +178,7 @@ export class Inbox {
   }
 }
 
-/** What messages want, each once. */
+/** The distinct digests that the `want` messages request. */
 function digestsOf(messages: readonly Message[]): ReadonlySet<string> {
   return new Set(messages.flatMap((message) => (message.type === 'want' ? message.digests : [])))
 }

@@ -1,6 +1,5 @@
-// What becomes of a statement: verified, merged, told on, or ignored for a reason. All that changes
-// the table of members goes through here, whoever brings it. Not here: messages (dispatch.ts) and
-// the rules of admission (cluster/gossip/join/admission.ts).
+// Verifies, merges and rebroadcasts statements, or counts why they were ignored. Every statement
+// that changes the member table passes through here, whatever its source.
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import {
   type ElectionStatement,
@@ -60,7 +59,7 @@ export class StatementMerger {
     else this.#parts.admission.take(statement, from)
   }
 
-  /** Elections say whether it is good; an operator's signature is ours to look at. */
+  /** Passes a statement to the election code to validate. A reset's signature is verified here. */
   #offer(statement: ElectionStatement, from?: RecordStatement): void {
     const { admission, holdings, runtime } = this.#parts
     if (holdings.get(statement.digest) !== undefined) return
@@ -72,7 +71,7 @@ export class StatementMerger {
     runtime.emit({ kind: 'offered', statement, from: id })
   }
 
-  /** A statement of elections that is good, and those that it takes the place of. */
+  /** Stores and broadcasts a validated election statement, and removes those that it replaces. */
   hold(statement: ElectionStatement, instead: readonly ElectionStatement[]): void {
     const { holdings, rumours, sync } = this.#parts
     for (const old of instead) holdings.remove(old)
@@ -104,7 +103,7 @@ export class StatementMerger {
     return this.#parts.graves.covers(record.body) || this.#parts.graves.isOver(record)
   }
 
-  /** Others hold a node that we have forgotten: if it is there it says so itself. */
+  /** Ignores gossip about a forgotten node, but sends the node a hello in case it is back. */
   #passOver(record: RecordStatement, from?: RecordStatement): void {
     const { graves, greeter, roster, runtime } = this.#parts
     runtime.ignore('stale')
@@ -142,7 +141,7 @@ export class StatementMerger {
     this.#parts.reports.touch(member, merge === 'new' ? undefined : 'updated')
   }
 
-  /** We have forgotten too soon that it is dead; it may be back, and is to hear what we hold. */
+  /** Marks a member dead again if it was forgotten too early. If it is back, it can refute that. */
   #remember(member: Member): void {
     const forgotten = this.#parts.graves.forgottenTooSoon(member.record.body)
     if (forgotten === undefined || !isHere(member)) return
@@ -159,7 +158,7 @@ export class StatementMerger {
       this.#parts.runtime.emit({ kind: 'event', event: { kind: 'conflict', other: record } })
     }
     this.publish()
-    // The others hold us so by this record, and views are to agree.
+    // Peers quarantine us on seeing this record. Do the same, so that our views agree.
     if (answer === 'conflict') this.restand(record.body.nodeId)
   }
 
@@ -168,7 +167,7 @@ export class StatementMerger {
     const member = this.#parts.roster.get(subject)
     const by = this.#parts.roster.get(accuser)
     if (member === undefined && by !== undefined) this.#tellOfForgotten(by, accusation)
-    // Who says of itself that it is dead is not.
+    // A self-accusation is ignored too: a node that can sign one is not dead.
     if (
       member === undefined ||
       by === undefined ||
@@ -195,12 +194,12 @@ export class StatementMerger {
       }
       return
     }
-    // It has no voice; but the accused may answer, as others may not know that yet.
+    // A quarantined accuser does not count. We still refute it above, as peers may not know yet.
     if (by.agreed === 'quarantined') return this.#parts.runtime.ignore('not admitted')
     this.#suspect(member, accusation, from)
   }
 
-  /** Who slept while it died does not know how long it has been dead. */
+  /** Sends the date of death to an accuser that missed it, for example while it was suspended. */
   #tellOfForgotten(by: Member, { body }: SuspicionStatement): void {
     const { dice } = this.#parts.runtime
     const statements = this.#parts.graves.answerTo(body)
@@ -211,16 +210,16 @@ export class StatementMerger {
 
   #suspect(member: Member, accusation: SuspicionStatement, from?: RecordStatement): void {
     const isNew = this.#parts.suspicions.add(member, accusation)
-    // Our own again: the member still does not answer, and the first time may have been lost.
+    // Our own accusation is sent again: the member is still silent, and the first may be lost.
     if (!isNew && from !== undefined) return
     const haste = this.#parts.suspicions.isSpare(member, accusation) ? 'idle' : 'urgent'
     this.#parts.rumours.add(accusation, from?.body.nodeId, haste)
-    // The accused first: it may answer before others believe.
+    // Notify the suspect directly, so that it can refute before others declare it dead.
     this.#parts.runtime.tell(member, [{ type: 'statements', statements: [accusation] }])
     if (from !== undefined) this.#second(member)
   }
 
-  /** Somebody asks whether a member is dead that we hold dead. */
+  /** Adds our own accusation against a dead member that has too few live accusers. */
   #second(member: Member): void {
     if (this.#parts.suspicions.lacksAccusers(member)) this.accuse(member)
   }
@@ -243,7 +242,7 @@ export class StatementMerger {
     if (self !== undefined) this.#parts.reports.touch(self)
   }
 
-  /** The dead that are forgotten for good. */
+  /** Replaces a dead member with a tombstone. */
   bury(member: Member): void {
     this.#parts.graves.dig(member)
     this.forget(member)
@@ -259,7 +258,7 @@ export class StatementMerger {
     this.#parts.sync.changed()
   }
 
-  /** A record is taken or a statement has come: who may be here now? */
+  /** Applies a node's admission status to the member table, after a new record or statement. */
   restand(id: NodeId): void {
     const member = this.#parts.roster.get(id)
     const waiting = this.#parts.admission.release(id)
@@ -279,13 +278,15 @@ export class StatementMerger {
     this.#parts.reports.touch(member)
   }
 
-  /** Something about admission is new here. */
+  /** Called for each newly stored admission statement. */
   isNew(statement: Statement, from?: RecordStatement): void {
     this.#parts.sync.changed()
     this.#spread(statement, from)
   }
 
-  /** Unless it is new to us alone, as we have just started. */
+  /**
+   * Rebroadcasts a statement, unless it comes from our initial sync, when peers have it already.
+   */
   #spread(statement: Statement, from?: RecordStatement, haste?: BroadcastPriority): void {
     const id = from?.body.nodeId
     if (id !== undefined && this.#parts.sync.catchesUpWith(id)) return

@@ -1,7 +1,5 @@
-// What the node says about members to whoever watches: one event for each change of state that
-// lasts. Of a node that died alone and is back within half a minute nothing is said until it was
-// well for a while, so that a link that comes and goes does not make news each time. Not here: how
-// states come about (suspicion.ts, cluster/gossip/merge.ts).
+// Emits one event for each lasting change of a member's state. To damp a flapping link, a node that
+// died alone and returns within 30 s is reported alive only after a probation period.
 import { addressKey } from '../../protocol/encoding/address.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { FLAP_DEAD_MS, PROBATION_MS } from '../state/config.ts'
@@ -12,19 +10,21 @@ import type { Suspicions } from './suspicion.ts'
 
 interface Reported {
   state: MemberState
-  /** Of the process that was reported. */
+  /** The boot counter at the last report. */
   boot: number
   deadSinceMs: number | undefined
-  /** Back, but not yet for long enough; until when. */
+  /** When the probation ends, if the member is on probation. */
   probationMs: number | undefined
 }
 
-/** Deaths of more members than this at about one time are a split, and no flapping node. */
+/**
+ * More simultaneous deaths than this number and this share are a partition, not a flapping node.
+ */
 const ALONE_MOST = 1
 const SPLIT_SHARE = 0.25
-/** Members that a split takes are found dead one after the other. */
+/** Deaths this close count as simultaneous, since a partition is detected one member at a time. */
 const AT_ONE_TIME_MS = 15_000
-/** Who has run for less long has not seen anybody come and go: all may have started together. */
+/** Deaths this soon after our start do not count as flapping: the whole cluster may be starting. */
 const YOUNG_MS = 60_000
 
 export class MemberEvents {
@@ -42,14 +42,14 @@ export class MemberEvents {
     this.#startedMs = runtime.moment.nowMs
   }
 
-  /** Something about a member may have changed. */
+  /** Marks a member for the next `report`. */
   touch(member: Member, what?: 'updated'): void {
     this.#touched.set(member, what ?? this.#touched.get(member))
   }
 
   /**
-   * The state as it is now, on probation or not: all members come to the same one, and only then
-   * can they agree on whom a play is for.
+   * The current state, ignoring probation. Probation is local, and members must see the same states
+   * to agree on a play's hosts.
    */
   stateOf(member: Member): MemberState {
     if (member.agreed === 'quarantined') return 'quarantined'
@@ -63,7 +63,7 @@ export class MemberEvents {
     this.#emit(member, before, 'revoked')
   }
 
-  /** It has signed two records of one version; reported once for each of its starts. */
+  /** Reports, once per boot, that the member signed two different records with the same version. */
   equivocal(member: Member): void {
     const { boot } = member.record.body
     if (member.equivocalBoot === boot) return
@@ -77,7 +77,7 @@ export class MemberEvents {
     this.#runtime.agenda.cancel(`probation ${member.id}`)
   }
 
-  /** Tells of all that has changed since it was last called. */
+  /** Emits events for all changes since the last call. */
   report(): void {
     for (const [member, what] of this.#touched) this.#reportOf(member, what)
     this.#touched.clear()
@@ -107,7 +107,7 @@ export class MemberEvents {
     this.#change(member, reported, state)
   }
 
-  /** No news, but who works with members looks again. */
+  /** Makes listeners read the member again, without announcing a change of state. */
   #updated({ id }: Member): void {
     this.#runtime.emit({ kind: 'event', event: { kind: 'updated', id } })
   }
@@ -117,12 +117,12 @@ export class MemberEvents {
     this.#endProbation(member, reported)
     reported.state = state
     reported.boot = member.record.body.boot
-    // Kept when it is back: others that died with it are to know.
+    // Not cleared on recovery, because #mustProve counts the members that died together.
     if (state === 'dead') reported.deadSinceMs = this.#runtime.moment.nowMs
     this.#emit(member, before, state)
   }
 
-  /** A new process, a member long gone and the many of a split are back at once. */
+  /** Whether probation applies. It does not after a restart, a long absence or a partition. */
   #mustProve(reported: Reported, boot: number): boolean {
     const { nowMs } = this.#runtime.moment
     if (boot !== reported.boot || reported.deadSinceMs === undefined) return false
@@ -151,7 +151,7 @@ export class MemberEvents {
   #endProbation(member: Member, reported: Reported): void {
     if (reported.probationMs === undefined) return
     reported.probationMs = undefined
-    // Died again while it was watched: from here on it counts as dead for long.
+    // The member may have died again during probation, so measure its absence from now.
     reported.deadSinceMs = this.#runtime.moment.nowMs
     this.#runtime.agenda.cancel(`probation ${member.id}`)
   }
@@ -163,7 +163,7 @@ export class MemberEvents {
   }
 }
 
-/** Two machines with one key are named by where they are. */
+/** Describes an identity conflict by the addresses of the two machines. */
 function reasonOf(member: Member): { reason?: string } {
   const { body } = member.record
   if (body.status !== 'conflict') return {}

@@ -1,6 +1,6 @@
-// Probes: one member each second, five tries and three others who try, and a second probe before
-// anybody is accused. What a probe costs when all is well is one ping and one ack. Not here: what
-// follows from a second strike (suspicion.ts).
+// SWIM failure detection. Probes one member per second, with up to five direct pings and three
+// indirect ones. A failed probe is a strike, and the second strike raises a suspicion. Probing a
+// healthy member costs one ping and one ack.
 import type { NodeId, ShortId } from '../../protocol/encoding/node-id.ts'
 import type { BurstMode } from '../state/burst-mode.ts'
 import {
@@ -21,41 +21,43 @@ import { isUnderstood } from '../state/version.ts'
 
 interface Probe {
   readonly member: Member
-  /** Of its first try; it names the probe. */
+  /** The sequence number of the first ping, which identifies the probe. */
   readonly sequence: number
   readonly startMs: number
-  /** Times as long as usual that it takes. */
+  /** The factor applied to this probe's timeouts. */
   readonly slowness: number
-  /** The first strike was there before, or somebody else has accused the member. */
+  /** Failure raises a suspicion: a probe has already failed, or a peer suspects the member. */
   readonly isLast: boolean
-  /** Others that were asked to ping the member: their word is taken, and nobody else's. */
+  /** The members that were sent a ping-req. Only their relayed acks are accepted. */
   readonly asked: Set<Member>
 }
 
-/** A member asks us for another. */
+/** A ping that we send on behalf of another member (ping-req). */
 interface Help {
   readonly asker: Member
   readonly askedSequence: number
   readonly target: Member
 }
 
-/** A strike that is noticed later than this says more about us than about the member. */
+/** If a timeout fires later than this, the fault is more likely ours than the member's. */
 const LATE_STRIKE_MS = PROBE_TIMEOUT_MS / 4
 
-/** While so many wait for an answer, what was noticed late is left for the next time around. */
+/**
+ * With this many probes outstanding, one that timed out late is not retried until the next round.
+ */
 const PROBES_MANY = 8
 
-/** Of 16 bits, as a message has them. */
+/** Sequence numbers have 16 bits on the wire. */
 const SEQUENCES = 65_536
 /**
- * Pings for others that wait for an answer, in all and for one asker; who has lost a rack probes
- * some at a time.
+ * Limits on outstanding ping-reqs, in total and per requester. A member that has lost contact with
+ * a rack sends several at a time.
  */
 const HELPS_MOST = 512
 const HELPS_OF_ONE_MOST = 16
 
 export interface ProbePort {
-  /** A hello to a member that may have started anew. */
+  /** Sends a hello, in case the member has restarted. */
   hello(member: Member): void
   /** Two probes have failed. */
   accuse(member: Member): void
@@ -68,12 +70,12 @@ export class Prober {
   readonly #pace: LocalHealth
   readonly #storm: BurstMode
   readonly #port: ProbePort
-  /** Those that wait for an answer, by name. */
+  /** Outstanding probes, by the sequence number of their first ping. */
   readonly #probes = new Map<number, Probe>()
-  /** By sequence; also of probes that have ended a moment ago. */
+  /** Unanswered pings by sequence number, including those of recently ended probes. */
   readonly #tries = new Map<number, { readonly probe: Probe; readonly sentMs: number }>()
   readonly #helps = new Map<number, Help>()
-  /** Members in the order of this time around. */
+  /** The members still to probe in this round. */
   #order: NodeId[] = []
   #sequence: number
   #beatMs = Number.NEGATIVE_INFINITY
@@ -95,25 +97,25 @@ export class Prober {
 
   start(): void {
     const { agenda, dice, moment } = this.#runtime
-    // Nodes that start together do not probe together.
+    // Jitter, so that nodes that start together do not probe in lockstep.
     const firstMs = moment.nowMs + dice.below(PROBE_INTERVAL_MS)
     agenda.set('probe', firstMs, () => this.#next(firstMs))
   }
 
-  /** A probe that is nearly due is made now; others slide later, until a beat meets one. */
+  /** Runs a probe that is nearly due, to share this wakeup. Probes drift later until one aligns. */
   beat(): void {
     const { agenda, moment } = this.#runtime
     this.#beatMs = moment.nowMs
     if (agenda.isDueBy('probe', moment.nowMs + BEAT_EARLY_MS)) this.#next(moment.nowMs)
   }
 
-  /** A member that has come in is probed at a random place of this time around. */
+  /** Inserts a new member at a random position in the current round. */
   add(member: Member): void {
     const at = this.#runtime.dice.below(this.#order.length + 1)
     this.#order.splice(at, 0, member.id)
   }
 
-  /** Probes an accused member now; one strike is enough. */
+  /** Probes a suspected member now. One failed probe confirms the suspicion. */
   confirm(member: Member): void {
     if ([...this.#probes.values()].some((probe) => probe.member === member)) return
     this.#begin(member, true)
@@ -130,11 +132,11 @@ export class Prober {
     if (attempt === undefined || attempt.probe.member !== member) return
     this.#tries.delete(sequence)
     this.#pace.answered(member.id, this.#runtime.moment.nowMs - attempt.sentMs)
-    // Perhaps late: then it ends the probe that has begun since.
+    // A late ack also ends any probe of this member that has started since.
     this.seen(member)
   }
 
-  /** Who was asked has had an answer. */
+  /** Handles the ack that a member relays in reply to our ping-req. */
   relayed(by: Member, sequence: number): void {
     const probe = this.#probes.get(sequence)
     if (probe === undefined) return
@@ -142,12 +144,12 @@ export class Prober {
     else this.#runtime.ignore('not asked')
   }
 
-  /** It has proved otherwise that it is there: a new record. */
+  /** Ends all probes of a member, such as when an ack or a new record shows that it is alive. */
   seen(member: Member): void {
     for (const [sequence, probe] of this.#probes) if (probe.member === member) this.#end(sequence)
   }
 
-  /** A member asks us to ping another. */
+  /** Handles a ping-req. */
   help(asker: Member, askedSequence: number, short: ShortId): void {
     const target = this.#roster.byShort(short)
     if (target === undefined || target.isSelf) return
@@ -168,7 +170,7 @@ export class Prober {
 
   #next(dueMs: number): void {
     const { agenda, moment } = this.#runtime
-    // From when it was due, not from now: a late wake must not make the period longer.
+    // Schedule from the due time, so that a late wakeup does not lengthen the period.
     const periodMs = PROBE_INTERVAL_MS * Math.max(this.#pace.ownSlowness, this.#storm.periods)
     const slackMs = moment.nowMs - this.#beatMs <= PROBE_INTERVAL_MS ? BEAT_LATE_MS : 0
     const nextMs = Math.max(dueMs + periodMs + slackMs, moment.nowMs + periodMs / 2)
@@ -196,7 +198,7 @@ export class Prober {
   }
 
   #begin(member: Member, isLast: boolean): void {
-    // Its silence says nothing; whoever speaks with it looks after it.
+    // With no common protocol version it cannot answer. Members that share one will probe it.
     if (!isUnderstood(member.record.body)) return
     const sequence = this.#nextSequence()
     const { agenda, moment } = this.#runtime
@@ -214,10 +216,10 @@ export class Prober {
   #try(sequence: number, turn: number): void {
     const probe = this.#probes.get(sequence)
     if (probe === undefined) return
-    // Each try has its own, so that its round trip is known.
+    // Each ping has its own sequence number, so that its round-trip time can be measured.
     const own = turn === 0 ? sequence : this.#nextSequence()
     this.#tries.set(own, { probe, sentMs: this.#runtime.moment.nowMs })
-    // Who does not know us answers no ping; a hello may be lost like any other datagram.
+    // A member that does not know us ignores pings. Repeat the hello, because it may be lost.
     if (probe.isLast && turn % 2 === 0) this.#port.hello(probe.member)
     this.#ping(probe.member, own, turn)
     if (turn > 0) this.#pace.lost()
@@ -247,7 +249,7 @@ export class Prober {
     this.#end(sequence)
     if (!isHere(probe.member)) return
     const { nowMs } = this.#runtime.moment
-    // Who has just stood still, or is late itself, has not read the answers yet, and asks again.
+    // If we stalled or are running late, the ack may be waiting unread, so probe again.
     const isOurs = this.#pace.isTilted(nowMs) || nowMs - dueMs > LATE_STRIKE_MS
     if (isOurs && this.#probes.size >= PROBES_MANY) return
     if (isOurs) this.#begin(probe.member, probe.isLast)
@@ -261,7 +263,7 @@ export class Prober {
     for (const name of ['try', 'indirect', 'strike']) agenda.cancel(`${name} ${sequence}`)
   }
 
-  /** They stand in the order in which they were sent. */
+  /** Expires old pings. The map is in sending order. */
   #forgetTries(): void {
     const oldestMs = this.#runtime.moment.nowMs - LATE_ANSWER_MS
     for (const [own, { probe, sentMs }] of this.#tries) {
@@ -275,7 +277,7 @@ export class Prober {
     this.#runtime.agenda.cancel(`help ${sequence}`)
   }
 
-  /** The next free one; where none is free that of the oldest, which is the next. */
+  /** The next unused sequence number. If all are in use, one is reused. */
   #nextSequence(): number {
     for (let left = SEQUENCES; left > 0; left--) {
       this.#sequence = (this.#sequence + 1) % SEQUENCES

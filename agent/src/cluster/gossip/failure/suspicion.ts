@@ -1,7 +1,6 @@
-// Accusations: who is accused by whom, and when that makes a death. One accuser alone may be the
-// one who is cut off, so it takes two that are alive; each accusation is signed and holds for one
-// boot and incarnation. Not here: probes (probe.ts), and the accused's answer
-// (cluster/gossip/state/local-record.ts).
+// Tracks suspicions (accusations) and decides when a suspect is dead. That takes two live accusers,
+// because a single one may itself be cut off. Each accusation is signed and applies to one boot and
+// incarnation.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { SuspicionBody } from '../../protocol/revocation.ts'
 import type { SuspicionStatement } from '../../protocol/statement.ts'
@@ -21,15 +20,15 @@ interface Suspicion {
   readonly boot: number
   readonly incarnation: number
   readonly sinceMs: number
-  /** When the accusation came with which there were enough. */
+  /** When the required number of accusers was reached. */
   secondedMs?: number
   readonly accusations: Map<NodeId, SuspicionStatement>
-  /** Since when nobody else has been there who could accuse. */
+  /** Since when no other member has been available to confirm the suspicion. */
   aloneSinceMs: number | undefined
 }
 
 export interface SuspicionPort {
-  /** Seconds since 1970, as far as is known. */
+  /** The best estimate of the current time, in seconds since 1970. */
   dateS(): number
   confirm(member: Member): void
   died(member: Member): void
@@ -70,18 +69,18 @@ export class Suspicions {
     return this.#suspicions.has(member.id) && isHere(member)
   }
 
-  /** Accusations that a member of another view is to be given. */
+  /** The stored accusations against a member. */
   against(member: Member): SuspicionStatement[] {
     const suspicion = this.#suspicions.get(member.id)
     return suspicion === undefined ? [] : [...suspicion.accusations.values()]
   }
 
-  /** This accuser's word is held already; a signature need not be looked at again. */
+  /** Whether this accuser's accusation is already stored, which saves a signature check. */
   holds(member: Member, accuser: NodeId): boolean {
     return this.#suspicions.get(member.id)?.accusations.has(accuser) ?? false
   }
 
-  /** Takes a verified accusation; says whether it was new. */
+  /** Stores a verified accusation. Returns true if it was new. */
   add(member: Member, accusation: SuspicionStatement): boolean {
     const { boot, incarnation, accuser } = accusation.body
     const record = member.record.body
@@ -107,8 +106,8 @@ export class Suspicions {
   }
 
   /**
-   * We hold it dead by the word of some who are gone themselves: who has started since believes it
-   * once we accuse it too.
+   * Whether the member is dead here, but too few of its accusers are still alive. A node that has
+   * started since needs our accusation too to reach the same result.
    */
   lacksAccusers(member: Member): boolean {
     const suspicion = this.#suspicions.get(member.id)
@@ -117,7 +116,7 @@ export class Suspicions {
     return this.#accusers(suspicion) < SUSPECTERS_LEAST
   }
 
-  /** Others accuse it already, enough and no later: this changes nothing for who holds theirs. */
+  /** Whether the accusation is redundant: enough others exist with dates that are no later. */
   isSpare(member: Member, { body }: SuspicionStatement): boolean {
     const suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined || this.#accusers(suspicion) <= SUSPECTERS_LEAST) return false
@@ -125,15 +124,15 @@ export class Suspicions {
     return body.since >= (dates.toSorted((a, b) => a - b)[SUSPECTERS_LEAST] ?? 0)
   }
 
-  /** What we have said of it ourselves. */
+  /** Our own accusation against the member. */
   own(member: Member): SuspicionStatement | undefined {
     return this.#suspicions.get(member.id)?.accusations.get(this.#self)
   }
 
   /**
-   * Since when it is accused, seconds since 1970: the second oldest date, so that no accuser alone
-   * makes it older, and nobody is believed who names a future one; of one accuser nothing is known,
-   * but for ourselves, alone.
+   * Since when the member is suspected, in seconds since 1970. Uses the second oldest date, so that
+   * no single accuser can backdate it, and never a future date. A single accusation gives a date
+   * only if we declared the member dead on our own.
    */
   sinceS(member: Member): number | undefined {
     const accusations = this.#suspicions.get(member.id)?.accusations.values() ?? []
@@ -142,7 +141,9 @@ export class Suspicions {
     return since === undefined ? undefined : Math.min(since, this.#port.dateS())
   }
 
-  /** A newer record has come, or the member is forgotten; says whether there was a suspicion. */
+  /**
+   * Call when a newer record arrives or the member is removed. Returns whether it was suspected.
+   */
   clear(member: Member): boolean {
     if (!this.#suspicions.delete(member.id)) return false
     this.#runtime.agenda.cancel(`suspicion ${member.id}`)
@@ -167,7 +168,7 @@ export class Suspicions {
     this.#runtime.agenda.set(`suspicion ${member.id}`, atMs, () => this.#decide(member))
   }
 
-  /** Who has just come with many others has much to read before it comes to what it is accused of. */
+  /** The timeout factor. A node that just joined in a burst has a backlog, and refutes late. */
   #patience({ metMs }: Member): number {
     const isNew = metMs !== undefined && this.#runtime.moment.nowMs - metMs < MET_LATELY_MS
     if (!isNew || !this.#storm.areBusy()) return 1
@@ -188,7 +189,7 @@ export class Suspicions {
       this.#died(member)
       return
     }
-    // Our own view is not the last word: accusers may come back and make it everybody's.
+    // Keep checking after a local decision: other accusers may return and make it cluster-wide.
     if (!member.isLoneDead && this.#isAlone(member, suspicion)) {
       this.#roster.setLoneDead(member, true)
       this.#died(member)
@@ -202,10 +203,10 @@ export class Suspicions {
   }
 
   /**
-   * Two are enough for death; a few more than that serve when accusers die themselves. Whose word
-   * does not count keeps no place from whose word does. The two oldest dates stay, whoever was
-   * heard first: by them a member is forgotten, and who forgets it at another time than others
-   * compares views with them in vain until all have.
+   * Makes room for an accusation, or returns false. Two suffice, and the rest are spares in case
+   * accusers die. A live accuser evicts a dead one. The two oldest dates stay, regardless of
+   * arrival order, because they decide when the member is forgotten. Members that forgot it at
+   * different times would run anti-entropy in vain until all had.
    */
   #hasPlace({ accusations }: Suspicion, { accuser, since }: SuspicionBody): boolean {
     if (accusations.size < ACCUSERS_MOST) return true
@@ -218,20 +219,20 @@ export class Suspicions {
     return isOlder && newest !== undefined && accusations.delete(newest.body.accuser)
   }
 
-  /** How many whose word counts. */
+  /** The number of live accusers. */
   #accusers({ accusations }: Suspicion): number {
     return [...accusations.keys()].filter((id) => this.#counts(id)).length
   }
 
-  /** Only who is alive in our view, or we ourselves. */
+  /** An accuser counts if it is this node or is alive in our view. */
   #counts(id: NodeId): boolean {
     const accuser = this.#roster.get(id)
     return id === this.#self || (accuser !== undefined && isHere(accuser))
   }
 
   /**
-   * We accuse, and for a while nobody was there who could second it, nor was the accused heard:
-   * what it is told may be lost longer than it is silent.
+   * Whether we suspect the member and, for LONE_SUSPICION_MS, nobody could confirm it and nothing
+   * came from the suspect. A suspect that still sends may not have received our accusation.
    */
   #isAlone(member: Member, suspicion: Suspicion): boolean {
     if (!suspicion.accusations.has(this.#self)) return false
@@ -246,7 +247,7 @@ export class Suspicions {
     return nowMs - Math.max(suspicion.aloneSinceMs, heardMs) >= LONE_SUSPICION_MS
   }
 
-  /** We accuse that one too. */
+  /** Whether this node has accused the member. */
   #isOurs(member: Member): boolean {
     return this.#suspicions.get(member.id)?.accusations.has(this.#self) ?? false
   }

@@ -1,9 +1,9 @@
-// The dead that are out of the table: after a day, by the date that their accusers have signed, so
-// that all forget at one time, whenever they started. What others still say of that life is passed
-// over for another day, or those who forget later would tell it again for ever. The node itself is
-// heard at once, and told what was said against it, so that it says something newer that all take.
-// Its papers stay where they are (cluster/gossip/state/statement-store.ts), as they count. Not
-// here: who is dead (suspicion.ts).
+// Tombstones of dead members. A member is removed a day after the date that its accusers signed, so
+// all nodes remove it together, whenever they started. For another day, gossip about that
+// incarnation is ignored, or slower nodes would keep reintroducing it.
+//
+// The node itself may return at any time. It is sent the accusation, and refutes it with a newer
+// record that all accept. Its credentials stay valid, and stay in the statement store.
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import type { SuspicionBody } from '../../protocol/revocation.ts'
 import {
@@ -18,7 +18,7 @@ import { isHere, type Member } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { Suspicions } from './suspicion.ts'
 
-/** One life of a node. */
+/** One incarnation of a node. */
 interface Life {
   readonly boot: number
   readonly incarnation: number
@@ -26,18 +26,18 @@ interface Life {
 
 interface Grave extends Life {
   readonly id: NodeId
-  /** Since when it was dead, seconds since 1970. */
+  /** When it died, in seconds since 1970. */
   readonly sinceS: number
-  /** When we found that, by our own clock. */
+  /** When we detected the death, by the local monotonic clock. */
   readonly diedAtMs: number
-  /** Nobody has accused it, so who started since cannot know for how long it has been silent. */
+  /** Quarantined nodes are not accused, so newer peers cannot know how long it has been silent. */
   readonly wasQuarantined: boolean
-  /** What it added to lists of ids. */
+  /** Its record's contribution to the version in `ids` messages. */
   readonly word: number
   readonly endMs: number
-  /** When it was asked last whether it is there. */
+  /** When we last sent it a hello to see if it is back. */
   askedMs: number
-  /** What we say of that life, once somebody has to know. */
+  /** Our accusation of that incarnation, signed on first use. */
   accusation: SuspicionStatement | undefined
 }
 
@@ -70,8 +70,8 @@ export class Tombstones {
   }
 
   /**
-   * Dead for a day by its date, or by our own clock, whatever dates say. Who is in quarantine is
-   * not probed and has no death: it is due when nothing was heard of it for as long.
+   * Whether the member has been dead for a day, by the signed date or by our monotonic clock. A
+   * quarantined member is never probed or declared dead, so it is due after a day of silence.
    */
   isDue(member: Member): boolean {
     const endedMs = member.agreed === 'quarantined' ? member.heardMs : member.diedAtMs
@@ -84,7 +84,7 @@ export class Tombstones {
     return forMs >= this.#rememberedMs || sinceS <= this.#latestS()
   }
 
-  /** It says itself that it left more than a day ago. */
+  /** Whether the record says that its node left more than a day ago. */
   isOver({ body }: RecordStatement): boolean {
     return body.status === 'left' && body.leftAt !== undefined && body.leftAt <= this.#latestS()
   }
@@ -94,7 +94,7 @@ export class Tombstones {
     return status === 'left' ? leftAt : this.#suspicions.sinceS(member)
   }
 
-  /** For a member that is due, before it is out of the table. */
+  /** Creates a tombstone. Call it before removing the member from the table. */
   dig(member: Member): void {
     const { id, short, part, record, agreed } = member
     const { boot, incarnation } = record.body
@@ -122,7 +122,7 @@ export class Tombstones {
     this.#byShort.set(short, grave)
   }
 
-  /** It tells nothing of a node that is newer than what was forgotten. */
+  /** Whether a tombstone exists for this incarnation or a later one. */
   covers(life: Life & { readonly nodeId: NodeId }): boolean {
     const grave = this.#get(life.nodeId)
     if (grave === undefined) return false
@@ -130,13 +130,13 @@ export class Tombstones {
     return life.incarnation <= grave.incarnation
   }
 
-  /** Whether others that have so much more of a subject just have not forgotten it yet. */
+  /** Whether a version difference of `word` means only that the peer has yet to forget the node. */
   isOf(short: ShortId, word: number): boolean {
     const grave = this.#byShort.get(short)
     return grave?.word === word && this.#isKept(grave)
   }
 
-  /** Once for each call that says so. */
+  /** Rate-limits hellos to a forgotten node. Returning true starts the next interval. */
   mayAsk({ nodeId }: { readonly nodeId: NodeId }): boolean {
     const grave = this.#get(nodeId)
     const { nowMs } = this.#runtime.moment
@@ -145,25 +145,25 @@ export class Tombstones {
     return true
   }
 
-  /** What we say of the very life that somebody accuses, if it is forgotten here. */
+  /** Our accusation of exactly this incarnation, if it has a tombstone. */
   about({ subject, boot, incarnation }: Life & { readonly subject: NodeId }): SuspicionStatement[] {
     const grave = this.#get(subject)
     const isSame = grave?.boot === boot && grave.incarnation === incarnation
     return isSame ? [this.#accusation(grave)] : []
   }
 
-  /** The same for who accuses it as if it had not been dead for a day. */
+  /** The reply to an accuser that does not know that the node has been dead for a day. */
   answerTo(accusation: SuspicionBody): SuspicionStatement[] {
     return accusation.since > this.#latestS() ? this.about(accusation) : []
   }
 
-  /** The same for who still holds it in quarantine, and was never told since when it is silent. */
+  /** The reply to a peer that still lists the node as quarantined. It dates the node's silence. */
   silenceOf(life: Life & { readonly nodeId: NodeId }): SuspicionStatement[] {
     const isQuarantined = this.#get(life.nodeId)?.wasQuarantined === true
     return isQuarantined ? this.about({ ...life, subject: life.nodeId }) : []
   }
 
-  /** When that very life died, and what we say of it, if it was forgotten too soon. */
+  /** If this incarnation was forgotten too early, returns its time of death and our accusation. */
   forgottenTooSoon({ nodeId, boot, incarnation }: Life & { readonly nodeId: NodeId }) {
     const grave = this.#graves.get(nodeId)
     const isSame = grave?.boot === boot && grave.incarnation === incarnation
@@ -172,13 +172,13 @@ export class Tombstones {
     return { diedAtMs, accusation: this.#accuse(grave, sinceS) }
   }
 
-  /** What a member is to answer that came back itself and has told nothing newer yet. */
+  /** The accusation that a returning member must refute, if it still has its old incarnation. */
   against(member: Member): SuspicionStatement[] {
     const { boot, incarnation } = member.record.body
     return this.about({ subject: member.id, boot, incarnation })
   }
 
-  /** The latest date of those that are a day ago. */
+  /** The cutoff date: nodes that died on or before it are forgotten. */
   #latestS(): number {
     return Math.max(this.#dateS() - Math.ceil(this.#rememberedMs / 1000), 0)
   }
@@ -198,7 +198,9 @@ export class Tombstones {
     return grave !== undefined && this.#isKept(grave) ? grave : undefined
   }
 
-  /** One that is not due any more, as our clock was put right, is open to what others tell. */
+  /**
+   * A tombstone stops blocking gossip once it expires, or a clock correction shows it was early.
+   */
   #isKept({ endMs, diedAtMs, sinceS }: Grave): boolean {
     return endMs > this.#runtime.moment.nowMs && this.#isPast(diedAtMs, sinceS)
   }

@@ -1,6 +1,5 @@
-// Who may be a member, between the book that knows the rules and the core that has the members:
-// asks for what a chain lacks, keeps records of nodes that are not admitted yet, judges dates once
-// and signs receipts. Not here: the rules themselves (cluster/identity/trust/trust-store.ts).
+// Connects the trust store to gossip. Requests missing certificates, holds the records of nodes
+// that are not yet admitted, checks validity periods once, and signs receipts.
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import { DIGESTS_MOST } from '../../protocol/message.ts'
@@ -22,39 +21,43 @@ import { EarlyReceipts } from './pending-receipts.ts'
 export interface AdmissionPort {
   isNew(statement: Statement, from?: RecordStatement): void
   standingChanged(id: NodeId): void
-  /** Its record waits no longer. */
+  /** The node's pending record was evicted. */
   dropped(id: NodeId): void
 }
 
-/** A record, and who told it. */
+/** A pending record and its sender. */
 interface Waiting {
   readonly record: RecordStatement
   readonly from: RecordStatement | undefined
-  /** One that has accepted us, and holds it as a member. */
+  /** A member that has accepted us and lists this node as a member. */
   readonly holder: NodeId | undefined
 }
 
-/** Where so many are members a node wants two receipts. */
+/** From this cluster size on, a node should have two receipts. */
 const TWO_RECEIPTS_FROM = 4
-/** A receipt travels with the papers of its node, or a moment behind them. */
+/** How long to wait for a receipt, which arrives with its node's credentials or just after. */
 const RECEIPT_AFTER_MS = 150
-/** Members sign one after another, the nearest first, so that mostly one does. */
+/** Members take turns to sign a receipt, closest id first, so that usually only one signs. */
 const TURN_LEAST_MS = 4000
-/** Where many come at once news take longer, and who signs is to know what others have signed. */
+/**
+ * Turns grow with the cluster, so that an earlier signer's receipt arrives first, even in a burst.
+ */
 const TURN_PER_MEMBER_MS = 150
-/** Beyond so many turns the distance itself decides, within as many again. */
+/** This many closest members get a turn each. The rest are spread by distance over as many more. */
 const TURNS = 8
-/** Receipts wait until nobody has come for one turn, and so much longer while very many come, */
+/**
+ * Signing waits until no node has joined for one turn. A burst defers it in steps of this length.
+ */
 const QUIET_WAIT_MS = 5000
-/** but no longer than this, as some cluster may never be quiet. */
+/** The limit on that wait, because a cluster may never be quiet. */
 const QUIET_WAIT_MOST_MS = 60_000
 /**
- * Those for many who came together are signed one after another: over so long for each pair of
- * members, as each receipt costs each member time, but no longer than this in all.
+ * Receipts for nodes that joined together are spread over `APART_PER_PAIR_MS * members^2`, at most
+ * APART_MOST_MS, because every member has to process every receipt.
  */
 const APART_PER_PAIR_MS = 8
 const APART_MOST_MS = 90_000
-/** Who has run for less long knows too little of what others have signed, and waits with it. */
+/** A node signs no receipts for this long after it starts, while it learns which ones exist. */
 const SETTLED_AFTER_MS = 4000
 
 export class Admission {
@@ -72,10 +75,10 @@ export class Admission {
   /** Records of nodes that are not admitted, oldest first. */
   readonly #pending = new Map<NodeId, Waiting>()
   readonly #early = new EarlyReceipts()
-  /** Nodes of which something is new, so that their early receipts are to be looked at. */
+  /** Nodes with new statements, whose early receipts must be retried. */
   readonly #renewed: NodeId[] = []
   #isTakingEarly = false
-  /** Of which of them a member is to be asked, and which member. */
+  /** Nodes whose credentials are missing, each with the member to ask for them. */
   readonly #toAsk = new Map<NodeId, RecordStatement>()
 
   constructor(
@@ -98,14 +101,14 @@ export class Admission {
     this.#settledMs = runtime.moment.nowMs + SETTLED_AFTER_MS
   }
 
-  /** A member, or we ourselves: a node alone is good in its own eyes. */
+  /** This node always counts as a member, even if nobody has accepted it. */
   isMember(id: NodeId): boolean {
     if (id === this.#self) return true
     const standing = this.#book.standing(id)
     return standing === 'admitted' || standing === 'quarantined'
   }
 
-  /** Seconds since 1970 by our clock, never earlier than what has passed for sure. */
+  /** The local time in seconds since 1970, but never before the trust store's lower bound. */
   get dateS(): number {
     return Math.max(this.#runtime.moment.dateS, this.#book.newestDate())
   }
@@ -130,12 +133,12 @@ export class Admission {
     return [...digests].flatMap((digest) => this.#holdings.get(digest) ?? [])
   }
 
-  /** Records that wait. */
+  /** The number of pending records. */
   get waiting(): number {
     return this.#pending.size
   }
 
-  /** Receipts that wait. */
+  /** The number of receipts that wait for other statements. */
   get early(): number {
     return this.#early.size
   }
@@ -146,14 +149,12 @@ export class Admission {
     return undefined
   }
 
-  /** This very record waits, and so its signature was looked at. */
+  /** Whether exactly this record is pending, and so has already been verified. */
   isWaiting({ digest, body }: RecordStatement): boolean {
     return this.#pending.get(body.nodeId)?.record.digest === digest
   }
 
-  /**
-   * Keeps a record, already verified, until its node may be a member, and looks whether it may now.
-   */
+  /** Holds a verified record until its node is admitted, and tries to admit it now. */
   wait(record: RecordStatement, from?: RecordStatement): void {
     const { nodeId } = record.body
     const holder = this.#holder(from) ?? this.#pending.get(nodeId)?.holder
@@ -177,7 +178,7 @@ export class Admission {
     return id !== undefined && this.#book.hasReceipt(this.#self, id) ? id : undefined
   }
 
-  /** A member that holds it as one has what shows it; most often that is on its way. */
+  /** Asks `from` for the node's credentials after a delay, because they are usually in transit. */
   #askLater(from: RecordStatement, id: NodeId): void {
     const { agenda, moment } = this.#runtime
     if (this.#toAsk.size < PENDING_MOST && !this.#toAsk.has(id)) this.#toAsk.set(id, from)
@@ -195,7 +196,7 @@ export class Admission {
     return this.#early.certificates(id).some((one) => this.#holdings.get(one) === undefined)
   }
 
-  /** A record that waited and need not any more. */
+  /** Removes and returns a pending record once its node is a member. */
   release(id: NodeId): Waiting | undefined {
     const waiting = this.#pending.get(id)
     if (waiting === undefined || !this.isMember(id)) return undefined
@@ -208,9 +209,9 @@ export class Admission {
     this.#takeEarly()
   }
 
-  /** Early receipts of whom something is new. */
+  /** Retries the early receipts of the nodes in #renewed. */
   #takeEarly(): void {
-    // One after another, as those who accepted each other are a chain as long as the cluster.
+    // Iterate instead of recursing: a chain of acceptances can be as long as the cluster is large.
     if (this.#isTakingEarly) return
     this.#isTakingEarly = true
     for (let id = this.#renewed.pop(); id !== undefined; id = this.#renewed.pop()) {
@@ -246,8 +247,8 @@ export class Admission {
   }
 
   /**
-   * Of a member what comes early is kept, as its papers are most likely on their way; who is none
-   * yet brings its own, and gets no room for others'.
+   * Whether to buffer an early receipt from this sender. A member has probably sent the missing
+   * credentials too. A non-member presents only its own, and gets no buffer space.
    */
   #isEarly(from?: RecordStatement): from is RecordStatement {
     return from !== undefined && this.isMember(from.body.nodeId)
@@ -263,8 +264,8 @@ export class Admission {
   }
 
   /**
-   * Dates are looked at once. Who came to us gets a receipt now; of who is only heard of, whoever
-   * it came to has most likely signed one.
+   * Checks a node's validity period, once. A node that contacted us (`isHere`) normally gets a
+   * receipt now. Any other has probably got one from the member that it contacted.
    */
   #judge(id: NodeId, isHere: boolean): boolean {
     if (this.#book.standing(id) !== 'unjudged' || id === this.#self) return false
@@ -278,7 +279,9 @@ export class Admission {
     return true
   }
 
-  /** Its papers may be over, or our clock be wrong. */
+  /**
+   * Falls back on a member that vouches for it: its seed may have expired, or our clock be wrong.
+   */
   #believe(id: NodeId): boolean {
     const holder = this.#pending.get(id)?.holder
     if (holder === undefined || !this.#book.believe(holder, id, this.dateS)) return false
@@ -293,8 +296,9 @@ export class Admission {
   }
 
   /**
-   * Of who is only heard of, a receipt is most likely on its way: it saves looking. Where many come
-   * receipts follow long after, and who is a member sooner is told of sooner.
+   * Delays the check for a node learned through gossip, because a receipt in transit would make it
+   * unnecessary. In a burst receipts come much later, so it checks at once, and the node's record
+   * spreads sooner.
    */
   #judgeLater(id: NodeId): void {
     const { agenda, dice, moment } = this.#runtime
@@ -305,7 +309,7 @@ export class Admission {
     agenda.set(name, atMs, () => this.#judge(id, false))
   }
 
-  /** How long others sign for a node before us: by how near its id is to ours, as all reckon it. */
+  /** The delay until our turn to sign, by the XOR distance of ids, on which all members agree. */
   #turnMs(id: NodeId): number {
     const point = pointOf(shortOf(id))
     const distance = (other: number): number => (other ^ point) >>> 0
@@ -333,7 +337,7 @@ export class Admission {
     this.take(receipt)
   }
 
-  /** In a cluster of four and more a member wants a second receipt, from another. */
+  /** Schedules a second receipt, which a node should have in a cluster of four or more. */
   #secondPerhaps(id: NodeId): void {
     const isOne = this.#book.receipts(id) === 1
     if (id !== this.#self && isOne && this.#wanted() > 1) this.#signInTurn(id)
@@ -360,8 +364,8 @@ export class Admission {
   }
 
   /**
-   * Many have come lately, and more may: others' receipts may be among what is on its way. But
-   * first receipts that decide which of them are beyond a bound are signed at once.
+   * When the current run of joins counts as over. Until then, other members' receipts may be in
+   * transit. First receipts for a seed with limits do not wait, since they decide who exceeds them.
    */
   #quietAtMs(id: NodeId): number {
     const { mostJoins = 0, mostCoordinators = 0 } = this.#book.chainOf(id)?.delegation.body ?? {}
@@ -371,7 +375,7 @@ export class Admission {
     return this.#admittedMs + this.#oneTurnMs()
   }
 
-  /** By the node's id, as all reckon it. */
+  /** The node's offset in the signing period. It comes from the id, so all members agree on it. */
   #apartMs(id: NodeId): number {
     const wholeMs = Math.min(APART_PER_PAIR_MS * this.#roster.count() ** 2, APART_MOST_MS)
     return (wholeMs * pointOf(shortOf(id))) / 2 ** 32
@@ -381,7 +385,7 @@ export class Admission {
     return this.#roster.count() < TWO_RECEIPTS_FROM ? 1 : 2
   }
 
-  /** Asks for statements by digest, or for all about a subject. */
+  /** Requests statements by digest, or all statements about the subject `short`. */
   #ask(from: RecordStatement | undefined, digests: readonly string[], short?: ShortId): void {
     const member = from === undefined ? undefined : this.#roster.get(from.body.nodeId)
     if (member === undefined) return this.#runtime.ignore('not admitted')

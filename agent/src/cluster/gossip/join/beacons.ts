@@ -1,6 +1,6 @@
-// Beacons: how nodes on one network find each other without being told. Repeated for ever, as wifi
-// loses broadcasts and interfaces come late; rare, and left out where others have just been heard.
-// Not here: what follows from hearing one (handshake.ts).
+// Beacons let nodes on one network discover each other. They repeat indefinitely, because Wi-Fi
+// drops broadcasts and interfaces come up late. They are infrequent, and a node skips its own if it
+// has recently received enough from others.
 import type { Address } from '../../protocol/encoding/address.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { BEACON_AT_MS, BEACON_INTERVAL_MS, BEACONS_ENOUGH } from '../state/config.ts'
@@ -18,8 +18,8 @@ export class Beacons {
   }
 
   /**
-   * Interfaces as they are now; new ones get beacons at once, and all do when we have other
-   * addresses: the others may have too, as after a sleep, and then nobody finds anybody.
+   * Updates the interfaces, and sends a beacon on new ones at once. If our addresses changed, it
+   * sends on all: the peers' may have changed too, as after a suspend, leaving no known address.
    */
   setLinks(links: readonly Link[], hasMoved: boolean): void {
     const { agenda, moment } = this.#runtime
@@ -38,7 +38,7 @@ export class Beacons {
     }
   }
 
-  /** A beacon of another node came by: it speaks for us to whoever is new. */
+  /** Counts another node's beacon, which advertises the cluster as well as ours would. */
   heard(id: NodeId): void {
     for (const { heard } of this.#links.values()) if (heard.size < BEACONS_ENOUGH) heard.add(id)
   }
@@ -53,7 +53,7 @@ export class Beacons {
     const { agenda, dice, moment } = this.#runtime
     const before = BEACON_AT_MS[held.round - 1] ?? 0
     const next = BEACON_AT_MS[held.round]
-    // Half to one and a half intervals, so that those who are heard change.
+    // Wait 0.5 to 1.5 intervals, so that the nodes that send vary.
     const jitterMs = BEACON_INTERVAL_MS / 2 + dice.below(BEACON_INTERVAL_MS)
     const delayMs = next === undefined ? jitterMs : next - before
     agenda.set(`beacon ${name}`, moment.nowMs + delayMs, () => this.#round(name))

@@ -1,6 +1,5 @@
-// Sealing for whoever knows the discovery secret: beacons and hellos. Each process has a key of its
-// own by its salt and counts what it sends, so nothing comes twice. Not here: what is said and
-// believed (handshake.ts).
+// Encrypts beacons and hellos under the discovery secret. Each process derives its own key from its
+// salt and counts its datagrams, so a nonce never repeats.
 
 import { ReplayWindow } from '../../protocol/crypto/replay-window.ts'
 import type { Suite } from '../../protocol/crypto/suite.ts'
@@ -16,7 +15,7 @@ export interface DiscoverySecrets {
   readonly salt: Uint8Array
 }
 
-/** Salts whose key and window are kept; whoever fills it up must know the secret. */
+/** Size of the cache of keys and replay windows by salt. Filling it takes the discovery secret. */
 const SALTS_MOST = 4096
 
 export class Discovery {
@@ -34,8 +33,8 @@ export class Discovery {
 
   seal(plain: Uint8Array): Uint8Array {
     const { salt, tagKey } = this.#secrets
-    // A process that sends a beacon each millisecond comes to this after seven weeks; it ends, and
-    // systemd starts it anew.
+    // Even at one beacon per millisecond this takes seven weeks. The process then exits, and
+    // systemd restarts it.
     if (this.#counter >= 2 ** 32 - 1) throw new Error('the discovery counter is exhausted')
     const header = { form: 'discovery', salt, counter: this.#counter++ } as const
     return sealDatagram(header, this.#ownKey, tagKey, plain, this.#suite)

@@ -1,6 +1,5 @@
-// First contact: beacons, and the hello by which two processes learn each other's salt, record and
-// certificate. Nothing is answered that a captured datagram, sent again by somebody else, could
-// bring to him. Not here: sealing (discovery-cipher.ts), and what makes a member (admission.ts).
+// First contact: beacons, and the hello in which two processes exchange salts, records and
+// certificates. An attacker who replays a captured datagram from another address gets no reply.
 
 import type { Opened } from '../../protocol/datagram.ts'
 import { type Address, isAmong } from '../../protocol/encoding/address.ts'
@@ -20,34 +19,34 @@ import type { Discovery } from './discovery-cipher.ts'
 
 export interface HandshakePort {
   isRevoked(id: NodeId): boolean
-  /** Is the address one that datagrams reach us at? */
+  /** Whether this node receives datagrams at the address. */
   isOurs(address: Address): boolean
-  /** What shows that we are a member, in the order of its weight. */
+  /** Our credentials, the most important first. */
   ownStatements(): readonly Statement[]
-  /** Revocations by which a node that says hello is no member. */
+  /** The revocations that keep this node from joining. */
   takenBack(id: NodeId): readonly Statement[]
-  /** Of another member, which is to be asked instead of us where many come. */
+  /** The record of a member to refer the node to during a burst of joins. */
   recordOfAnother(id: NodeId): readonly Statement[]
-  /** A hello that is genuine: its record, and all it brings. */
+  /** Called for an authenticated hello, with the sender's record and all its statements. */
   met(record: RecordStatement, statements: readonly Statement[], isAnswer: boolean): void
   beaconHeard(id: NodeId): void
 }
 
-/** What an answer says that a question does not. */
+/** The extra inputs for building the answer to a hello. */
 interface Answer {
-  /** Of who has asked. */
+  /** The requester's salt. */
   readonly salt: Uint8Array
-  /** What has come with the question, and need not be told. */
+  /** The statements in the request, which need not be sent back. */
   readonly brought: readonly Statement[]
-  /** What who asked must know first: what is against it, or its own newer record. */
+  /** Sent with priority: revocations that affect the requester, or a newer record of its own. */
   readonly besides: readonly Statement[]
-  /** Whom it may ask instead of us, which helps a newcomer more than our receipts. */
+  /** A referral to another member, which is more useful to a newcomer than our receipts. */
   readonly another: readonly Statement[]
 }
 
-/** Members that answer one beacon of a node that is new to all of them. */
+/** The expected number of members that answer a new node's beacon. */
 const ANSWERERS = 8
-/** They do so within this time, in which one of them may already have told the others. */
+/** Answers are jittered over this time, so that gossip from the first can cancel the others. */
 const ANSWER_WITHIN_MS = 60
 const NO_ECHO = new Uint8Array(16)
 
@@ -75,14 +74,14 @@ export class Handshake {
     this.#port = port
   }
 
-  /** `asksAnswer`: whoever gets it is to say hello, whatever it thinks of us. */
+  /** `asksAnswer`: the receiver must send a hello, even if it already knows us. */
   beacon(asksAnswer: boolean): Uint8Array {
     const { id, boot, addresses } = this.#self
     const message: BeaconMessage = { type: 'beacon', asksAnswer, nodeId: id, boot, addresses }
     return this.#discovery.seal(encodeMessages([message]))
   }
 
-  /** Says hello to an address, or answers who has asked. */
+  /** Sends a hello request, or an answer if `answer` is given. */
   hello(to: Address, answer?: Answer): void {
     const message: HandshakeMessage = {
       type: 'hello',
@@ -108,10 +107,10 @@ export class Handshake {
 
   #beacon(message: BeaconMessage, from: Address): void {
     const { nodeId, boot, addresses, asksAnswer } = message
-    // Our own comes back from some networks; from elsewhere it is another's with our identity.
+    // Some networks echo our beacon. Our id from another address means a duplicate identity.
     if (nodeId === this.#self.id && this.#port.isOurs(from)) return
     if (this.#port.isRevoked(nodeId)) return this.#runtime.ignore('revoked')
-    // Who sends a captured beacon again from elsewhere gets nothing.
+    // Ignore a captured beacon that is replayed from another address.
     if (!isAmong(from, addresses)) return this.#runtime.ignore('other source')
     if (!asksAnswer) this.#port.beaconHeard(nodeId)
     const isNew = (): boolean => {
@@ -135,11 +134,12 @@ export class Handshake {
     const ours = record as RecordStatement
     const held = this.#roster.get(ours.body.nodeId)
     const known = held?.record.body.boot ?? -1
-    // A disk that was rolled back: the node learns what others have of it, and starts above.
+    // After a disk rollback, the node needs our newer record of it to raise its boot counter.
     const isBehind = held !== undefined && compareRecords(ours, held.record) < 0
     this.#port.met(ours, message.statements, message.isAnswer)
-    // Whose process is held to be an earlier one may have missed all who told it so. One of two
-    // with one identity stays behind the other, and would be told without end.
+    // Reply unasked to a process that appears superseded, since it may have missed earlier replies.
+    // But not in an identity conflict: one side always stays behind, so the replies would never
+    // end.
     const isOther = isBehind && Buffer.compare(salt, held.record.body.salt) !== 0
     const isEarlier = isOther && ours.body.status !== 'conflict'
     if (!message.wantsAnswer && !isEarlier) return
@@ -168,8 +168,8 @@ export class Handshake {
   }
 
   /**
-   * Only to a place that the record names, so that whoever sends a captured hello again before its
-   * sender is heard gets nothing; see docs/reference/protocol/joining.md.
+   * Replies only to an address in the record, so that an attacker gets nothing even if a replayed
+   * hello arrives before the original; see docs/reference/protocol/joining.md.
    */
   #answerTo(record: RecordStatement, from: Address, knownBoot: number): Address | undefined {
     const { addresses, boot } = record.body
@@ -177,7 +177,7 @@ export class Handshake {
     return boot >= knownBoot ? addresses[0] : undefined
   }
 
-  /** Our record and what shows that we are a member, as much as a datagram holds. */
+  /** Our record and as many of the other statements as fit in a datagram, by priority. */
   #fitting({ brought = [], besides = [], another = [] }: Partial<Answer> = {}): Statement[] {
     const has = new Set(brought.map(({ digest }) => digest))
     const own = this.#port.ownStatements().filter(({ digest }) => !has.has(digest))

@@ -1,12 +1,11 @@
-// Receipts that came before what shows that they count: the papers of who signed them, or the
-// certificate that they name. A newcomer is told of a whole cluster in any order, and would have to
-// be told twice. Not looked at, so bounded. Not here: when they count
-// (cluster/identity/trust/trust-store.ts).
+// Buffers receipts that arrive before their signer's credentials or the certificate that they name.
+// A newcomer receives the cluster's statements in any order, and would otherwise fetch them twice.
+// The receipts are unverified, so the buffer is bounded.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { ReceiptStatement, RecordStatement } from '../../protocol/statement.ts'
 import { EARLY_MOST } from '../state/config.ts'
 
-/** A receipt, and who told it. */
+/** A receipt and its sender. */
 export interface Early {
   readonly receipt: ReceiptStatement
   readonly from: RecordStatement
@@ -15,14 +14,14 @@ export interface Early {
 export class EarlyReceipts {
   /** By digest, the oldest first. */
   readonly #early = new Map<string, Early>()
-  /** Of each node the digests of those that wait for news of it. */
+  /** For each node, the digests of the receipts that wait for a statement about it. */
   readonly #waiting = new Map<NodeId, Set<string>>()
 
   get size(): number {
     return this.#early.size
   }
 
-  /** Keeps one until something is new about its acceptor or the node that it accepts. */
+  /** Buffers a receipt until a statement arrives about its acceptor or its node. */
   add(receipt: ReceiptStatement, from: RecordStatement): void {
     const { digest } = receipt
     if (this.#early.has(digest)) return
@@ -38,14 +37,14 @@ export class EarlyReceipts {
     }
   }
 
-  /** What waits for news of a node, which are there now. */
+  /** Removes and returns the receipts that wait for this node. */
   take(id: NodeId): Early[] {
     const taken = [...(this.#waiting.get(id) ?? [])].flatMap((one) => this.#early.get(one) ?? [])
     for (const { receipt } of taken) this.#remove(receipt)
     return taken
   }
 
-  /** Digests of the certificates of a node that those name which wait. */
+  /** The digests of the node's certificates that buffered receipts name. */
   certificates(id: NodeId): string[] {
     const waiting = [...(this.#waiting.get(id) ?? [])].flatMap((one) => this.#early.get(one) ?? [])
     return waiting.flatMap(({ receipt: { body } }) => (body.nodeId === id ? body.certificate : []))

@@ -1,19 +1,18 @@
-// Contacts that nothing else would make: the dead, who may only be on the other side of a split,
-// hints of the seed, and members remembered from before a restart. For ever, at a bounded rate for
-// the whole cluster; a beacon to one address is enough, as who hears it answers by a hello. Not
-// here: beacons to all (beacons.ts).
+// Heals partitions by contacting dead members, the seed's hints and the addresses cached before a
+// restart. It never stops, and its rate is bounded for the whole cluster. A unicast beacon is
+// enough, because the receiver answers with a hello.
 import { type Address, addressKey } from '../../protocol/encoding/address.ts'
 import type { BurstMode } from '../state/burst-mode.ts'
 import { BEAT_EARLY_MS, HEAL_CONTACTS, HEAL_INTERVAL_MS, NEWCOMER_ROUNDS } from '../state/config.ts'
 import { addressOf, isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 
-/** Of the dead so many are remembered before the living: some of the other half of a split. */
+/** This many dead members are cached ahead of live ones: they may be across a partition. */
 const DEAD_FIRST = 16
 
 /**
- * Where to look for members after a restart, the most useful first. A power cut may come while the
- * cluster is split, and then nobody else remembers the other half.
+ * The addresses to try after a restart, the most useful first. Includes dead members, because after
+ * a power cut during a partition no other record of the far side remains.
  */
 export function addressesOfMembers(roster: MemberTable): Address[] {
   const dead = [...roster.all()].filter(
@@ -38,7 +37,7 @@ export class Reconnector {
   readonly #port: ReconnectorPort
   readonly #hints: readonly Address[]
   #turn = 0
-  /** Since the start, or since other links are there. */
+  /** Rounds since the start or the last change of links. */
   #rounds = 0
 
   constructor(
@@ -60,22 +59,22 @@ export class Reconnector {
     agenda.set('heal', moment.nowMs + dice.below(HEAL_INTERVAL_MS), () => this.#round())
   }
 
-  /** See Prober.beat, which comes first. */
+  /** Like Prober.beat, which must be called first. */
   beat(): void {
     const { agenda, moment } = this.#runtime
     if (agenda.isDueBy('heal', moment.nowMs + BEAT_EARLY_MS)) this.#round()
   }
 
-  /** A cable was plugged in, perhaps. */
+  /** Restarts the backoff, because a cable may have been plugged in. */
   linksChanged(): void {
     this.#rounds = 0
   }
 
   #round(): void {
     const { agenda, dice, moment } = this.#runtime
-    // Where many come, and all have much to do, nobody waits for who was lost.
+    // Slow down during a burst, when members are busy and reconnecting is not urgent.
     const nextMs = moment.nowMs + HEAL_INTERVAL_MS * this.#storm.periods
-    // In one waking with the next probe, where that is about then.
+    // Share a wakeup with the next probe if it is due at about the same time.
     const probeMs = agenda.dueMs('probe') ?? nextMs
     const isNear = Math.abs(probeMs - nextMs) <= HEAL_INTERVAL_MS / 2
     agenda.set('heal', isNear ? probeMs : nextMs, () => this.#round())
@@ -88,9 +87,9 @@ export class Reconnector {
   }
 
   /**
-   * Ever later, as a machine that a whole room has for a hint is behind, and each question stands
-   * before those of others. By a hello and a beacon in turn: the one is answered at once, the other
-   * also by who does not know that it is at that address.
+   * Backs off exponentially, because many new nodes may share one hint and overload it. Alternates
+   * hellos and beacons: a hello is answered at once, while a beacon also works if the receiver does
+   * not know that the address is its own.
    */
   #askHint(): void {
     const doublings = Math.log2(this.#rounds)
@@ -101,7 +100,7 @@ export class Reconnector {
     else this.#port.beacon(address)
   }
 
-  /** Where somebody might be who is not with us. */
+  /** The addresses of dead members, and the hints that match no live member. */
   #addresses(): Address[] {
     const living = new Set<string>()
     const addresses: Address[] = []

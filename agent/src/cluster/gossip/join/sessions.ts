@@ -1,6 +1,5 @@
-// Sealing between two processes: pair keys, the counter of all we send, windows of what each peer
-// has sent. Not here: who may speak (cluster/gossip/dispatch.ts) and what is said
-// (cluster/protocol/message.ts).
+// Encrypted sessions between two processes: pair keys, our send counter, and a replay window for
+// each peer.
 
 import { ReplayWindow } from '../../protocol/crypto/replay-window.ts'
 import type { Suite } from '../../protocol/crypto/suite.ts'
@@ -14,7 +13,6 @@ import type { Ignored } from '../state/types.ts'
 
 const COUNTER_LIMIT = 2 ** 32 - 1
 
-/** What a node seals with. */
 export interface OwnKeys {
   readonly clusterId: Uint8Array
   readonly nodeId: NodeId
@@ -23,7 +21,7 @@ export interface OwnKeys {
   readonly tagKey: Uint8Array
 }
 
-/** An epoch of what a peer sends us. */
+/** The receive state for one epoch of a peer. */
 interface Inward {
   readonly key: Uint8Array
   readonly window: ReplayWindow
@@ -32,7 +30,7 @@ interface Inward {
 interface Session {
   /** The peer's process: its salt, in hexadecimal. */
   readonly salt: string
-  /** What X25519 gave; undefined until it is needed, and when the peer's key is none. */
+  /** The X25519 shared secret. Undefined until first use, or if the peer's key is invalid. */
   agreed: Uint8Array | undefined
   outward: { readonly epoch: number; readonly key: Uint8Array } | undefined
   readonly inward: Map<number, Inward>
@@ -44,9 +42,7 @@ export class Sessions {
   readonly #own: OwnKeys
   readonly #suite: Suite
   readonly #sessions = new Map<NodeId, Session>()
-  /**
-   * One counter for all receivers: no nonce can come twice under any key, whatever is forgotten.
-   */
+  /** One counter for all peers, so that no nonce repeats even if a session is recreated. */
   #epoch = 0
   #counter = 0
   #epochSinceMs: number
@@ -57,7 +53,7 @@ export class Sessions {
     this.#epochSinceMs = nowMs
   }
 
-  /** A datagram for the process that made this record; undefined when its key is none. */
+  /** Encrypts a datagram for the record's process. Returns undefined if its key is invalid. */
   seal(record: RecordStatement, plain: Uint8Array, nowMs: number) {
     if (this.#counter >= COUNTER_LIMIT || nowMs - this.#epochSinceMs >= EPOCH_MS) {
       this.#epoch++
@@ -79,7 +75,7 @@ export class Sessions {
     return sealDatagram(header, session.outward.key, this.#own.tagKey, plain, this.#suite)
   }
 
-  /** What the process of this record sealed; a reason when it was seen before or is not its own. */
+  /** Decrypts a datagram from the record's process, or returns the reason for rejecting it. */
   open(record: RecordStatement, opened: Opened, nowMs: number): Uint8Array | Ignored {
     const { header } = opened
     if (header.form !== 'pair') return 'form'
@@ -97,7 +93,6 @@ export class Sessions {
     return this.#sessions.size
   }
 
-  /** Nobody is held under this name any more. */
   forget(id: NodeId): void {
     this.#sessions.delete(id)
   }
@@ -119,7 +114,9 @@ export class Sessions {
     return made
   }
 
-  /** The epoch that is held, or a key to try a newer one with: who slept may have missed some. */
+  /**
+   * A known epoch's state, or a trial key for any later epoch: a suspended node may miss several.
+   */
   #inward(session: Session, record: RecordStatement, epoch: number, nowMs: number) {
     const held = session.inward.get(epoch)
     if (held !== undefined) {

@@ -1,6 +1,6 @@
-// Repair: two members whose views differ find out in three steps where, and give each other what is
-// missing: sums of 16 buckets, the ids and versions of a bucket that differs, the statements. News
-// that were lost, splits and joins end here. Not here: news on their way (broadcast.ts).
+// Anti-entropy repairs lost broadcasts, partitions and joins. Two members whose views differ
+// exchange the checksums of 16 buckets, then the ids and versions in the buckets that differ, then
+// the missing statements.
 import type { NodeId, ShortId } from '../../protocol/encoding/node-id.ts'
 import {
   BUCKETS,
@@ -37,13 +37,13 @@ import type { ReplyBudget } from './reply-budget.ts'
 type Ids = Extract<Message, { type: 'ids' }>
 
 const LAST = 'ffffffffffffffff'
-/** Ids told of in one answer, by whole buckets, and at least one bucket. */
+/** The limit on ids per reply. A reply has whole buckets only, and at least one. */
 const IDS_AT_ONCE = 256
-/** Lists that are looked at in one datagram: no bucket has more than two pieces there. */
+/** The limit on `ids` messages handled per datagram, which has at most two for each bucket. */
 const LISTS_MOST = 2 * BUCKETS
-/** Who lacks so much goes on comparing at once. */
+/** A node that lacks this many entries keeps syncing without backoff. */
 const MUCH = 16
-/** What was given is judged, and taken, within this time. */
+/** The time allowed for validating and merging received statements. */
 const TAKEN_MS = 350
 
 interface Parts {
@@ -60,20 +60,20 @@ interface Parts {
 export class Sync {
   readonly #parts: Parts
   #changedMs = Number.NEGATIVE_INFINITY
-  /** When what changes now began to. */
+  /** When the current run of changes began. */
   #changingMs = Number.NEGATIVE_INFINITY
   #askedMs = Number.NEGATIVE_INFINITY
-  /** With whom we compare, until our views are equal, and how long we wait before the next time. */
+  /** The peer that we sync with until our views are equal. #againMs is the delay between rounds. */
   #partner: NodeId | undefined
   #againMs = SYNC_AGAIN_MS
   /** How long the last answer took. */
   #answerMs = Number.POSITIVE_INFINITY
   #isAnswered = false
-  /** Who was asked for statements, and whether any have come. */
+  /** The peer that we requested statements from, and whether any have arrived. */
   #asked: { readonly id: NodeId; hasGiven: boolean } | undefined
-  /** At the last time much was missing here. */
+  /** Whether the last round found at least MUCH entries missing. */
   #isMuch = false
-  /** With whom we catch up since we started, and when that ends, once it does. */
+  /** The peers of our initial sync. Its end time is infinite until we have caught up. */
   readonly #caughtUpFrom = new Set<NodeId>()
   #catchUpEndMs = Number.POSITIVE_INFINITY
 
@@ -85,7 +85,7 @@ export class Sync {
     return this.#parts.roster.sums.total ^ this.#parts.holdings.sums.total
   }
 
-  /** Something that the view is made of has changed. */
+  /** Call whenever the state covered by the view checksum changes. */
   changed(): void {
     const { nowMs } = this.#parts.runtime.moment
     if (nowMs - this.#changedMs >= SYNC_AFTER_MS) this.#changingMs = nowMs
@@ -94,7 +94,7 @@ export class Sync {
     if (!runtime.agenda.has('quiet') && storm.isOn()) this.#lookWhenQuiet()
   }
 
-  /** Who hears nothing new for a while in a storm compares: the others may be done. */
+  /** Syncs when updates pause during a burst, because the peers may have stopped broadcasting. */
   #lookWhenQuiet(): void {
     const { roster, runtime, storm } = this.#parts
     const { agenda, dice, moment } = runtime
@@ -104,7 +104,7 @@ export class Sync {
     if (other !== undefined) this.begin(other)
   }
 
-  /** A member has told its view. */
+  /** Handles the view checksum in a member's ping or ack. */
   compare(member: Member, view: bigint): void {
     if (view === this.view()) return
     const { agenda, moment } = this.#parts.runtime
@@ -115,24 +115,24 @@ export class Sync {
       return
     }
     if (nowMs - this.#askedMs < SYNC_INTERVAL_MS || agenda.has('compare')) return
-    // The news by which we differ may be on their way.
+    // Wait first, because the broadcast that explains the difference may be in transit.
     agenda.set('compare', nowMs + SYNC_DIFFERS_MS, () => {
       if (this.#changedMs < nowMs) this.begin(member)
     })
   }
 
-  /** Compares now: with who has just been met, or is known to differ. */
+  /** Starts a sync now, with a new peer or one whose view is known to differ. */
   begin(member: Member): void {
     this.#againMs = SYNC_AGAIN_MS
     this.#ask(member)
   }
 
-  /** What this member tells is new to us alone. */
+  /** Whether this member's statements are part of our initial sync, and so new only to us. */
   catchesUpWith(id: NodeId): boolean {
     return this.#caughtUpFrom.has(id) && this.#parts.runtime.moment.nowMs < this.#catchUpEndMs
   }
 
-  /** Statements came: the comparison goes on a while after the last of what we wait for. */
+  /** Call when statements arrive. Schedules the next round for shortly after the last of them. */
   gave(from: Member): void {
     if (this.#asked?.id !== from.id) return
     this.#asked.hasGiven = true
@@ -142,7 +142,7 @@ export class Sync {
 
   #ask(member: Member): void {
     const { nowMs } = this.#parts.runtime.moment
-    // Who has not answered yet may be short of time.
+    // Count an unanswered request as a slow answer, because the peer may be overloaded.
     if (!this.#isAnswered) this.#answerMs = Math.max(this.#answerMs, nowMs - this.#askedMs)
     this.#isAnswered = false
     this.#askedMs = nowMs
@@ -171,8 +171,8 @@ export class Sync {
   }
 
   /**
-   * The other's ids of buckets: asks for what differs, gives what the other lacks. Who has just
-   * come gives nothing: what it lacks has told others of it already.
+   * Handles a peer's id lists: pulls the entries that differ, and pushes ours. A newcomer that is
+   * far behind pushes nothing, because its first contact has already announced it.
    */
   ids(from: Member, lists: readonly Ids[]): void {
     const differing = lists.slice(0, LISTS_MOST).map((list) => this.#differing(list))
@@ -207,13 +207,13 @@ export class Sync {
   #differing({ bucket, ids, hasBefore, hasMore }: Ids) {
     const theirs = new Map(ids.map(({ short, version }) => [short, version]))
     const own = this.#versions(bucket)
-    // What they have and we do not is a member that we have forgotten already.
+    // Ignore a difference that is only the record of a member that we have forgotten.
     const isSame = (short: ShortId): boolean => {
       const word = ((own.get(short) ?? 0) ^ (theirs.get(short) ?? 0)) >>> 0
       return word === 0 || this.#parts.graves.isOf(short, word)
     }
     const wanted = [...theirs.keys()].filter((short) => !isSame(short))
-    // A piece of a list tells nothing about what lies beyond its ends.
+    // A partial list says nothing about ids outside its range.
     const first = hasBefore ? (ids[0]?.short ?? '') : ''
     const last = hasMore ? (ids.at(-1)?.short ?? '') : LAST
     const given = [...own.keys()].filter(
@@ -223,8 +223,8 @@ export class Sync {
   }
 
   /**
-   * Once what we have asked for is there, or has not come. When little is missing the next time is
-   * ever later, as the rest may be on its way.
+   * Schedules the next round for when the requested statements have arrived or timed out. Backs off
+   * if little is missing, because the rest may be in transit.
    */
   #goOn(id: NodeId, isMuch: boolean, isAsked: boolean): void {
     if (!isMuch) this.#againMs = this.#laterMs()
@@ -238,7 +238,7 @@ export class Sync {
     return this.#parts.storm.isOn() ? Math.max(laterMs, this.#restMs()) : laterMs
   }
 
-  /** While news keep coming views are compared after this time. */
+  /** The interval between syncs while updates keep arriving. */
   #restMs(): number {
     const { pace, roster, storm } = this.#parts
     const members = roster.count()
@@ -251,12 +251,12 @@ export class Sync {
   #againAfter(delayMs: number): void {
     const { agenda, dice, moment } = this.#parts.runtime
     agenda.set('sync again', moment.nowMs + delayMs, () => {
-      // Views that differ and do not change are compared when members tell them.
+      // Stop once our view is stable. Pings and acks will reveal any remaining difference.
       const sinceMs = this.#parts.runtime.moment.nowMs - this.#changedMs
       if (sinceMs > 2 * syncLatestMs(this.#parts.roster.count())) return this.#end()
       const partner =
         this.#partner === undefined ? undefined : this.#parts.roster.get(this.#partner)
-      // The other half of a split knows what our own half does not. All have what a newcomer lacks.
+      // After a partition only the far side has what we lack, so stay. A newcomer can ask anyone.
       const stays = this.#isMuch && this.#hasCaughtUp() && this.#asked?.hasGiven !== false
       const [other] = stays ? [] : dice.pick(this.#parts.roster.living(), 1)
       const next = other ?? partner
@@ -264,7 +264,6 @@ export class Sync {
     })
   }
 
-  /** What the partner tells from now on is news like any other. */
   #end(): void {
     this.#partner = undefined
     this.#asked = undefined
@@ -278,7 +277,7 @@ export class Sync {
     for (const short of ids) yield* this.#statements(short)
   }
 
-  /** All about one subject: what admits it, its record, and why it is held dead. */
+  /** All statements about a subject: its credentials, its record and any accusations. */
   #statements(short: ShortId): Statement[] {
     const member = this.#parts.roster.byShort(short)
     const admission = [...this.#parts.holdings.about(short)]
@@ -286,7 +285,7 @@ export class Sync {
     return [...admission, member.record, ...this.#parts.suspicions.against(member)]
   }
 
-  /** All ids of a bucket; each piece but the first begins with the end of the one before. */
+  /** Splits a bucket's ids into messages. Each repeats the last id of the previous one. */
   #pieces(bucket: number): Ids[] {
     const ids = [...this.#versions(bucket)]
       .map(([short, version]) => ({ short, version }))

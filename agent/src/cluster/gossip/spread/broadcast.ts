@@ -1,7 +1,6 @@
-// News on their way through the cluster: each statement that is new here is told to a few members
-// at once, again soon after, and then at intervals, a bounded number of times. One place for each
-// subject and kind, so that the queue is bounded by the members and the newest word wins. Not here:
-// what is new (cluster/gossip/merge.ts), and repair of what was missed (anti-entropy.ts).
+// Gossip dissemination. Each new statement is sent to a few members at once, again soon after, and
+// then at intervals, a bounded number of times. The queue has one slot per subject and kind, so the
+// cluster's size bounds it and a newer statement replaces an older one.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { Statement } from '../../protocol/statement.ts'
 import type { BurstMode } from '../state/burst-mode.ts'
@@ -20,7 +19,7 @@ import type { Member, MemberTable } from '../state/member-table.ts'
 import { packed } from '../state/packing.ts'
 import type { Runtime } from '../state/runtime.ts'
 
-/** `urgent` waits never, `usual` in a storm, and `idle` always, for others to go along with. */
+/** When a statement waits to be batched: `urgent` never, `usual` in a burst, `idle` always. */
 export type BroadcastPriority = 'urgent' | 'usual' | 'idle'
 
 interface Rumour {
@@ -29,13 +28,13 @@ interface Rumour {
   sent: number
   rounds: number
   dueMs: number
-  /** Members that told us. */
+  /** The members that sent it to us. */
   readonly heardFrom: Set<NodeId>
-  /** How often we told a member: a datagram may be lost, so once more is better than not at all. */
+  /** How often it was sent to each member. Repeats are allowed, because datagrams get lost. */
   readonly sentTo: Map<NodeId, number>
 }
 
-/** What ends rights or comes from an operator reaches all as fast in a storm as ever. */
+/** Revocations and other operator commands are not slowed down by a burst. */
 const URGENT: ReadonlySet<Statement['kind']> = new Set([
   'revocation',
   'rotation',
@@ -43,7 +42,7 @@ const URGENT: ReadonlySet<Statement['kind']> = new Set([
   'config',
 ])
 
-/** What follows other news in its own time is no storm, however much it is. */
+/** These kinds follow other updates after a delay, so they do not count towards a burst. */
 const QUIET: ReadonlySet<Statement['kind']> = new Set(['accusation', 'receipt'])
 
 /** Datagrams for one member in one round; the rest waits for the next. */
@@ -65,7 +64,7 @@ export class Broadcasts {
     return this.#rumours.size
   }
 
-  /** Spreads a statement that is new here; `from` has it already. */
+  /** Queues a new statement for broadcast to members other than `from`. */
   add(statement: Statement, from?: NodeId, haste = hasteOf(statement)): void {
     const slot = slotOf(statement)
     if (!QUIET.has(statement.kind)) this.#storm.note(slot)
@@ -83,13 +82,13 @@ export class Broadcasts {
     this.#schedule(rumour.dueMs)
   }
 
-  /** Somebody told us what we know: it need not be told. */
+  /** Notes that `from` has the statement, so that we need not send it there. */
   heard(statement: Statement, from: NodeId): void {
     const rumour = this.#rumours.get(slotOf(statement))
     if (rumour?.statement.digest === statement.digest) rumour.heardFrom.add(from)
   }
 
-  /** A round at this time, unless one is to come before. */
+  /** Schedules a round, unless an earlier one is scheduled. */
   #schedule(atMs: number): void {
     const { agenda } = this.#runtime
     const nextMs = agenda.dueMs('spread')
@@ -99,7 +98,7 @@ export class Broadcasts {
   #round(): void {
     const { nowMs } = this.#runtime.moment
     this.#dropKnown()
-    // What is due a moment later goes along: one datagram instead of two.
+    // Include broadcasts that are due within 5 ms, to save a datagram.
     const due = [...this.#rumours.values()].filter(({ dueMs }) => dueMs <= nowMs + 5)
     for (const target of this.#targets(due)) this.#tell(target, due)
     const limit = spreadLimit(this.#roster.count())
@@ -118,7 +117,7 @@ export class Broadcasts {
     if (nextMs < Number.POSITIVE_INFINITY) this.#schedule(nextMs)
   }
 
-  /** What many know is found by comparing, so that the rest are told it once. */
+  /** Drops widely known statements. Anti-entropy delivers them to the rest without duplicates. */
   #dropKnown(): void {
     for (const [slot, rumour] of this.#rumours) {
       if (this.#isKnown(rumour)) this.#rumours.delete(slot)
@@ -126,8 +125,9 @@ export class Broadcasts {
   }
 
   /**
-   * Many know what may wait when so many have told us. In a storm nobody tells on what another has
-   * told it, but where few are there, and receipts: others would sign as well.
+   * A statement that may wait is widely known once KNOWN_FROM members have sent it to us. In a
+   * burst one sender is enough, so nothing is relayed. The exceptions are small clusters, and
+   * receipts, which other members would otherwise sign again.
    */
   #isKnown(rumour: Rumour): boolean {
     const areMany = this.#roster.count() > BURST_FEW
@@ -135,7 +135,7 @@ export class Broadcasts {
     return this.#mayWait(rumour) && rumour.heardFrom.size >= (isToldOnce ? 1 : KNOWN_FROM)
   }
 
-  /** Some wait a little for others, so that datagrams are full. */
+  /** Rounds the due time up to a batch boundary if the statement may wait, to fill datagrams. */
   #together(rumour: Rumour, dueMs: number): number {
     return this.#mayWait(rumour) ? Math.ceil(dueMs / STEP_MS) * STEP_MS : dueMs
   }
@@ -144,7 +144,7 @@ export class Broadcasts {
     return haste === 'idle' || (haste === 'usual' && this.#storm.isOn())
   }
 
-  /** Members that may lack the first of the news, the least told first; others fill up. */
+  /** Picks random targets, preferring those that may lack the first statement and got it least. */
   #targets(due: readonly Rumour[]): Member[] {
     const living = this.#roster.living()
     const { dice } = this.#runtime
@@ -174,13 +174,13 @@ export class Broadcasts {
   }
 }
 
-/** Nobody waits for a receipt, as whoever hears of a node looks at its papers itself. */
+/** Receipts are not urgent, because each member can check a node's credentials itself. */
 function hasteOf({ kind }: Statement): BroadcastPriority {
   if (kind === 'receipt') return 'idle'
   return URGENT.has(kind) ? 'urgent' : 'usual'
 }
 
-/** What a newer statement takes the place of. */
+/** The queue slot. A statement replaces an older one in the same slot. */
 function slotOf(statement: Statement): string {
   if (statement.kind === 'record') return `record ${statement.body.nodeId}`
   if (statement.kind === 'accusation') {

@@ -1,6 +1,6 @@
-// What is too large for a record: details, named by their digest and fetched in pieces from whoever
-// made them, one after the other, so that joining nodes do not drown a member in questions. Not
-// here: what details say.
+// Fetches members' details, which are too large for a record. A record gives their digest, and they
+// are fetched from their owner in chunks. One request is outstanding at a time, so that joining
+// nodes do not flood a member.
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
@@ -13,11 +13,11 @@ import type { ReplyBudget } from './reply-budget.ts'
 const TRY_MS = 500
 const TRIES_MOST = 5
 /**
- * Tries for a whole blob, for each of its parts besides those of one: at 25 % loss 1.8 are needed.
- * Who answers slowly on purpose keeps the others waiting no longer: 18.5 s for the largest.
+ * A blob's deadline allows TRIES_MOST attempts plus this many per chunk. At 25 % loss a chunk needs
+ * 1.8. A deliberately slow member can block the queue for at most 18.5 s.
  */
 const TRIES_OF_PART = 2
-/** A member whose blob did not come is asked again after this. */
+/** The delay before a failed fetch is retried. */
 const AGAIN_MS = 30_000
 
 interface Fetching {
@@ -35,7 +35,7 @@ export class DetailsFetcher {
   readonly #answers: ReplyBudget
   readonly #roster: MemberTable
   readonly #onBlob: (id: NodeId) => void
-  /** The newest of each member, and our own. */
+  /** The latest details of each member, including this node. */
   readonly #held = new Map<NodeId, { digest: string; bytes: Uint8Array }>()
   readonly #wanted = new Set<NodeId>()
   #fetching: Fetching | undefined
@@ -52,7 +52,7 @@ export class DetailsFetcher {
     this.#onBlob = onBlob
   }
 
-  /** Ours; its name goes into our record. */
+  /** Stores our own details, and returns the reference to put in our record. */
   setOwn(self: NodeId, bytes: Uint8Array): BlobName {
     if (bytes.length > DETAILS_MOST_BYTES) throw new Error(`a blob has ${bytes.length} bytes`)
     const digest = blobDigest(bytes, this.#runtime.suite)
@@ -60,29 +60,29 @@ export class DetailsFetcher {
     return { digest, size: bytes.length }
   }
 
-  /** The blob that a member's record names, when it is here. */
+  /** The details that the member's record refers to, if they have been fetched. */
   of(member: Member): Uint8Array | undefined {
     const held = this.#held.get(member.id)
     return held?.digest === member.record.body.details?.digest ? held?.bytes : undefined
   }
 
-  /** The same, or the one before while the new one is on its way. */
+  /** Like `of`, but returns the previous details while new ones are being fetched. */
   latestOf(member: Member): Uint8Array | undefined {
     return member.record.body.details === undefined ? undefined : this.#held.get(member.id)?.bytes
   }
 
-  /** A record may name a blob that is not here. */
+  /** Queues a fetch if the member's record refers to details that we lack. */
   noticed(member: Member): void {
     const { details } = member.record.body
     if (member.isSelf || details === undefined) return
     if (this.#held.get(member.id)?.digest !== details.digest) this.#wanted.add(member.id)
-    // A member serves only its newest details, and all others would wait for these to time out.
+    // Abort an outdated fetch: the member no longer serves it, and it would block the queue.
     const fetching = this.#fetching
     if (fetching?.member === member && fetching.digest !== details.digest) this.#end(fetching)
     else this.#next()
   }
 
-  /** Machines of one kind have the same details: false when nobody's are those wanted. */
+  /** Reuses another member's details with the same digest, as identical machines may have. */
   #takeFromOther(id: NodeId, wanted: string): boolean {
     const same = [...this.#held.values()].find(({ digest }) => digest === wanted)
     if (same === undefined) return false
@@ -95,7 +95,7 @@ export class DetailsFetcher {
     this.#wanted.delete(id)
   }
 
-  /** A member asks for a piece. */
+  /** Serves one chunk. */
   get(from: Member, digest: string, offset: number): void {
     for (const held of this.#held.values()) {
       if (held.digest !== digest || offset >= Math.max(held.bytes.length, 1)) continue
@@ -109,7 +109,7 @@ export class DetailsFetcher {
     const fetching = this.#fetching
     if (fetching?.member !== from || fetching.digest !== digest) return
     if (fetching.offset !== offset) return
-    // Bytes given one by one would hold up what others have to tell.
+    // Require full chunks, or a member could block the queue by sending one byte at a time.
     const wanted = Math.min(BLOB_PART_MOST_BYTES, fetching.size - offset)
     if (bytes.length !== wanted) return this.#runtime.ignore('malformed')
     fetching.parts.push(bytes)

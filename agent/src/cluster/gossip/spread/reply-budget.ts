@@ -1,7 +1,6 @@
-// Answers to members that ask. A small question may be answered by many datagrams, sent to where
-// the member says that it is, so each has a budget: one that asks again and again costs a bounded
-// part of our time, and of a link that may be another's. Not here: what is answered
-// (anti-entropy.ts).
+// A token bucket per member for replies. A small request can cause many datagrams to an address
+// that the member chooses. The budget bounds both our work and the traffic that a member can direct
+// at a third party.
 import type { Message } from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
 import { ANSWER_DATAGRAMS_MOST, ANSWERS_REFILL_MS, answersMost } from '../state/config.ts'
@@ -10,7 +9,7 @@ import { packed } from '../state/packing.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { StatementStore } from '../state/statement-store.ts'
 
-/** What a member has left of its budget at a moment, in datagrams; time fills it up again. */
+/** The datagrams left at `atMs`. The budget refills over time. */
 interface Budget {
   readonly left: number
   readonly atMs: number
@@ -20,7 +19,7 @@ export class ReplyBudget {
   readonly #runtime: Runtime
   readonly #roster: MemberTable
   readonly #holdings: StatementStore
-  /** Of members that have asked; each is gone with its member. */
+  /** Weak, so that a budget disappears with its member. */
   readonly #budgets = new WeakMap<Member, Budget>()
 
   constructor(runtime: Runtime, roster: MemberTable, holdings: StatementStore) {
@@ -29,14 +28,14 @@ export class ReplyBudget {
     this.#holdings = holdings
   }
 
-  /** Of these as many as one question is answered by and the budget has room for. */
+  /** Sends as many of the statements as the budget and the limit per reply allow. */
   giveStatements(to: Member, statements: Iterable<Statement>): void {
     this.give(to, (most) =>
       packed(statements, most).map((batch) => [{ type: 'statements', statements: batch }]),
     )
   }
 
-  /** `make` gives the messages of each datagram, of so many at most. */
+  /** `make` returns the messages of each datagram, for at most `datagramsMost` datagrams. */
   give(to: Member, make: (datagramsMost: number) => readonly (readonly Message[])[]): void {
     const { nowMs } = this.#runtime.moment
     const left = this.#leftOf(to, nowMs)

@@ -1,5 +1,5 @@
-// Whether very much is new here, as when a whole room is switched on: then news go in steps, papers
-// that can wait do so, and answers may take longer. Not here: what each part does about it.
+// Detects a burst of updates, as when a room of machines is switched on. During a burst, broadcasts
+// are batched, receipts are deferred and timeouts are longer.
 import {
   AFTER_BURST_MS,
   BURST_FAST_MOST,
@@ -13,23 +13,23 @@ import {
 import type { MemberTable } from './member-table.ts'
 import type { Runtime } from './runtime.ts'
 
-/** Twice as many as make a storm among most members. */
+/** More than twice the burst threshold of the largest cluster. */
 const NOTED_MOST = 2048
 
 export class BurstMode {
   readonly #runtime: Runtime
   readonly #roster: MemberTable
-  /** When the newest were noted, enough of them to tell a storm. */
+  /** The times of the most recent updates. */
   readonly #newestMs: number[] = []
-  /** When the first came of those that came one after another, and for how long they keep us busy. */
+  /** When the current run of updates began. Peers count as busy with it until #busyUntilMs. */
   #firstMs = Number.NEGATIVE_INFINITY
   #busyUntilMs = Number.NEGATIVE_INFINITY
   #lastMs = Number.NEGATIVE_INFINITY
-  /** When it last had all that makes a storm. */
+  /** When the full burst threshold was last reached. */
   #wholeMs = Number.NEGATIVE_INFINITY
-  /** When somebody has said that many come. */
+  /** When a peer last reported a burst. */
   #toldMs = Number.NEGATIVE_INFINITY
-  /** When each slot of news was last noted there, the oldest first. */
+  /** When each broadcast slot was last counted, oldest first. */
   readonly #notedMs = new Map<string, number>()
 
   constructor(runtime: Runtime, roster: MemberTable) {
@@ -41,19 +41,19 @@ export class BurstMode {
     const { nowMs } = this.#runtime.moment
     const from = burstFrom(this.#roster.count())
     if (this.#areNew(from)) this.#wholeMs = nowMs
-    // Who has little time reads slowly what it brings: less is enough for it to go on a while.
+    // An overloaded node reads updates slowly, so a lower rate sustains a burst for a while.
     const goesOn = nowMs - this.#wholeMs < BURST_GOES_ON_MS
     const isNow = this.#isTold() || (goesOn && this.#areNew(Math.ceil(from / 4)))
     if (isNow) this.#lastMs = nowMs
     return isNow
   }
 
-  /** Times as long as usual that rounds take, of probes and of looking for who is lost. */
+  /** The factor applied to the probe and reconnect intervals. */
   get periods(): number {
     return this.#isOfMany() ? BURST_PERIODS : 1
   }
 
-  /** Times as long as usual that answers may take. */
+  /** The factor applied to probe timeouts. */
   get slowness(): number {
     return this.#isOfMany() ? BURST_SLOWNESS : 1
   }
@@ -62,7 +62,7 @@ export class BurstMode {
     return this.isOn() && this.areMany()
   }
 
-  /** Few that come at once answer as fast as ever. */
+  /** Whether the cluster is large enough for a burst to slow down replies. */
   areMany(): boolean {
     return this.#isTold() || this.#roster.count() > BURST_FAST_MOST
   }
@@ -77,8 +77,9 @@ export class BurstMode {
   }
 
   /**
-   * It is on, or was a moment ago, and what came one after another ended no longer ago than it took
-   * to come: many are still busy with it. Who starts alone hears of all at once, and nobody is.
+   * Whether peers are probably still busy with a current or recent burst. After a run of updates
+   * they count as busy for as long again as it lasted. A node that starts alone gets all updates at
+   * once, so that period is negligible.
    */
   areBusy(): boolean {
     const { nowMs } = this.#runtime.moment
@@ -86,12 +87,12 @@ export class BurstMode {
     return this.#isTold() || nowMs <= this.#busyUntilMs
   }
 
-  /** Who has just come has not seen yet what others are busy with. */
+  /** Records a peer's report of a burst, which a newcomer cannot yet have seen for itself. */
   told(): void {
     this.#toldMs = this.#runtime.moment.nowMs
   }
 
-  /** Something is new in a slot; each once in a while: who says much of itself is no storm. */
+  /** Counts an update, once per slot and BURST_MS, so that one noisy node cannot cause a burst. */
   note(slot: string): void {
     const { nowMs } = this.#runtime.moment
     if (nowMs - (this.#notedMs.get(slot) ?? Number.NEGATIVE_INFINITY) < BURST_MS) return

@@ -1,10 +1,10 @@
-// Sums of 64 bits over what is held, in 16 buckets: equal tables have equal sums, and unequal ones
-// are found by halves. They find honest differences; a member that grinds its own records for equal
-// sums hides only itself. Not here: what is summed (member-table.ts, statement-store.ts).
+// 64-bit XOR checksums of the stored state, in 16 buckets, which narrow down where two tables
+// differ. They are not collision-resistant, but a member that crafts its records to collide hides
+// only itself.
 import type { ShortId } from '../../protocol/encoding/node-id.ts'
 import { BUCKETS } from '../../protocol/message.ts'
 
-/** 8 bytes. */
+/** One item's 8-byte hash. */
 export type Part = Uint8Array
 
 function bucketOf(short: ShortId): number {
@@ -15,7 +15,7 @@ function partValue(part: Part): bigint {
   return Buffer.from(part.buffer, part.byteOffset, 8).readBigUInt64BE()
 }
 
-/** Of one subject: how many parts are in, and the exclusive or of their first 4 bytes. */
+/** A subject's number of parts, and the XOR of their first 4 bytes. */
 interface Version {
   readonly parts: number
   readonly word: number
@@ -42,12 +42,12 @@ export class Checksums {
     return this.#sums[index] ?? 0n
   }
 
-  /** What lists of ids tell of the subjects in a bucket. */
+  /** The version of each subject in a bucket, as sent in `ids` messages. */
   *words(index: number): Iterable<[ShortId, number]> {
     for (const [subject, { word }] of this.#versions[index] ?? []) yield [subject, word]
   }
 
-  /** Exclusive or takes out what it put in. */
+  /** XOR is its own inverse, so adding and removing differ only in the count. */
   #change(subject: ShortId, part: Part, by: 1 | -1): void {
     const bucket = bucketOf(subject)
     const value = partValue(part)
@@ -60,7 +60,7 @@ export class Checksums {
   }
 }
 
-/** What lists of ids tell of one part. */
+/** A part's contribution to its subject's version. */
 export function partWord(part: Part): number {
   return Buffer.from(part.buffer, part.byteOffset, 4).readUInt32BE()
 }

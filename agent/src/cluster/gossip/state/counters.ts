@@ -1,5 +1,4 @@
-// What was ignored and what was sent, counted for people who look after a cluster. Not here:
-// bytes and datagrams, which the driver counts.
+// Counts ignored input and sent messages, for diagnostics. The driver counts bytes and datagrams.
 import type { Message } from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
 import type { Ignored } from './types.ts'
@@ -14,12 +13,10 @@ export class Traffic {
     return this.#ignored
   }
 
-  /** Sealed messages that were sent, by type. */
   get sentMessages(): ReadonlyMap<Message['type'], number> {
     return this.#sentMessages
   }
 
-  /** Statements that were sent, by kind. */
   get sentStatements(): ReadonlyMap<Statement['kind'], number> {
     return this.#sentStatements
   }

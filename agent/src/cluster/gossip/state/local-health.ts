@@ -1,5 +1,5 @@
-// How fast the network and this process are: round trips, lost tries, and whether we stood still.
-// Not here: health of the machine, which the agent measures (daemon/).
+// Estimates round-trip time, packet loss and this process's own delays, in order to scale the
+// failure detector's timeouts.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { GAP_MS, PROBE_TIMEOUT_MS, SUSPICION_LEAST_MS, TILT_MS } from './config.ts'
 
@@ -7,46 +7,46 @@ import { GAP_MS, PROBE_TIMEOUT_MS, SUSPICION_LEAST_MS, TILT_MS } from './config.
 const GAIN = 1 / 8
 const HOP_DELAY_MS = 10
 const SLOWNESS_MOST = 20
-/** Before so many answers nobody knows how slow others are. */
+/** With fewer acks than this, the slowness is assumed to be at least SLOWNESS_UNKNOWN. */
 const ANSWERS_FEW = 8
 const SLOWNESS_UNKNOWN = 3
-/** Members whose newest answers are looked at together. */
+/** The number of members over which the median round trip is taken. */
 const MEMBERS_SEEN = 8
-/** What is left of being behind after each input. */
+/** The factor by which the estimate of timer lag decays with each input. */
 const BEHIND_DECAY = 0.9
-/** One more round of news is needed where more than this share of datagrams is lost. */
+/** Above this loss rate, the suspicion timeout allows for extra broadcast rounds. */
 const LOSS_MATTERS = 0.02
 const ROUND_MS = 200
 
 export class LocalHealth {
   #roundTripMs = 1
   #deviationMs = 1
-  /** Share of tries that had no answer. */
+  /** The estimated share of pings that get no ack. */
   #loss = 0
   #answers = 0
   /** Round trips by member, the newest last. */
   readonly #newest = new Map<NodeId, number>()
-  /** How late what was due has been done lately. */
+  /** The recent peak of timer lag. */
   #behindMs = 0
   #lastMs: number | undefined
   #tiltedUntilMs = Number.NEGATIVE_INFINITY
 
   /**
-   * Of one try, however late: a machine that is short of time is not one that is gone. What
-   * most members do counts: one that stood still says nothing of the others.
+   * Records a ping's round trip, however long: a slow machine is not a dead one. Uses the median
+   * over members, so that one stalled member does not skew the estimate.
    */
   answered(by: NodeId, lastMs: number): void {
     this.#answers++
     this.#loss += GAIN * (0 - this.#loss) * 0.5
     const roundTripMs = this.#middleOf(by, lastMs)
     const deviationMs = Math.abs(roundTripMs - this.#roundTripMs)
-    // Answers that become fast are no reason to wait longer: as in the TCP of Linux.
+    // As in Linux's TCP, a falling round-trip time should not raise the timeout.
     const isFaster = roundTripMs < this.#roundTripMs - this.#deviationMs
     this.#deviationMs += (isFaster ? GAIN / 8 : GAIN) * (deviationMs - this.#deviationMs)
     this.#roundTripMs += (isFaster ? 2 * GAIN : GAIN) * (roundTripMs - this.#roundTripMs)
   }
 
-  /** The middle one of the newest answers of several members; of two the faster. */
+  /** The lower median of the latest round trips of several members. */
   #middleOf(by: NodeId, roundTripMs: number): number {
     this.#newest.delete(by)
     this.#newest.set(by, roundTripMs)
@@ -60,7 +60,7 @@ export class LocalHealth {
     this.#loss += GAIN * (1 - this.#loss) * 0.5
   }
 
-  /** Told of every input: a long silence means that this process did not run. */
+  /** Call for every input. A long overdue timer means that this process stalled. */
   passed(nowMs: number, dueMs: number | undefined): void {
     const wasDueMs = dueMs ?? nowMs
     this.#behindMs = Math.max(nowMs - wasDueMs, this.#behindMs * BEHIND_DECAY)
@@ -78,26 +78,28 @@ export class LocalHealth {
   }
 
   /**
-   * How many times longer than usual answers may take: as TCP's timeout says (RFC 6298), twice, as
-   * the way back is as slow; and as far as this process itself is behind.
+   * The factor applied to probe timeouts. It follows TCP's retransmission timeout (RFC 6298),
+   * doubled because the return path is as slow, or this process's own lag if that is worse.
    */
   get slowness(): number {
     const least = this.#answers < ANSWERS_FEW ? SLOWNESS_UNKNOWN : 1
     return Math.max(this.seenSlowness, least)
   }
 
-  /** The same without what is assumed while few have answered. */
+  /** The measured slowness, without the minimum that applies while there are few samples. */
   get seenSlowness(): number {
     const answersMs = 2 * (this.#roundTripMs + 4 * this.#deviationMs)
     return Math.min(Math.max(answersMs / PROBE_TIMEOUT_MS, this.ownSlowness), SLOWNESS_MOST)
   }
 
-  /** How many times less often this process should ask, as it is behind with what it has to do. */
+  /** The factor by which this process should probe less often, because its timers run late. */
   get ownSlowness(): number {
     return Math.min(Math.max((4 * this.#behindMs) / PROBE_TIMEOUT_MS, 1), SLOWNESS_MOST)
   }
 
-  /** From an accusation to death: twice the time that news take through a cluster of this size. */
+  /**
+   * The suspicion timeout: twice the time that a broadcast takes to cross a cluster of this size.
+   */
   windowMs(members: number): number {
     const hops = Math.ceil(Math.log(Math.max(members, 2)) / Math.log(4)) + 2
     const hopMs = HOP_DELAY_MS + this.#roundTripMs / 2 + 2 * this.#deviationMs

@@ -1,5 +1,5 @@
-// Our own record: made anew when something about us changes or somebody says what is not so. Boot
-// is on disk before a record names it. Not here: records of others (member-table.ts).
+// This node's own record, signed again whenever a field changes or a suspicion must be refuted. The
+// boot counter is persisted before a record that uses it is sent.
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import { ADDRESSES_MOST, type Address, isUnicast } from '../../protocol/encoding/address.ts'
@@ -14,18 +14,18 @@ export interface SelfOptions {
   readonly clusterId: Uint8Array
   readonly nodeId: NodeId
   readonly gossipKey: Uint8Array
-  /** 16 bytes, drawn for this process. */
+  /** 16 random bytes, new for each process. */
   readonly salt: Uint8Array
-  /** Raised and on disk. */
+  /** The boot counter, already incremented and persisted. */
   readonly boot: number
   readonly particulars: LocalFields
   sign(message: Uint8Array): Uint8Array
 }
 
-/** What a record about us that we did not make asks for. */
+/** The outcome of seeing another process's record with our id. `raised`: a higher boot counter. */
 export type Contradiction = 'none' | 'raised' | 'conflict'
 
-/** Whoever has our key may name any boot; half of all are left to later starts. */
+/** A stolen key can claim any boot counter, so half the range is reserved for later starts. */
 const BOOT_RAISED_MOST = 2 ** 47
 
 export class Self {
@@ -38,7 +38,9 @@ export class Self {
   #addresses: readonly Address[] = []
   #particulars: LocalFields
   #record: RecordStatement
-  /** Salts of other processes that we have raised our boot above, once each. */
+  /**
+   * Salts of the processes whose boot counter we have overtaken. A second time means a conflict.
+   */
   readonly #overtaken = new Set<string>()
 
   constructor(options: SelfOptions, suite: Suite) {
@@ -78,8 +80,8 @@ export class Self {
   }
 
   /**
-   * True when the record changed. Of too many the last stays too: the one of a link, which others
-   * hear our beacons from where no router gives them an address.
+   * Returns true if the record changed. When the list is truncated, its last address is retained:
+   * it is the link-local one, from which peers without a routed address receive our beacons.
    */
   setAddresses(addresses: readonly Address[]): boolean {
     const places = addresses.filter(isUnicast)
@@ -103,7 +105,9 @@ export class Self {
     this.#remake()
   }
 
-  /** Says that an accusation is not so; false when it is about an older record. */
+  /**
+   * Refutes an accusation with a higher incarnation. Returns false if it is about an old record.
+   */
   refute(boot: number, incarnation: number): boolean {
     if (this.#status !== 'here' || boot !== this.#boot) return false
     if (incarnation < this.#incarnation) return false
@@ -112,7 +116,7 @@ export class Self {
     return true
   }
 
-  /** Somebody has a record of ours that this process did not make. */
+  /** Handles a record with our id that this process may not have signed. */
   contradicted(other: RecordStatement): Contradiction {
     const { salt, boot, status } = other.body
     const isOurs = Buffer.compare(salt, this.#options.salt) === 0
@@ -120,7 +124,7 @@ export class Self {
       return 'none'
     }
     const name = Buffer.from(salt).toString('hex')
-    // Told by the copy before this start: our own disk has the boot before that.
+    // A conflict record with our starting boot counter predates this start, so it is stale.
     const isOver = boot === this.#options.boot && boot === this.#boot
     const isSpent = boot >= BOOT_RAISED_MOST
     const isAgain = this.#overtaken.has(name) || (status === 'conflict' && !isOver) || isSpent
@@ -147,7 +151,7 @@ export class Self {
     return makeStatement('record', this.#body(), this.#options, this.#suite)
   }
 
-  /** With long names and many addresses there is no room for all: the best come first. */
+  /** Drops the least preferred addresses if the record would exceed its size limit. */
   #body(): RecordBody {
     const { nodeId, gossipKey, salt } = this.#options
     const body: RecordBody = {
@@ -170,7 +174,7 @@ export class Self {
   }
 }
 
-/** What of a record may change, but for its version: in one order, bytes as numbers. */
+/** A record's mutable fields without its version, in a canonical form for comparison. */
 function contents(body: Partial<RecordBody>): unknown {
   const {
     boot: _b,

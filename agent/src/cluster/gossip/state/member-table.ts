@@ -1,7 +1,5 @@
-// The table of members: one record each, the newest; who is held dead; and the sums by which two
-// tables are compared. Merging is a join of a lattice: order and repetition do not matter. Not
-// here: why somebody is dead (cluster/gossip/failure/suspicion.ts) and who may be a member
-// (cluster/gossip/join/admission.ts).
+// The member table: each member's newest record and state, and the checksums by which tables are
+// compared. Merging is a lattice join, so order and repetition do not matter.
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import { type Address, isAmong } from '../../protocol/encoding/address.ts'
@@ -10,7 +8,7 @@ import type { RecordStatement } from '../../protocol/statement.ts'
 import { Checksums, type Part } from './checksums.ts'
 import { MEMBERS_MOST } from './config.ts'
 
-/** What all members come to agree on: state 1 is death by accusations, 2 quarantine. */
+/** The state on which all members converge. Checksums encode `dead` as 1 and `quarantined` as 2. */
 type AgreedState = 'good' | 'dead' | 'quarantined'
 const AGREED_STATES: readonly AgreedState[] = ['good', 'dead', 'quarantined']
 
@@ -22,20 +20,20 @@ export interface Member {
   readonly isSelf: boolean
   record: RecordStatement
   agreed: AgreedState
-  /** What this member adds to the view. */
+  /** This member's contribution to the view checksum. */
   part: Part
   /** Where its last datagram came from; it wins over addresses of the record. */
   via: Address | undefined
-  /** Where another process of it was: its last one, or another machine with its key. */
+  /** The addresses of another process with this id: the previous one, or a cloned machine's. */
   before: readonly Address[]
-  /** Its boot when it was reported for two records of one version. */
+  /** The boot in which it was last reported for signing two records with the same version. */
   equivocalBoot: number | undefined
-  /** Held dead in our view only. */
+  /** Declared dead by this node alone, without a second accuser. */
   isLoneDead: boolean
   diedAtMs: number | undefined
-  /** When its first record came here. */
+  /** When its first record arrived. */
   metMs: number | undefined
-  /** When it last said something itself, or something newer of it was heard. */
+  /** When we last received a datagram from it, or a newer record of it. */
   heardMs: number | undefined
 }
 
@@ -47,9 +45,7 @@ export class MemberTable {
   readonly #self: NodeId
   readonly #members = new Map<NodeId, Member>()
   readonly #byShort = new Map<ShortId, Member>()
-  /**
-   * Members that are probed and told news; kept as a list because it is drawn from all the time.
-   */
+  /** The targets of probes and broadcasts. An array, because it is sampled constantly. */
   #living: Member[] = []
 
   constructor(self: NodeId, suite: Suite) {
@@ -73,17 +69,17 @@ export class MemberTable {
     return this.#members.values()
   }
 
-  /** All that are here and in good standing, without ourselves. */
+  /** The alive and suspect members, excluding this node. */
   living(): readonly Member[] {
     return this.#living
   }
 
-  /** Members in good standing, ourselves among them: the N of all formulas. */
+  /** The number of live members including this node: the N in all formulas. */
   count(): number {
     return this.#living.length + 1
   }
 
-  /** Takes a record in if it is newer than what is held. */
+  /** Stores a record if it is newer than the stored one. */
   merge(record: RecordStatement): { readonly merge: Merge; readonly member?: Member } {
     const held = this.#members.get(record.body.nodeId)
     if (held === undefined) return this.#add(record)
@@ -103,7 +99,7 @@ export class MemberTable {
     if (member.agreed !== agreed) this.#refresh(member, agreed)
   }
 
-  /** Held dead here although the cluster has not agreed on it. */
+  /** Marks a member dead locally, without the cluster's agreement. */
   setLoneDead(member: Member, isDead: boolean): void {
     if (member.isLoneDead === isDead) return
     member.isLoneDead = isDead
@@ -171,12 +167,12 @@ export class MemberTable {
 
 const MEMBER = Buffer.from('member')
 
-/** The first 32 bits of an id: distances between ids are equal in all eyes. */
+/** The first 32 bits of an id, from which all members compute the same distances. */
 export function pointOf(short: ShortId): number {
   return Number.parseInt(short.slice(0, 8), 16)
 }
 
-/** Takes part now. */
+/** Whether the member is alive or suspect. */
 export function isHere(member: Member): boolean {
   return member.agreed === 'good' && !member.isLoneDead && member.record.body.status === 'here'
 }
@@ -189,22 +185,19 @@ export function compareRecords(a: RecordStatement, b: RecordStatement): number {
   return a.digest < b.digest ? 1 : -1
 }
 
-/** Where the other machine is, while two use its identity. */
+/** During an identity conflict, the addresses of the other machine. */
 export function twinAddresses({ record, before }: Member): readonly Address[] {
   if (record.body.status !== 'conflict') return []
   return before.filter((address) => !isAmong(address, record.body.addresses))
 }
 
-/** Of one version and different: whoever signed them says two things at once. */
+/** Whether two different records have the same version. */
 export function isEquivocal(a: RecordStatement, b: RecordStatement): boolean {
   const isSameVersion = a.body.boot === b.body.boot && a.body.incarnation === b.body.incarnation
   return isSameVersion && a.digest !== b.digest
 }
 
-/**
- * Where to send the n-th try: what it was last heard from, then the addresses of its record in
- * turn.
- */
+/** The address for attempt `turn`. Cycles through the last source address, then the record's. */
 export function addressOf(member: Member, turn: number): Address | undefined {
   const { addresses } = member.record.body
   const places = member.via === undefined ? addresses : [member.via, ...addresses]

@@ -1,19 +1,19 @@
-// What is told in order, into datagrams: as much as fits in each. Not here: sealing.
+// Packs lists of items into datagrams.
 import { LIST_ROOM_BYTES, STATEMENTS_MOST } from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
 
-/** `datagramsMost`: what does not go into so many is left out, and not even looked at. */
+/** Stops reading `statements` at the first that does not fit in `datagramsMost` datagrams. */
 export function packed(statements: Iterable<Statement>, datagramsMost?: number): Statement[][] {
   return packedBy(statements, ({ bytes }) => bytes.length, STATEMENTS_MOST, datagramsMost)
 }
 
-/** Datagrams that have room left and are looked at for the next item. */
+/** How many of the latest datagrams are searched for free space. */
 const OPEN_MOST = 8
 
 /**
- * Each into the first that has room, so that what is large leaves no holes that what is small could
- * fill; of two the smaller is never behind the larger that follows it. `bytesOf`: what one takes,
- * without the head of its list; `most`: so many in one.
+ * First-fit packing, so that small items fill the gaps left by large ones. An item is never
+ * overtaken by a larger one. `bytesOf` gives an item's size without the list header, and `most`
+ * limits the items per datagram.
  */
 export function packedBy<T>(
   items: Iterable<T>,

@@ -1,6 +1,5 @@
-// Chance for the core: a seeded sequence, so that a run can be repeated. It picks whom to ask; no
-// secret hangs on it. Not here: randomness of the system (shared/sys/random.ts), which salts come
-// from.
+// A seeded random number generator, which makes runs reproducible. It only picks peers and delays.
+// Secrets and salts must come from shared/sys/random.ts.
 
 /** xoshiro128** of Blackman and Vigna (public domain), seeded by splitmix32. */
 export class Prng {

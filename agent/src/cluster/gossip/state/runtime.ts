@@ -1,6 +1,5 @@
-// What every part of the core has in common: the time, chance, what is to happen later, and the
-// ways out. A part that needs more than this and the roster knows too much. Not here: what parts
-// do.
+// The context shared by the gossip components: time, randomness, timers and output. A component
+// should need little more than this and the member table.
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import type { Message } from '../../protocol/message.ts'
@@ -13,11 +12,11 @@ export interface Runtime {
   readonly suite: Suite
   readonly dice: Prng
   readonly agenda: Timers
-  /** Of the input that is being handled. */
+  /** The time of the input being handled. */
   readonly moment: Moment
   emit(effect: Effect): void
-  /** Something was not taken; counted by reason. */
+  /** Counts an ignored input by reason. */
   ignore(reason: Ignored): void
-  /** Sealed messages for a member, to what is its n-th address in turn. */
+  /** Sends encrypted messages to a member. `turn` cycles through its addresses. */
   tell(member: Member, messages: readonly Message[], turn?: number): void
 }

@@ -1,6 +1,6 @@
-// Statements that all members hold: certificates, delegations, operators, receipts, revocations,
-// rotations, desired state, and those of elections. Kept by digest for whoever asks, and summed for
-// the view. Not here: whether they are good (identity/) and records of members (member-table.ts).
+// Stores the statements that all members replicate: credentials, revocations, rotations, the
+// configuration and election results. They are indexed by digest and subject, and included in the
+// view checksum.
 import { type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import type { Statement } from '../../protocol/statement.ts'
 import { Checksums, type Part } from './checksums.ts'
@@ -24,7 +24,7 @@ export class StatementStore {
     const short = subjectOf(statement)
     const held = this.#bySubject.get(short)
     if (held === undefined) this.#bySubject.set(short, new Set([statement]))
-    // Receipts mean nothing to who lacks the certificate, so that comes first.
+    // The certificate goes first, because a receiver cannot validate receipts without it.
     else if (statement.kind === 'certificate')
       this.#bySubject.set(short, new Set([statement, ...held]))
     else held.add(statement)
@@ -45,7 +45,6 @@ export class StatementStore {
     return this.#bySubject.get(short) ?? []
   }
 
-  /** What took a key back. */
   revocationsOf(key: Uint8Array): Statement[] {
     return [...this.about(shortKey(key))].filter(({ kind }) => kind === 'revocation')
   }
@@ -55,7 +54,7 @@ function partOf(statement: Statement): Part {
   return Buffer.from(statement.digest.slice(0, 16), 'hex')
 }
 
-/** Whom a statement is about, by the first 8 bytes of its key. */
+/** The first 8 bytes of the key that a statement is about. */
 function subjectOf(statement: Statement): ShortId {
   switch (statement.kind) {
     case 'certificate':

@@ -1,5 +1,5 @@
-// What is to happen later, by name: putting a name in again moves it. Time comes from outside; the
-// core asks what is due and tells when to be woken. Not here: real timers.
+// Named virtual timers. Setting a name again reschedules it. The caller supplies the time, runs the
+// timers that are due, and asks when to wake next.
 
 interface Entry {
   readonly atMs: number
@@ -8,10 +8,10 @@ interface Entry {
   readonly action: () => void
 }
 
-/** Entries that were moved or cancelled and may lie in the heap beside as many again. */
+/** The heap is compacted when stale entries outnumber live ones by more than this. */
 const STALE_MOST = 64
 
-/** A heap by time, then by order of entry, so that a run can be repeated to the letter. */
+/** A heap ordered by time and then by insertion, so that runs are deterministic. */
 export class Timers {
   readonly #heap: Entry[] = []
   readonly #current = new Map<string, Entry>()
@@ -32,17 +32,17 @@ export class Timers {
     return this.#current.has(name)
   }
 
-  /** When it is due; undefined where it is not entered. */
+  /** Undefined if the timer is not set. */
   dueMs(name: string): number | undefined {
     return this.#current.get(name)?.atMs
   }
 
-  /** False where it is not entered. */
+  /** False if the timer is not set. */
   isDueBy(name: string, atMs: number): boolean {
     return (this.dueMs(name) ?? Number.POSITIVE_INFINITY) <= atMs
   }
 
-  /** Entries, with those that were moved or cancelled and have not come up yet. */
+  /** The heap's size, including stale entries. */
   get size(): number {
     return this.#heap.length
   }
@@ -53,7 +53,7 @@ export class Timers {
     return this.#heap[0]?.atMs
   }
 
-  /** Does all that is due at `nowMs`, in order; what that enters as due is done too. */
+  /** Runs the timers due at `nowMs` in order, including due timers that they set. */
   runDue(nowMs: number): void {
     for (;;) {
       this.#dropStale()
@@ -74,7 +74,7 @@ export class Timers {
     }
   }
 
-  /** What is moved again and again would fill the heap. */
+  /** Compacts the heap, which a frequently rescheduled timer would otherwise fill. */
   #dropAllStale(): void {
     for (const entry of this.#heap.splice(0)) {
       if (this.#current.get(entry.name) === entry) this.#push(entry)

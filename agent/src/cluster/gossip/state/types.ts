@@ -1,6 +1,5 @@
-// What goes into the core and comes out of it. The core knows no clock, socket, disk or chance but
-// by these. Not here: what is done with them (daemon/ for the agent, test/cluster/sim for the
-// simulator).
+// The inputs and effects of the gossip state machine, which has no other access to clocks, sockets
+// or disks. The agent and the simulator (test/cluster/sim) each drive it through these.
 
 import type { Refusal } from '../../identity/trust/chains.ts'
 import type { ElectionMessage } from '../../protocol/election.ts'
@@ -16,7 +15,7 @@ import type {
   Statement,
 } from '../../protocol/statement.ts'
 
-/** What the node tells about itself that the core does not decide. */
+/** The fields of this node's record that the caller supplies. */
 export type LocalFields = Omit<
   RecordBody,
   | 'nodeId'
@@ -30,7 +29,7 @@ export type LocalFields = Omit<
   | 'leftAt'
 >
 
-/** An interface that a beacon can leave by. */
+/** A network interface on which beacons are sent. */
 export interface Link {
   /** `eth0`. */
   readonly name: string
@@ -41,43 +40,41 @@ export interface Link {
 export type Input =
   | { readonly kind: 'start' }
   | { readonly kind: 'datagram'; readonly from: Address; readonly bytes: Uint8Array }
-  /** The moment that the last `wake` named has come. */
+  /** The time given by `wakeAtMs` has come. */
   | { readonly kind: 'wake' }
-  /** The member is awake for something else that comes about once a second. */
+  /** The process woke for other work that recurs about once a second. Probes align with it. */
   | { readonly kind: 'beat' }
-  /** Own addresses, and what beacons can leave by, as they are now. */
+  /** This node's current addresses and interfaces. */
   | {
       readonly kind: 'links'
       readonly addresses: readonly Address[]
       readonly links: readonly Link[]
     }
-  /** `details`: a blob for whoever wants to know more, at most 16 KiB. */
+  /** `details`: a blob of at most 16 KiB that peers fetch separately. */
   | {
       readonly kind: 'publish'
       readonly particulars: LocalFields
       readonly details?: Uint8Array
     }
-  /** Statements that a person brings: revocations, operators. */
+  /** Statements submitted by an operator, such as revocations and operator certificates. */
   | { readonly kind: 'statements'; readonly statements: readonly Statement[] }
   | { readonly kind: 'leave' }
-  /** What elections have to say to a member, sealed for it. */
+  /** Sends a message from the election code to a member. */
   | {
       readonly kind: 'tell'
       readonly to: NodeId
       readonly message: ElectionMessage | StatementsMessage
     }
-  /**
-   * A statement of elections is good: all are to hold it, and no more what it takes the place of.
-   */
+  /** Replicates a validated election statement, replacing those in `instead`. */
   | {
       readonly kind: 'hold'
       readonly statement: ElectionStatement
       readonly instead: readonly ElectionStatement[]
     }
 
-/** When an input comes. */
+/** The time of an input. */
 export interface Moment {
-  /** Milliseconds of a clock that never goes back. */
+  /** Milliseconds on a monotonic clock. */
   readonly nowMs: number
   /** Seconds since 1970 by this machine's clock, for dates of admission only. */
   readonly dateS: number
@@ -91,7 +88,7 @@ export type GossipEvent =
       readonly id: NodeId
       readonly state: MemberState
       readonly before: MemberState | undefined
-      /** In words, when there is more to say than the state. */
+      /** An explanation for people, if the state alone is not enough. */
       readonly reason?: string
     }
   | { readonly kind: 'updated'; readonly id: NodeId }
@@ -109,21 +106,21 @@ export type Effect =
       readonly to: Address
       readonly bytes: Uint8Array
     }
-  /** To be on disk, synced, before a later effect is carried out. */
+  /** Must be synced to disk before any later effect is performed. */
   | { readonly kind: 'keep-boot'; readonly boot: number }
-  /** Statements of admission that are to survive a restart. */
+  /** Admission statements to persist. */
   | { readonly kind: 'keep'; readonly statements: readonly AdmissionStatement[] }
   | { readonly kind: 'event'; readonly event: GossipEvent }
-  /** A member says it to elections, which know whose word counts. */
+  /** A member's message for the election code, which checks the sender's authority. */
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: ElectionMessage }
-  /** A statement of elections that is not held here; whether it is good is theirs to say. */
+  /** A new election statement for the election code to validate. */
   | {
       readonly kind: 'offered'
       readonly statement: ElectionStatement
       readonly from: NodeId | undefined
     }
 
-/** Why something was ignored, counted by reason; the core's own reasons besides the wire's. */
+/** The reasons for ignoring input: from the decoder, the trust store or gossip itself. */
 export type Ignored = RefusalReason | Refusal | OwnReason
 type OwnReason =
   | 'unknown sender'

@@ -1,9 +1,9 @@
-// The versions of the protocol that this program speaks, and with whom it shares one; the rule is
-// in docs/reference/protocol/datagrams.md. Not here: their format (wire/).
+// The protocol versions that this program supports. The compatibility rule is in
+// docs/reference/protocol/datagrams.md.
 import type { RecordBody } from '../../protocol/record.ts'
 
 export const PROTOCOL = { lowest: 1, highest: 1 } as const
 
-/** Who speaks none of our versions can neither hear us nor answer. */
+/** Whether the peer shares a protocol version with us. Without one we cannot communicate. */
 export const isUnderstood = ({ protocol }: Pick<RecordBody, 'protocol'>): boolean =>
   protocol.lowest <= PROTOCOL.highest && protocol.highest >= PROTOCOL.lowest
