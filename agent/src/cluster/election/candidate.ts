@@ -1,6 +1,5 @@
-// One role, as this node stands for it: when nobody holds the role the best candidate asks first
-// whether it would be elected, which binds nobody and disturbs no coordinator, and then for votes.
-// Not here: the votes (voter.ts), and what follows from winning (leases.ts).
+// This node's candidacy for one role. When the role is vacant, the best candidate holds a pre-vote
+// (trial), which binds no voter and disturbs no coordinator, and then requests real votes.
 import type { VoteMessage, VoteRequestMessage } from '../protocol/election.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
@@ -31,12 +30,12 @@ export interface CampaignPort {
   readonly electorate: VoterSets
   readonly voter: Voter
   ask(to: NodeId, request: VoteRequestMessage): void
-  /** A voter tells a candidate that has no vote that the role has nobody. */
+  /** Notifies a candidate that is not a voter that the role is vacant. */
   callUpon(candidate: NodeId, role: string, term: number): void
   isHeldHere(role: string): boolean
-  /** Somebody was elected before. */
+  /** Whether the role has had a coordinator before. */
   wasHeld(role: string): boolean
-  /** This node can do it. */
+  /** Whether this node is able to coordinate the role. */
   isReady(role: string): boolean
   won(won: Won): void
 }
@@ -56,12 +55,12 @@ export class Campaign {
   #round: Round | undefined
   /** The highest term that somebody was elected for, or that this node has voted in. */
   #known = 0
-  /** The highest that each voter has voted in, as it says. */
+  /** The highest term that each voter reports having voted in. */
   readonly #told = new Map<NodeId, number>()
   #failures = 0
-  /** Since when this voter has seen nobody hold the role. */
+  /** Since when this voter has seen the role vacant. */
   #vacantMs: number | undefined
-  /** Since when this node cannot do it; undefined where it can. */
+  /** Since when this node has been unable to coordinate the role. Undefined while it is able. */
   #unableMs: number | undefined
 
   constructor(role: string, runtime: Runtime, port: CampaignPort) {
@@ -74,18 +73,18 @@ export class Campaign {
     return this.#known
   }
 
-  /** A majority has voted in it, or this node. */
+  /** Records a term in which a majority, or this node, has voted. */
   know(term: number): void {
     this.#known = Math.max(this.#known, term)
   }
 
-  /** Somebody says that it has voted in it. */
+  /** Records a voter's unverified report of its highest term. */
   heard(from: NodeId, term: number): void {
     if (!this.#port.electorate.isVoter(from)) return
     this.#told.set(from, Math.max(this.#told.get(from) ?? 0, term))
   }
 
-  /** The highest term that counts: one that is far above those of most voters is a lie. */
+  /** The highest credible term. A report far above the voters' median is treated as a lie. */
   get highest(): number {
     const voters = this.#port.electorate.current?.voters ?? []
     const told = voters.map((id) => this.#told.get(id) ?? 0).toSorted((a, b) => a - b)
@@ -112,7 +111,7 @@ export class Campaign {
     this.look()
   }
 
-  /** Has the role nobody, and whose turn is it? */
+  /** If the role is vacant, prompts other candidates and schedules our own candidacy by rank. */
   #lookAsVoter(): void {
     const { agenda, moment, self, dice } = this.#runtime
     const { electorate, voter } = this.#port
@@ -121,7 +120,7 @@ export class Campaign {
     this.#vacantMs = undefined
     if (!electorate.isVoter(self) || this.#port.isHeldHere(this.#role)) return agenda.cancel(name)
     const lease = voter.leaseOf(this.#role)
-    // A moment later, so that it is over when it is looked at.
+    // Add 1 ms, so that the lease has expired when the timer fires.
     const untilMs = Math.max(lease?.untilMs ?? 0, voter.silentUntilMs) + 1
     if (untilMs > moment.nowMs) return agenda.set(name, untilMs, () => this.look())
     agenda.set(name, moment.nowMs + VACANCY_CHECK_MS, () => this.look())
@@ -136,9 +135,9 @@ export class Campaign {
   }
 
   /**
-   * The best each time. Who cannot do it itself does not stand, nor may any other voter: so it also
-   * calls upon the next one each time, as the best may not be able to either. When all have had
-   * their turn nobody is, and it does so seldom.
+   * Prompts the best candidate on each check. If this voter cannot coordinate the role, the other
+   * voters and the best candidate may be unable too, so it also prompts the rest in rotation. Once
+   * all have been tried without success, it prompts only rarely.
    */
   #callUpon(candidates: readonly NodeId[], vacantMs: number): void {
     const looks = Math.floor(vacantMs / VACANCY_CHECK_MS)
@@ -147,7 +146,7 @@ export class Campaign {
     if (isHopeless && looks % HOPELESS_CHECKS !== 0) return
     const turn = isReady ? 0 : isHopeless ? looks / HOPELESS_CHECKS : looks
     for (const id of new Set([candidates[0], candidates[turn % candidates.length]])) {
-      // Who is to be a voter may not know that it is one yet.
+      // Check the current set only: an incoming voter may not know yet that it is one.
       const isVoter = id === undefined || this.#port.electorate.current?.voters.includes(id)
       if (isVoter !== true) this.#port.callUpon(id, this.#role, this.highest)
     }
@@ -165,7 +164,7 @@ export class Campaign {
     return others.length > 0 ? others : all
   }
 
-  /** Voters that cannot do the role call upon others seldom by now. */
+  /** A non-voter that becomes ready late stands unprompted, because prompts are rare by then. */
   #becameAble(afterMs: number): void {
     const { agenda, dice, moment, self } = this.#runtime
     const isEarly = afterMs < VACANCY_CHECK_MS * hopelessAfterChecks(this.#candidates().length)
@@ -174,7 +173,7 @@ export class Campaign {
     agenda.set(this.#standing, atMs, () => this.standVacant())
   }
 
-  /** Nobody holds the role, as voters say. */
+  /** Stands for a role that the voters consider vacant. */
   standVacant(): void {
     this.stand(this.#port.wasHeld(this.#role) ? 'lost' : 'vacant')
   }
@@ -183,7 +182,7 @@ export class Campaign {
   stand(reason: ElectionReason): void {
     const { peers, self } = this.#runtime
     const { voter, electorate } = this.#port
-    // Who has no vote any more knows of old leases, and is told when there are none.
+    // A former voter's lease records are stale. It relies on the voters to report a vacancy.
     const lease = electorate.isVoter(self) ? voter.leaseOf(this.#role) : undefined
     const holder = lease?.holder ?? self
     if (!this.#port.isReady(this.#role) || this.#port.isHeldHere(this.#role)) return
@@ -191,7 +190,7 @@ export class Campaign {
     if (electorate.current !== undefined && peers.isFit(self)) this.#begin(true, reason)
   }
 
-  /** Others know a higher term of the role: its coordinator goes above it, without a break. */
+  /** Re-elects the coordinator above a term that others know, without interrupting its lease. */
   raise(above: number): void {
     if (this.#round !== undefined || above > this.highest + TERM_LEAP_MOST) return
     this.#begin(false, 'raised', above)
@@ -202,7 +201,7 @@ export class Campaign {
     const { electorate, voter } = this.#port
     if (!isTrial && this.#role === VOTERS) electorate.askAgain()
     const tally = new Tally()
-    // New voters have used up terms that nobody was elected in.
+    // A change of voters also uses up terms in which nobody was elected.
     const term = 1 + Math.max(above, this.highest, voter.highest(this.#role, self))
     const round = { isTrial, term, reason, tally, votes: new Map() }
     this.#round = round
@@ -273,12 +272,12 @@ export class Campaign {
     agenda.cancel(`ask ${this.#role}`)
   }
 
-  /** Another history of voters counts from now on, and no vote of the one before. */
+  /** Abandons the round after a switch to another voter history, in which its votes are invalid. */
   beginAnew(): void {
     this.#end()
   }
 
-  /** The role is gone, or this node has it. */
+  /** Call when the role is removed or this node has won it. */
   stop(): void {
     this.#end()
     this.#runtime.agenda.cancel(`look ${this.#role}`)

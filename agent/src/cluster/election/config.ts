@@ -1,93 +1,90 @@
-// What elections are tuned by. Each constant tells its formula and what it trades. Not here: bounds
-// of the wire format (wire/).
+// Tuning constants of elections, with their formulas and trade-offs.
 
 /**
- * A voter that has renewed a lease votes for nobody else for so long, by its own clock. A shorter
- * one finds a new coordinator sooner and costs more datagrams.
+ * After renewing a lease, a voter votes for nobody else for this long, by its own clock. A shorter
+ * lease gives faster failover and costs more datagrams.
  */
 export const LEASE_MS = 3000
 /**
- * While members answer slowly, a voter reserves the role for its holder up to so many times longer.
- * That is always safe, as the holder's own HOLD_MS stays the same.
+ * While members answer slowly, a voter extends LEASE_MS by up to this factor. That is always safe,
+ * because the holder's own HOLD_MS stays the same.
  */
 export const LEASE_SLOWNESS_MOST = 4
 /**
- * So long the holder believes its lease, from when it asked. With clocks whose rates differ by a
- * tenth each way, 2,400 / 0.9 is still less than 3,000 / 1.1.
+ * How long the holder relies on its lease, counted from sending the request. It tolerates clock
+ * rates that are off by 10 % each way: 2,400 / 0.9 is still less than 3,000 / 1.1.
  */
 export const HOLD_MS = 0.8 * LEASE_MS
 /** Two renewals fail before a lease is lost. */
 export const RENEW_MS = 1000
-/** Who has not answered is asked again after each of these: at 25 % loss one in 12 stays silent. */
+/** Delays between retries to a silent voter. At 25 % loss, one in 12 misses all three attempts. */
 export const AGAIN_AFTER_MS: readonly number[] = [150, 200]
 /** A round that has no majority after this time has failed. */
 export const ROUND_MS = 600
 
-/** The best candidate stands first, the next so much later. */
+/** The delay between candidates, which stand in order of rank. */
 export const STAND_STEP_MS = 150
-/**
- * Who has failed waits up to so much longer each time, so that two do not fail each other for ever.
- */
+/** The cap on the random backoff after a failed round, which breaks repeated split votes. */
 export const BACK_OFF_MOST_MS = 2000
-/** While a role has nobody this is how often it is looked at. */
+/** How often a vacant role is checked. */
 export const VACANCY_CHECK_MS = 1000
-/** Once every candidate was called upon twice nobody can do the role, as its files are nowhere: */
+/** By then every candidate was prompted twice, so probably no node has the role's files. */
 export const hopelessAfterChecks = (candidates: number): number => 10 + 2 * candidates
-/** then only one look in so many tells others, as each costs a message of every voter. */
+/** After that, only one check in this many sends prompts, which cost a message from every voter. */
 export const HOPELESS_CHECKS = 16
-/** Whose lease has run out is no candidate for so long, unless there is no other. */
+/** A node whose lease expired is skipped for this long, unless it is the only candidate. */
 export const LOSER_BACKOFF_MS = 10_000
 
-/** Time in office of a member as it counts for its rank: restarts cost a place, jitter does not. */
+/** Uptime counts towards rank in these steps, so that a restart lowers it but jitter does not. */
 export const UPTIME_STEPS_MS: readonly number[] = [60_000, 600_000]
 
-/** A better candidate gets the role when it was the better one so long, */
+/** A candidate must outrank the coordinator for this long before the role is handed to it. */
 export const BETTER_FOR_MS = 60_000
-/** and not sooner than this after the coordinator began. */
+/** A coordinator holds its role for at least this long before it yields to a better candidate. */
 export const LEADERSHIP_LEAST_MS = 600_000
-/** A coordinator that cannot do its role for so long gives it away; a new bundle is here sooner. */
+/** A coordinator hands over a role that it cannot run for this long. New bundles arrive sooner. */
 export const UNABLE_MOST_MS = 10_000
-/** The successor that a coordinator names has so long before others stand. */
+/** How long voters reserve a role for the successor that its coordinator named. */
 export const SUCCESSOR_MS = 1000
 
-/** A voter that is gone so long loses its voice to another. */
+/** A voter that is absent for this long is replaced. */
 export const REPLACE_AFTER_MS = 10_000
 /**
- * From the agreement of a majority to a new set until it counts alone. All leases that are good
- * then were renewed since, and so by both sets: more than LEASE_MS by a clock that is a tenth too
- * fast.
+ * The joint phase, from the majorities' consent to a new voter set until it replaces the old. Any
+ * lease still valid by then was renewed by both sets, because this exceeds LEASE_MS even on a clock
+ * that is 10 % fast.
  */
 export const SETTLE_MS = 3400
 /**
- * Who leaves waits so long at most for voters without it, which takes some 6 s: a coordinator that
- * loses its lease meanwhile may rest first, and is then elected again.
+ * How long a leaving voter waits to be replaced. That normally takes about 6 s, but a coordinator
+ * that loses its lease meanwhile may have to back off and be elected again.
  */
 export const LEAVE_LATEST_MS = 30_000
 /**
- * Voters are chosen when the members were the same for so long, and for so many times longer as
- * members take to answer: a hundred that start on few processors would each begin alone, and the
- * elections of all these clusters keep them from meeting.
+ * Voters are chosen once membership has been stable for this long, multiplied by the slowness.
+ * Otherwise a hundred nodes starting on a few processors would each form a cluster, and the load of
+ * all those elections would keep them from merging.
  */
 export const QUIET_MS = 3000
 export const QUIET_SLOWNESS_MOST = 10
-/** Fewer members than the seed expects wait so long for the others. */
+/** How long the first voter set waits for the number of members that the seed expects. */
 export const GENESIS_LATEST_MS = 30_000
-/** Who has agreed to a first set agrees to another only after this. */
+/** After consenting to a first voter set, a node consents to no other for this long. */
 export const GENESIS_PATIENCE_MS = 5000
 
 /**
- * A voter votes for terms up to so much above what it knows, and as much again for each second
- * since its last vote: 2^48 terms last for a hundred years, whoever wants to use them up.
+ * Limits term jumps. A voter accepts twice this much above the highest term it knows, plus this
+ * much per second since its last vote. Even under attack, 2^48 terms last a hundred years.
  */
 export const TERM_LEAP_MOST = 2 ** 16
-/** So long a candidate that was voted for has to take its lease before another gets the vote, */
+/** After a vote, the candidate has this long to take its lease before another can get a vote. */
 export const TAKE_MS = 300
-/** and so long after that it gets no vote in another term. */
+/** A candidate that got a vote but took no lease gets no vote in another term for this long. */
 export const VOTE_AGAIN_MS = 2000
-/** A coordinator goes to a higher term at once when it must, but not sooner than this again. */
+/** The minimum interval between term increases that peers can force on a coordinator. */
 export const RAISE_AGAIN_MS = 10_000
 
-/** A set of one voter cannot outlive it; of five, any two may be gone at a time. */
+/** The size of the voter set. One voter tolerates no failure, and five tolerate any two. */
 export function votersFor(candidates: number): number {
   if (candidates < 3) return 1
   if (candidates < 5) return 3

@@ -1,6 +1,6 @@
-// Elections as one pure machine: the same inputs give the same effects. For each role the best
-// member stands first, and a majority of the voters decides: a bully that is fenced. Here is only
-// which part hears what. Not here: sockets, clocks, disks (daemon/), and coordinating (reconcile/).
+// Elections as a deterministic state machine without I/O: a bully algorithm with quorums and
+// fencing. For each role the best-ranked member stands first, and a majority of the voters decides.
+// This file connects the components and routes inputs to them.
 
 import { Prng } from '../gossip/state/prng.ts'
 import { Timers } from '../gossip/state/timers.ts'
@@ -26,11 +26,11 @@ import { VoterSets } from './voter-set.ts'
 export interface ElectionOptions extends Signer {
   readonly suite: Suite
   readonly nodeId: NodeId
-  /** 32 bits for the dice. */
+  /** The 32-bit seed of the random number generator. */
   readonly seed: number
-  /** As they were last kept. */
+  /** The vote log as last persisted. */
   readonly promises: PersistedVotes
-  /** Members that the seed expects: the first voters wait for them. */
+  /** The number of members that the seed expects. The first voter set waits for them. */
   readonly expected: number
 }
 
@@ -50,7 +50,7 @@ export class Election {
   readonly #agenda = new Timers()
   #roles: ReadonlyMap<string, Role> = new Map([[VOTERS, VOTERS_ROLE]])
   readonly #campaigns = new Map<string, Campaign>()
-  /** When this node last went to a higher term of a role that it had. */
+  /** When this node last raised its term in each role that it held. */
   readonly #raisedMs = new Map<string, number>()
   #moment: Moment
   #effects: Effect[] = []
@@ -97,7 +97,7 @@ export class Election {
       term: () =>
         this.#tenures.leaseUntilMs(VOTERS) === undefined ? undefined : this.#tenures.term(VOTERS),
       propose: (to, proposal) => {
-        // Who does not know yet that this node was elected would not agree.
+        // Send our quorum certificate first: a voter consents only if it knows we were elected.
         const mandate = this.mandates.of(VOTERS)
         for (const statement of mandate === undefined ? [proposal] : [mandate, proposal]) {
           runtime.emit({ kind: 'give', to, statement })
@@ -109,7 +109,7 @@ export class Election {
     this.#campaigns.set(VOTERS, this.#campaign(VOTERS))
   }
 
-  /** What the input brings about, in this order. */
+  /** Returns the effects of an input, in the order in which to perform them. */
   handle(input: Input, moment: Moment): readonly Effect[] {
     this.#moment = moment
     this.#effects = []
@@ -159,14 +159,14 @@ export class Election {
   }
 
   /**
-   * Until when this node may act as coordinator of the role, by the clock of the moments: whoever
-   * acts looks at it then, as time has passed since the last input. Undefined when it may not.
+   * When this node's lease on the role ends, on the clock of `Moment.nowMs`, or undefined if it has
+   * none. Compare it with the clock before acting, because time has passed since the last input.
    */
   leaseUntilMs(role: string): number | undefined {
     return this.#tenures.leaseUntilMs(role)
   }
 
-  /** Whose lease this node knows of, as a voter. */
+  /** The lease that this node has granted as a voter. */
   lease(role: string): ReturnType<Voter['leaseOf']> {
     return this.#voter.leaseOf(role)
   }
@@ -210,7 +210,7 @@ export class Election {
     this.#runtime.emit({ kind: 'tell', to, message })
   }
 
-  /** Others may know no set, or another: what is on our disk is told again. */
+  /** Announces the persisted voter set, because peers may have none or a different one. */
   #start(): void {
     this.#isStarted = true
     for (const statement of this.electorate.held) {
@@ -300,7 +300,7 @@ export class Election {
         return this.#heardResign(from, message)
       case 'vacant':
         this.#campaigns.get(message.role)?.heard(from, message.term)
-        // A new term ends what is being done in the old one: not everybody may bring that about.
+        // A new term aborts the old term's work, so only an eligible node may force one.
         if (this.#runtime.peers.isEligible(from)) this.#heardTerm(message.role, message.term)
         return this.#campaigns.get(message.role)?.standVacant()
       case 'voters-request':
@@ -321,7 +321,7 @@ export class Election {
     if (statement !== undefined) this.#runtime.emit({ kind: 'give', to, statement })
   }
 
-  /** A mandate with a false vote in it would be believed by nobody. */
+  /** Verifies a vote, because one forged vote would invalidate our quorum certificate. */
   #isSigned(from: NodeId, { role, term, isTrial, signature }: VoteMessage): boolean {
     if (isTrial) return true
     const { suite, signer, self } = this.#runtime
@@ -331,8 +331,8 @@ export class Election {
   }
 
   /**
-   * Somebody knows a higher term than ours: the next must be above it. Whoever says so without end
-   * does not drive us from term to term.
+   * Raises our term above a higher one that a peer reports. Rate-limited, so that a peer cannot
+   * keep forcing new terms.
    */
   #heardTerm(role: string, term: number): void {
     const own = this.#tenures.term(role)
@@ -376,7 +376,7 @@ export class Election {
     }
   }
 
-  /** Who acts by a term that is too low hears of that, or would be refused for ever. */
+  /** Applies fencing. A fenced coordinator is sent the higher term, or it could never recover. */
   #judge(mandate: QuorumCertificateStatement, from: NodeId): void {
     const verdict = this.#fence.judge(mandate, from)
     this.#runtime.emit({ kind: 'judged', verdict })

@@ -1,6 +1,6 @@
-// The fence at a member: whoever acts here as coordinator shows its mandate, and once a higher term
-// was obeyed no lower one is again, whatever its coordinator believes. The term is on disk before
-// anything is done under it. Not here: what is done (gate/, reconcile/).
+// Fencing. A coordinator presents its quorum certificate to act on a member. Once the member has
+// accepted a term, it rejects all lower ones, even if their coordinator believes it has the lease.
+// The term is persisted before any action runs.
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { QuorumCertificateStatement } from '../protocol/statement.ts'
 import type { QuorumCertificates } from './mandates.ts'
@@ -16,7 +16,7 @@ export class Fence {
     this.#mandates = mandates
   }
 
-  /** `from`: whose key came in. */
+  /** `from` is the authenticated caller. */
   judge(mandate: QuorumCertificateStatement, from: NodeId): Judgement {
     const { role, term, coordinator } = mandate.body
     const obeyed = this.#ledger.obeyed(role)
@@ -25,7 +25,7 @@ export class Fence {
     if (from !== coordinator) return { kind: 'unproven' }
     if (isSame) return { kind: 'accepted' }
     if (!this.#mandates.isKnown(mandate)) return { kind: 'unproven' }
-    // Of another history: each of two clusters that have met has had a coordinator in this term.
+    // Two coordinators share a term only after two clusters have merged. Force a higher term.
     if (obeyed?.term === term) return { kind: 'fenced', term: term + 1 }
     this.#ledger.obey(role, { term, candidate: coordinator })
     return { kind: 'accepted' }

@@ -1,6 +1,5 @@
-// The roles that this node coordinates: one lease for each, renewed together by a majority of the
-// voters, and given up before any voter may vote for another. Not here: how a role is won
-// (candidate.ts), and what a coordinator does.
+// The leases on the roles that this node coordinates. A majority of the voters renews them
+// together, and each expires here before any voter may vote for another node.
 import type { RenewedMessage, RenewMessage, VoteRequestMessage } from '../protocol/election.ts'
 import { type NodeId, shortOf } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
@@ -17,23 +16,23 @@ export interface LeaderLeasesPort {
   readonly electorate: VoterSets
   readonly voter: Voter
   renew(to: NodeId, message: RenewMessage): void
-  /** Asks for the vote of who had none when the role was won. */
+  /** Requests a vote from a voter that took no part in the election. */
   ask(to: NodeId, request: VoteRequestMessage): void
   publish(mandate: QuorumCertificateStatement): void
-  /** `wasActing`: its lease was good at least once. */
+  /** `wasActing`: the lease was granted at least once. */
   ended(role: string, reason: ElectionReason, wasActing: boolean): void
 }
 
 interface Tenure extends Won {
   readonly since: number
   readonly votes: Map<NodeId, Uint8Array>
-  /** The lease; nothing before it was renewed once. */
+  /** When the lease ends. Undefined until the first renewal. */
   untilMs: number | undefined
   readonly latestMs: number
   mandate: QuorumCertificateStatement | undefined
 }
 
-/** What was asked last, and what came of it. */
+/** The latest renewal request and its replies. */
 interface Round {
   readonly sequence: number
   readonly sentMs: number
@@ -74,7 +73,7 @@ export class LeaderLeases {
   begin(won: Won): void {
     const { nowMs, dateS } = this.#runtime.moment
     const before = this.#tenures.get(won.role)
-    // A higher term of the same coordinator: it goes on.
+    // If this node only raised its term, its start date, reason and lease carry over.
     const since = before?.since ?? dateS
     const reason = before?.reason ?? won.reason
     const votes = new Map(won.votes)
@@ -85,7 +84,7 @@ export class LeaderLeases {
     this.#renew()
   }
 
-  /** What a machine that slept finds first. */
+  /** Ends expired leases. Runs before every input, because the machine may have been suspended. */
   expire(): void {
     const { nowMs } = this.#runtime.moment
     for (const [role, { untilMs, latestMs }] of this.#tenures) {
@@ -101,13 +100,13 @@ export class LeaderLeases {
   }
 
   /**
-   * Another coordinator renews. Those that hear each other fall into step, as pulse-coupled
-   * oscillators do (Mirollo and Strogatz, 1990), so that a voter wakes once for all roles.
+   * Renews early when another coordinator renews. Coordinators thus synchronise like pulse-coupled
+   * oscillators (Mirollo and Strogatz, 1990), and a voter wakes once for all roles.
    */
   heardRenewal(from: NodeId): void {
     const round = this.#round
     if (round === undefined || this.#runtime.moment.nowMs - round.sentMs < RENEW_MS / 2) return
-    // Answers to it that are on their way would count for nothing.
+    // Let the current round finish first, or its replies in transit would be discarded.
     const isThrough = [...round.tallies.values()].every((tally) => tally.isEnough)
     if (isThrough && this.#port.electorate.isVoter(from)) this.#renew()
   }
@@ -152,7 +151,7 @@ export class LeaderLeases {
     }
   }
 
-  /** Gives true when a voter has answered what was asked last. */
+  /** Handles a renewal reply. Returns true if it is a voter's valid reply to the current round. */
   renewed(from: NodeId, message: RenewedMessage): boolean {
     const { electorate } = this.#port
     const round = this.#round
@@ -175,7 +174,7 @@ export class LeaderLeases {
         tally.add(from)
         if (tally.isEnough) this.#renewed(tenure, round.sentMs)
       }
-      // It had no voice when the role was won, or did not hear of it.
+      // The voter was added after the election, or missed it.
       const lacksVote = highest !== undefined && highest < tenure.term
       if (lacksVote || !tenure.votes.has(from)) this.#askForVote(tenure, from)
     }
@@ -214,7 +213,7 @@ export class LeaderLeases {
     this.#publish(tenure)
   }
 
-  /** That a majority of the voters of today has voted for it, once for each set. */
+  /** Publishes a quorum certificate, once per voter set, when a majority of that set has voted. */
   #publish(tenure: Tenure): void {
     const { current } = this.#port.electorate
     if (current === undefined || tenure.mandate?.body.version === current.version) return

@@ -1,5 +1,5 @@
-// Who coordinates which role, as a majority of the voters has signed it. Every member holds these
-// and looks at them itself. Not here: leases, which only voters and the coordinator know.
+// Stores each role's quorum certificate (mandate): the signed votes of the majority that elected
+// its coordinator. Every member verifies them itself.
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { voteBytes } from '../protocol/mandate.ts'
 import { isSignedBy, type QuorumCertificateStatement } from '../protocol/statement.ts'
@@ -7,7 +7,7 @@ import { hasMajority } from './quorum.ts'
 import type { Runtime } from './runtime.ts'
 import { byShort, type VoterSets } from './voter-set.ts'
 
-/** Mandates of sets that are not known yet; one for each role and node. */
+/** The limit on certificates that wait for an unknown voter set, one per role and coordinator. */
 const WAITING_MOST = 64
 
 export class QuorumCertificates {
@@ -21,7 +21,7 @@ export class QuorumCertificates {
     this.#electorate = electorate
   }
 
-  /** The newest; nothing of a history that is over. */
+  /** The role's newest certificate, unless it belongs to an abandoned voter history. */
   of(role: string): QuorumCertificateStatement | undefined {
     const held = this.#held.get(role)
     return held?.body.genesis === this.#electorate.current?.history ? held : undefined
@@ -31,7 +31,7 @@ export class QuorumCertificates {
     return [...this.#held.keys()].flatMap((role) => this.of(role) ?? [])
   }
 
-  /** Gives true when it is the newest of its role and good. */
+  /** Stores a certificate and returns true if it is valid and the newest for its role. */
   take(mandate: QuorumCertificateStatement): boolean {
     const { role, coordinator } = mandate.body
     const before = this.#held.get(role)
@@ -51,7 +51,7 @@ export class QuorumCertificates {
     return true
   }
 
-  /** Others may be good now, as there are other voters. */
+  /** Retries the waiting certificates after the voters or members have changed. */
   takeWaiting(): void {
     const waiting = [...this.#waiting.values()]
     this.#waiting.clear()
@@ -66,18 +66,18 @@ export class QuorumCertificates {
     if (body.genesis !== before.body.genesis) return true
     if (body.term !== before.body.term) return body.term > before.body.term
     if (body.version !== before.body.version) return body.version > before.body.version
-    // Its coordinator says two things at once; all members are to hold the same one.
+    // The coordinator signed two for one term. The digest makes all members choose the same one.
     return digest < before.digest
   }
 
-  /** It is held, or could be: the newest of its role. */
+  /** Tries to store the certificate. True if its term and coordinator are then the current ones. */
   isKnown(mandate: QuorumCertificateStatement): boolean {
     this.take(mandate)
     const held = this.of(mandate.body.role)?.body
     return held?.term === mandate.body.term && held.coordinator === mandate.body.coordinator
   }
 
-  /** Signed by the coordinator, and voted for by a majority of the voters of today. */
+  /** Whether the coordinator signed it and a majority of the current voters voted for it. */
   isGood(mandate: QuorumCertificateStatement): boolean {
     const { current } = this.#electorate
     const { body } = mandate

@@ -1,5 +1,4 @@
-// Sets of voters as values: their names, their majorities, and which of two histories counts. Not
-// here: which set this node knows and has agreed to (voter-set.ts).
+// Pure functions on voter sets: digests, majorities and the verification of consents.
 
 import type { Suite } from '../protocol/crypto/suite.ts'
 import { Writer } from '../protocol/encoding/bytes.ts'
@@ -7,12 +6,12 @@ import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { consentBytes, NONE, type VoterSet, voterSet } from '../protocol/mandate.ts'
 import type { ResetStatement, VotersStatement } from '../protocol/statement.ts'
 
-/** Consents from here on are of voters of the set before. */
+/** A consent's voter index refers to the previous set from this value on. */
 const BEFORE_FROM = 128
 
 export interface KnownSet extends VoterSet {
   readonly digest: string
-  /** The digest of the first set of its history, its own included. */
+  /** The digest of its history's first set, which may be this set. */
   readonly history: string
 }
 
@@ -25,7 +24,7 @@ export function known(set: VoterSet, suite: Suite): KnownSet {
   return { genesis, version, previous, voters, digest, history }
 }
 
-/** The first set of the history that an operator has begun. */
+/** The first set of the history that an operator's reset starts. */
 export function setOfReset({ digest, body }: ResetStatement, suite: Suite): KnownSet {
   return known({ genesis: NONE, version: 1, previous: digest, voters: body.voters }, suite)
 }
@@ -34,13 +33,13 @@ export function hasMajority(voters: readonly NodeId[], ids: ReadonlySet<NodeId>)
   return 2 * voters.filter((id) => ids.has(id)).length > voters.length
 }
 
-/** Where a voter stands in a statement about `set`, which follows `before`. */
+/** The voter's index in a consent to `set`, whose predecessor is `before`. */
 export function voterIndexOf(id: NodeId, set: VoterSet, before: VoterSet | undefined): number {
   const at = set.voters.indexOf(id)
   return at >= 0 ? at : BEFORE_FROM + (before?.voters.indexOf(id) ?? 0)
 }
 
-/** Who has agreed to a set by a good signature; `before` is needed for those of the set before. */
+/** The voters with a valid consent to the set. Outgoing voters count only if `before` is given. */
 export function consenting(
   { body }: VotersStatement,
   set: KnownSet,

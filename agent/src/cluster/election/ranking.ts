@@ -1,12 +1,12 @@
-// Members as candidates, the best first: that is the bully in these elections. It only says who
-// stands first; whether that node wins is the voters' to say. Not here: votes (voter.ts).
+// Ranks members as candidates, as in the bully algorithm. Rank decides only who stands first: the
+// voters decide who wins.
 
 import type { Suite } from '../protocol/crypto/suite.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { UPTIME_STEPS_MS } from './config.ts'
 import type { Peer, Role } from './types.ts'
 
-/** Sixteen roles of a thousand members. */
+/** Enough for sixteen roles and a thousand members. */
 const HASHES_MOST = 16_384
 
 export class Peers {
@@ -28,7 +28,7 @@ export class Peers {
     this.#preferred = new Map(roles.map(({ name, preferred = [] }) => [name, preferred]))
   }
 
-  /** This node is to leave: it stands for nothing any more. */
+  /** Excludes this node from the candidates, because it is leaving. */
   withdraw(self: NodeId): void {
     this.#leaving = self
   }
@@ -41,21 +41,20 @@ export class Peers {
     return this.#peers.values()
   }
 
-  /** Who may have a voice: members that may coordinate. */
+  /** Whether the member's certificate allows it to coordinate, and so to vote. */
   isEligible(id: NodeId): boolean {
     return this.#peers.get(id)?.mayCoordinate === true
   }
 
-  /** Who could coordinate now. */
+  /** Whether the member is eligible, present and not leaving. */
   isFit(id: NodeId): boolean {
     const peer = this.#peers.get(id)
     return peer?.mayCoordinate === true && peer.isHere && id !== this.#leaving
   }
 
   /**
-   * The preferred members first. Then by rank:
-   * who is well, carries the role, has been here longer, and has the lower hash of role
-   * and id, so that roles spread over nodes and no id wins them all.
+   * Preferred members come first. The rest are ranked by health, having the role, uptime, and
+   * finally a hash of role and id, which spreads the roles over the nodes.
    */
   candidates(role: string, nowMs: number): NodeId[] {
     const ranked = [...this.#peers.values()]
@@ -66,7 +65,7 @@ export class Peers {
     return [...new Set([...preferred, ...others])]
   }
 
-  /** Whether a node is the better one by more than the hash. */
+  /** Whether `one` outranks `other`, ignoring the hash. */
   isBetter(one: NodeId, other: NodeId, role: string, nowMs: number): boolean {
     const [a, b] = [this.#peers.get(one), this.#peers.get(other)]
     if (a === undefined || b === undefined) return b === undefined
@@ -80,7 +79,7 @@ export class Peers {
     return [peer.isHealthy ? 0 : 1, isCarrier ? 0 : 1, -uptime, this.#hash(role, peer.id)]
   }
 
-  /** Kept, as a room that is switched on together asks for all of them again and again. */
+  /** Cached, because candidates are ranked repeatedly while many nodes join. */
   #hash(role: string, id: NodeId): string {
     const name = `${role} ${id}`
     let hash = this.#hashes.get(name)

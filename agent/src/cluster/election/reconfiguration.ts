@@ -1,7 +1,7 @@
-// How the set of voters changes with the members: the coordinator of the role `voters` proposes the
-// next set, a majority of the old one and one of the new agree, and after a while in which leases
-// need both the new one counts alone. The first set is proposed by the best candidate once members
-// stay the same. Not here: who may agree to what (voter-set.ts).
+// Changes the voter set by joint consensus. The coordinator of the `voters` role proposes the next
+// set, and majorities of the old and new sets consent. After a joint phase, in which leases need
+// both, the new set takes over. The best candidate proposes the first set once membership is
+// stable.
 import type { ConsentMessage } from '../protocol/election.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { consentBytes, NONE, type VoterSet } from '../protocol/mandate.ts'
@@ -20,19 +20,19 @@ import { hasMajority, type KnownSet, known, voterIndexOf } from './quorum.ts'
 import type { Runtime } from './runtime.ts'
 import type { VoterSets } from './voter-set.ts'
 
-/** The role of who proposes new sets. */
+/** The role whose coordinator proposes voter sets. */
 export const VOTERS = 'voters'
 
 export interface ReconfigurationPort {
   readonly electorate: VoterSets
-  /** Members that the seed expects. */
+  /** The number of members that the seed expects. */
   readonly expected: number
-  /** Of the role `voters`, while this node has it. */
+  /** The term of the `voters` role, if this node holds it. */
   term(): number | undefined
   propose(to: NodeId, proposal: VotersStatement): void
-  /** The highest that this node has voted in, whatever the role. */
+  /** The highest term that this node has voted in, over all roles. */
   highest(): number
-  /** Goes to a term above this one. */
+  /** Seeks re-election in a term higher than `above`. */
   raise(above: number): void
 }
 
@@ -42,7 +42,7 @@ interface Proposal {
   readonly before: KnownSet | undefined
   readonly consents: Map<NodeId, Uint8Array>
   readonly beganMs: number
-  /** When majorities had agreed. */
+  /** When both majorities had consented. */
   agreedMs: number | undefined
 }
 
@@ -51,7 +51,7 @@ export class Reconfiguration {
   readonly #port: ReconfigurationPort
   readonly #startMs: number
   #changedMs: number
-  /** Voters that are about to leave, and until when they are passed over. */
+  /** Voters that are about to leave, and until when they are excluded from proposals. */
   readonly #leaving = new Map<NodeId, number>()
   #proposal: Proposal | undefined
 
@@ -62,19 +62,19 @@ export class Reconfiguration {
     this.#changedMs = this.#startMs
   }
 
-  /** Somebody may coordinate who could not, or is gone. */
+  /** Call when the candidates or their health have changed. */
   membersChanged(): void {
     this.#changedMs = this.#runtime.moment.nowMs
     this.look()
   }
 
-  /** A voter that is about to leave gives its voice back, and says so again until it has none. */
+  /** Notes that a voter wants to leave. It repeats the request until it has been replaced. */
   resigned(voter: NodeId): void {
     if (this.#port.term() === undefined) return
     this.#leaving.set(voter, this.#runtime.moment.nowMs + REPLACE_AFTER_MS)
   }
 
-  /** Looks again as long as there is something to do for this node. */
+  /** Checks periodically while there is no voter set or this node coordinates the voters. */
   look(): void {
     const { agenda, moment } = this.#runtime
     const { current } = this.#port.electorate
@@ -85,7 +85,7 @@ export class Reconfiguration {
     else this.#lookAtNext(current)
   }
 
-  /** Those that are to be alone in a cluster of one too. */
+  /** Proposes the first voter set, even in a cluster of one node. */
   #lookAtFirst(): void {
     const { peers, moment, self } = this.#runtime
     const { nowMs } = moment
@@ -104,18 +104,18 @@ export class Reconfiguration {
     const term = this.#port.term()
     const { successor } = this.#port.electorate
     if (term === undefined || this.#isUnderWay(term)) return
-    // What a majority may have agreed to before this term must come to pass.
+    // A proposal from an earlier term may already have a majority, so it must be completed.
     const isBegun = successor?.version === current.version + 1
     const voters = isBegun ? successor.voters : this.#next(current.voters)
     if (voters === undefined) return
-    // What was voted on before is over for the next voters, who may know nothing of it.
+    // The proposal's term must cover all terms used so far, which the new voters may not know.
     const highest = this.#port.highest()
     if (term < highest) return this.#port.raise(highest)
     const { history: genesis, digest: previous } = current
     this.#propose({ genesis, version: current.version + 1, previous, voters }, current, term)
   }
 
-  /** Who is there keeps its voice; the gone are replaced by the best, and the number fits again. */
+  /** Keeps present voters, replaces absent ones by rank, and resizes. Undefined: no change now. */
   #next(voters: readonly NodeId[]): readonly NodeId[] | undefined {
     const { peers, moment } = this.#runtime
     const { nowMs } = moment
@@ -128,7 +128,7 @@ export class Reconfiguration {
     const candidates = peers.candidates(VOTERS, nowMs).filter((id) => !this.#leaving.has(id))
     const wanted = votersFor(Math.max(candidates.length, 1))
     const kept = voters.filter(stays)
-    // Who is better placed stays when there are too many.
+    // When the set shrinks, the better-ranked voters stay.
     const order = [
       ...candidates.filter((id) => kept.includes(id)),
       ...kept.filter((id) => !candidates.includes(id)),
@@ -137,11 +137,11 @@ export class Reconfiguration {
     const chosen = order.slice(0, wanted)
     if (chosen.length < wanted) return undefined
     const isSame = chosen.length === voters.length && chosen.every((id) => voters.includes(id))
-    // A room in which many come and go changes its voters once.
+    // Wait for stable membership, so that many joins and departures cause a single change.
     return isSame || !this.#isQuiet() ? undefined : chosen.toSorted()
   }
 
-  /** Members have been the same for long enough, and so much longer. */
+  /** Whether membership has been stable for the quiet period plus `longerMs`. */
   #isQuiet(longerMs = 0): boolean {
     const { nowMs, slowness } = this.#runtime.moment
     const leastMs = QUIET_MS * Math.min(slowness, QUIET_SLOWNESS_MOST)
@@ -163,16 +163,18 @@ export class Reconfiguration {
     this.#tell(this.#proposal)
   }
 
-  /** Tells those that have not agreed yet, and ends what is old. */
+  /**
+   * Resends the open proposal, or drops it if it is obsolete. Returns whether one is still open.
+   */
   #isUnderWay(term: number): boolean {
     const proposal = this.#proposal
     if (proposal === undefined) return false
     const { nowMs } = this.#runtime.moment
     const isCurrent = proposal.before?.digest === this.#port.electorate.current?.digest
     const isOld = proposal.agreedMs === undefined && nowMs - proposal.beganMs > GENESIS_PATIENCE_MS
-    // A term has one proposal, or two could each be agreed to by some: another needs the next term.
+    // One proposal per term, or two could each collect consents. A retry needs a new term.
     const isFirst = proposal.before === undefined
-    // Roles go to new terms once one voter has agreed, and who votes in these agrees no more.
+    // After the first consent, elections use higher terms, and their voters reject this proposal.
     const highest = this.#port.highest()
     const isLate = proposal.agreedMs === undefined && term < highest
     if ((isOld || isLate) && !isFirst) this.#port.raise(Math.max(term, highest))
@@ -186,9 +188,9 @@ export class Reconfiguration {
   }
 
   /**
-   * What a voter has agreed to counts at once, and nobody could be elected where the new ones never
-   * answer: they may have died unnoticed. So those of today and this node agree only once as many
-   * others have as make a majority with them.
+   * Requests consents, from the incoming voters first. A consent takes effect at once, so if the
+   * incoming voters had died unnoticed, no election could succeed. The current voters and this node
+   * are asked only when their consents would complete a majority of the new set.
    */
   #tell(proposal: Proposal): void {
     const { self } = this.#runtime
@@ -214,7 +216,7 @@ export class Reconfiguration {
     const bytes = consentBytes(set, term, signer.clusterId)
     if (proposal.consents.has(from) || !suite.verify(keyOf(from), bytes, signature)) return
     this.#agree(proposal, from, signature)
-    // Those who had to wait for it are asked at once.
+    // The current voters may have been waiting for this consent, so ask them now.
     if (proposal.agreedMs === undefined) this.#tell(proposal)
   }
 
@@ -229,7 +231,9 @@ export class Reconfiguration {
     this.#finishIfSettled(proposal)
   }
 
-  /** No lease of the old set alone is left then; before a first set there are none. */
+  /**
+   * Commits the set once all leases granted by the old set alone have expired, if there was one.
+   */
   #finishIfSettled(proposal: Proposal): void {
     const { agenda, moment, signer, suite } = this.#runtime
     const { agreedMs, before, set, statement, consents } = proposal

@@ -1,4 +1,4 @@
-// What every part of an election has in common. Not here: what parts do.
+// The context shared by the election components.
 
 import type { Prng } from '../gossip/state/prng.ts'
 import type { Timers } from '../gossip/state/timers.ts'
@@ -15,7 +15,7 @@ export interface Runtime {
   readonly dice: Prng
   readonly agenda: Timers
   readonly peers: Peers
-  /** Of the input that is being handled. */
+  /** The time of the input being handled. */
   readonly moment: Moment
   emit(effect: Effect): void
 }

@@ -1,5 +1,4 @@
-// Whose voices have come in one round, and whether they are enough: a majority of every set that
-// may count. Not here: what the voices say.
+// Counts the votes of one round. A quorum is a majority of every voter set that may be in effect.
 
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { VotersStatement } from '../protocol/statement.ts'
@@ -11,14 +10,14 @@ export class Tally {
   readonly #voices = new Set<NodeId>()
 
   /**
-   * `sets`: those that count now; again with each question, as they may have changed since the one
-   * before: who answers from then on tells of no other set that is needed.
+   * Requires a majority of each of `sets`. Call it before every retry: the sets may have changed,
+   * and voters no longer report a set as a successor once it is current.
    */
   needAll(sets: readonly (KnownSet | undefined)[]): void {
     for (const set of sets) if (set !== undefined) this.#sets.set(set.digest, set.voters)
   }
 
-  /** A voter has agreed to a set that may count already. */
+  /** Also requires a majority of a set that a voter has consented to, which may be in effect. */
   need(successor: readonly VotersStatement[]): void {
     for (const { digest, body } of successor) this.#sets.set(digest, body.voters)
   }

@@ -1,6 +1,6 @@
-// How a coordinator gives a role away: to whom a person names, to who has long been the better one,
-// or because this node ends, is not well or cannot do it. Between two pieces of work, never by
-// force. Not here: what voters make of it (voter.ts).
+// Hands a role over: on an operator's request, to a candidate that has long ranked higher, or
+// because this node is stopping, unhealthy or unable to run it. The coordinator gives the role up
+// itself, and a move waits for its current work to finish.
 import type { ResignMessage } from '../protocol/election.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
@@ -16,9 +16,8 @@ export interface HandoverPort {
   readonly electorate: VoterSets
   readonly tenures: LeaderLeases
   readonly voter: Voter
-  /** As this node knows it. */
   role(name: string): Role | undefined
-  /** As a majority has elected it. */
+  /** The coordinator named in the role's quorum certificate. */
   coordinatorOf(role: string): NodeId | undefined
   tell(to: NodeId, message: ResignMessage): void
 }
@@ -27,9 +26,9 @@ export class Handover {
   readonly #runtime: Runtime
   readonly #port: HandoverPort
   readonly #busy = new Set<string>()
-  /** To whom a role goes once its coordinator has a moment. */
+  /** The target of each handover that waits for the coordinator to be idle. */
   readonly #moves = new Map<string, NodeId>()
-  /** Who was given a role as the better one, and has not taken it yet. */
+  /** The better candidate to which each role was offered, until it takes the role. */
   readonly #offered = new Map<string, NodeId>()
 
   constructor(runtime: Runtime, port: HandoverPort) {
@@ -47,10 +46,10 @@ export class Handover {
     this.#go(role)
   }
 
-  /** Looks now and then whether another has long been the better one. */
+  /** Periodically hands the role to a candidate that has outranked this node for BETTER_FOR_MS. */
   watch(role: string): void {
     const { agenda, moment, peers, self } = this.#runtime
-    // Its service has state that would have to move: it goes only when it must.
+    // A stateful role moves only when it must, because its state has to move too.
     if (this.#port.role(role)?.isStateful !== false) return
     agenda.set(`better ${role}`, moment.nowMs + LEADERSHIP_LEAST_MS, () => {
       if (!this.#port.tenures.has(role)) return
@@ -61,21 +60,21 @@ export class Handover {
         peers.isBetter(best, self, role, nowMs) &&
         peers.isBetter(best, self, role, nowMs - BETTER_FOR_MS)
       this.watch(role)
-      // Who cannot do it takes it from nobody, and would leave it without a coordinator each time.
+      // Offer only once. If the candidate cannot run the role, each offer would leave it vacant.
       if (!isBetter || this.#offered.get(role) === best) return
       this.#offered.set(role, best)
       this.move(role, best)
     })
   }
 
-  /** Somebody was elected. */
+  /** Call when a coordinator has been elected. */
   taken(role: string, coordinator: NodeId): void {
     if (this.#offered.get(role) === coordinator) this.#offered.delete(role)
   }
 
   /**
-   * What this node cannot do any more it gives away after a while. Who cannot do it either does not
-   * stand: a role that nobody can do has no coordinator then, and does not go round.
+   * Schedules the handover of roles that this node can no longer run. Other unable nodes do not
+   * stand, so a role that nobody can run stays vacant instead of circulating.
    */
   rolesChanged(): void {
     const { agenda, moment } = this.#runtime
@@ -99,7 +98,7 @@ export class Handover {
     this.rolesChanged()
   }
 
-  /** Who is not well gives its roles to who is, while it still can. */
+  /** An unhealthy node hands its roles to a healthy one while it still can. */
   membersChanged(): void {
     const { peers, moment, self } = this.#runtime
     if (peers.get(self)?.isHealthy !== false) return
@@ -111,7 +110,7 @@ export class Handover {
   }
 
   #go(role: string): void {
-    // Who is elected later goes by what is wished then.
+    // Drop the request if the role is lost, so that it does not apply after a later election.
     if (!this.#port.tenures.has(role)) this.#moves.delete(role)
     const to = this.#moves.get(role)
     if (to === undefined || this.#busy.has(role)) return
@@ -120,8 +119,8 @@ export class Handover {
   }
 
   /**
-   * A cluster whose only voter is gone can elect nobody, so who leaves votes until there are voters
-   * without it, and asks whoever brings them about for that.
+   * Resigns all roles and asks the voters' coordinator to replace this node. It keeps voting until
+   * then, because a cluster that loses its only voter can elect nobody.
    */
   leave(latestMs: number): void {
     const { agenda, moment, peers, self } = this.#runtime
@@ -136,7 +135,7 @@ export class Handover {
     if (coordinator !== undefined) this.#port.tell(coordinator, message)
   }
 
-  /** Acts no more first, and tells the voters then. */
+  /** Stops acting as coordinator before it notifies the voters. */
   resign(role: string, reason: ElectionReason, to?: NodeId): void {
     const { peers, moment, self } = this.#runtime
     const { electorate, tenures, voter } = this.#port

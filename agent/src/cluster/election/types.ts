@@ -1,6 +1,5 @@
-// What goes into elections and comes out of them. Like gossip they know no clock, socket, disk or
-// chance but by these. Not here: what is done with them (daemon/, and test/cluster/election in
-// simulations).
+// The inputs and effects of the election state machine, which has no other access to clocks,
+// sockets or disks. It is driven by driver/, and by test/cluster/election in simulations.
 import type { ElectionMessage } from '../protocol/election.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
@@ -16,12 +15,12 @@ export interface Peer {
   readonly id: NodeId
   /** Alive, or suspect. */
   readonly isHere: boolean
-  /** By its certificate. */
+  /** Whether its certificate allows it to coordinate. */
   readonly mayCoordinate: boolean
   readonly isHealthy: boolean
-  /** Since when it was here, or gone, by our clock that never goes back. */
+  /** Since when it has been present or absent, on our monotonic clock. */
   readonly sinceMs: number
-  /** As its record tells them: who carries a role is preferred for it. */
+  /** The roles in its record. A member that has a role is preferred as its coordinator. */
   readonly roles: readonly string[]
 }
 
@@ -29,11 +28,11 @@ export interface Role {
   readonly name: string
   /** It is handed over only when it must be, as its service has state that would have to move. */
   readonly isStateful: boolean
-  /** This node can do it; else it votes for others and does not stand. */
+  /** Whether this node can coordinate the role. If not, it votes but does not stand. */
   readonly isReady: boolean
   /**
-   * Of a role with a leader: the members that stand first, in this order. Such a role is not handed
-   * over for ill health, which a busy compute node often reports.
+   * For a role with a leader, the members that stand first, in this order. Such a role is not
+   * handed over for poor health, which a busy compute node often reports.
    */
   readonly preferred?: readonly NodeId[]
 }
@@ -41,32 +40,32 @@ export interface Role {
 export type Input =
   | { readonly kind: 'start' }
   | { readonly kind: 'wake' }
-  /** All members, this node too; whenever one has changed. */
+  /** All members, including this node. Sent whenever one changes. */
   | { readonly kind: 'peers'; readonly peers: readonly Peer[] }
   /** Roles that this cluster has. */
   | { readonly kind: 'roles'; readonly roles: readonly Role[] }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: ElectionMessage }
-  /** Somebody tells it. Of a reset the signature was looked at. */
+  /** A statement to validate. A reset's signature has already been verified. */
   | {
       readonly kind: 'offered'
       readonly statement: ElectionStatement
       readonly from: NodeId | undefined
     }
-  /** While this node is at work as coordinator it hands the role to nobody of its own accord. */
+  /** A busy coordinator postpones voluntary handovers. */
   | { readonly kind: 'busy'; readonly role: string; readonly isBusy: boolean }
-  /** A person gives the role to another node. */
+  /** An operator moves the role to another node. */
   | { readonly kind: 'move'; readonly role: string; readonly to: NodeId }
-  /** This node ends, or is not well: others take all its roles. */
+  /** This node gives up all its roles, as when it shuts down. */
   | { readonly kind: 'resign' }
-  /** It is to leave: others take its voice too. `released` says when it may go. */
+  /** This node also gives up its seat as a voter. The `released` effect says when it may go. */
   | { readonly kind: 'leave' }
-  /** Somebody wants to act here as coordinator; the answer is `judged`. */
+  /** A node wants to act here as coordinator. The `judged` effect has the answer. */
   | { readonly kind: 'act'; readonly mandate: QuorumCertificateStatement; readonly from: NodeId }
 
 export interface Moment {
-  /** Milliseconds since the machine started, time that it slept included. */
+  /** Milliseconds since boot, including time spent suspended. */
   readonly nowMs: number
-  /** Seconds since 1970, for people. */
+  /** Seconds since 1970, for display only. */
   readonly dateS: number
   /** How many times longer than usual members take to answer; 1 where all is well. */
   readonly slowness: number
@@ -78,26 +77,26 @@ export interface Ballot {
   readonly candidate: NodeId
 }
 
-/** Whether a member obeys: `fenced` when the term is too low; it obeys one above `term`. */
+/** The result of the fencing check. `fenced`: the coordinator needs a term higher than `term`. */
 export type Judgement =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'fenced'; readonly term: number }
-  /** Its mandate is not good in our eyes, or not known to be. */
+  /** The quorum certificate is invalid or cannot be verified yet, or the term cannot be saved. */
   | { readonly kind: 'unproven'; readonly isDiskFull?: true }
 
-/** What a node must not forget, whatever happens to it. */
+/** The election state that must survive a crash. */
 export interface PersistedVotes {
-  /** The newest set of voters that counts. */
+  /** The current voter set. */
   readonly voters?: VotersStatement
-  /** Those before, the oldest first, for who has missed some. */
+  /** Earlier sets, oldest first, for peers that need to catch up. */
   readonly links: readonly VotersStatement[]
-  /** The set that it has agreed to and that is to follow. */
+  /** The proposed next set, if this node has consented to one. */
   readonly successor?: VotersStatement
   readonly reset?: ResetStatement
   readonly ballots: ReadonlyMap<string, Ballot>
-  /** For each role the last coordinator that this node has obeyed. */
+  /** The last term and coordinator that passed the fencing check, by role. */
   readonly obeyed: ReadonlyMap<string, Ballot>
-  /** There were some, and nobody knows which. */
+  /** The file was corrupt, so earlier votes are unknown. */
   readonly areLost?: boolean
 }
 
@@ -108,26 +107,26 @@ export type ElectionEvent =
       readonly role: string
       readonly mandate: QuorumCertificateStatement
     }
-  /** It does so no more. */
+  /** This node no longer coordinates the role. */
   | { readonly kind: 'ended'; readonly role: string; readonly reason: ElectionReason }
   /** A majority has elected somebody. */
   | { readonly kind: 'mandate'; readonly mandate: QuorumCertificateStatement }
   | { readonly kind: 'voters'; readonly voters: VotersStatement | ResetStatement }
-  /** Two clusters of one root have met: the other's history counts, and ours is over. */
+  /** Another voter history replaces ours, as when two clusters with the same root merge. */
   | { readonly kind: 'history'; readonly now: string; readonly left: PersistedVotes }
 
 export type Effect =
   | { readonly kind: 'tell'; readonly to: NodeId; readonly message: ElectionMessage }
   | { readonly kind: 'give'; readonly to: NodeId; readonly statement: ElectionStatement }
-  /** To be on disk, synced, before a later effect is carried out. */
+  /** Must be synced to disk before any later effect is performed. */
   | { readonly kind: 'keep'; readonly promises: PersistedVotes }
-  /** All members are to hold it, and no more what it takes the place of. */
+  /** Replicates a statement to all members, replacing those in `instead`. */
   | {
       readonly kind: 'hold'
       readonly statement: ElectionStatement
       readonly instead: readonly ElectionStatement[]
     }
   | { readonly kind: 'judged'; readonly verdict: Judgement }
-  /** Who is to leave has no voice any more, or waits for that no longer. */
+  /** The leaving node may go: it is no longer needed as a voter, or the wait has timed out. */
   | { readonly kind: 'released' }
   | { readonly kind: 'event'; readonly event: ElectionEvent }

@@ -1,10 +1,10 @@
-// What this node has promised as a voter, on disk before anybody hears of it: a vote that is
-// forgotten could be given twice. Not here: what is promised to whom (voter.ts, voter-set.ts).
+// This node's votes and consents. Each is persisted before it is sent, because a forgotten vote
+// could be cast twice.
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ResetStatement, VotersStatement } from '../protocol/statement.ts'
 import type { Ballot, Effect, PersistedVotes } from './types.ts'
 
-/** Who has missed more asks its own voters which set counts. */
+/** How many earlier sets are stored. A node further behind relies on its last known voters. */
 const LINKS_MOST = 32
 
 export class VoteLog {
@@ -37,7 +37,7 @@ export class VoteLog {
     return this.#promises.links.at(-1)
   }
 
-  /** False on a node that has never had a voice: it can have forgotten nothing. */
+  /** False if this node has never voted, and so cannot have forgotten a lease. */
   get hasVoted(): boolean {
     return this.#promises.ballots.size > 0 || this.#promises.areLost === true
   }
@@ -52,9 +52,9 @@ export class VoteLog {
   }
 
   /**
-   * The term of a role that may have been used up by who voted before the voters of today, and that
-   * these know nothing of: a set is agreed to in a term of the role `voters` that is as high as all
-   * terms that the agreeing have voted in. Its proposer goes on in that term.
+   * The highest term of a role that earlier voters may have used without the current ones knowing.
+   * It follows from the `voters` term in which the set was proposed, which is at least as high as
+   * any term that the consenting voters had voted in. The proposer itself may continue in it.
    */
   usedUp(role: string, candidate: NodeId): number {
     const { term = 0, proposer } = (this.successor ?? this.voters)?.body ?? {}
@@ -77,21 +77,21 @@ export class VoteLog {
     this.#keep({ ...this.#promises, obeyed })
   }
 
-  /** Sets that followed a version, the next first. */
+  /** The sets after `version`, oldest first. */
   after(version: number): readonly VotersStatement[] {
     const { links, voters } = this.#promises
     const all = voters === undefined ? [] : [...links, voters]
     return all.filter(({ body }) => body.version > version)
   }
 
-  /** The voters from now on; what was to follow the set before is over. */
+  /** Makes a set current, and discards the pending successor. */
   adopt(voters: VotersStatement, isOtherHistory: boolean): void {
     const { successor: _, voters: before, links, ...rest } = this.#promises
     const kept = isOtherHistory || before === undefined ? [] : [...links, before]
     this.#keep({ ...rest, voters, links: kept.slice(-LINKS_MOST) })
   }
 
-  /** The same set, as another statement tells it. */
+  /** Swaps in another statement of the same set. */
   replace(voters: VotersStatement): void {
     this.#keep({ ...this.#promises, voters })
   }
@@ -100,13 +100,13 @@ export class VoteLog {
     this.#keep({ ...this.#promises, successor })
   }
 
-  /** A history that an operator has begun: nothing of the one before counts. */
+  /** Starts a new history from an operator's reset, discarding all earlier voter sets. */
   begin(reset: ResetStatement): void {
     const { ballots, obeyed } = this.#promises
     this.#keep({ ballots, obeyed, reset, links: [] })
   }
 
-  /** The reset that our history began with. */
+  /** Records the reset that started the current history. */
   learn(reset: ResetStatement): void {
     this.#keep({ ...this.#promises, reset })
   }

@@ -1,7 +1,5 @@
-// Who may vote, as this node knows it: the newest set that counts, and the one that it has agreed
-// to and that is to follow. A set follows another by the majorities of both; between the agreement
-// and the end of the old set each lease needs both. Not here: who proposes a set
-// (reconfiguration.ts).
+// This node's view of the current voter set and of the successor that it has consented to. A change
+// needs majorities of both sets, and so does every lease between the consent and the commit.
 import type { ConsentMessage } from '../protocol/election.ts'
 import { keyOf, type NodeId, shortOf } from '../protocol/encoding/node-id.ts'
 import { consentBytes } from '../protocol/mandate.ts'
@@ -17,11 +15,9 @@ import type { Runtime } from './runtime.ts'
 import type { PersistedVotes } from './types.ts'
 import type { VoteLog } from './vote-log.ts'
 
-/**
- * Voters of a set that is gone are waited for so long before another set is believed without them.
- */
+/** Once most of our voters have been absent this long, a newer set is accepted without them. */
 const DEFUNCT_AFTER_MS = 60_000
-/** Sets given at once to who has missed some. */
+/** The limit on sets per reply to a peer that is catching up. */
 const GIVEN_MOST = 8
 
 export interface VoterSetsPort {
@@ -36,16 +32,16 @@ export class VoterSets {
   readonly #port: VoterSetsPort
   #current: KnownSet | undefined
   #successor: KnownSet | undefined
-  /** What another has agreed to, of the latest term. */
+  /** The proposal with the highest term that another voter reports having consented to. */
   #told: VotersStatement | undefined
   /** When we agreed to a first set. */
   #agreedMs = Number.NEGATIVE_INFINITY
   #askedMs = Number.NEGATIVE_INFINITY
-  /** Which newer set our own voters hold, as they say themselves. */
+  /** The digest of the differing set that each of our voters has sent us. */
   readonly #vouched = new Map<NodeId, string>()
-  /** Proposals that a coordinator of the voters has made, by their digests. */
+  /** Digests of the proposals verified to come from a coordinator of the voters. */
   readonly #proposed = new Set<string>()
-  /** When each member was last given what it had missed. */
+  /** When each member was last sent the sets that it had missed. */
   readonly #givenMs = new Map<NodeId, number>()
 
   constructor(runtime: Runtime, ledger: VoteLog, port: VoterSetsPort) {
@@ -59,7 +55,7 @@ export class VoterSets {
     return this.#current
   }
 
-  /** Agreed to by this node or another, of the latest term, and not counting alone yet. */
+  /** The uncommitted next set with the highest term that this node or another has consented to. */
   get successor(): KnownSet | undefined {
     const told = this.#told === undefined ? undefined : known(this.#told.body, this.#runtime.suite)
     if (told === undefined || this.#successor === undefined) return told ?? this.#successor
@@ -67,29 +63,29 @@ export class VoterSets {
     return isLater ? told : this.#successor
   }
 
-  /** A majority of each is needed, and of those that voters tell besides. */
+  /** The sets whose majorities a quorum needs, in addition to those that voters report. */
   get counted(): readonly (KnownSet | undefined)[] {
     return [this.#current, this.#successor]
   }
 
   /**
-   * Whoever stands as coordinator of the voters hears from a majority what may count. What the
-   * others have agreed to cannot, and its voters may be gone.
+   * Forgets the reported proposal when standing for the `voters` role. The electing majority
+   * reports any proposal that may be in effect. No other can be, and its voters may be gone.
    */
   askAgain(): void {
     this.#told = undefined
   }
 
-  /** What this node has agreed to, for whoever asks for its voice. */
+  /** The proposal that this node has consented to, to include in vote and renewal replies. */
   get agreed(): readonly VotersStatement[] {
     return this.#ledger.successor === undefined ? [] : [this.#ledger.successor]
   }
 
   /**
-   * What a voter says that it has agreed to, as far as it may follow our set: a majority of it is
-   * needed too, and a coordinator of the voters must bring it about. Undefined when it is not known
-   * that such a coordinator has proposed it. Then the voice does not count, or one voter that lies
-   * could ask for the agreement of who never answers.
+   * Filters a voter's reported proposals to those that directly follow our set. A quorum needs
+   * their majority too, and the voters' coordinator must complete them. Returns undefined if one is
+   * not known to come from such a coordinator. The vote must then be ignored, or one lying voter
+   * could make the quorum depend on nodes that never answer.
    */
   counting(successors: readonly VotersStatement[]): readonly VotersStatement[] | undefined {
     const { digest, version = 0 } = this.#current ?? {}
@@ -111,13 +107,13 @@ export class VoterSets {
     return true
   }
 
-  /** What all are to hold of it. */
+  /** The statements to replicate to all members. */
   get held(): readonly ElectionStatement[] {
     const { voters, reset } = this.#ledger
     return [reset, voters].filter((statement) => statement !== undefined)
   }
 
-  /** What shows it to others. */
+  /** The statement that proves the current set. */
   get statement(): VotersStatement | ResetStatement | undefined {
     return this.#ledger.voters ?? this.#ledger.reset
   }
@@ -126,19 +122,19 @@ export class VoterSets {
     return [this.#current, this.successor].some((set) => set?.voters.includes(id) === true)
   }
 
-  /** `short`: the first 8 bytes of its digest. */
+  /** The current set as messages identify it: the first 8 bytes of its digest, and its version. */
   get named(): { readonly set: string; readonly version: number } {
     const { digest = '0'.repeat(16), version = 0 } = this.#current ?? {}
     return { set: digest.slice(0, 16), version }
   }
 
-  /** Whether a set that another names is older than ours, or of a history that is over. */
+  /** Whether a peer's set differs from ours without having a higher version. */
   isBehind({ set, version }: { readonly set: string; readonly version: number }): boolean {
     if (this.#current === undefined || set === this.named.set) return false
     return version <= this.#current.version
   }
 
-  /** A proposal: agreed to if it may follow what we know, and then the answer is to be sent. */
+  /** Consents to a proposal if it is a valid successor, and returns the message to send. */
   consider(proposal: VotersStatement): ConsentMessage | undefined {
     const { suite, signer, peers, self } = this.#runtime
     const { body } = proposal
@@ -148,7 +144,7 @@ export class VoterSets {
     if (!this.#isSound(set)) return undefined
     if (!this.#mayFollow(set, body.term)) return undefined
     if (set.version > 1 && body.term < this.#ledger.highest) {
-      // Its voters could use a term again: the proposer is to go above all.
+      // The new voters could reuse a term, so make the proposer move above all that we voted in.
       const message = { type: 'vacant', role: 'voters', term: this.#ledger.highest } as const
       if (body.proposer !== self) this.#runtime.emit({ kind: 'tell', to: body.proposer, message })
       return undefined
@@ -166,14 +162,16 @@ export class VoterSets {
   }
 
   /**
-   * Most of them may vote. One that was revoked since the set was proposed is as good as gone: what
-   * some have agreed to must still come about, and the next set is without it.
+   * Whether a majority of the set is eligible. A voter revoked since the proposal is treated as
+   * absent: a proposal with consents must still complete, and the next set will omit that voter.
    */
   #isSound({ voters }: KnownSet): boolean {
     return hasMajority(voters, new Set(voters.filter((id) => this.#runtime.peers.isEligible(id))))
   }
 
-  /** One successor for each version, or the same again, or that of a later term. */
+  /**
+   * Allows one successor per version, unless a later term proposes another. Repeats are allowed.
+   */
   #mayFollow(set: KnownSet, term: number): boolean {
     const agreed = this.#ledger.successor
     if (this.#current === undefined) {
@@ -188,7 +186,7 @@ export class VoterSets {
     return term > (agreed?.body.term ?? 0) || this.#successor?.digest === set.digest
   }
 
-  /** A set with its consents, told by somebody. Gives true when it is ours from now on. */
+  /** Handles a committed set with its consents. Returns true if it is adopted. */
   take(statement: VotersStatement, from: NodeId | undefined): boolean {
     const set = known(statement.body, this.#runtime.suite)
     const own = this.#current
@@ -212,8 +210,8 @@ export class VoterSets {
   }
 
   /**
-   * Two coordinators of the voters may have brought about the same set, each with consents of its
-   * own. All members are to hold the same statement of it: the one with the lower name.
+   * Two coordinators may have committed the same set with different consents. The statement with
+   * the lower digest wins, so that all members store the same one.
    */
   #takeTwin(statement: VotersStatement, set: KnownSet): boolean {
     const { suite, signer } = this.#runtime
@@ -228,7 +226,7 @@ export class VoterSets {
     return true
   }
 
-  /** The set that ours took the place of, where this node knew it. */
+  /** The predecessor of the current set, if this node has it. */
   #before(): KnownSet | undefined {
     const { link, reset } = this.#ledger
     const { suite } = this.#runtime
@@ -236,7 +234,7 @@ export class VoterSets {
     return candidates.find((set) => set !== undefined && set.digest === this.#current?.previous)
   }
 
-  /** For the sets between; once in a while, as each answer may lead here again. */
+  /** Requests the sets that we missed. Rate-limited, because each reply may trigger it again. */
   #ask(from: NodeId | undefined, version: number): void {
     const { moment } = this.#runtime
     if (from === undefined || moment.nowMs - this.#askedMs < VACANCY_CHECK_MS) return
@@ -246,8 +244,8 @@ export class VoterSets {
   }
 
   /**
-   * The sets after a version, the next first. Who asks again sooner than it would of itself gets
-   * nothing: the answer is far longer than the question.
+   * Sends the sets after `version`, oldest first. Ignores a peer that asks faster than #ask would,
+   * because the reply is far larger than the request.
    */
   giveMissed(to: NodeId, version: number): void {
     const { moment } = this.#runtime
@@ -259,7 +257,9 @@ export class VoterSets {
     }
   }
 
-  /** Of a set that does not follow ours: another history, or one that has gone on without us. */
+  /**
+   * Whether to adopt a set that is not our successor: of another history, or further on in ours.
+   */
   #isGreater(set: KnownSet, own: KnownSet): boolean {
     if (set.history === own.history) {
       return set.version > own.version && (this.#isVouched(set, own) || this.#isDefunct(own))
@@ -267,18 +267,18 @@ export class VoterSets {
     const [date, ownDate] = [set, own].map(({ history }) => this.#resetDate(history))
     if (date !== ownDate) return (date ?? 0) > (ownDate ?? 0)
     if (set.voters.length !== own.voters.length) return set.voters.length > own.voters.length
-    // Who has seen members come and go has more to lose than one that has just begun.
+    // A history with more changes has more to lose than one that has just begun.
     if (set.version !== own.version) return set.version > own.version
     return set.history < own.history
   }
 
-  /** A majority of our own voters hold it, as they have told us themselves. */
+  /** Whether a majority of our own voters have sent us this set. */
   #isVouched(set: KnownSet, own: KnownSet): boolean {
     const ids = own.voters.filter((id) => this.#vouched.get(id) === set.digest)
     return hasMajority(own.voters, new Set(ids))
   }
 
-  /** Who has slept for a week may know none of those that vote now. */
+  /** Whether our set has long lacked a live majority, as after this node was off for a week. */
   #isDefunct(own: KnownSet): boolean {
     const { peers, moment, self } = this.#runtime
     const isThere = (id: NodeId): boolean => {
@@ -295,12 +295,14 @@ export class VoterSets {
     return setOfReset(reset, this.#runtime.suite).digest === history ? reset.body.date : 0
   }
 
-  /** By an operator, whose signature was looked at. Gives true when it is new. */
+  /**
+   * Applies an operator's reset, whose signature is already verified. Returns true if it is new.
+   */
   takeReset(reset: ResetStatement): boolean {
     const { voters, reset: own } = this.#ledger
     if (own !== undefined && !isLater(reset, own)) return false
     if (setOfReset(reset, this.#runtime.suite).digest === this.#current?.history) {
-      // Later sets of its history came first: what is promised under them stays promised.
+      // Later sets of this history arrived first. Preserve them and the consents given under them.
       this.#ledger.learn(reset)
       this.#runtime.emit({ kind: 'hold', statement: reset, instead: own ? [own] : [] })
       return true
@@ -354,7 +356,7 @@ export class VoterSets {
   }
 }
 
-/** Of two resets of one second the one with the lower name counts. */
+/** The lower digest breaks a tie between resets with the same date. */
 function isLater(reset: ResetStatement, own: ResetStatement): boolean {
   if (reset.body.date !== own.body.date) return reset.body.date > own.body.date
   return reset.digest < own.digest

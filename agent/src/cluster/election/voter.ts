@@ -1,6 +1,5 @@
-// This node as a voter: one vote for a role and term, on disk before it is given, and one lease for
-// a role at a time. Not here: who asks (candidate.ts, leases.ts), and who the voters are
-// (voter-set.ts).
+// This node as a voter. It casts one vote per role and term, persisted before it is sent, and
+// grants one lease per role at a time.
 import type {
   LeaderLease,
   RenewMessage,
@@ -31,7 +30,7 @@ export interface Lease extends LeaderLease {
 export interface Answer {
   readonly verdict: Verdict
   readonly highest: number
-  /** Of a vote that was given; not of a trial. */
+  /** Present only for a granted vote that is not a pre-vote. */
   readonly signature?: Uint8Array
 }
 
@@ -42,12 +41,12 @@ export class Voter {
   readonly #mandates: QuorumCertificates
   readonly #knownTerm: (role: string) => number | undefined
   readonly #leases = new Map<string, Lease>()
-  /** Who was named as successor, and until when others wait. */
+  /** Each role's named successor, and until when the role is reserved for it. */
   readonly #successors = new Map<string, { readonly id: NodeId; readonly untilMs: number }>()
   /** When this process last voted in a new term of the role. */
   readonly #votedMs = new Map<string, number>()
   readonly #startMs: number
-  /** Leases that were renewed before this process started are over by then. */
+  /** By this time, any lease granted before this process started has expired at its holder. */
   readonly #silentUntilMs: number
 
   constructor(
@@ -69,13 +68,13 @@ export class Voter {
       : Number.NEGATIVE_INFINITY
   }
 
-  /** Of a role that somebody holds, as far as this voter has renewed it. */
+  /** The unexpired lease that this voter has granted for the role. */
   leaseOf(role: string): Lease | undefined {
     const lease = this.#leases.get(role)
     return lease !== undefined && lease.untilMs > this.#runtime.moment.nowMs ? lease : undefined
   }
 
-  /** Whose lease ran out lately: it did not answer, so it does not stand next. */
+  /** The holder of a recently expired lease. It failed to renew, so it should not stand next. */
   loserOf(role: string): NodeId | undefined {
     const lease = this.#leases.get(role)
     const sinceMs = this.#runtime.moment.nowMs - (lease?.untilMs ?? Number.NEGATIVE_INFINITY)
@@ -106,13 +105,13 @@ export class Voter {
   #verdict(from: NodeId, request: VoteRequestMessage): Verdict {
     const { role, term, isTrial } = request
     const { moment, peers } = this.#runtime
-    // Whether its voice counts is the candidate's to know: this node may not have heard of its set.
+    // The candidate decides whether we are a voter, because it may know a newer set than we do.
     if (this.#electorate.current === undefined || this.#electorate.isBehind(request)) return 'set'
     const knownTerm = this.#knownTerm(role)
     if (knownTerm === undefined || !peers.isEligible(from)) return 'candidate'
     const ballot = this.#ledger.ballot(role)
     const isOwn = ballot?.term === term && ballot.candidate === from
-    // The same vote again binds to nothing new.
+    // Repeating a vote is safe.
     if (isOwn && !isTrial) return 'granted'
     const votedMs = this.#votedMs.get(role)
     const leaps = 2 + (moment.nowMs - (votedMs ?? this.#startMs)) / 1000
@@ -122,7 +121,7 @@ export class Voter {
     if (moment.nowMs < this.#silentUntilMs) return 'waiting'
     const lease = this.leaseOf(role)
     if (lease !== undefined && lease.holder !== from) return 'leased'
-    // Or who never takes its lease could have all votes for ever.
+    // A repeat candidate waits longer, or one that never takes its lease could win every vote.
     const isAgain = lease === undefined && ballot?.candidate === from
     const sinceMs = moment.nowMs - (votedMs ?? Number.NEGATIVE_INFINITY)
     if (sinceMs < (isAgain ? VOTE_AGAIN_MS : TAKE_MS)) return 'leased'
@@ -131,15 +130,15 @@ export class Voter {
     return isReserved && successor.id !== from ? 'leased' : 'granted'
   }
 
-  /** The last term that is over for a candidate. */
+  /** The highest used term. The candidate needs a higher one. */
   highest(role: string, candidate: NodeId): number {
     return Math.max(this.#ledger.ballot(role)?.term ?? 0, this.#ledger.usedUp(role, candidate))
   }
 
   /**
-   * Renews the leases of whoever was elected in the term that this voter has voted in last; gives
-   * the others. Who does not know the voters of today may lack their majority, and gets nothing
-   * until it does.
+   * Renews each lease whose holder was elected in the term of our last vote, and returns the
+   * refused ones. A holder with an outdated voter set may lack the current majority, so all its
+   * leases are refused until it catches up.
    */
   renew(from: NodeId, message: Pick<RenewMessage, 'tenures' | 'set' | 'version'>): LeaderLease[] {
     const { nowMs, slowness } = this.#runtime.moment
@@ -154,7 +153,7 @@ export class Voter {
     return refused
   }
 
-  /** By its own vote, or by those of others where it had wanted another. */
+  /** Whether we voted for the node in that term, or voted for another but the node won. */
   #hasElected(id: NodeId, role: string, term: number): boolean {
     const ballot = this.#ledger.ballot(role)
     if (ballot?.term !== term) return false
@@ -162,7 +161,7 @@ export class Voter {
     return ballot.candidate === id || (elected?.term === term && elected.coordinator === id)
   }
 
-  /** The holder gives its lease back. True when it was the holder. */
+  /** Releases a lease. Returns false unless `from` holds it in that term. */
   resign(from: NodeId, { role, term }: LeaderLease, successor: NodeId | undefined): boolean {
     const lease = this.#leases.get(role)
     if (lease?.holder !== from || lease.term !== term) return false

@@ -1,5 +1,5 @@
-// Elections on a real machine: what they say goes with gossip's datagrams, what they promise to the
-// disk, and their time is that of a clock which counts sleep too. Not here: the rules (election/).
+// Runs the election state machine on a real node. Messages travel in gossip datagrams, votes are
+// persisted to disk, and time comes from a clock that includes suspend.
 
 import { isDiskFull } from '../../../shared/errors.ts'
 import { type Clock, sinceBoot } from '../../../shared/sys/clock.ts'
@@ -21,25 +21,26 @@ export interface ElectionsPort extends Signer {
   readonly clock: Clock
   readonly book: TrustStore
   readonly gossip: Gossip
-  /** It has been told where another member is. */
+  /** Whether this node was given another member's address. */
   readonly isInvited: boolean
-  /** Where promises are kept. */
+  /** The folder of the vote log. */
   readonly folder: string
   readonly log: (line: string) => void
   readonly event: (event: ElectionEvent) => void
-  /** Hands something to gossip. */
   readonly tell: (input: GossipInput) => void
-  /** Leases are being renewed, by this node or at it. */
+  /**
+   * Called when this node sends or answers a lease renewal, so that gossip can share the wakeup.
+   */
   readonly beat: () => void
   /** Calls back after the sockets were read. */
   readonly afterReading: (callback: () => void) => void
 }
 
-/** What changes together is looked at together. */
+/** The debounce delay for membership changes. */
 const TOGETHER_MS = 500
-/** The clock that counts sleep has steps of ten milliseconds. */
+/** The resolution of the clock that includes suspend. */
 const ROUNDING_MS = 10
-/** From when others know a machine to when it has its tunnels and its gate, on a busy one. */
+/** How long a busy new member may take to bring up its tunnels and its gate. */
 const SETTLING_MS = 45_000
 
 const UNPROVEN: Judgement = { kind: 'unproven' }
@@ -51,18 +52,18 @@ export class Elections {
   readonly core: Election
   readonly #port: ElectionsPort
   readonly #self: NodeId
-  /** Since when each member was here, or gone. */
+  /** Since when each member has been present or absent. */
   readonly #since = new Map<NodeId, { readonly isHere: boolean; readonly sinceMs: number }>()
   readonly #alarm: Alarm
   #cancelLook: (() => void) | undefined
-  /** On no disk yet. */
+  /** Vote log state that has not been written yet. */
   #unkept: PersistedVotes | undefined
-  /** What all are to hold once that is on disk. */
+  /** Statements to replicate once #unkept is on disk. */
   #withheld: GossipInput[] = []
   #verdict: Judgement = UNPROVEN
   /** Roles that this node had until its lease ran out: others may have them by now. */
   readonly #lost = new Set<string>()
-  /** Once it may leave. */
+  /** Resolves when this node may leave. */
   #released: Promise<void> | undefined
   #release: () => void = () => undefined
   /** Why the vote log cannot be written. */
@@ -105,7 +106,6 @@ export class Elections {
     if (wakeAtMs !== undefined) this.#alarm.set(wakeAtMs + ROUNDING_MS)
   }
 
-  /** Members have changed. */
   membersChanged(): void {
     this.#cancelLook ??= this.#port.clock.after(TOGETHER_MS, () => {
       this.#cancelLook = undefined
@@ -113,14 +113,14 @@ export class Elections {
     })
   }
 
-  /** Members that are here since a moment ago: their tunnels and gates follow. */
+  /** Members that appeared so recently that their tunnels and gates may not be up yet. */
   newcomers(): readonly NodeId[] {
     const latestMs = sinceBoot() - SETTLING_MS
     const found = [...this.#since].filter(([, one]) => one.isHere && one.sinceMs > latestMs)
     return found.map(([id]) => id)
   }
 
-  /** Hands a role over, or calls `handOver` to do so; says why that cannot be. */
+  /** Hands a role over by calling `handOver`. Returns the reason if that is not possible. */
   move(
     role: string,
     to: NodeId,
@@ -150,7 +150,9 @@ export class Elections {
     return this.#port.gossip.roster.get(id)?.record.body.hostname || id
   }
 
-  /** Whether `from` may act here by its mandate; what that promises is on the disk then. */
+  /**
+   * Whether `from` may act here as coordinator. An accepted term is on disk before this returns.
+   */
   judge(mandate: QuorumCertificateStatement, from: NodeId): Judgement {
     this.#verdict = UNPROVEN
     this.input({ kind: 'act', mandate, from })
@@ -158,7 +160,7 @@ export class Elections {
     return isDiskFull(this.#failure) ? { kind: 'unproven', isDiskFull: true } : UNPROVEN
   }
 
-  /** Others take its roles and its voice, and it votes until they have. */
+  /** Hands over this node's roles and its seat as a voter. It keeps voting until it is replaced. */
   leave(): Promise<void> {
     this.#released ??= new Promise((resolve) => {
       this.#release = resolve
@@ -167,7 +169,7 @@ export class Elections {
     return this.#released
   }
 
-  /** Others take what this node coordinates. */
+  /** Resigns all roles and stops. */
   close(): void {
     this.input({ kind: 'resign' })
     this.#isClosed = true
@@ -187,7 +189,7 @@ export class Elections {
     const peers: Peer[] = []
     for (const member of gossip.roster.all()) {
       const { id, record } = member
-      // Who speaks none of our versions votes for nobody, and coordinates nobody that we know.
+      // A member with no common protocol version can neither vote nor coordinate for us.
       const isThere = isHere(member) && isUnderstood(record.body)
       const before = this.#since.get(id)
       const since = before?.isHere === isThere ? before : { isHere: isThere, sinceMs: nowMs }
@@ -207,7 +209,7 @@ export class Elections {
     const { tell, log } = this.#port
     switch (effect.kind) {
       case 'tell':
-        // Nobody may count on what a full disk could forget.
+        // Send nothing until the vote log is written, or a peer could rely on a vote that we lose.
         if (!this.#isKept()) return undefined
         return tell({ kind: 'tell', to: effect.to, message: effect.message })
       case 'give': {
@@ -216,11 +218,11 @@ export class Elections {
         return tell({ kind: 'tell', to: effect.to, message })
       }
       case 'keep':
-        // One write for all that is promised before anything is said.
+        // Defer the write until the next send, so that several updates share it.
         this.#unkept = effect.promises
         return undefined
       case 'hold':
-        // It may show our own vote, and nobody asks for it again.
+        // It may contain our vote, so it waits for the write. Queue it, since nothing retries it.
         this.#withheld.push(effect)
         return void this.#isKept()
       case 'judged':
@@ -257,7 +259,7 @@ export class Elections {
     }
   }
 
-  /** Nothing counts of it any more; a person may want to know it. Returns the file, or why not. */
+  /** Archives the obsolete vote log for diagnosis. Returns its path, or why that failed. */
   #setAside(left: PersistedVotes): string {
     const file = formerVoteFile(this.#port.folder)
     try {
@@ -268,7 +270,7 @@ export class Elections {
     }
   }
 
-  /** Writes what is not written yet, and tells what waited for it. */
+  /** Flushes the vote log and sends the statements that waited for it. Returns false on failure. */
   #isKept(): boolean {
     const { folder, log, tell } = this.#port
     try {

@@ -1,5 +1,4 @@
-// What this node has promised in elections, as a file: a vote that is forgotten could be given
-// twice. Not here: what is promised (cluster/election/vote-log.ts).
+// The vote log's file format. Votes are persisted because a forgotten vote could be cast twice.
 import { join } from 'node:path'
 import { makePrivateFolder, readIfThere, writeDurable } from '../../../shared/sys/durable-write.ts'
 import { type Suite, suite } from '../../protocol/crypto/suite.ts'
@@ -23,10 +22,10 @@ interface Written {
 
 const fileIn = (folder: string): string => join(folder, 'promises')
 
-/** Where those stay that counted until another cluster of the same root took over. */
+/** Where the vote log is archived when another cluster with the same root takes precedence. */
 export const formerVoteFile = (folder: string): string => join(folder, 'promises.left')
 
-/** Returns when they will survive a power cut. */
+/** Returns once the data is synced to disk. */
 export function writeVoteFile(
   folder: string,
   promises: PersistedVotes,
@@ -49,12 +48,11 @@ export function encodeVotes(promises: PersistedVotes): Uint8Array {
   return Buffer.from(`${JSON.stringify(written)}\n`)
 }
 
-/** As they were kept last. */
 export function readVoteFile(folder: string): PersistedVotes {
   return decodeVotes(readIfThere(fileIn(folder)), suite)
 }
 
-/** Of a file that does not read nothing, but that there was one. */
+/** A corrupt file gives an empty log with `areLost` set. */
 export function decodeVotes(bytes: Uint8Array | undefined, by: Suite): PersistedVotes {
   const none = { links: [], ballots: new Map(), obeyed: new Map() }
   if (bytes === undefined) return none
