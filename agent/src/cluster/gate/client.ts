@@ -1,7 +1,6 @@
-// The way to other members' gates: one connection each, opened when something is asked and kept
-// while it is of use. It is the system's ssh, as a child: ssh2 would put its code and ciphers into
-// the agent's process, and this one leaves the agent's event loop alone (decision 0006).
-// Not here: what is asked, and answering (server.ts).
+// The client for other members' gates: one connection per member, opened on demand and closed when
+// idle. It runs the system's ssh as a child process, because ssh2 would load its code into the
+// agent and run its ciphers on the agent's event loop (decision 0006).
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { connectBytes } from '../../shared/net/unix.ts'
@@ -24,7 +23,7 @@ export interface PeersOptions {
   readonly through?: (() => Promise<GateMachine | undefined>) | undefined
 }
 
-/** What reaching gates takes of a member's machine. */
+/** The operations on a member's machine that are needed to connect to gates from it. */
 export interface GateMachine {
   readonly self: NodeId
   connect(socket: string): Promise<Wire>
@@ -43,13 +42,13 @@ function thisMachine(self: NodeId): GateMachine {
   }
 }
 
-/** A connection without a question is closed after this: two processes there, one here. */
+/** Idle timeout. A connection costs two processes on the peer and one here. */
 const IDLE_MS = 10 * 60_000
 const CONNECT_S = 5
-/** A member that was asked begins its answer by then; it may have to stop something first. */
+/** Timeout for the start of a response. The peer may have to stop other work first. */
 const ANSWER_MS = 90_000
 const HELLO_MS = 30_000
-/** Who asks one member has an answer by then, or knows that there is none. */
+/** The time that a request may take to get a response or fail, including connecting. */
 export const ASKED_LATEST_MS = HELLO_MS + ANSWER_MS
 
 interface Link {
@@ -58,11 +57,11 @@ interface Link {
   cancelIdle: () => void
 }
 
-/** Of the agent itself, and of any program that root runs on a member. */
+/** The connection pool, used by the agent and by any program that root runs on a member. */
 export class Peers {
   readonly #options: PeersOptions
   readonly #links = new Map<NodeId, Promise<Link>>()
-  /** Where nobody has answered yet. */
+  /** Connections whose hello has not been answered yet. */
   readonly #opening = new Map<NodeId, Mux>()
   #isClosed = false
 
@@ -71,8 +70,8 @@ export class Peers {
   }
 
   /**
-   * Asks a member; resolves once its answer has begun, with the lane that has the rest of it and
-   * takes the rest of the question. UNREACHABLE, or a GateRefusal with the member's reason.
+   * Sends a request. Resolves with the response header and the stream for both bodies. Throws
+   * UNREACHABLE, or a GateRefusal with the member's reason.
    */
   async ask(id: NodeId, ask: Head): Promise<{ readonly head: Head; readonly lane: GateStream }> {
     if (this.#isClosed) throw new GateRefusal({ refused: 'gone' })
@@ -84,7 +83,7 @@ export class Peers {
     return { head: await this.#answer(lane, id, ANSWER_MS), lane }
   }
 
-  /** An agent that hangs answers nothing, though its machine does. */
+  /** Needs its own timeout, because SSH stays up when the peer's agent hangs. */
   async #answer(lane: GateStream, id: NodeId, limitMs: number): Promise<Head> {
     const isSilent = (): Error => {
       lane.refuse({ refused: 'slow' })
@@ -97,8 +96,8 @@ export class Peers {
   }
 
   /**
-   * Ends the connection to a member: what it was asked fails now, so that others are asked. Of one
-   * that is gone it would stand for up to 20 s before it is found to be broken.
+   * Closes the connection to a member, so that its pending requests fail now and callers can try
+   * another. SSH would take up to 20 s to notice a dead peer.
    */
   letGo(id: NodeId): void {
     const linking = this.#links.get(id)
@@ -143,13 +142,13 @@ export class Peers {
       return this.#linkOver(own, Promise.resolve(''))
     }
     const reasons: string[] = []
-    // Read each time: the agent keeps it, and this may be another program of root's.
+    // Read on every connect: the agent updates the file, and this may be a different process.
     const known = await machine.read(join(folder, KNOWN_HOSTS))
     for (const place of endpointsOf(known, id)) {
       const { ending, ...wire } = await machine.start(this.#command(id, place))
       const link = this.#linkOver(wire, ending)
       try {
-        // It was let go before there was anything to close.
+        // `letGo` was called before there was a connection to close.
         if (!this.#links.has(id)) throw new GateRefusal({ refused: 'gone' })
         this.#opening.set(id, link.mux)
         await this.#answer(link.mux.open({ kind: 'hello' }).end(), id, HELLO_MS)
@@ -159,7 +158,7 @@ export class Peers {
         link.mux.close()
         const isSaid = error instanceof GateRefusal && error.reason !== 'gone'
         reasons.push(`${place.address} ${isSaid ? error.message : await ending}`)
-        // It was let go meanwhile: its other addresses are no better.
+        // `letGo` was called meanwhile, so do not try the other addresses.
         if (this.#opening.get(id) !== link.mux) break
         this.#opening.delete(id)
       }
@@ -195,7 +194,7 @@ export class Peers {
       StrictHostKeyChecking: 'yes',
       HostKeyAlias: id,
       HostKeyAlgorithms: 'ssh-ed25519',
-      // WireGuard has made a secret by the same curve; what OpenSSH prefers costs more.
+      // WireGuard already relies on this curve, and OpenSSH's default key exchange costs more.
       KexAlgorithms: 'curve25519-sha256',
       Ciphers: 'aes128-gcm@openssh.com,chacha20-poly1305@openssh.com',
       CheckHostIP: 'no',
@@ -207,7 +206,7 @@ export class Peers {
       LogLevel: 'ERROR',
     }
     const words = Object.entries(options).flatMap(([name, value]) => ['-o', `${name}=${value}`])
-    // No file of the machine or of its root has a say.
+    // Ignore the system's and root's SSH configuration.
     const own = ['-F', '/dev/null', '-T', '-a', '-x', '-i', `${folder}/${USER_KEY}`]
     return ['ssh', ...own, ...words, '-p', port, '-l', account, address, 'gate']
   }

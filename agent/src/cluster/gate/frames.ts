@@ -1,8 +1,7 @@
-// What two gates say to each other, as bytes: frames of one stream that carries several at once. A
-// reader takes any bytes and gives frames or says that they are none. Not here: what streams are
-// for (handlers.ts) and how they share the connection (mux.ts).
+// The framing of the gate protocol, which multiplexes streams over one connection. The reader
+// accepts arbitrary bytes, and returns frames or reports that the input is invalid.
 
-/** `open` and `head` carry JSON: what is asked, and what the answer begins with. */
+/** `open` carries the request header and `head` the response header, both as JSON. */
 export type FrameKind = 'open' | 'head' | 'data' | 'end' | 'reset' | 'credit'
 
 export interface Frame {
@@ -16,12 +15,12 @@ export interface Frame {
 export const HEADER_BYTES = 8
 /** Small enough that no stream holds up another for long: 5 ms at 100 Mbit/s. */
 export const PAYLOAD_MOST = 64 * 1024
-/** Of `open`, `head` and `reset`. */
+/** The payload limit of `open`, `head` and `reset`. */
 export const HEAD_MOST = 16 * 1024
 
 const KINDS: readonly FrameKind[] = ['open', 'head', 'data', 'end', 'reset', 'credit']
 
-/** Of each kind the least and the most bytes that it carries. An empty `data` would cost nothing. */
+/** Minimum and maximum payload sizes. An empty `data` frame would escape flow control. */
 const BOUNDS: Readonly<Record<FrameKind, readonly [number, number]>> = {
   open: [2, HEAD_MOST],
   head: [2, HEAD_MOST],
@@ -40,13 +39,13 @@ export function frameHeader(kind: FrameKind, stream: number, length: number): Bu
   return header
 }
 
-/** Puts frames together from whatever pieces come. It never holds more than one frame. */
+/** Reassembles frames from arbitrary chunks. It buffers at most one frame. */
 export class FrameReader {
   #rest: Buffer[] = []
   #restBytes = 0
   #wanted = HEADER_BYTES
 
-  /** The frames that are whole now; undefined once anything is none, and then for ever. */
+  /** Returns the completed frames, or undefined for invalid input, which is not recoverable. */
   read(chunk: Buffer): Frame[] | undefined {
     this.#rest.push(chunk)
     this.#restBytes += chunk.length
@@ -71,7 +70,7 @@ export class FrameReader {
   }
 }
 
-/** Undefined where no frame can begin so. */
+/** The payload length, or undefined if the header is invalid. */
 function lengthAt(bytes: Buffer, at: number): number | undefined {
   const kind = KINDS[bytes[at] ?? 0]
   if (kind === undefined || bytes.readUInt32BE(at + 4) === 0) return undefined
@@ -80,7 +79,7 @@ function lengthAt(bytes: Buffer, at: number): number | undefined {
   return length >= least && length <= most ? length : undefined
 }
 
-/** The JSON object of a head; undefined for anything else. */
+/** Returns undefined unless the payload is a JSON object. */
 export function parseHead(payload: Buffer): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = JSON.parse(payload.toString('utf8'))

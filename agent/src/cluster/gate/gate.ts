@@ -1,8 +1,6 @@
-// The gate: how members reach this node, and this node them, by SSH over the overlay. It keeps what
-// sshd reads in step with the members and the addresses, and puts the parts together: sshd, a relay
-// for each connection, the socket behind it, answers, and the way to others' gates. It is no shell:
-// a key opens the relay and nothing else. Not here: who is a member (members.ts) and what members
-// may ask for (handlers.ts, and cluster/blobs/transfer.ts for blobs).
+// The gate is the RPC endpoint between members, over SSH on the mesh. This file keeps sshd's files
+// in sync with the members and addresses, and connects the parts: sshd, a relay per connection, the
+// agent's socket, the handlers and the client. A member's key starts only the relay, never a shell.
 import { join } from 'node:path'
 import type { Clock } from '../../shared/sys/clock.ts'
 import {
@@ -32,9 +30,9 @@ import {
 
 /** The service that runs sshd with the configuration in the folder. */
 export interface SshdService {
-  /** Anew where it runs already. */
+  /** Restarts sshd if it is already running. */
   start(): Promise<void>
-  /** Other addresses; connections stay. */
+  /** Applies new listen addresses without closing connections. */
   reload(): Promise<void>
   stop(): Promise<void>
   /** Whether this sshd knows the option PerSourcePenalties. */
@@ -45,26 +43,26 @@ export interface GateOptions extends CallsPort, Omit<SshdOptions, 'addresses'> {
   readonly clock: Clock
   readonly self: NodeId
   readonly seed: Uint8Array
-  /** What each key starts. */
+  /** The program that is every key's forced command. */
   readonly relay: string
   readonly service: SshdService
-  /** Rules of nftables that go with it. */
+  /** The nftables rules to install with the service. */
   readonly fence: string
-  /** As they are now, without this node. */
+  /** The current members, excluding this node. */
   readonly members: () => readonly GateMember[]
 }
 
-/** Of what gates say to each other; a newer one still speaks it. */
+/** The version of the gate protocol. Newer gates must still support it. */
 const PROTOCOL = 1
 /**
- * Changes come together; with what is between two times those of a hundred members are known within
- * a second and a half. Each costs as much as there are members.
+ * Batches updates of the key lists, whose cost grows with the number of members. With a hundred
+ * members, a change takes effect within 1.5 s.
  */
 const DELAY_MS = 50
 const APART_MS = 300
 const APART_EACH_MS = 10
 
-/** What can fail, each by itself. */
+/** The parts that can fail independently. */
 type Part = 'folder' | 'lists' | 'sshd'
 
 export class Gate {
@@ -78,7 +76,7 @@ export class Gate {
   #lists = ''
   #listedMs = Number.NEGATIVE_INFINITY
   #cancel: (() => void) | undefined
-  /** What sshd is told is told in turn. */
+  /** Serialises operations on sshd. */
   #telling: Promise<void> = Promise.resolve()
   readonly #failures = new Map<Part, string>()
   #isOpen = false
@@ -101,12 +99,12 @@ export class Gate {
     this.peers = new Peers(options)
   }
 
-  /** Why nobody can come in; undefined where all is well, or there is no overlay yet. */
+  /** Why peers cannot connect. Undefined if the gate works, or there is no mesh yet. */
   get failure(): string | undefined {
     return [...this.#failures.values()][0]
   }
 
-  /** A node that cannot have a gate is a member all the same, and says so. */
+  /** Never throws: a node whose gate cannot open stays a member and reports the failure. */
   async open(): Promise<void> {
     try {
       await this.#open()
@@ -133,7 +131,9 @@ export class Gate {
     shareWithGroup(join(folder, SOCKET), account, 0o660)
   }
 
-  /** systemd gives all that is there to root alone when it has the agent read its settings anew. */
+  /**
+   * Restores group access to the folder, which systemd resets to root when it reloads the agent.
+   */
   shareAgain(): void {
     if (!this.#isOpen) return
     try {
@@ -144,7 +144,7 @@ export class Gate {
     }
   }
 
-  /** Somebody may have come, gone, or changed. */
+  /** Schedules an update of the key lists. */
   membersChanged(): void {
     if (!this.#isOpen) return
     const { clock } = this.#options
@@ -163,8 +163,8 @@ export class Gate {
   }
 
   /**
-   * Of this node in the overlay, as they are now; called as often as one likes. `link`: the number
-   * of the interface that has them, as sshd hears nothing any more by one that was made anew.
+   * Sets this node's mesh addresses. Idempotent. `link` is the interface's index: sshd must be
+   * reloaded when the interface is recreated, or it receives nothing.
    */
   setAddresses(addresses: readonly string[], link = 0): void {
     const isSame = addresses.join() === this.#addresses.join() && link === this.#link
@@ -206,10 +206,10 @@ export class Gate {
   #list(): void {
     const { members, relay, port, clock } = this.#options
     this.#listedMs = clock.now()
-    // Nobody comes in or goes out before there is an overlay.
+    // Without a mesh there are no connections in either direction.
     if (this.#addresses.length === 0) return
     const now = members()
-    // Who is out is out at the socket, whatever becomes of the files.
+    // Cut off former members at the socket first, in case writing the files fails.
     this.#members = new Map(now.map((member) => [member.id, member]))
     this.#server.dismiss()
     const [keys, hosts] = [authorizedKeys(now, relay), knownHosts(now, port)]

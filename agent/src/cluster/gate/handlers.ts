@@ -1,10 +1,9 @@
-// What may be asked of this node, by whom, and who answers: one handler for each kind, added by the
-// part of the program that can do it. Not here: how questions travel (mux.ts) and whose key came in
-// (server.ts).
+// Authorises gate requests and dispatches them. Each kind of request has one handler, registered by
+// the component that implements it.
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
 import { GateRefusal, type GateStream, type Head, isLeft, type Refusal } from './stream.ts'
 
-/** What a coordinator acts by: its role, the term that it was elected for, and the votes. */
+/** Authorises a coordinator's requests: its role, its term and its quorum certificate. */
 export interface Token {
   readonly role: string
   readonly term: number
@@ -12,14 +11,14 @@ export interface Token {
   readonly certificate: Uint8Array
 }
 
-/** Whether this node takes an action; a higher term is on its disk before it says so. */
+/** The fencing check. It persists a higher term before it accepts the token. */
 export type Judge = (token: Token) => Promise<Refusal | undefined> | Refusal | undefined
 
 export interface Call {
   readonly from: NodeId
-  /** New with each connection: what an operator signs. */
+  /** The challenge that an operator signs, unique to the connection. */
   readonly nonce: string
-  /** What was asked, as it came. */
+  /** The unvalidated request header. */
   readonly ask: Head
   /** Input and output; `lane.begin` comes before the first output. */
   readonly lane: GateStream
@@ -27,7 +26,7 @@ export interface Call {
 
 export interface CoordinatorCall extends Call {
   readonly token: Token
-  /** A later term has begun: what the lane has left behind ends too. */
+  /** Aborted when a later term begins. Work that outlives the stream must stop too. */
   readonly fenced: AbortSignal
 }
 
@@ -35,20 +34,20 @@ export interface ElectedCall extends Call {
   readonly token: Token
 }
 
-/** Its end is the end of the answer; a GateRefusal that it throws is told, anything else is not. */
+/** The response ends when this resolves. Only a GateRefusal's reason is passed to the caller. */
 type Answer<C extends Call> = (call: C) => Promise<void>
 
 export type Handler =
   | { readonly for: 'members'; readonly answer: Answer<Call> }
   | { readonly for: 'coordinators'; readonly answer: Answer<CoordinatorCall> }
-  /** Coordinators too, beside what their role does here: that goes on, and holds up nothing. */
+  /** Also for coordinators, but runs alongside the role's action and never blocks or aborts it. */
   | { readonly for: 'elected'; readonly answer: Answer<ElectedCall> }
-  /** Of one whose key an operator's paper names; it proves so for this one connection. */
+  /** The caller must prove, for this connection, that it has a certified operator key. */
   | { readonly for: 'operators'; readonly answer: Answer<Call> }
 
 export interface CallsPort {
   readonly judge: Judge
-  /** Whether the question carries an operator's signature for this connection. */
+  /** Whether the request carries an operator's signature for this connection. */
   readonly isByOperator: (call: Call) => boolean
   readonly log: (line: string) => void
 }
@@ -70,14 +69,13 @@ const WORKING: Refusal = { refused: 'working', message: 'an earlier action is st
 export class Calls {
   readonly #port: CallsPort
   readonly #handlers = new Map<string, Handler>()
-  /** A role acts once at a time on a node. */
+  /** The running action of each role. A node runs one per role at a time. */
   readonly #acting = new Map<string, Acting>()
 
   constructor(port: CallsPort) {
     this.#port = port
   }
 
-  /** For questions whose `kind` is this. */
   add(kind: string, handler: Handler): void {
     if (this.#handlers.has(kind)) throw new Error(`two handlers for ${kind}`)
     this.#handlers.set(kind, handler)
@@ -90,7 +88,7 @@ export class Calls {
       .then(() => endAnswer(lane))
       .catch((error: unknown) => {
         if (error instanceof GateRefusal) return lane.destroy(error)
-        // Who is gone, or has broken off, is no failure of ours.
+        // Do not log an error if the caller disconnected or cancelled.
         if (!lane.destroyed) this.#port.log(`gate: cannot answer ${kind} error=${String(error)}`)
         lane.refuse({ refused: 'failed' })
       })
@@ -112,10 +110,10 @@ export class Calls {
     }
   }
 
-  /** Of who was elected and still counts here. */
+  /** Returns the caller's token if it passes the fencing check, and throws otherwise. */
   async #tokenOf(call: Call): Promise<Token> {
     const token = parseToken(call.ask['token'])
-    // A token says who was elected, and its votes are no secret: another may not act by it.
+    // Tokens are public, so the caller must be the coordinator that the token names.
     if (token === undefined || token.coordinator !== call.from) {
       throw new GateRefusal({ refused: 'rights', message: 'only a coordinator may ask this' })
     }
@@ -129,7 +127,7 @@ export class Calls {
     const { role, term, coordinator } = token
     const before = this.#acting.get(role)
     if (before !== undefined) {
-      // Its own next term, as after a change of the voters, ends nothing that it has left at work.
+      // A coordinator's own new term, as after a voter change, does not abort its detached work.
       const isOwn = before.coordinator === coordinator || before.term >= term
       if (isOwn && isLeft(before.lane)) throw new GateRefusal(WORKING)
       if (before.term >= term) throw new GateRefusal({ refused: 'busy' })
@@ -146,7 +144,7 @@ export class Calls {
   }
 }
 
-/** What was asked and not read is not wanted any more. */
+/** Ends the response and discards any unread part of the request. */
 function endAnswer(lane: GateStream): void {
   lane.end(() => lane.destroy())
 }

@@ -1,31 +1,30 @@
-// Who may come in and whom to believe, as sshd and ssh read it: authorized_keys and known_hosts of
-// the members. Each text is read back and must say what was meant before anybody gets it. Not here:
-// who is a member (members.ts).
+// Generates the members' authorized_keys and known_hosts. As a guard against injection, each text
+// is parsed again and compared with its input before use.
 import { isDeepStrictEqual } from 'node:util'
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
 import { KEY_TYPE, keyBlob } from './openssh-keys.ts'
 
 export interface GateMember {
   readonly id: NodeId
-  /** Of the node as a client, and as a server. */
+  /** The node's SSH client key. `hostKey` is its server key. */
   readonly userKey: Uint8Array
   readonly hostKey: Uint8Array
-  /** In the overlay, IPv6 first. */
+  /** Mesh addresses, IPv6 first. */
   readonly addresses: readonly string[]
 }
 
-/** A line of either file: a key, and what goes with it. */
+/** The fields of a line in either file. */
 interface Line {
   readonly id: NodeId
   readonly addresses: readonly string[]
   readonly key: string
 }
 
-/** What stands in a line, whoever sent it: nothing that means something to OpenSSH. */
+/** Allow no characters that are special to OpenSSH, wherever the value came from. */
 const ADDRESS = /^[0-9a-f.:]{2,39}$/
 const PROGRAM = /^(?:\/[A-Za-z0-9._-]+)+$/
 
-/** Each key starts the relay and nothing else, from its own addresses. `program`: the relay. */
+/** Restricts each key to its member's addresses and to running `program`, the relay. */
 export function authorizedKeys(members: readonly GateMember[], program: string): string {
   const lines = members.map(({ id, addresses, userKey }) => ({
     id,
@@ -36,7 +35,7 @@ export function authorizedKeys(members: readonly GateMember[], program: string):
   return readBack(text, lines, (line) => parseAuthorized(line, program))
 }
 
-/** Names are the node's id, for HostKeyAlias, and its places as ssh(1) spells them. */
+/** Lists each host under its node id, for HostKeyAlias, and under `[address]:port`. */
 export function knownHosts(members: readonly GateMember[], port: number): string {
   const lines = members.map(({ id, addresses, hostKey }) => ({
     id,
@@ -50,7 +49,7 @@ export function knownHosts(members: readonly GateMember[], port: number): string
   return readBack(text.join(''), lines, (line) => parseKnown(line, port))
 }
 
-/** Where known_hosts has a member; nowhere for who is none. */
+/** A member's endpoints in known_hosts. Empty if it is not listed. */
 export function endpointsOf(text: string, id: NodeId): readonly Endpoint[] {
   const line = text.split('\n').find((one) => one.startsWith(`${id},`)) ?? ''
   const [names = ''] = line.split(' ')
@@ -69,7 +68,7 @@ export interface Endpoint {
 }
 
 function authorizedLine({ id, addresses, key }: Line, program: string): string {
-  // With exec no shell stays between sshd and the relay, which ends it when the node has to go.
+  // With exec, sshd is the relay's direct parent, so the relay can kill it to drop the node.
   const options = ['restrict', `from="${addresses.join()}"`, `command="exec ${program} ${id}"`]
   return `${options.join()} ${KEY_TYPE} ${key}\n`
 }
@@ -84,7 +83,7 @@ function readBack(
   throw new Error('the list of members does not read back as it was written')
 }
 
-/** As sshd(8) reads it: options with quotes around what holds commas and spaces. */
+/** Parses as sshd(8) does: a quoted option value may contain commas and spaces. */
 function parseAuthorized(line: string, program: string): Line | undefined {
   const options: string[] = []
   const option = /([a-z]+)(?:="((?:[^"\\]|\\.)*)")?([, ])/y

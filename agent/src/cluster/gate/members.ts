@@ -1,7 +1,5 @@
-// Members as the gate takes them: those that are admitted and here, with the keys of their records
-// and their addresses in the overlay; and whose one of these is that several claim. Records are
-// signed; what they claim is no more than a claim. Not here: how membership is agreed on (gossip/,
-// cluster/identity/trust/trust-store.ts).
+// Lists the members that the gate admits, with their SSH keys and mesh addresses. A record's IPv4
+// address is signed but still only a claim, so this file also resolves conflicting claims.
 import type { Gossip } from '../gossip/core.ts'
 import type { Member } from '../gossip/state/member-table.ts'
 import { isMeshIpv4, meshIpv6 } from '../identity/mesh-address.ts'
@@ -15,7 +13,7 @@ export interface MeshNetwork {
   readonly ipv4: number
 }
 
-/** Without ourselves, by id. The dead are among them, as who holds them dead may be wrong. */
+/** Sorted by id, without this node. Includes dead members, since failure detection can be wrong. */
 export function gateMembers(gossip: Gossip, book: TrustStore, network: MeshNetwork): GateMember[] {
   const owners = ipv4Owners(gossip, book, network)
   return [...gossip.roster.all()]
@@ -30,9 +28,9 @@ export function gateMembers(gossip: Gossip, book: TrustStore, network: MeshNetwo
 }
 
 /**
- * Whose each IPv4 address of the overlay is: the oldest member's that claims it. Who has left or is
- * in quarantine holds none. It follows from what all members hold, so that nobody has to settle it,
- * and nobody loses an address to one that does not give way.
+ * Assigns each mesh IPv4 address to the oldest member that claims it, ignoring members that left or
+ * are quarantined. The result follows from replicated state, so it needs no arbiter, and a newer
+ * node cannot take an address by refusing to yield.
  */
 export function ipv4Owners(
   { roster }: Pick<Gossip, 'roster'>,
@@ -49,13 +47,13 @@ export function ipv4Owners(
   return owners
 }
 
-/** By when they were first accepted; of two that are equally old the lower id is. */
+/** Compares the dates of first acceptance. The lower id breaks ties. */
 export function isOlder(one: NodeId, other: NodeId, book: TrustStore): boolean {
   const [age, otherAge] = [acceptedAt(one, book), acceptedAt(other, book)]
   return age < otherAge || (age === otherAge && one < other)
 }
 
-/** Seconds since 1970; who was not is the newest. */
+/** Seconds since 1970. A node without a receipt counts as the newest. */
 export function acceptedAt(id: NodeId, book: TrustStore): number {
   const dates = book
     .statementsOf(id)

@@ -1,6 +1,5 @@
-// Several lanes over one wire: who opened gives each a number, and frames say whose they are. All
-// that the other side can make us hold has a bound, and whoever breaks the rules loses the wire.
-// Not here: what is asked (handlers.ts), and where the wire comes from (server.ts, client.ts).
+// Multiplexes numbered streams over one connection. Everything that the peer can make us buffer is
+// bounded, and a protocol violation closes the connection.
 import type { Readable, Writable } from 'node:stream'
 import type { Clock } from '../../shared/sys/clock.ts'
 import {
@@ -20,14 +19,14 @@ import {
   WINDOW_BYTES,
 } from './stream.ts'
 
-/** At a time, on one wire. */
+/** Concurrent streams per connection. */
 export const STREAMS_MOST = 16
-/** What all lanes at once may still have been on the way with when they ended. */
+/** The limit on data that may still be in transit for closed streams. */
 const STRAY_MOST_BYTES = 2 * STREAMS_MOST * WINDOW_BYTES
-/** Questions a second; who asks more is read more slowly. */
+/** Beyond this request rate, reading from the peer pauses. */
 const OPENS_A_SECOND = 200
 
-/** A socket is both; a program's output and input are one each. */
+/** A connection: one socket as both fields, or a child process's stdout and stdin. */
 export interface Wire {
   readonly input: Readable
   readonly output: Writable
@@ -35,9 +34,9 @@ export interface Wire {
 
 export interface MuxOptions {
   readonly clock: Clock
-  /** The other side asks; without it only we may. */
+  /** Handles the peer's requests. Without it, only this side may open streams. */
   readonly onOpen?: (ask: Head, lane: GateStream) => void
-  /** Once, when nothing more goes over the wire; a reason where the other side broke the rules. */
+  /** Called once, when the connection closes. `broken` names the peer's protocol violation. */
   readonly onClose: (broken?: string) => void
 }
 
@@ -49,7 +48,7 @@ export class Mux {
   readonly #waiting: (() => void)[] = []
   readonly #lessLanes: (() => void)[] = []
   #last = 0
-  /** What may still come for lanes that have ended here. */
+  /** The bytes that the peer may still send on streams that we have closed. */
   #strayBytes = 0
   #opens = 0
   #cancelPause: (() => void) | undefined
@@ -64,7 +63,7 @@ export class Mux {
     output.on('drain', () => this.#free())
     for (const one of [input, output]) one.on('error', () => this.close())
     output.on('close', () => this.close())
-    // It may have been stopped while its first line was read.
+    // The server pauses the socket after reading its first line.
     input.resume()
   }
 
@@ -76,7 +75,7 @@ export class Mux {
     return this.#isClosed
   }
 
-  /** Asks; the answer begins with `lane.answer`. */
+  /** Sends a request. The stream's `answer` resolves with the response header. */
   open(ask: Head): GateStream {
     const lane = this.#lane(++this.#last)
     if (this.#isClosed) lane.destroy(new GateRefusal({ refused: 'gone' }))
@@ -84,12 +83,12 @@ export class Mux {
     return lane
   }
 
-  /** Resolves when a lane has ended, or the wire. */
+  /** Resolves when a stream or the connection closes. */
   lessLanes(): Promise<void> {
     return new Promise((resolve) => this.#lessLanes.push(resolve))
   }
 
-  /** Ends all lanes and the wire. */
+  /** Closes all streams and the connection. */
   close(broken?: string): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -101,7 +100,7 @@ export class Mux {
     this.#options.onClose(broken)
   }
 
-  /** The other side asks nothing more; what it has asked is still answered. */
+  /** Handles the peer's half-close. Complete requests are still answered. */
   #ended(): void {
     if (this.#options.onOpen === undefined) return this.close()
     if (this.#lanes.size === 0) this.#wire.output.end()
@@ -118,7 +117,7 @@ export class Mux {
     }
   }
 
-  /** What rule it breaks. */
+  /** Handles a frame. Returns the name of the protocol violation, if any. */
   #frame({ kind, stream, payload }: Frame): string | undefined {
     if (kind === 'open') return this.#opened(stream, payload)
     const lane = this.#lanes.get(stream)
@@ -154,14 +153,14 @@ export class Mux {
     this.#last = stream
     this.#slowDown()
     const lane = this.#lane(stream)
-    // One that was broken off just now is still in the table.
+    // A stream that was just destroyed stays in the map until its `close` event.
     const living = [...this.#lanes.values()].filter(({ destroyed }) => !destroyed)
     if (living.length > STREAMS_MOST) lane.refuse({ refused: 'busy' })
     else this.#options.onOpen(ask, lane)
     return undefined
   }
 
-  /** A flood of questions waits in the other side's buffers and not in ours. */
+  /** Applies backpressure, so that a flood of requests fills the peer's buffers instead of ours. */
   #slowDown(): void {
     this.#opens++
     this.#cancelPause ??= this.#options.clock.after(1000, () => {

@@ -1,13 +1,12 @@
-// Ed25519 keys as OpenSSH writes them: the public half in authorized_keys and known_hosts, the pair
-// in a file of its own format, the only one that all of its versions read. Not here: whose keys
-// they are (cluster/identity/derive.ts).
+// Encodes Ed25519 keys for OpenSSH: public keys for authorized_keys and known_hosts, and private
+// keys in OpenSSH's own format, the only one that all its versions read.
 import type { KeyPair } from '../identity/derive.ts'
 
 export const KEY_TYPE = 'ssh-ed25519'
 const MAGIC = Buffer.from('openssh-key-v1\0')
 const BLOCK_BYTES = 8
 
-/** The base64 after the type in a line. */
+/** The base64 field that follows the key type in a line. */
 export function keyBlob(publicKey: Uint8Array): string {
   return Buffer.concat([string(KEY_TYPE), string(publicKey)]).toString('base64')
 }
@@ -15,7 +14,7 @@ export function keyBlob(publicKey: Uint8Array): string {
 /** PROTOCOL.key of OpenSSH, without a passphrase. */
 export function privateKeyFile({ secret, publicKey }: KeyPair): Buffer {
   const blob = Buffer.concat([string(KEY_TYPE), string(publicKey)])
-  // Two equal numbers tell that a passphrase was right; here there is none.
+  // The two check integers only need to be equal. They verify a passphrase, and there is none.
   const section = [Buffer.alloc(8), blob, string(Buffer.concat([secret, publicKey])), string('')]
   const length = section.reduce((sum, part) => sum + part.length, 0)
   const padding = Buffer.from(

@@ -1,6 +1,5 @@
-// How an operator shows at a gate who it is: whoever asks is on a member, by that member's key, and
-// signs this connection with the key that the cluster's root has certified. Not here: what operators
-// may ask for (handlers.ts), and their papers (identity/).
+// Authenticates an operator at a gate. The operator connects from a member, with that member's SSH
+// key, and signs the connection's nonce with an operator key that the root has certified.
 
 import { publicKeyOf } from '../identity/keys.ts'
 import type { TrustStore } from '../identity/trust/trust-store.ts'
@@ -9,19 +8,19 @@ import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import type { Call } from './handlers.ts'
 import type { Head } from './stream.ts'
 
-/** Nothing that an operator signs elsewhere begins so. */
+/** Domain separation: no other message that an operator signs has this prefix. */
 const DOMAIN = 'cluster-os/1 gate operator\0'
 
 /**
- * What a question needs beside its kind. `nonce` is what the member says to `hello` on the same
- * connection: the proof is good for no other one, and for no other member.
+ * The fields that authenticate a request. `nonce` comes from the member's response to `hello`, so
+ * the proof is valid only for that connection and that member.
  */
 export function operatorProof(secret: Uint8Array, nonce: string, member: NodeId): Head {
   const signature = suite.sign(secret, signed(nonce, member))
   return { operator: base64(publicKeyOf(secret)), signature: base64(signature) }
 }
 
-/** `dateS`: seconds since 1970 here; it never counts as earlier than what members have signed. */
+/** `dateS`: the local time in seconds since 1970. It is raised to the trust store's lower bound. */
 export function isByOperator(call: Call, book: TrustStore, member: NodeId, dateS: number): boolean {
   const [key, signature] = [bytesOf(call.ask['operator']), bytesOf(call.ask['signature'])]
   if (key.length !== 32 || signature.length !== 64) return false
@@ -31,7 +30,7 @@ export function isByOperator(call: Call, book: TrustStore, member: NodeId, dateS
   )
 }
 
-/** Whether it was an operator's key at that date, and is not taken back. */
+/** Whether the key has an operator certificate valid on that date, and is not revoked. */
 export function isOperator(
   key: Uint8Array,
   book: Pick<TrustStore, 'statements'>,

@@ -1,5 +1,4 @@
-// What a member may have done once in a while and no more often, however often it asks. Not here:
-// what is asked for.
+// Enforces a minimum interval between repeats of a member's request.
 import type { Clock } from '../../shared/sys/clock.ts'
 import type { Refusal } from './stream.ts'
 
@@ -18,7 +17,7 @@ export class RateLimit {
     this.#apartMs = apartMs
   }
 
-  /** Whether it is time again for what has these words; the next time counts from now on. */
+  /** Whether the request keyed by `words` is allowed now. If so, the next interval starts. */
   isDue(...words: readonly string[]): boolean {
     const nowMs = this.#clock.now()
     const word = words.join(' ')

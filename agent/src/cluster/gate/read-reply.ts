@@ -1,15 +1,14 @@
-// What another member answers, as a text: within bounds, as it may say anything. Not here: what is
-// asked, and reading the answer.
+// Reads a member's response as text, with size and time limits because the peer is untrusted.
 
 import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { Peers } from './client.ts'
 
-/** A report of a round is the longest, with 4 MiB at most; all come in moments. */
+/** The largest response is a round's report, of at most 4 MiB. All normally arrive quickly. */
 const SAID_MOST_BYTES = 5 * 1024 * 1024
 const SAID_LIMIT_MS = 10_000
 
-/** Nothing of a member that says more than any would; fails for one that takes longer. */
+/** Returns an empty string if the response is too large, and rejects on timeout. */
 export async function askText(peers: Peers, node: NodeId, question: object): Promise<string> {
   const asked = peers.ask(node, { ...question }).then(async ({ lane }) => {
     lane.end()

@@ -1,6 +1,6 @@
-// The socket behind sshd: each relay says in its first line whose key came in, and from then on is
-// a wire with questions. Whoever is no member, or stops being one, loses it, and the relay ends
-// sshd's side (agent/package/gate). Not here: who is a member (gate.ts), and answers (handlers.ts).
+// The Unix socket behind sshd. A relay's first line names the authenticated member, and requests
+// follow. The connection is closed if that node is not, or stops being, a member. The relay
+// (agent/package/gate) then ends the SSH session.
 import type { Duplex } from 'node:stream'
 import { serveBytes, type UnixServer } from '../../shared/net/unix.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
@@ -18,11 +18,11 @@ export interface ServerPort {
 }
 
 /**
- * A member keeps one, and one for each role that it coordinates, each round being a program of its
- * own. As many again are of links that it has lost, and of what people run there.
+ * Connections per member. It needs one, plus one per role that it coordinates, since each round is
+ * a separate process. The limit is doubled for stale connections and users' commands.
  */
 export const WIRES_MOST = 2 * LEADER_LEASES_MOST
-/** Of all members, and of relays that have not said yet whose they are. */
+/** The limit on all connections, including those that have not yet identified their member. */
 const WIRES_MOST_IN_ALL = 1024
 /** The relay writes its line before anything else. */
 const GREETING_MS = 5000
@@ -43,7 +43,7 @@ export class GateServer {
     this.#server = await serveBytes(path, (socket) => this.#greet(socket))
   }
 
-  /** Ends what those have open who are no members any more. */
+  /** Closes the connections of nodes that are no longer members. */
   dismiss(): void {
     for (const [id, wires] of this.#wires) {
       if (this.#port.isMember(id)) continue

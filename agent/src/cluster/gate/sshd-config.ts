@@ -1,20 +1,20 @@
-// The configuration of the gate's own sshd, whole: nothing of the system's is read. Not here: who
-// may come in (key-lists.ts), and the service that runs it (agent/package/cluster-os-gate.service).
+// The complete configuration of the gate's own sshd, which ignores the system's. It is run by
+// agent/package/cluster-os-gate.service.
 import { LEADER_LEASES_MOST } from '../protocol/election.ts'
 
 export interface SshdOptions {
-  /** Where the agent puts what sshd reads. */
+  /** The folder in which the agent writes sshd's files. */
   readonly folder: string
-  /** Of this node in the overlay. */
+  /** This node's mesh addresses. */
   readonly addresses: readonly string[]
   readonly port: number
-  /** Connections are taken by this interface alone; any where there is none. */
+  /** Accept connections on this interface only. Undefined accepts them on any. */
   readonly interfaceName: string | undefined
-  /** Has no rights but to the gate's socket. */
+  /** An unprivileged account with access to the gate's socket. */
   readonly account: string
 }
 
-/** As the package has them; the relay names the folder too (agent/package/gate). */
+/** These must match the package. The relay (agent/package/gate) also hard-codes the folder. */
 export const GATE_FOLDER = '/run/cluster-os-gate'
 export const GATE_ACCOUNT = '_cluster-os'
 
@@ -36,7 +36,7 @@ export function sshdConfig(options: SshdOptions, hasPenalties: boolean): string 
     `HostKey ${folder}/${HOST_KEY}`,
     `AuthorizedKeysFile ${folder}/${AUTHORIZED_KEYS}`,
     `AllowUsers ${account}`,
-    // An agent that somebody has started by hand may have no account for it.
+    // An agent that was started by hand may have no dedicated account.
     `PermitRootLogin ${account === 'root' ? 'forced-commands-only' : 'no'}`,
     // Only members get this far, and one that was slow or not yet listed must not be shut out.
     ...(hasPenalties ? ['PerSourcePenalties no'] : []),
@@ -51,7 +51,7 @@ const FIXED = [
   'PasswordAuthentication no',
   'KbdInteractiveAuthentication no',
   'HostbasedAuthentication no',
-  // Without PAM there is no session of logind for each connection, and no message of the day.
+  // Without PAM, a connection creates no logind session and prints no message of the day.
   'UsePAM no',
   'StrictModes yes',
   'DisableForwarding yes',
@@ -60,19 +60,19 @@ const FIXED = [
   'PermitUserRC no',
   'PermitUserEnvironment no',
   'Compression no',
-  // A connection carries one stream, which carries many (mux.ts).
+  // One SSH session carries all streams (mux.ts).
   'MaxSessions 1',
   'MaxAuthTries 2',
   'LoginGraceTime 10',
   'UnusedConnectionTimeout 10',
-  // Of who has shown no key yet: each place has as many as a member that begins rounds of all roles
-  // at once; of more than two such some are dropped, and above 100 all.
+  // Unauthenticated connections. One source may open enough to start rounds of all roles at once.
+  // Above twice that in total some are dropped, and above 100 all are.
   `MaxStartups ${2 * LEADER_LEASES_MOST}:30:100`,
   `PerSourceMaxStartups ${LEADER_LEASES_MOST}`,
   'ClientAliveInterval 15',
   'ClientAliveCountMax 3',
   'UseDNS no',
   'PidFile none',
-  // Who comes and goes is no news; the agent tells what is.
+  // Do not log routine connections. The agent logs the events that matter.
   'LogLevel ERROR',
 ]

@@ -1,17 +1,16 @@
-// One of the streams that share a connection: a Duplex of Node with a window in each direction, so
-// that who reads slowly holds up nobody else and nothing piles up. Not here: the frames of all of
-// them on their one wire (mux.ts).
+// One multiplexed stream: a Node Duplex with credit-based flow control in each direction, so that a
+// slow reader neither blocks other streams nor causes unbounded buffering.
 import { Duplex } from 'node:stream'
 import { PAYLOAD_MOST } from './frames.ts'
 
-/** What may be on its way to a reader that does not read: 20 ms at 100 Mbit/s. */
+/** The flow-control window: 20 ms of data at 100 Mbit/s. */
 export const WINDOW_BYTES = 256 * 1024
-/** Credit is given back in pieces that are worth a frame. */
+/** Credit is returned in batches, to save frames. */
 const CREDIT_LEAST = WINDOW_BYTES / 4
 
 export type Head = Readonly<Record<string, unknown>>
 
-/** Why something was not done, in a word for programs and, where there is more to say, for people. */
+/** Why a request failed: a code for programs, and optionally a message for people. */
 export interface Refusal {
   readonly refused: string
   readonly message?: string
@@ -27,18 +26,20 @@ export class GateRefusal extends Error {
   }
 }
 
-/** The reason of who does not wait for the end: what was asked for is to come to it all the same. */
+/** Sent by a caller that detaches: it stops waiting, but the work should run to completion. */
 export const LATER: Refusal = { refused: 'later' }
 
-/** Whether its other side has left it so. */
+/** Whether the peer detached from the stream with LATER. */
 export function isLeft({ errored }: Pick<Duplex, 'errored'>): boolean {
   return errored instanceof GateRefusal && errored.reason === LATER.refused
 }
 
-/** What a lane asks of its connection. */
+/** The operations that a stream needs from its connection. */
 export interface GateStreamPort {
   head(head: Head): void
-  /** False when the wire has more than it can take; `whenFree` tells when it takes again. */
+  /**
+   * Returns false if the connection's buffer is full. `whenFree` calls back when it has drained.
+   */
   data(bytes: Buffer): boolean
   whenFree(callback: () => void): void
   end(): void
@@ -52,15 +53,15 @@ interface Pending {
 }
 
 export class GateStream extends Duplex {
-  /** What the other side's answer begins with; rejects with a GateRefusal where there is none. */
+  /** The peer's response header. Rejects with a GateRefusal if the stream closes without one. */
   readonly answer: Promise<Head>
   readonly #port: GateStreamPort
   #settle: { resolve(head: Head): void; reject(error: Error): void }
   #pending: Pending | undefined
   #canSend = WINDOW_BYTES
-  /** What the other side may still send. */
+  /** The bytes that the peer may still send. */
   #canReceive = WINDOW_BYTES
-  /** Received, and not given back as credit. */
+  /** Bytes received and not yet returned as credit. */
   #taken = 0
   #isFull = false
   #isBlocked = false
@@ -73,22 +74,22 @@ export class GateStream extends Duplex {
     const { promise, resolve, reject } = Promise.withResolvers<Head>()
     this.answer = promise
     this.#settle = { resolve, reject }
-    // Whoever waits for it hears of it; where nobody does it is no failure of the process.
+    // Callers that wait still see the error. If none does, it must not crash the process.
     promise.catch(() => undefined)
     this.on('error', () => undefined)
   }
 
-  /** Begins the answer. */
+  /** Sends the response header. */
   begin(head: Head): void {
     if (!this.destroyed) this.#port.head(head)
   }
 
-  /** Ends it with the reason why not. */
+  /** Resets the stream with a reason. */
   refuse(refusal: Refusal): void {
     this.destroy(new GateRefusal(refusal))
   }
 
-  /** Resolves when it takes more after a write, or is over. */
+  /** Resolves when the stream can be written to again, or has closed. */
   drained(): Promise<void> {
     return new Promise((resolve) => {
       this.once('drain', resolve)
@@ -96,12 +97,12 @@ export class GateStream extends Duplex {
     })
   }
 
-  /** Bytes that the other side may still send after this lane has ended. */
+  /** The bytes that the peer may still send after this stream has closed. */
   get leftOver(): number {
     return this.#hasReceivedEnd ? 0 : this.#canReceive
   }
 
-  /** Nothing more comes over the wire: what was not asked to its end never will be. */
+  /** Call when the connection's input ends. Fails the stream if its request is incomplete. */
   cutOff(): void {
     if (!this.#hasReceivedEnd) this.refuse({ refused: 'gone' })
   }
@@ -110,7 +111,7 @@ export class GateStream extends Duplex {
     this.#settle.resolve(head)
   }
 
-  /** False for more than was allowed, or after the end. */
+  /** Returns false if the data exceeds the window or follows the end of the stream. */
   received(bytes: Buffer): boolean {
     if (this.#hasReceivedEnd || bytes.length > this.#canReceive) return false
     this.#canReceive -= bytes.length
@@ -132,12 +133,12 @@ export class GateStream extends Duplex {
     const isOver = this.#hasReceivedEnd
     this.#hasReceivedEnd = true
     this.#hasSentEnd = true
-    // Whoever has given all of its answer may not want the rest of the question.
+    // A reset after a complete response is no error: the peer just needs no more of the request.
     if (!isOver) this.destroy(new GateRefusal(refusal))
     else this.#drop()
   }
 
-  /** False for more than there can be. */
+  /** Returns false if the credit is zero or overflows the window. */
   receivedCredit(bytes: number): boolean {
     this.#canSend += bytes
     this.#pump()
@@ -191,7 +192,7 @@ export class GateStream extends Duplex {
     this.#taken = 0
   }
 
-  /** As much as the other side's window and the wire take. */
+  /** Sends as much pending data as the peer's window and the connection allow. */
   #pump(): void {
     while (this.#pending !== undefined && this.#canSend > 0 && !this.#isBlocked) {
       const { bytes, done } = this.#pending
