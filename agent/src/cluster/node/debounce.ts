@@ -1,11 +1,11 @@
-// A measure that is published only once it has stayed the same for a while, as each word of a
-// node's health goes to the whole cluster. Not here: measuring (health.ts).
+// Publishes a measurement only once it is stable, because every change of a node's health is
+// broadcast to the whole cluster.
 import { isDeepStrictEqual } from 'node:util'
 
 export class Debounced<T> {
   readonly #times: number
   #published: T | undefined
-  /** As it was measured last, and how often so in a row. */
+  /** The last measurement. #count is how many times in a row it occurred. */
   #measured: T | undefined
   #count = 0
 
@@ -19,7 +19,7 @@ export class Debounced<T> {
     return this.#measured
   }
 
-  /** Takes a measure and gives what is published; the first is so at once. */
+  /** Records a measurement and returns the value to publish. The first is published at once. */
   take(value: T): T {
     this.#count = isDeepStrictEqual(value, this.#measured) ? this.#count + 1 : 1
     this.#measured = value

@@ -1,6 +1,5 @@
-// What a node tells about its machine: details that change with its hardware and labels, and health
-// in a few bits, judged with a margin so that a value at its mark does not make news each time. Not
-// here: measuring (shared/sys/machine.ts).
+// Builds a node's published details (hardware and labels) and its health flags. The flags have
+// hysteresis, so that a value near a threshold does not cause repeated broadcasts.
 
 import { DETAILS_MOST_BYTES, type Health } from '../protocol/record.ts'
 import { ENTRIES_MOST } from './parse-details.ts'
@@ -16,11 +15,12 @@ export interface Measured {
 }
 
 /**
- * On above the first, off below the second. Over a quarter of an hour: what a burst of work flags,
- * all tell at once when a job begins and again when it ends, and on one machine that is a burst.
+ * Load per core: the flag is set above the first value and cleared below the second. It uses the
+ * 15-minute average. Otherwise all nodes would broadcast at each job's start and end, which is
+ * itself a load spike if they share a machine.
  */
 const LOAD = [1.5, 1] as const
-/** Shares left: on below the first, off above the second. */
+/** Free fractions: the flag is set below the first value and cleared above the second. */
 const MEMORY_LEFT = [0.05, 0.1] as const
 const DISK_LEFT = [0.05, 0.08] as const
 
@@ -57,8 +57,8 @@ export interface Machine {
 }
 
 /**
- * The blob: JSON with its names in one order, so that the same machine has the same digest. Of a
- * machine with more than fits only the first of each kind are told.
+ * Encodes the details as JSON with a fixed key order, so that equal machines have equal digests.
+ * Lists are truncated if the result would be too large.
  */
 export function detailsOf(machine: Machine): Buffer {
   let most = ENTRIES_MOST

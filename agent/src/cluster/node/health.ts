@@ -1,7 +1,7 @@
-// Measures this machine from time to time, for its record. Units that failed and whether the clock
-// is in step are asked of systemd, now and then as that costs processes; where there is no
-// systemd they count as good. Hardware is looked at as often: links come up and drivers load after
-// the agent has started. Not here: what the measures mean (details.ts).
+// Periodically measures this machine's health for its record. Failed units and clock
+// synchronisation come from systemd, which is asked rarely because that spawns processes. Without
+// systemd they count as healthy. Hardware is rescanned too, because links come up and drivers load
+// after the agent starts.
 
 import type { Clock } from '../../shared/sys/clock.ts'
 import { fileStamp } from '../../shared/sys/files.ts'
@@ -27,15 +27,15 @@ import type { Published } from './published.ts'
 import { MAINTENANCE_FILE } from './settings.ts'
 import { failingDisks } from './smart.ts'
 
-/** The first time too: a machine that has just been switched on is to find its peace. */
+/** Also delays the first check, so that a machine can finish booting. */
 const LOOK_EVERY_MS = 60_000
-/** Whoever answers is started for it each time, and that makes lines in the machine's log. */
+/** Infrequent, because each query starts systemd-timedated, which writes to the journal. */
 const CLOCK_EVERY_MS = 30 * 60_000
 const SMART_EVERY_LOOKS = 15
-/** Measures that must agree before they are published. */
+/** The number of consecutive equal measurements needed to publish a change. */
 const STEADY = 3
 const PROGRAM_MS = 5000
-/** systemd has a link there for each service that runs: none fails while it stays as it is. */
+/** systemd keeps a link here for each running service, so a failing service changes the folder. */
 const UNITS = '/run/systemd/units'
 
 export class HealthMonitor {
@@ -45,15 +45,15 @@ export class HealthMonitor {
   #details: Uint8Array
   #found: Hardware | undefined
   #published: Published | undefined
-  /** As of the last look: counting them reads a file of each. */
+  /** Cached from the last scan, because counting cores reads a file for each. */
   #cores = 1
   readonly #health = new Debounced<Health>(STEADY)
-  /** Once it was told: the answer takes a second and does not change. */
+  /** Cached after the first success: the query takes a second, and its result does not change. */
   #gpuMemory: ReadonlyMap<string, number> | undefined
   #failedUnits = 0
   #failingDisks: readonly string[] = []
   #maintenance = isInMaintenance()
-  /** The time of UNITS when systemd has last said that none has failed. */
+  /** The modification time of UNITS when systemd last reported no failed units. */
   #wellMs: number | undefined
   #isClockOff = false
   #clockMs = Number.NEGATIVE_INFINITY
@@ -68,7 +68,7 @@ export class HealthMonitor {
     this.#details = this.#look()
   }
 
-  /** The details with other labels; what is known of the machine's health stays. */
+  /** Returns the details with new labels. The health state is unaffected. */
   relabel(labels: Readonly<Record<string, string>>): Uint8Array {
     this.#labels = labels
     this.#details = this.#look()
@@ -94,7 +94,7 @@ export class HealthMonitor {
     })
   }
 
-  /** `isTilted`: this process stood still a moment ago. */
+  /** `isTilted`: this process stalled recently. */
   measure(isTilted: boolean): { readonly health: Health; readonly details: Uint8Array } {
     if (this.#clock.now() >= this.#lookMs) {
       this.#lookMs = this.#clock.now() + LOOK_EVERY_MS
@@ -137,7 +137,7 @@ export class HealthMonitor {
   async #askSystemd(): Promise<void> {
     const isClockDue = this.#clock.now() >= this.#clockMs
     const unitsMs = fileStamp(UNITS)?.modifiedMs
-    // Timers and their like fail without a sign there.
+    // Also ask with each clock check, because units such as timers fail without changing UNITS.
     if (isClockDue || unitsMs === undefined || unitsMs !== this.#wellMs) {
       const failed = await said(['systemctl', 'list-units', '--failed', '--no-legend', '--plain'])
       this.#failedUnits = failed?.split('\n').filter((line) => line.trim() !== '').length ?? 0
@@ -154,7 +154,7 @@ function isInMaintenance(): boolean {
   try {
     return fileStamp(MAINTENANCE_FILE) !== undefined
   } catch {
-    // An agent that is not root's, beside the machine's own.
+    // An unprivileged agent, running beside the machine's own, cannot read that folder.
     return false
   }
 }
@@ -172,7 +172,7 @@ function hardwareHere(gpuMemory: ReadonlyMap<string, number>): Hardware {
   }
 }
 
-/** What a program prints; undefined when it is not there or fails. */
+/** A program's output, or undefined if it is missing or fails. */
 async function said(argv: readonly [string, ...string[]]): Promise<string | undefined> {
   try {
     const { code, stdout } = await runProgram(argv, { timeoutMs: PROGRAM_MS })

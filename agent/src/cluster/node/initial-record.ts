@@ -1,5 +1,4 @@
-// What a node tells about itself from the start: its name, its roles and its keys. Not here: what
-// is measured as it runs (health.ts), and its addresses (interfaces.ts).
+// The fields of a node's record that are known at startup: its hostname, roles and keys.
 
 import { machineName } from '../../shared/sys/machine.ts'
 import type { LocalFields } from '../gossip/state/types.ts'

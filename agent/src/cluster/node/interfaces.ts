@@ -1,12 +1,11 @@
-// Which addresses of this machine members may use, and where beacons leave. Interfaces that belong
-// to containers, tunnels and our own overlay are left out: an address there means nothing to
-// others. Not here: reading interfaces (shared/net/interfaces.ts).
+// Selects the addresses to advertise and the interfaces for beacons. Interfaces of containers,
+// tunnels and the mesh itself are excluded, because peers cannot use their addresses.
 
 import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
 import type { Link } from '../gossip/state/types.ts'
 import { type Address, makeAddress } from '../protocol/encoding/address.ts'
 
-/** ff02::c05: "cos", a group of ours that stays on the link. */
+/** Our link-local multicast group. "c05" stands for "cos". */
 export const GROUP = 'ff02::c05'
 
 /** Interfaces of bridges, containers, tunnels and VPNs, by the names that their programs give. */
@@ -19,11 +18,11 @@ const NOT_OURS = new RegExp(
 /** The networks of pods. As endpoints they would put the mesh inside itself. */
 const PODS_AND_SERVICES = /^10\.4[23]\./
 
-/** An interface of a network of machines, as far as its name tells. */
+/** Guesses from its name whether an interface connects to other machines. */
 export const isOurs = (interfaceName: string): boolean => !NOT_OURS.test(interfaceName)
 
 export interface Links {
-  /** What records name, the best first: IPv4, then global IPv6, then addresses of one link. */
+  /** The addresses for the record, in order of preference: IPv4, global IPv6, link-local IPv6. */
   readonly addresses: readonly Address[]
   readonly links: readonly Link[]
 }
@@ -32,11 +31,11 @@ export interface LinkChoice {
   readonly port: number
   /** Only these interfaces, when any are named. */
   readonly interfaces: readonly string[]
-  /** Addresses that others reach us by and that we do not have: behind a forwarded port. */
+  /** External addresses at which peers reach us, such as a forwarded port. */
   readonly advertise: readonly Address[]
 }
 
-/** Of a machine that is to use one address, that one alone, whatever its interface is. */
+/** Like `linksOf`, but if `address` is set, uses only that address, on any interface. */
 export function linksBy(
   { address, ...choice }: LinkChoice & { readonly address: string | undefined },
   found: readonly InterfaceAddress[],
@@ -78,10 +77,10 @@ export function isLinkLocal(host: string): boolean {
   return /^fe[89ab]/i.test(host)
 }
 
-/** The broadcast address of an IPv4 network; the group on every interface with IPv6. */
+/** The beacon's destination: the broadcast address for IPv4, or the multicast group for IPv6. */
 function beaconOf({ family, host, prefix }: InterfaceAddress, port: number): Address[] {
   if (family === 6) return [{ family: 6, host: GROUP, port }]
-  // Networks of one and two addresses have none.
+  // A /31 or /32 has no broadcast address.
   if (prefix > 30) return []
   const bits = host.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
   const last = (bits | (2 ** (32 - prefix) - 1)) >>> 0

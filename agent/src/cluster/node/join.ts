@@ -1,6 +1,4 @@
-// How a machine becomes a node of its cluster when its agent starts: by the seed that was brought.
-// Not here: what a seed is (cluster/identity/files/seed-file.ts), and what the node does then
-// (cluster/agent/agent.ts).
+// Joins this machine to its cluster with a seed file when the agent starts.
 import { ClusterError } from '../../shared/errors.ts'
 import { entryAt, ownUid, readOnlyHint } from '../../shared/sys/durable-write.ts'
 import { fileKind, removeFile } from '../../shared/sys/files.ts'
@@ -11,9 +9,9 @@ import type { AgentSettings } from './settings.ts'
 import { keepOwnState } from './state-owner.ts'
 
 /**
- * At first boot the seed makes this machine a node of its cluster; then it is taken away, as it
- * could bring in others. One that cannot be is logged, and the node is a member all the same. Its
- * hints stay: they may be the only way to members that this node does not reach today.
+ * Joins with the seed file, and then deletes it because it could admit other machines. A failure to
+ * delete it is only logged. The seed's hints are saved, because they may be the only way to find
+ * members that are unreachable now.
  */
 export function joinByFile(
   store: Store,
@@ -44,8 +42,8 @@ function noCluster(file: string): ClusterError {
 }
 
 /**
- * The seed, if the service can read it: as it has no rights but root's own, it reads no file that
- * another user keeps to himself, which is what `sudo mv` leaves. SEED, FILE_UNREADABLE.
+ * Reads the seed with the service's rights. The service runs as root but cannot read another user's
+ * private file, which is what `sudo mv` leaves. Throws SEED or FILE_UNREADABLE.
  */
 export function seedAt(file: string): Seed {
   const entry = entryAt(file)
@@ -57,7 +55,7 @@ export function seedAt(file: string): Seed {
   })
 }
 
-/** Why this member makes no use of a seed that lies there; undefined where it could, or none does. */
+/** Why this member cannot use the seed file. Undefined if the file is usable or absent. */
 export function seedFailure(store: Store, file: string): string | undefined {
   if (fileKind(file) !== 'file' || store.membership() === undefined) return undefined
   try {
@@ -69,7 +67,7 @@ export function seedFailure(store: Store, file: string): string | undefined {
   }
 }
 
-/** Who is a member already needs none, so one that it cannot use does not keep it from its cluster. */
+/** Applies the seed. An existing member needs none, so for it an unusable seed is only logged. */
 function usedSeed(store: Store, file: string, log: (line: string) => void): Seed | undefined {
   const isMember = store.membership() !== undefined
   try {

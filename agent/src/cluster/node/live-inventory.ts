@@ -1,7 +1,6 @@
-// The members of this machine's cluster as an inventory, `-i cluster`: asked of the agent by its
-// socket. Members that are there are hosts; roles, capabilities and labels are groups, empty ones
-// too. All values are of other nodes: checked, and data for ever, never templates. Not here: how
-// members are known (gossip/).
+// The live inventory, `-i cluster`, read from the agent's socket. Present members become hosts.
+// Roles, capabilities and labels become groups, even if empty. All values come from other nodes, so
+// they are validated and never evaluated as templates.
 
 import type { Draft } from '../../engine/inventory/builder.ts'
 import { ClusterError, type Position } from '../../shared/errors.ts'
@@ -11,10 +10,10 @@ import { isMeshIpv4 } from '../identity/mesh-address.ts'
 import { parsePrefix } from '../identity/mesh-prefix.ts'
 import { isHostname } from '../protocol/encoding/text.ts'
 
-/** Where an agent listens for commands unless it is set otherwise. */
+/** The default path of the agent's control socket. */
 export const AGENT_SOCKET = '/run/cluster-os/agent.sock'
 
-/** What of a member the inventory uses; nothing of it is believed before it is checked. */
+/** The member fields that the inventory uses. They are untrusted until validated. */
 interface LiveMember {
   readonly id: string
   readonly state: string
@@ -35,23 +34,23 @@ interface LiveMember {
   }
 }
 
-/** What the cluster runs, whether a member names it in its settings or not. */
+/** The cluster's roles, including those that no member lists in its settings. */
 interface LiveRoles {
   readonly roles?: readonly { readonly role: string }[]
   /** Groups of the configuration and of services; they may be empty. */
   readonly groups?: readonly string[]
 }
 
-/** Elected like a role, and nothing that machines are there for. */
+/** Elected like a role, but has no hosts and so gets no group. */
 const VOTERS = 'voters'
-/** States in which a member can be worked on. */
+/** The states in which a member is an inventory host. */
 const PRESENT = ['alive', 'suspect']
 const PEERS = [...PRESENT, 'dead', 'asleep']
 /** The group of the machine that runs the playbook. */
 const THIS_NODE = 'this_node'
-/** Groups that are there in every cluster. */
+/** Groups that exist in every cluster. */
 const CAPABILITIES = ['gpu']
-/** The machine that runs the playbook, by any of its names. */
+/** Hostnames that mean the machine that runs the playbook. */
 export const LOCAL = /^(?:localhost|ip6-localhost|ip6-loopback)[0-9]?(?:\.|$)/
 const LABEL = /^[a-z][a-z0-9_]{0,62}$/
 const LABEL_VALUE = /^[A-Za-z0-9_.-]{1,63}$/
@@ -100,7 +99,7 @@ export function addMembers(
   }
 }
 
-/** All lines of an answer; INVENTORY when there is none. */
+/** Returns the parsed lines of the agent's response. Throws INVENTORY if the socket fails. */
 async function askAgent<T>(
   socket: string,
   ask: 'members' | 'roles',
@@ -157,7 +156,7 @@ function addMember(draft: Draft, member: LiveMember, name: string, at: Position)
   }
 }
 
-/** Who has a tunnel: also who is held dead, as it may be back. */
+/** The WireGuard peers. Includes dead members, because they may return. */
 function peersOf(members: readonly LiveMember[]): unknown[] {
   return members
     .filter(({ state }) => PEERS.includes(state))
@@ -173,8 +172,8 @@ function peersOf(members: readonly LiveMember[]): unknown[] {
 }
 
 /**
- * Its address in the cluster's own network, or none. By any other, a gateway's for instance, a
- * member would have all others send it what is for that machine.
+ * The member's IPv4 address, or '' if it is outside the mesh network. Otherwise a member could
+ * claim, say, a gateway's address and receive everyone's traffic for it.
  */
 function ipv4Of({ overlayNetwork = '', overlayIpv4 = '' }: LiveMember): string {
   const ipv4 = parsePrefix(overlayNetwork)
@@ -182,9 +181,9 @@ function ipv4Of({ overlayNetwork = '', overlayIpv4 = '' }: LiveMember): string {
 }
 
 /**
- * A name for each that is there: its hostname, or with it a piece of its id where another has the
- * same. A hostname is a claim: one that is a group, this machine or a name that another member has
- * or would have counts as none.
+ * Names each present member by its hostname, adding an id prefix to duplicates. Hostnames are
+ * untrusted: one that is invalid, or collides with a group, localhost or a generated name, is
+ * replaced by `node-` and the id prefix.
  */
 function namesOf(
   present: readonly LiveMember[],
@@ -205,7 +204,7 @@ function namesOf(
   })
   const uses = new Map<string, number>()
   for (const [, name] of chosen) uses.set(name, (uses.get(name) ?? 0) + 1)
-  // Two ids with one piece were made for it; the whole ids differ.
+  // Id prefixes collide only if somebody crafted them, so fall back on the full id.
   return new Map(
     chosen.map(([member, name]) => [
       member,
@@ -227,9 +226,9 @@ export function labelGroup(label: string, value: string): string {
 }
 
 /**
- * Where a tunnel may find a member, the best first. The same from everywhere, as plays rest on it:
- * each machine takes what it has a network for as it makes the tunnel (tasks/wireguard/cos0-mesh).
- * Other global addresses of IPv6 come and go, and would change the tunnels of all each time.
+ * A member's candidate tunnel endpoints, best first. The list is an input of plays, so it is the
+ * same on every node, and each picks one that it can reach (tasks/wireguard/cos0-mesh). Further
+ * global IPv6 addresses are omitted: they change often, which would reconfigure every tunnel.
  */
 export function tunnelHosts(addresses: readonly string[]): string[] {
   const hosts = new Set(addresses.map(hostOf))
@@ -249,7 +248,7 @@ function labelsOf(labels: unknown): [string, string][] {
   )
 }
 
-/** Names of groups are words: `web-worker` is the group `web_worker`. */
+/** Group names are identifiers, so `web-worker` becomes `web_worker`. */
 export function groupName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9_]/g, '_')
 }

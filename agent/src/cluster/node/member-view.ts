@@ -1,6 +1,5 @@
-// What an agent tells about members to people and programs: one shape, used by the control socket,
-// `members --json` and the live inventory. Names and details are of others: shown, never believed.
-// Not here: how it is shown (commands/).
+// The description of a member that the control socket, `members --json` and the live inventory
+// share. Names and details come from other nodes, and are untrusted.
 import { ipv4Owners, type MeshNetwork } from '../gate/members.ts'
 import type { Gossip } from '../gossip/core.ts'
 import { type Member, twinAddresses } from '../gossip/state/member-table.ts'
@@ -26,18 +25,18 @@ export interface MemberView {
   /** The addresses of the roles that it leads. */
   readonly serviceAddresses?: readonly string[]
   readonly addresses: readonly string[]
-  /** Of the other machine, while two use its identity. */
+  /** During an identity conflict, the addresses of the other machine. */
   readonly twinAddresses?: readonly string[]
   readonly boot: number
   readonly incarnation: number
-  /** Those that its seed allows. */
+  /** The roles in its record that its seed allows. */
   readonly roles: readonly string[]
   readonly mayCoordinate: boolean
   readonly health: readonly string[]
-  /** Undefined while another has the one that it claims, or it is out. */
+  /** Undefined if another member owns the address that it claims, or it left or is quarantined. */
   readonly overlayIpv4?: string
   readonly overlayIpv6: string
-  /** `10.77.0.0/16`: where IPv4 addresses of the overlay are. */
+  /** The mesh's IPv4 network, such as `10.77.0.0/16`. */
   readonly overlayNetwork: string
   readonly wireguardKey?: string
   readonly agentDigest?: string
@@ -96,7 +95,7 @@ function memberView(
   }
 }
 
-/** A record says what its node wants to be, and its seed what it may be. */
+/** Filters the roles that a node requests by those that its seed allows. */
 function allowedRoles(roles: readonly string[], id: NodeId, book: TrustStore): readonly string[] {
   const allowed = book.rolesOf(id)
   return allowed === undefined ? roles : roles.filter((role) => allowed.includes(role))
@@ -110,17 +109,16 @@ export function memberViews(gossip: Gossip, book: TrustStore, network: MeshNetwo
     .toSorted((a, b) => compare(a.hostname, b.hostname) || compare(a.id, b.id))
 }
 
-/** Alive or suspect: it can be worked on. */
 export const isPresent = ({ state }: Pick<MemberView, 'state'>): boolean =>
   state === 'alive' || state === 'suspect'
 
-/** Without this node. Who hears nobody any more suspects all others, and then holds them dead. */
+/** The other members that are alive and not suspect. An isolated node soon has none. */
 export function heardMembers(gossip: Gossip): NodeId[] {
   const heard = gossip.roster.living().filter((member) => gossip.stateOf(member) === 'alive')
   return heard.map(({ id }) => id)
 }
 
-/** There are others, who have not left, and none is heard. */
+/** Whether some other members are suspect or dead, and none is alive. */
 export function isCutOff(gossip: Gossip): boolean {
   const states = new Set([...gossip.roster.all()].map((member) => gossip.stateOf(member)))
   return (states.has('suspect') || states.has('dead')) && heardMembers(gossip).length === 0

@@ -1,6 +1,5 @@
-// Details as another node has told them: bytes of its own making, of which only what has the shape
-// is taken, so that nobody who shows or writes them on meets anything else. Not here: making one's
-// own (details.ts).
+// Parses another node's untrusted details. Fields that do not match the schema are dropped, so that
+// code that displays or stores them can rely on their types.
 import type {
   Card,
   Choices,
@@ -27,19 +26,19 @@ export interface Details {
   readonly maintenance?: boolean
 }
 
-/** Characters of a name or a text, and entries of a list: more than any machine has. */
+/** Limits on string length and list size, beyond any real machine's needs. */
 const TEXT_MOST = 256
 export const ENTRIES_MOST = 256
-/** Of one role's published values. */
+/** The size limit of one role's published values. */
 export const VALUES_MOST_BYTES = 8192
 
 type Raw = Readonly<Record<string, unknown>>
 type Take<T> = (value: unknown) => T | undefined
 
-/** Every change of one member has the details of all read again. */
+/** Cached, because all members' details are read again whenever one member changes. */
 const PARSED = new WeakMap<Uint8Array, Details | undefined>()
 
-/** Undefined for what is no JSON object. */
+/** Returns undefined unless the bytes are a JSON object. */
 export function readDetails(bytes: Uint8Array | undefined): Details | undefined {
   if (bytes === undefined) return undefined
   if (!PARSED.has(bytes)) PARSED.set(bytes, parse(bytes))
@@ -61,7 +60,7 @@ const text: Take<string> = (value) =>
 const number: Take<number> = (value) =>
   typeof value === 'number' && Number.isFinite(value) ? value : undefined
 
-/** The known names alone, each if it is what it is to be. */
+/** Parses an object, dropping unknown and invalid fields. */
 function fields<T extends object>(takes: { [K in keyof T]-?: Take<NonNullable<T[K]>> }): Take<T> {
   return (value) => {
     if (!isObject(value)) return undefined
@@ -80,7 +79,7 @@ function listOf<T>(take: Take<T>): Take<readonly T[]> {
   }
 }
 
-/** Any names, `__proto__` being one like others. */
+/** Parses a map with arbitrary keys. `__proto__` is treated as an ordinary key. */
 function namesOf<T>(take: Take<T>): Take<Readonly<Record<string, T>>> {
   return (value) => {
     if (!isObject(value)) return undefined
@@ -99,7 +98,7 @@ function oneOf<T extends string>(...words: T[]): Take<T> {
   return (value) => words.find((word) => word === value)
 }
 
-/** Nothing, unless these fields are all there. */
+/** Rejects the object unless it has all these fields. */
 function having<T extends object>(names: (keyof T)[], take: Take<T>): Take<T> {
   return (value) => {
     const taken = take(value)

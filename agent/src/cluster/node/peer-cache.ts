@@ -1,7 +1,6 @@
-// What the agent remembers from one start to the next: papers, and where members were. Written a
-// moment after it changes, in one piece, as many changes come together; losing the last moment
-// costs a question to a member. What an operator hands over is written at once, as no member may be
-// left to ask. Not here: the identity itself (cluster/identity/files/node-store.ts).
+// Persists credentials and peer addresses across restarts. Writes are delayed and batched, because
+// changes come in bursts and a lost one can be fetched from a member. An operator's statements are
+// written at once, because no other member may have them.
 
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
@@ -16,9 +15,9 @@ import {
 import { type Address, addressKey, parseAddress } from '../protocol/encoding/address.ts'
 
 const DELAY_MS = 500
-/** While much changes the disk is not kept busy with it. */
+/** The minimum interval between delayed writes. */
 const APART_MS = 5000
-/** Enough to find the cluster again, whoever of it has moved. */
+/** Enough addresses to find the cluster again, even if some have changed. */
 const REMEMBERED_MOST = 64
 
 export class PeerCache {
@@ -29,14 +28,14 @@ export class PeerCache {
   #writtenMs = Number.NEGATIVE_INFINITY
   #failure: string | undefined
 
-  /** `keep` writes all that is to be remembered, and throws where it cannot. */
+  /** `keep` writes all the state, and throws on failure. */
   constructor(clock: Pick<Clock, 'now' | 'after'>, keep: () => void, log: (line: string) => void) {
     this.#clock = clock
     this.#keep = keep
     this.#log = log
   }
 
-  /** Something to remember has changed. */
+  /** Schedules a write. */
   changed(): void {
     const delayMs = Math.max(DELAY_MS, this.#writtenMs + APART_MS - this.#clock.now())
     this.#cancel ??= this.#clock.after(delayMs, () => {
@@ -45,14 +44,14 @@ export class PeerCache {
     })
   }
 
-  /** Why nothing can be written; undefined where it can. Tries again what failed last. */
+  /** Retries the last write if it failed, and returns the error message if it still fails. */
   failure(): string | undefined {
     return this.#failure === undefined ? undefined : this.write()
   }
 
   /**
-   * Gives why it could not be. A disk that is full must not end an agent that works; the next
-   * change tries again.
+   * Writes now, and returns the error message on failure. A full disk must not stop a working
+   * agent, so this does not throw. The next change retries.
    */
   write(): string | undefined {
     this.#cancel?.()
@@ -69,10 +68,10 @@ export class PeerCache {
   }
 }
 
-/** Where the seed says that members are, and where they were last: one file for each. */
+/** The two address files: the seed's hints, and the members' last known addresses. */
 type Places = 'hints' | 'peers'
 
-/** With no address, what was known before stays. FILE_UNREADABLE. */
+/** An empty list leaves the file unchanged. Throws FILE_UNREADABLE. */
 export function storePeerAddresses(folder: string, kind: Places, places: readonly Address[]): void {
   if (places.length === 0) return
   const path = join(folder, kind)
@@ -83,7 +82,7 @@ export function storePeerAddresses(folder: string, kind: Places, places: readonl
   })
 }
 
-/** FILE_UNREADABLE. */
+/** Throws FILE_UNREADABLE. */
 export function storedPeerAddresses(folder: string, kind: Places): Address[] {
   const path = join(folder, kind)
   const bytes = tryTo('read', path, () =>
@@ -107,7 +106,7 @@ const HINTS = {
   write: 'free space on its disk, or name a folder with free space',
 } as const
 
-/** FILE_UNREADABLE. */
+/** Runs `act`, and wraps any error in FILE_UNREADABLE. */
 export function tryTo<T>(what: keyof typeof HINTS, path: string, act: () => T): T {
   try {
     return act()

@@ -17,7 +17,7 @@ export interface LeaderClaim {
 /** Which members a role's playbook is for. Left out where it is for all. */
 export interface Targets {
   readonly version: string
-  /** The shorter list is sent: those inside, or those outside. */
+  /** Whether `nodes` lists the targets or the other members. The shorter list is sent. */
   readonly isInside: boolean
   readonly nodes: readonly string[]
 }
@@ -29,12 +29,12 @@ export interface ServerSet {
   /** Rises with every recovery, and `serial` with every change. */
   readonly epoch: number
   readonly serial: number
-  /** Its first server has worked. */
+  /** Whether the first server has come up successfully. */
   readonly founded: boolean
   /** Node ids, in the order in which they joined. */
   readonly members: readonly string[]
   readonly restarting?: string
-  /** Of the coordinator that recorded it; an adopted set has none. */
+  /** The term of the coordinator that recorded the set. An adopted set has none. */
   readonly term?: number
 }
 
@@ -64,21 +64,23 @@ export interface RoleReport extends Protection {
   readonly code?: 'waiting-for-role'
   /** It holds a snapshot of the service's state. */
   readonly hasState?: boolean
-  /** The JSON object that the role's `publish` program has printed, and apart its `status`. */
+  /**
+   * The JSON object that the role's `publish` program printed. Its `status` is a separate field.
+   */
   readonly values?: string
   readonly status?: string
   /** Its `node_roles`; only those that role.yml allows count. */
   readonly nodeRoles?: readonly string[]
-  /** Changes with what this node would give the playbook; a change of it starts a round. */
+  /** A digest of this node's inputs to the playbook. A change starts a round. */
   readonly inputs?: string
-  /** Of a role with receipts: the node needs a visit. */
+  /** For a role with receipts: the coordinator needs to apply the role on this node. */
   readonly isDue?: boolean
-  /** Of a role with receipts: fingerprints of the generated secrets that it holds, by name. */
+  /** For a role with receipts: fingerprints of the node's generated secrets, by name. */
   readonly secrets?: Readonly<Record<string, string>>
   readonly lead?: LeaderClaim
   /** From the leader, about the snapshots of the role's state. */
   readonly snapshots?: Protection
-  /** The newest that this node has seen. */
+  /** The newest server set that this node has seen. */
   readonly servers?: ServerSet
   /** From the role's coordinator. */
   readonly targets?: Targets
@@ -99,9 +101,9 @@ export interface Card {
 }
 
 export interface SleepReport {
-  /** Seconds that the node has slept in all, without the present sleep. */
+  /** Total seconds asleep, excluding the current sleep. */
   readonly sleptS?: number
-  /** It is asleep since then, in seconds since 1970. */
+  /** When the current sleep began, in seconds since 1970. */
   readonly sinceS?: number
   readonly cards?: readonly Card[]
   /** It has woken, and has not caught up yet. */
@@ -116,15 +118,15 @@ export interface Published {
   readonly sinceS?: number
   readonly roles?: Readonly<Record<string, RoleReport>>
   readonly choices?: Choices
-  /** The first digits of the artifacts that it has, and of those that it is fetching. */
+  /** Digest prefixes of the artifacts that the node has, and of those that it is fetching. */
   readonly artifacts?: readonly string[]
   readonly fetching?: readonly string[]
   /** It has more artifacts than it lists, and answers when it is asked for one. */
   readonly hasMoreArtifacts?: boolean
 }
 
-/** A node id as published lists have it. */
+/** The abbreviated node id used in published lists. */
 export const briefOf = (id: string): string => id.slice('ed25519:'.length).slice(0, 12)
 
-/** Texts are cut to what other nodes accept. */
+/** Shortens a text to a single line of a length that other nodes accept. */
 export const brief = (text: string): string => text.replaceAll(/\s+/g, ' ').trim().slice(0, 240)

@@ -1,27 +1,26 @@
-// Something that is done again whenever what it rests on has changed: what comes together is taken
-// together, what changes meanwhile is seen by looking again, and what failed is tried again. Not
-// here: what is done.
+// Reruns a task whenever its inputs change. Changes are debounced, a change during a run causes
+// another run, and failures are retried with backoff.
 import type { Clock } from '../../shared/sys/clock.ts'
 
 export interface RetryLoopPort {
   readonly clock: Clock
-  /** A name of all that it rests on, as it is now; undefined while there is nothing to do. */
+  /** A fingerprint of the task's current inputs, or undefined if there is nothing to do. */
   readonly wanted: () => string | undefined
-  /** Does it to its end; false when it failed, undefined when it was not to be done after all. */
+  /** Runs the task. Resolves to false if it failed, or undefined if it was skipped. */
   readonly run: () => Promise<boolean | undefined>
-  /** Once for all failures that follow one another. */
+  /** Called once for each series of consecutive failures. */
   readonly onFailure: () => void
   readonly togetherMs: number
-  /** After the first failure; after each further one twice as long, up to the other. */
+  /** The first retry delay. It doubles with each failure, up to `againMostMs`. */
   readonly againMs: number
   readonly againMostMs: number
 }
 
-/** As long as more comes it is waited for, so many times as long. */
+/** Further changes stop postponing a run after this many debounce delays. */
 const TOGETHER_MOST = 4
 /**
- * Where something changes all the time, more is taken together: so many runs one after the other
- * double the wait, and each of these times without one makes up for a run.
+ * The debounce delay grows under constant change: it doubles for every RESTLESS_RUNS runs, and each
+ * REST_MS of idle time cancels one run.
  */
 const RESTLESS_RUNS = 8
 const REST_MS = 10_000
@@ -34,14 +33,14 @@ export class RetryLoop {
   #isClosed = false
   #failures = 0
   #isTold = false
-  /** Runs that no rest has made up for, and when the last one ended. */
+  /** The number of runs that idle time has not yet cancelled. */
   #restless = 0
   #endedMs = Number.NEGATIVE_INFINITY
-  /** Since when changes are waited for. */
+  /** When the current debounce began. */
   #sinceMs = 0
-  /** What the last run that went well was about. */
+  /** The fingerprint of the current run, or of the last one if it succeeded. */
   #done: string | undefined
-  /** What the last run was about, where it failed. */
+  /** The fingerprint of the last run, if it failed. */
   #failed: string | undefined
   #seen: string | undefined
 
@@ -53,17 +52,17 @@ export class RetryLoop {
     return this.#isRunning
   }
 
-  /** It runs, or has a change that it has not tried yet. */
+  /** Whether the task is running, or has a change that it has not tried yet. */
   get isBusy(): boolean {
     return this.#isRunning || ![undefined, this.#done, this.#failed].includes(this.#port.wanted())
   }
 
-  /** What the run under way rests on is not all any more. */
+  /** Whether the inputs have changed during the current run. */
   get isMoreDue(): boolean {
     return this.#isRunning && this.#port.wanted() !== this.#done
   }
 
-  /** Something may have changed. What is to be tried again later is tried at once where it has. */
+  /** Call when the inputs may have changed. A real change cuts a retry backoff short. */
   look(): void {
     if (this.#isRunning) return
     const { clock, wanted } = this.#port
@@ -76,7 +75,7 @@ export class RetryLoop {
     this.#in(togetherMs)
   }
 
-  /** The same, but news that change nothing for it do not put off a run that is due. */
+  /** Like `look`, but does not postpone a scheduled run if the inputs are unchanged. */
   lookIfChanged(): void {
     const what = this.#port.wanted()
     const isSame = what === this.#seen && this.#cancel !== undefined
@@ -84,7 +83,7 @@ export class RetryLoop {
     if (!isSame) this.look()
   }
 
-  /** It is not as it was left, though nothing else has changed. */
+  /** Forces a run with unchanged inputs, as when the result has drifted. */
   again(): void {
     this.#done = undefined
     this.#failed = undefined
@@ -128,7 +127,7 @@ export class RetryLoop {
     if (!isGood) this.#done = undefined
     if (end === false && !this.#isTold && !this.#isClosed) onFailure()
     if (end !== undefined) this.#isTold = !end
-    // What has changed meanwhile is seen by looking again.
+    // Always check again, to pick up changes made during the run.
     this.#in(isGood || isAskedAgain || wanted() !== what ? this.#togetherMs : delayMs)
   }
 

@@ -1,5 +1,4 @@
-// Who coordinates what, and who votes, as this agent tells it when it is asked. Not here: elections
-// (cluster/election/driver/driver.ts).
+// The agent's report of each role's coordinator and of the voters.
 
 import { sinceBoot } from '../../shared/sys/clock.ts'
 import type { Election } from '../election/core.ts'
@@ -15,26 +14,26 @@ interface Named {
 
 export interface RoleView {
   readonly role: string
-  /** Undefined while nobody was ever elected. */
+  /** Undefined until the first election. */
   readonly coordinator?: Named
-  /** That one is not here, and no other was elected yet. */
+  /** The coordinator is absent, and no successor has been elected yet. */
   readonly isGone?: true
   readonly term?: number
   /** Seconds since 1970. */
   readonly since?: number
   readonly reason?: string
-  /** What is left of the lease; only voters and the coordinator know it. */
+  /** The time left on the lease. Only voters and the coordinator know it. */
   readonly leaseMs?: number
-  /** Nothing is done for it before, in milliseconds since 1970. */
+  /** When the role's pause ends, in milliseconds since 1970. */
   readonly pausedUntilMs?: number
 }
 
 export interface RolesView {
   readonly roles: readonly RoleView[]
   readonly voters: readonly (Named & { readonly isHere: boolean })[]
-  /** Of the set of voters; 0 while there is none. */
+  /** The version of the voter set, or 0 if there is none. */
   readonly version: number
-  /** False: nobody can be elected. */
+  /** Whether a majority of the voters is present, as elections require. */
   readonly areEnough: boolean
   /** Groups of the configuration and of services; left out where there are none. */
   readonly groups?: readonly string[]
@@ -80,16 +79,16 @@ export function rolesView(
   return { roles, voters, version: current?.version ?? 0, areEnough }
 }
 
-/** How people are told of a member. */
+/** A member's display name. */
 export const nameOf = ({ id, hostname }: { id: string; hostname: string }): string =>
   hostname || id.slice(0, 20)
 
-/** What keeps roles without a coordinator; undefined when nothing does. */
+/** A warning if too few voters are present to elect a coordinator. */
 export function votersWarning({ voters, version, areEnough }: RolesView): string | undefined {
   if (version === 0 || areEnough) return undefined
   const gone = voters.filter((voter) => !voter.isHere)
   const names = gone.map(nameOf).join(', ')
-  // Who was taken out is not told so by anybody.
+  // A revoked node is not notified: to it, all the others appear to be gone.
   const isAlone = voters.length > 2 && gone.length >= voters.length - 1
   const first = isAlone ? 'first check whether this machine is cut off or revoked; ' : ''
   return (

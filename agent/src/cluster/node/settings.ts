@@ -1,5 +1,5 @@
-// The settings of the agent, /etc/cluster-os/agent.yml: all of them optional, each with its bounds,
-// and a mistake named with its place. Not here: what was settled with the cluster (identity/).
+// The agent's settings, /etc/cluster-os/agent.yml. Every setting is optional and validated, and an
+// error gives its location in the file.
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { ClusterError, type Position } from '../../shared/errors.ts'
@@ -20,11 +20,11 @@ export const SETTINGS_FILE = '/etc/cluster-os/agent.yml'
 export const PORT = 4665
 
 export interface AgentSettings {
-  /** UDP, of gossip. */
+  /** The UDP port for gossip. */
   readonly port: number
   /** Listen on this address only; all when undefined. */
   readonly address: string | undefined
-  /** Interfaces to use; all that look like a network of machines when none is named. */
+  /** The interfaces to use. If empty, all except those of containers, tunnels and VPNs. */
   readonly interfaces: readonly string[]
   readonly advertise: readonly Address[]
   readonly hints: readonly Address[]
@@ -36,19 +36,19 @@ export interface AgentSettings {
   readonly state: string
   readonly socket: string
   readonly seed: string
-  /** Whether this node makes its tunnels to members by itself. */
+  /** Whether the agent sets up its tunnels to members automatically. */
   readonly mesh: boolean
-  /** TCP, of the gate in the overlay. */
+  /** The gate's TCP port on the mesh. */
   readonly gatePort: number
-  /** What the gate's sshd reads, and its socket. */
+  /** The folder for the gate's sshd files and socket. */
   readonly gate: string
-  /** Blobs of members. */
+  /** The folder of the blob store. */
   readonly blobs: string
-  /** Room for all of them together. */
+  /** The size limit of the blob store. */
   readonly blobsMib: number
 }
 
-/** Where each role remembers what it has done on this machine; package/watch looks there. */
+/** Where each role records what it has done on this machine. package/watch reads it too. */
 export const triedFolder = ({ state }: Pick<AgentSettings, 'state'>): string =>
   join(state, '../roles')
 
@@ -129,7 +129,7 @@ const role: Reader<string> = (node, name) => {
   )
 }
 
-/** With their lengths they fit into the 255 bytes of a field, and leave a record room. */
+/** With length prefixes, the names fit in a 255-byte field and leave room in the record. */
 const ROLES_MOST_CHARACTERS = 200
 
 const roles: Reader<string[]> = (node, name) => {
@@ -141,7 +141,7 @@ const roles: Reader<string[]> = (node, name) => {
   throw bad(node.at, `${name} have at most ${ROLES_MOST_CHARACTERS} characters together`)
 }
 
-/** Of this machine, perhaps of an interface that is not up yet. */
+/** Does not check that the machine has the address, because its interface may not be up yet. */
 const listening: Reader<string> = (node, name) => {
   const made = makeAddress(text(node, name), PORT)
   if (made !== undefined && isUnicast(made)) return made.host
@@ -149,9 +149,9 @@ const listening: Reader<string> = (node, name) => {
 }
 
 const LABELS_MOST = 64
-/** Longer ones are not taken by others (parse-details.ts). */
+/** Other nodes drop longer values (parse-details.ts). */
 const LABEL_MOST_CHARACTERS = 256
-/** Half of what details may have: the other half is the machine's. */
+/** Half the size limit of the details. The other half is for the machine's own data. */
 const LABELS_MOST_BYTES = 8192
 
 const labels: Reader<Record<string, string>> = (node, name) => {
@@ -192,7 +192,7 @@ const READERS: { [K in keyof AgentSettings]: Reader<AgentSettings[K]> } = {
   blobsMib: mebibytes,
 }
 
-/** In the file words have underscores: `metrics_port`. */
+/** Maps the file's snake_case keys, such as `metrics_port`, to field names. */
 const NAMES = new Map(
   Object.keys(READERS).map((name) => [
     name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
@@ -200,16 +200,16 @@ const NAMES = new Map(
   ]),
 )
 
-/** These count at once when an agent reads its settings anew. */
+/** The settings that take effect on reload. */
 const AT_ONCE: readonly string[] = ['roles', 'labels', 'interfaces', 'advertise']
 
-/** Names of settings that are others by now, and count only when the agent is restarted. */
+/** The names of the changed settings that take effect only after a restart. */
 export function waiting(running: AgentSettings, read: AgentSettings): string[] {
   const changed = [...NAMES].filter(([, name]) => !isDeepStrictEqual(running[name], read[name]))
   return changed.map(([name]) => name).filter((name) => !AT_ONCE.includes(name))
 }
 
-/** Reads the file, which need not be there. SETTINGS with the place of a mistake. */
+/** Returns the defaults if the file is missing. Throws SETTINGS with the location of an error. */
 export function readSettings(file = SETTINGS_FILE): AgentSettings {
   if (fileKind(file) === undefined) return DEFAULTS
   const [root, second] = parseYaml(readText(file), file)
@@ -233,7 +233,7 @@ export function socketOf(file = SETTINGS_FILE): string {
   return runningSettings(file).socket
 }
 
-/** Those of the file; where it cannot be read an agent runs on, by the usual ones most likely. */
+/** Falls back on the defaults if the file is invalid: the best guess for a running agent. */
 export function runningSettings(file = SETTINGS_FILE): AgentSettings {
   try {
     return readSettings(file)
@@ -243,7 +243,7 @@ export function runningSettings(file = SETTINGS_FILE): AgentSettings {
   }
 }
 
-/** Runs that, and names the setting in what it fails with. */
+/** Runs `act`, and adds the setting's name to any ClusterError that it throws. */
 export async function bySetting<T>(name: string, act: () => Promise<T>): Promise<T> {
   try {
     return await act()

@@ -10,7 +10,7 @@ const NOT_OPENED = 2
 const FAILING = 8
 const SCRIPT = `for disk; do ${SMARTCTL} -q silent -n standby -H "/dev/$disk"; echo $?; done\n`
 
-/** A disk that does not answer stays as it was `before`. */
+/** A disk that cannot be queried keeps its status from `before`. */
 export async function failingDisks(
   names: readonly string[],
   before: readonly string[],

@@ -1,8 +1,6 @@
-// Whose state lies on this machine: who votes, what it has promised, what is wanted of it, where
-// members were, what roles have done. None of it holds for another node, of this cluster or
-// another: a new one that had it would wait for the voters of before. So it is set aside, and is
-// there again for the node that it is of. Not here: the identity
-// (cluster/identity/files/node-store.ts), and what the files say.
+// Ties the state folder (voters, votes, configuration, peer addresses and role history) to one node
+// identity. A new identity must not inherit it, or it would wait for the old voters. The state is
+// moved aside when the identity changes, and restored if that identity returns.
 import { join } from 'node:path'
 import { disk, makePrivateFolder, writeDurable } from '../../shared/sys/durable-write.ts'
 import { fileKind, listFolder, readTextIfThere } from '../../shared/sys/files.ts'
@@ -12,12 +10,12 @@ import { nodeIdOf, shortOf } from '../protocol/encoding/node-id.ts'
 import { tryTo } from './peer-cache.ts'
 import { triedFolder } from './settings.ts'
 
-/** Says whose all is that lies beside it. */
+/** The file that names the cluster and node that own the state. */
 const OWNER = 'owner'
-/** In it a folder for each other node that this machine was. */
+/** Holds one folder for each former identity of this machine. */
 const LEFT = 'left'
 
-/** Before anything of the state is read or written. FILE_UNREADABLE. */
+/** Call before any state is read or written. Throws FILE_UNREADABLE. */
 export function keepOwnState(
   state: string,
   store: Store,
@@ -37,12 +35,12 @@ export function keepOwnState(
       log(`state: this machine has a new identity; its previous state is in ${aside}`)
     }
     if (before !== owner) writeDurable(join(state, OWNER), Buffer.from(owner), 0o600)
-    // Empty but for a node that is back, or was on its way when the power went.
+    // Moves nothing unless this identity has returned, or a power cut interrupted an earlier move.
     for (const [here, there] of places(state, join(state, LEFT, owner))) move(there, here)
   })
 }
 
-/** Where each thing lies while it holds, and where beside. */
+/** Pairs each entry's active path with its archived path. */
 function places(state: string, aside: string): [string, string][] {
   const names = new Set([...listFolder(state), ...listFolder(aside)])
   for (const name of [OWNER, LEFT, TRIED]) names.delete(name)
@@ -50,7 +48,7 @@ function places(state: string, aside: string): [string, string][] {
   return [...own, [triedFolder({ state }), join(aside, TRIED)]]
 }
 
-/** What roles have tried lies beside the state, under a name that the state has too. */
+/** The archive name of `triedFolder`, whose own name is also used inside the state folder. */
 const TRIED = 'tried'
 
 function move(from: string, to: string): void {

@@ -1,30 +1,32 @@
-// Programs that may change this machine, which the agent itself may not: each as a unit of
-// systemd's that is there while it runs, with the limits of none. Not here: what they do.
+// Runs programs as transient systemd units, outside the agent's sandbox, so that they can change
+// the machine.
 import { runProgram } from '../../shared/sys/process.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 
-/** Journals lie with the agent's own state, and go with the package (cluster-os-mesh.service). */
+/**
+ * Puts run journals beside the agent's state, removed with the package (cluster-os-mesh.service).
+ */
 const ENVIRONMENT = ['HOME=/root', 'XDG_STATE_HOME=/var/lib', 'XDG_CACHE_HOME=/var/cache']
 
 /**
- * That a round begins and ends is no news: there are some each hour that find nothing to do. Its
- * failures are, and what it says itself. On members tasks run in such units, and what the journal
- * hears of them is theirs: there it is for looks that are likely to find nothing.
+ * Keeps a unit's start and stop out of the journal, because several rounds an hour change nothing.
+ * Failures and the unit's own output are still logged. Units that run tasks must not filter the
+ * tasks' logging, so they use this only for checks that will probably find nothing.
  */
 export const QUIET = ['--property=LogLevelMax=notice', '--property=SyslogLevel=notice']
 
-/** What tasks have left running goes on, as after a session by SSH. */
+/** Processes that tasks leave behind keep running, as they do after an SSH session. */
 export const LEAVES_RUNNING = '--property=KillMode=process'
 
 /**
- * A name that no unit had: systemd gives none again while anything of it runs, such as what a task
- * has started and left.
+ * A unique unit name. systemd does not reuse a name while any process of the unit is alive, such as
+ * one that a task left behind.
  */
 export const newUnitName = (name: string): string => `${name}:${randomToken(4)}.service`
 
 /**
- * Starts `cluster-os` with these words as a unit, by a new name each time; ends with its exit code
- * and leaves nothing.
+ * The command that runs `cluster-os` with the arguments `words` in a uniquely named unit. It exits
+ * with the program's code, and the unit is then removed.
  */
 export function asUnit(
   name: string,
@@ -35,7 +37,7 @@ export function asUnit(
   return rootUnit(newUnitName(name), [...own, ...flags], ['/usr/bin/cluster-os', ...words])
 }
 
-/** The same with any program. */
+/** The command that runs any program as root in a transient unit. */
 export function rootUnit(
   unit: string,
   flags: readonly string[],
@@ -48,7 +50,7 @@ export function rootUnit(
     '--wait',
     `--unit=${unit}`,
     '--property=LimitCORE=0',
-    // Whoever has lost its agent coordinates nothing, and is no member that does anything.
+    // Stop with the agent: without it, this node is neither a coordinator nor an active member.
     '--property=BindsTo=cluster-os.service',
     '--property=After=cluster-os.service',
     ...ENVIRONMENT.map((word) => `--setenv=${word}`),
@@ -57,7 +59,7 @@ export function rootUnit(
   ]
 }
 
-/** Resolves once no unit that `asUnit` has started by this name is at work any more. */
+/** Stops all units that `asUnit` started under this name, and waits for them. */
 export async function stopUnit(name: string, timeoutMs: number): Promise<void> {
   await runProgram(['systemctl', 'stop', `${name}:*.service`], { timeoutMs })
 }
