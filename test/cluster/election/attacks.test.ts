@@ -1,6 +1,5 @@
-// Goal: who lies in elections gets nothing by it: no role, no vote that it has no right to, no
-// other voters. Method: a settled cluster of five in the simulator, one of them with a liar's
-// hands, and what all hold before and after.
+// Goal: a lying member gains no role, no undue vote and no change of voters. Method: a converged
+// simulated cluster of five with one liar, comparing the members' state before and after.
 import assert from 'node:assert/strict'
 import { known } from '../../../agent/src/cluster/election/quorum.ts'
 import type { ElectionMessage } from '../../../agent/src/cluster/protocol/election.ts'
@@ -21,7 +20,7 @@ import { CLUSTER, ElectionWorld, type SimVoter } from './world.ts'
 
 const test = suite('cluster/election/attacks')
 
-/** The liar has the keys of its own node alone. */
+/** The liar has only its own node's keys. */
 interface Scene {
   readonly world: ElectionWorld
   readonly liar: SimVoter
@@ -56,7 +55,7 @@ const voteOf = (voter: SimVoter, body: Parameters<typeof voteBytes>[0]) => ({
   signature: simSuite.sign(voter.secret, voteBytes(body, CLUSTER)),
 })
 
-/** A mandate for the liar, with what is wrong about it. */
+/** A quorum certificate for the liar, with the given defects. */
 function mandate(
   { liar, term, genesis }: Scene,
   change: Partial<QuorumCertificateBody>,
@@ -76,7 +75,7 @@ function mandate(
   return makeStatement('mandate', body, signer(by), simSuite)
 }
 
-/** A set that names the liar alone, agreed to by itself. */
+/** A voter set of only the liar, with its own consent. */
 function ownSet({ liar }: Scene, isNext: boolean) {
   const { current } = liar.election?.electorate ?? {}
   assert.ok(current !== undefined)
@@ -164,7 +163,7 @@ const MESSAGES: Readonly<Record<string, (scene: Scene) => ElectionMessage>> = {
   'says that a role has nobody': () => ({ type: 'vacant', role: ROLE, term: 2 ** 47 }),
 }
 
-/** Who has the role in whose eyes, and who votes. */
+/** Each honest member's view of the coordinator and the voters. */
 function heldBy({ world, others }: Scene): unknown {
   return others.map(({ election }) => [
     election?.mandates.of(ROLE)?.body.coordinator,
@@ -203,7 +202,7 @@ for (const [name, make] of Object.entries(MESSAGES)) {
   })
 }
 
-/** What a member says to who wants to act there. */
+/** A member's fencing result for a node that wants to act on it. */
 function judged(
   { world }: Scene,
   on: SimVoter,
@@ -231,7 +230,7 @@ test('a member obeys no second coordinator in one term', () => {
   const good = holder.election?.mandates.of(ROLE)
   assert.ok(good !== undefined)
   const votes = others.map((one) => voteOf(one, { ...scene, role: ROLE, coordinator: liar.id }))
-  // Of two mandates of one term that with the lower digest is held.
+  // Between two certificates of one term, the lower digest wins.
   const rivals = Array.from({ length: 999 }, (_, since) => mandate(scene, { term, votes, since }))
   const rival = rivals.find(({ digest }) => digest < good.digest)
   assert.deepEqual(judged(scene, holder, good, holder.id), ['accepted'])
@@ -266,7 +265,7 @@ test('a stranger is not heard', () => {
 
 const FLOOD_EVERY_MS = 1
 
-/** The liar's own process is gone; it says this to all others again and again. */
+/** Replaces the liar's process with a flood of these messages to all other members. */
 function flood(scene: Scene, lastsMs: number, make: (at: number) => ElectionMessage): void {
   const { world, liar, others } = scene
   world.kill(liar)
@@ -274,7 +273,7 @@ function flood(scene: Scene, lastsMs: number, make: (at: number) => ElectionMess
   for (let at = 0; at * FLOOD_EVERY_MS < lastsMs; at++) {
     world.run(startMs + at * FLOOD_EVERY_MS)
     for (const node of others) {
-      // It is held to be there, as it says something.
+      // The liar counts as alive, because it is sending.
       const heard = node.heard.get(liar.id)
       if (heard !== undefined) heard.atMs = world.localMs(node)
       world.input(node, { kind: 'message', from: liar.id, message: make(at) })
@@ -316,7 +315,7 @@ for (const [name, make] of Object.entries(PUSHES)) {
   })
 }
 
-/** The set of voters of the moment, as requests name it. */
+/** The current voter set, as requests identify it. */
 const named = ({ others }: Scene) =>
   others.find(({ election }) => election !== undefined)?.election?.electorate.named ?? {
     set: '0'.repeat(16),

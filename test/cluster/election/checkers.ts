@@ -1,5 +1,5 @@
-// What must hold of elections at every moment, and what in the end. Every one has planted bugs that
-// it finds (planted.ts). Not here: the runs (run.ts).
+// The safety and liveness checks of the election simulator. Each is tested with planted bugs
+// (planted.ts).
 import type { ElectionEvent } from '../../../agent/src/cluster/election/types.ts'
 import { isReady, type Plan } from './nemesis.ts'
 import type { Acted, ElectionWorld, SimVoter } from './world.ts'
@@ -50,7 +50,7 @@ function terms(): Checker {
   }
 }
 
-/** No member obeys a lower term after a higher one, whatever happened to it between. */
+/** No member accepts a lower term after a higher one, whatever faults occur in between. */
 function fences(): Checker {
   const obeyed = new Map<string, number>()
   return {
@@ -66,7 +66,7 @@ function fences(): Checker {
   }
 }
 
-/** One set of voters follows another. */
+/** Each voter set has only one successor. */
 function successions(): Checker {
   const sets = new Map<string, string>()
   return {
@@ -83,20 +83,20 @@ function successions(): Checker {
   }
 }
 
-/** Everything has to be well for so long before nobody may lose a role. */
+/** After this long without faults, no coordinator may lose its role. */
 const SETTLED_MS = 45_000
 
 const isWell = ({ nowMs, wellSinceMs }: ElectionWorld): boolean => wellSinceMs + SETTLED_MS <= nowMs
 
-/** A coordinator that is well stays one, and all obey it. */
+/** A healthy coordinator keeps its role, and all members accept its actions. */
 function stability(): Checker {
-  /** The newest term of each role that began before all was well. */
+  /** Each role's newest term that began before the cluster was stable. */
   const before = new Map<string, number>()
   return {
     name: 'stability',
     acted(world, { by, on, mandate, verdict }) {
       const { role, term } = mandate.body
-      // What was under way for half a minute is refused rightly, if its term was over by then.
+      // An action may be delayed by 30 s, and is rightly refused if its term has ended.
       const isOver = term < (before.get(role) ?? 0)
       if (verdict.kind === 'accepted' || !isWell(world) || isOver) return undefined
       return `node ${on} does not obey node ${by} for ${role}: ${verdict.kind}`
@@ -112,7 +112,7 @@ function stability(): Checker {
   }
 }
 
-/** In the end each role has one coordinator, which can do it, and all members know it. */
+/** Eventually each role has one able coordinator, which all members know. */
 function liveness(): Checker {
   return {
     name: 'liveness',
@@ -137,7 +137,7 @@ function liveness(): Checker {
   }
 }
 
-/** In the end all members hold the same, or their views would differ for ever. */
+/** Eventually all members store the same statements, or their views would never converge. */
 function views(): Checker {
   return {
     name: 'views',
@@ -155,7 +155,7 @@ function views(): Checker {
   }
 }
 
-/** Messages a second of one node in the last ten seconds, when all has long been well. */
+/** The limit on a node's messages per second over the last ten seconds of a stable cluster. */
 const CALM_MOST = 60
 
 function bounds(): Checker {
@@ -176,10 +176,10 @@ function bounds(): Checker {
 }
 
 /**
- * Terms are not used up by those who cannot win; those of one role raise the others with the
- * voters. A few come to nothing, as a fault falls into their election; of hundreds no more than one
- * in ten. Other roles pass over the term after that of a proposal of voters, by the rule for
- * `highest` in PROTOCOL.md: nobody has asked for that one.
+ * Candidates that cannot win do not use up terms. All roles are counted together, because a voter
+ * change raises the terms of all. Faults may waste ten terms, or one in ten in a long run. The term
+ * that other roles skip after a voter proposal is not counted, because nobody requested it (see the
+ * rule for `highest` in PROTOCOL.md).
  */
 function thrift(): Checker {
   let [count, passedOver] = [0, 0]
@@ -219,7 +219,7 @@ export const CHECKERS: readonly (() => Checker)[] = [
   bounds,
 ]
 
-/** What each node holds and knows, for people. */
+/** Each node's state, for failure reports. */
 function tables(world: ElectionWorld): string {
   const who = (id: string | undefined): string =>
     String(world.nodes.find((node) => node.id === id)?.index ?? '-')

@@ -1,6 +1,4 @@
-// What a voter has promised, in the file that the agent has for it, on a disk that loses what was
-// not synced. Not here: that disk (test/cluster/sim/disk.ts), and what is promised
-// (agent/src/election).
+// A simulated voter's vote log, in the agent's file format, on a disk that loses unsynced data.
 import { decodeVotes, encodeVotes } from '../../../agent/src/cluster/election/driver/vote-file.ts'
 import type { PersistedVotes } from '../../../agent/src/cluster/election/types.ts'
 import { PowerCut, SimDisk } from '../sim/disk.ts'
@@ -8,7 +6,7 @@ import { simSuite } from '../sim/suite.ts'
 
 const FILE = 'promises'
 
-/** What of new promises gets to the disk, where others lie. */
+/** A planted bug: given the new log and the synced one, returns what reaches the disk. */
 export type Forgets = (promises: PersistedVotes, synced: PersistedVotes) => PersistedVotes
 
 export class VoterDisk extends SimDisk {
@@ -27,8 +25,8 @@ export class VoterDisk extends SimDisk {
   }
 
   /**
-   * One write for all that is promised before anything is said, as in the agent; false when the
-   * power has gone with it.
+   * Flushes the vote log in one write before anything is sent, as the agent does. Returns false if
+   * the power failed during the write.
    */
   isKept(): boolean {
     const promises = this.#unkept

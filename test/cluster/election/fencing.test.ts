@@ -1,5 +1,5 @@
-// Goal: machines that were clusters of their own obey one coordinator once they have met. Method:
-// two nodes in the simulator that cannot hear each other at first, over some seeds.
+// Goal: machines that formed separate clusters accept one coordinator after they merge. Method: two
+// simulated nodes that start partitioned, with several seeds.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { seed as SEED } from '../../seed.ts'
@@ -15,7 +15,7 @@ test('who has obeyed itself obeys the coordinator that it finds, in a term above
     world.run(20_000)
     assert.ok(world.nodes.every((node) => world.holds(node, 'mesh')))
     world.network.heal()
-    // Acts that hang on their way for half a minute are over.
+    // Let actions that are delayed by up to 30 s arrive.
     world.run(60_000)
     const verdicts = new Set<string>()
     world.onAct = ({ on, verdict }) => verdicts.add(`${on} ${verdict.kind}`)

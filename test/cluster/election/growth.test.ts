@@ -1,7 +1,6 @@
-// Goal: a cluster that grows from one node to five and shrinks back one by one is never stopped,
-// whoever goes: each role has a coordinator but for the moment in which the next takes over, and
-// there are as many voters as so many members are to have. Method: seeds in the simulator; who goes
-// is in turn the coordinator, another voter, and who has no vote.
+// Goal: a cluster keeps working as it grows from one node to five and shrinks back. Each role has a
+// coordinator except during failover, and the number of voters fits the size. Method: simulator
+// seeds that remove the coordinator, another voter and a non-voter in turn.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { seed as SEED } from '../../seed.ts'
@@ -10,18 +9,18 @@ import { ElectionWorld, type SimVoter } from './world.ts'
 const test = suite('cluster/election/growth')
 
 const SEEDS = Array.from({ length: 12 }, (_, index) => SEED + index)
-/** Of so many members, from none on. */
+/** The expected number of voters, indexed by the number of members. */
 const VOTERS = [0, 1, 1, 3, 3, 5]
 /**
  * docs/operate/nodes.md has it. The longest time without a coordinator in 1,200 seeds was
  * 3.1 s where members left, each the moment after another, and 6.5 s where they died.
  */
 const VACANT_MOST_MS = 8000
-/** Members are the same for 3 s, the next set is proposed within 2 s, and settles for 3.4 s. */
+/** 3 s of stable membership, up to 2 s until the proposal, and a joint phase of 3.4 s. */
 const JOINED_MS = 10_000
-/** The dead are noticed after 4 s and replaced 10 s later; the next set is as above. */
+/** A death is detected after 4 s, and the voter change above starts 10 s later. */
 const REPLACED_MS = 20_000
-/** The next set as above, and a coordinator for it where that has left too. */
+/** The voter change above, plus an election if the voters' coordinator has left. */
 const LEFT_MS = 15_000
 const TICK_MS = 20
 
@@ -29,14 +28,14 @@ class Cluster {
   readonly world: ElectionWorld
   /** When each role last had a coordinator. */
   readonly #heldMs = new Map<string, number>()
-  /** For people, with what went wrong. */
+  /** The command that reproduces a failure. */
   readonly #again: string
 
-  /** Of one node, which others join until there are so many. */
+  /** Starts with one node and grows to `nodes`. */
   constructor(seed: number, nodes: number) {
     this.#again = `again: SEED=${seed} make test FILE=test/cluster/election/growth.test.ts`
     this.world = new ElectionWorld({ seed, nodes })
-    // Who joins takes over no cluster.
+    // A joining node must not replace the cluster's voter history.
     this.world.onEvent = (_, { kind }) => assert.notEqual(kind, 'history', this.#again)
     for (const node of this.world.nodes) {
       this.world.start(node)
@@ -57,7 +56,7 @@ class Cluster {
     return this.members[0]?.election?.electorate.current?.voters.includes(id) === true
   }
 
-  /** Time passes, up to a second more than is said, and no role is vacant for long. */
+  /** Runs for up to `mostMs` plus a second, checking that no role is vacant for long. */
   run(mostMs: number, isOver = () => false): void {
     const { world } = this
     const endMs = world.nowMs + mostMs + world.dice.below(1000)
@@ -72,7 +71,7 @@ class Cluster {
     }
   }
 
-  /** All know the same voters, which are there, and as many as there are to be. */
+  /** Checks that all members agree on the voters, and that these are live and right in number. */
   look(): void {
     const { members } = this
     const sets = members.map(({ election }) => election?.electorate.current?.voters ?? [])
@@ -82,7 +81,7 @@ class Cluster {
     assert.deepEqual(seen, [1, wanted, wanted], this.#again)
   }
 
-  /** The coordinator of the voters, another voter, or who has no vote: the next that there is. */
+  /** Picks by `turn` among the voters' coordinator, another voter and a non-voter, if present. */
   chosen(turn: number): SimVoter {
     const holder = this.holder('voters')
     const others = this.members.filter((node) => node !== holder)
@@ -93,7 +92,7 @@ class Cluster {
     return node
   }
 
-  /** It leaves, and has others vote first. */
+  /** Makes a node leave once it has been replaced as a voter. */
   leave(node: SimVoter): void {
     this.world.input(node, { kind: 'leave' })
     this.run(LEFT_MS, () => node.election === undefined)
@@ -104,7 +103,7 @@ class Cluster {
 test('from one node to five and back there is a coordinator, whoever leaves', () => {
   for (const seed of SEEDS) {
     const cluster = new Cluster(seed, 5)
-    // Each as soon as the one before is gone.
+    // Each leaves as soon as the previous one is gone.
     for (let turn = seed; cluster.members.length > 1; turn++) {
       cluster.leave(cluster.chosen(turn))
       cluster.look()
@@ -118,7 +117,7 @@ test('from one node to five and back there is a coordinator, whoever dies', () =
     const cluster = new Cluster(seed, 5)
     for (let turn = seed; cluster.members.length > 1; turn++) {
       const node = cluster.chosen(turn)
-      // Of two the one that votes cannot be done without: see below.
+      // A cluster of two cannot lose its only voter: see below.
       const isOnly = cluster.members.length === 2 && cluster.isVoter(node)
       cluster.world.kill(isOnly ? cluster.chosen(2) : node)
       cluster.run(REPLACED_MS)

@@ -1,6 +1,5 @@
-// Which faults come when, drawn from the seed: each seed has its own mix. After the chaos
-// everything is mended, and what must hold in the end is asked. Not here: how a fault is done
-// (world.ts).
+// Plans a different mix of faults for each seed. All faults are then repaired, so that liveness can
+// be checked.
 import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import {
   makeStatement,
@@ -23,18 +22,16 @@ export interface Plan {
   readonly expected: number
   readonly network: NetworkOptions
   readonly faults: readonly Fault[]
-  /** Faults are over from here on. */
+  /** When the last fault has ended. */
   readonly calmMs: number
   readonly endMs: number
 }
 
-/**
- * After the last fault: the first set waits half a minute for members, the others follow in a few.
- */
+/** Recovery time: the first voter set waits 30 s for members, and later sets take seconds. */
 export const CALM_MS = 60_000
 
 const HOUR_MS = 3_600_000
-/** Of a run in which a coordinator sleeps for an hour, whatever else happens. */
+/** The length of a run in which a coordinator is suspended for an hour, among other faults. */
 export const HOUR_TICKS = (HOUR_MS + 2 * CALM_MS) / 100
 
 const LOSSES = [0, 0, 0.01, 0.05, 0.1, 0.25]
@@ -89,7 +86,7 @@ const restart: Kind = (dice, nodes) => {
   }
 }
 
-/** It goes while the next promise is written, if there is one; of the voters' coordinator often. */
+/** A power cut during the next vote log write, if any. Half of them hit the voters' coordinator. */
 const outage: Kind = (dice, nodes) => {
   let index = dice.below(nodes)
   const isOfCoordinator = dice.fraction() < 0.5
@@ -107,7 +104,7 @@ const outage: Kind = (dice, nodes) => {
   }
 }
 
-/** Faster than anybody notices. */
+/** A restart that is too fast for the peers to notice. */
 const blink: Kind = (dice, nodes) => {
   const index = dice.below(nodes)
   return {
@@ -120,7 +117,7 @@ const blink: Kind = (dice, nodes) => {
   }
 }
 
-/** It says good-bye, or is about to, and is started again. */
+/** A node leaves, or starts to, and is restarted. */
 const leave: Kind = (dice, nodes) => {
   const index = dice.below(nodes)
   return {
@@ -145,7 +142,7 @@ const freeze: Kind = (dice, nodes) => {
   }
 }
 
-/** Whoever coordinates something now. */
+/** A fault that targets a current coordinator. */
 const coordinator = (what: 'sleep' | 'cut'): Kind => {
   return (dice) => {
     const pick = dice.fraction()
@@ -232,7 +229,7 @@ const power: Kind = (_, nodes) => ({
   },
 })
 
-/** A person gives a role to another node. */
+/** An operator moves a role to another node. */
 const move: Kind = (dice, nodes) => {
   const to = dice.below(nodes)
   const role = oneOf(dice, ROLES).name
@@ -248,9 +245,7 @@ const move: Kind = (dice, nodes) => {
   }
 }
 
-/**
- * For good: its disk is full, or its program too old for the role. Somebody is left who can do it.
- */
+/** A node permanently cannot run the role, as with a full disk or an old agent. One always can. */
 const unable: Kind = (dice, nodes) => {
   const index = dice.below(nodes)
   const { name } = oneOf(dice, ROLES)
@@ -286,7 +281,7 @@ export function resetTo(world: ElectionWorld, voters: readonly number[]): ResetS
   return makeStatement('reset', body, { clusterId: CLUSTER, sign }, simSuite)
 }
 
-/** An operator names other voters, to whoever listens. */
+/** An operator resets the voters through a running node. */
 const reset: Kind = (dice, nodes) => {
   const order = dice.shuffled(indices(nodes))
   const count = nodes < 3 ? 1 : 3
@@ -318,7 +313,7 @@ const KINDS: readonly Kind[] = [
   leave,
 ]
 
-/** All is well from now on. */
+/** Repairs all faults. */
 export function mend(world: ElectionWorld, plan: Plan): void {
   world.network.heal()
   world.network.options = { ...plan.network, loss: Math.min(plan.network.loss, 0.05) }
@@ -326,7 +321,7 @@ export function mend(world: ElectionWorld, plan: Plan): void {
     world.setRate(node, 1)
     world.thaw(node)
     world.start(node)
-    // Who slept has not heard of it.
+    // A suspended node has missed this input.
     world.input(node, { kind: 'roles', roles: node.roles })
   }
 }

@@ -1,5 +1,5 @@
-// Bugs on purpose: each takes a guard out of elections, or out of the disk and clock beneath, and
-// names the checker that must find it within some seeds. Not here: the checkers.
+// Deliberate bugs. Each removes a guard from the election code, the disk or the clock, and names
+// the checker that must detect it within a limited number of seeds.
 import { Campaign } from '../../../agent/src/cluster/election/candidate.ts'
 import { Election } from '../../../agent/src/cluster/election/core.ts'
 import { Fence } from '../../../agent/src/cluster/election/fencing.ts'
@@ -18,11 +18,11 @@ export interface Planted {
   /** Takes hundreds of seeds to find, so only `make campaign` looks for it. */
   readonly isRare?: boolean
   readonly options?: Partial<WorldOptions>
-  /** Puts the bug in; the answer takes it out. */
+  /** Installs the bug, and returns a function that removes it. */
   readonly plant?: () => () => void
 }
 
-/** Puts another method in the place of one of a class. */
+/** Replaces a method of a class. */
 function replace<T extends object, K extends keyof T>(
   prototype: T,
   name: K,
@@ -35,14 +35,14 @@ function replace<T extends object, K extends keyof T>(
   }
 }
 
-/** Puts another getter in the place of one of a class. */
+/** Replaces a getter of a class. */
 function replaceGetter<T extends object>(prototype: T, name: keyof T, value: (this: T) => unknown) {
   const own = Object.getOwnPropertyDescriptor(prototype, name) as PropertyDescriptor
   Object.defineProperty(prototype, name, { ...own, get: value })
   return () => void Object.defineProperty(prototype, name, own)
 }
 
-/** A lease that its holder believes longer than the voters do. */
+/** Makes the holder rely on its lease for longer than the voters reserve it. */
 function longer(real: LeaderLeases['leaseUntilMs']): LeaderLeases['leaseUntilMs'] {
   const ends = new WeakMap<LeaderLeases, Map<string, number>>()
   return function (this: LeaderLeases, role) {
@@ -54,7 +54,7 @@ function longer(real: LeaderLeases['leaseUntilMs']): LeaderLeases['leaseUntilMs'
   }
 }
 
-/** Voters' answers that a coordinator hears no more after so many. */
+/** The coordinator ignores renewal replies after this many. */
 const HEARD_MOST = 120
 
 function deaf(real: LeaderLeases['renewed']): LeaderLeases['renewed'] {

@@ -1,5 +1,5 @@
-// Goal: who draws keys until the id of one ranks first for a role takes it from nobody, and has no
-// advantage over those who were there before. Method: a settled cluster that such a machine joins.
+// Goal: generating keys until an id ranks first neither takes a role from its holder nor beats
+// established members. Method: such a machine joins a converged cluster.
 import assert from 'node:assert/strict'
 import { Peers } from '../../../agent/src/cluster/election/ranking.ts'
 import { suite } from '../../harness.ts'
@@ -11,7 +11,7 @@ const test = suite('cluster/election/ranks')
 const ROLE = 'mesh'
 const MINUTE_MS = 60_000
 
-/** Ids are drawn by the seed of a world: of many one has the last machine first. */
+/** Tries simulator seeds until the last machine's id ranks first. */
 function drawn(): { readonly world: ElectionWorld; readonly comer: SimVoter } {
   for (let seed = 0; ; seed++) {
     const world = new ElectionWorld({ seed, nodes: 5 })
@@ -23,7 +23,7 @@ function drawn(): { readonly world: ElectionWorld; readonly comer: SimVoter } {
   }
 }
 
-/** The others have been there for two minutes when it comes. */
+/** That machine joins two minutes after the others. */
 function joined() {
   const { world, comer } = drawn()
   for (const node of world.nodes) if (node !== comer) world.start(node)

@@ -1,5 +1,5 @@
-// Goal: voters change whatever becomes of who was to be one. Method: a settled cluster in the
-// simulator, and a proposal of its coordinator of the voters.
+// Goal: a voter change completes whatever happens to the proposed voters. Method: a converged
+// simulated cluster, and a proposal from its voters' coordinator.
 import assert from 'node:assert/strict'
 import type { Input } from '../../../agent/src/cluster/election/types.ts'
 import { makeStatement } from '../../../agent/src/cluster/protocol/statement.ts'
@@ -101,7 +101,7 @@ test('machines that come and are gone at once leave who was there its roles', ()
   for (const node of others) world.start(node)
   world.run(11_000)
   for (const node of others) world.kill(node)
-  // They are to be voters as long as nobody has noticed.
+  // Until their deaths are detected, they are proposed as voters.
   for (let atMs = 11_000; atMs < 60_000; atMs += 100) {
     world.run(atMs)
     assert.ok(world.holds(first, 'voters'), `nobody coordinates the voters at ${atMs} ms`)

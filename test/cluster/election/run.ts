@@ -1,5 +1,4 @@
-// One seed from start to end: a plan of faults, a world, checkers; and what came of it. Not here:
-// how many seeds (sim.test.ts, campaign).
+// Runs one seed: builds its fault plan and world, applies the checkers, and returns the outcome.
 import type { Brief, Trial } from '../../allcores.ts'
 import { CHECKERS, type Checker, type Violation } from './checkers.ts'
 import { mend, type Plan, planOf } from './nemesis.ts'
@@ -31,7 +30,7 @@ export function briefOf({ seed, ticks }: Trial): ElectionBrief {
 
 const TICK_MS = 100
 
-/** `only`: the one checker that looks, where a run must not end by what another sees first. */
+/** `only` enables a single checker, so that no other can end the run first. */
 export function runSeed(
   seed: number,
   ticks: number,

@@ -1,7 +1,6 @@
-// Goal: under any mix of faults a role has at most one coordinator at any moment and gets one soon,
-// and members obey no lower term after a higher one; and the checkers that say so are not blind.
-// Method: seeds, each a cluster of its own under faults of its own. COUNT seeds from SEED on, TICKS
-// of 100 ms.
+// Goal: under any mix of faults a role has at most one coordinator and soon gets one, members
+// accept no lower term after a higher one, and the checkers detect planted bugs. Method: COUNT
+// seeds from SEED on, each with its own cluster and faults, for TICKS of 100 ms.
 import assert from 'node:assert/strict'
 import { runSeeds } from '../../allcores.ts'
 import { isCampaign, suite } from '../../harness.ts'
@@ -36,7 +35,7 @@ test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
     failures: failures.length,
   })
   assert.equal(failures.length, 0, failures.slice(0, 3).join('\n'))
-  // Where nobody is elected and nobody acts every promise is kept too.
+  // A run without elections or actions would pass trivially.
   assert.ok(outcomes.every(({ elections }) => elections > 0))
   assert.ok(outcomes.every(({ accepted, nodes }) => accepted > 0 || nodes === 1))
 })
@@ -55,7 +54,7 @@ test('two runs of a seed are the same to the last message', () => {
   assert.notEqual(first.trace, runSeed(SEED + 1, 1500).trace)
 })
 
-/** The rarest needs an agreement that is forgotten between two sets of voters. */
+/** The rarest bug needs a consent to be lost during a voter change. */
 const SEEDS_MOST = 1000
 
 for (const { name, found, options, plant, isRare } of PLANTED) {

@@ -1,5 +1,5 @@
-// Goal: a coordinator that is not well, or cannot do its role, gives it to who is and can, and to
-// nobody else. Method: a settled cluster in the simulator, whose members say how they are.
+// Goal: a coordinator that is unhealthy or cannot run its role hands it only to a healthy, able
+// node. Method: a converged simulated cluster whose members report their health.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { QUIET } from '../sim/network.ts'
@@ -8,7 +8,7 @@ import { ElectionWorld, ROLES, type SimVoter } from './world.ts'
 
 const test = suite('cluster/election/transfer')
 
-/** A cluster whose roles have coordinators, that of the mesh first. */
+/** A cluster in which every role has a coordinator. The mesh's is first in `nodes`. */
 function settled(count: number, delayMeanMs = QUIET.delayMeanMs) {
   const network = { ...QUIET, delayMeanMs }
   const world = new ElectionWorld({ seed: 3, nodes: count, network })
@@ -89,7 +89,7 @@ test('who is named takes a role at once, also when others vote than before', () 
   }
 })
 
-/** Only these can do the mesh from now on. */
+/** Makes only these nodes able to coordinate the mesh. */
 function setAble(world: ElectionWorld, able: readonly SimVoter[]): void {
   for (const node of world.nodes) {
     node.roles = ROLES.map((role) => ({
@@ -114,7 +114,7 @@ test('a coordinator that cannot do its role for long leaves it to who can', () =
   assert.ok(world.holds(able, 'mesh'))
 })
 
-/** Messages of three minutes in a cluster that has been so for long. */
+/** The number of messages in three minutes of steady state. */
 function toldLate(world: ElectionWorld): number {
   for (const node of world.nodes) world.start(node)
   world.run(120_000)
@@ -148,7 +148,7 @@ test('who lost a role that it could not do keeps it when it is elected later', (
   setAble(world, world.nodes)
   world.input(second, { kind: 'move', role: 'mesh', to: holder.id })
   world.run(world.nowMs + 5000)
-  // A round that is through is when it gives a role away.
+  // A pending handover would happen at the end of a round.
   for (const isBusy of [true, false]) world.input(holder, { kind: 'busy', role: 'mesh', isBusy })
   world.run(world.nowMs + 5000)
   assert.ok(world.holds(holder, 'mesh'))

@@ -1,6 +1,5 @@
-// A cluster of simulated voters and candidates: the very core of elections, while the network,
-// clocks, processes and disks fail on demand, and members learn of each other late and wrongly. Not
-// here: which faults come when (nemesis.ts), and what must hold (checkers.ts).
+// Simulates a cluster that runs the real election state machine. The network, clocks, processes and
+// disks fail on demand, and membership information is late and sometimes wrong.
 import { Election } from '../../../agent/src/cluster/election/core.ts'
 import type {
   Effect,
@@ -29,8 +28,8 @@ export interface WorldOptions {
   readonly roles?: readonly Role[]
   readonly expected?: number
   /**
-   * Planted bugs of the world: promises that are kept in memory, writes that are not synced, and a
-   * clock that stops in sleep.
+   * Planted bugs in the environment: votes that are not persisted, writes that are not synced, and
+   * a clock that stops during suspend.
    */
   readonly forgets?: Forgets
   readonly unsynced?: Unsynced
@@ -43,7 +42,7 @@ export interface SimVoter {
   readonly secret: Uint8Array
   election: Election | undefined
   isFrozen: boolean
-  /** It has said good-bye, which all have from one another soon. */
+  /** It has announced that it is leaving, which gossip spreads quickly. */
   hasLeft: boolean
   roles: readonly Role[]
   /** The clock since the machine started: `offset + rate * time`. */
@@ -51,9 +50,9 @@ export interface SimVoter {
   rate: number
   frozenMs: number
   readonly disk: VoterDisk
-  /** What gossip holds here, by its digest. */
+  /** The statements that gossip stores on this node, by digest. */
   readonly held: Map<string, ElectionStatement>
-  /** When each other node was last heard, and since when it counts as what it is. */
+  /** For each peer: when it was last reachable, and since when it has been present or absent. */
   readonly heard: Map<NodeId, { atMs: number; isHere: boolean; sinceMs: number }>
   waiting: (() => void)[]
   timerAtMs: number
@@ -72,14 +71,14 @@ export interface Acted {
 
 export const START_S = 1_800_000_000
 export const CLUSTER = new Uint8Array(32).fill(7)
-/** Members hold one another dead so long after the last word, as gossip does in the mean. */
+/** A peer counts as dead after this much silence, which is gossip's mean detection time. */
 const DEAD_AFTER_MS = 4000
 const PEERS_EVERY_MS = 500
 const ACT_EVERY_MS = 700
 const WELL = { mayCoordinate: true, isHealthy: true, roles: [] }
 const LATE_SHARE = 0.4
 const LATE_MOST_MS = 30_000
-/** A datagram as the network sees it: it only has to get through. */
+/** A placeholder datagram. Only its delivery matters. */
 const BYTES = new Uint8Array(8)
 
 export const ROLES: readonly Role[] = [
@@ -111,7 +110,7 @@ export class ElectionWorld {
     this.nodes = Array.from({ length: options.nodes }, (_, index) => this.#node(index))
   }
 
-  /** A number that two runs of one seed share. */
+  /** A hash of the run, equal for two runs of one seed. */
   get trace(): number {
     return this.#trace >>> 0
   }
@@ -161,7 +160,7 @@ export class ElectionWorld {
     node.life++
   }
 
-  /** What was not synced is lost too. */
+  /** Kills the node and discards its unsynced writes. */
   cutPower(node: SimVoter): void {
     this.kill(node)
     node.disk.cutPower(this.dice)
@@ -201,7 +200,7 @@ export class ElectionWorld {
     return untilMs !== undefined && untilMs > this.localMs(node)
   }
 
-  /** Who wants to act there has its answer once all that is promised by it is on disk. */
+  /** Returns the fencing result of an `act` input, once the vote log is on disk. */
   input(node: SimVoter, input: Input): Judgement | undefined {
     const { election, life } = node
     if (election === undefined) return undefined
@@ -245,7 +244,7 @@ export class ElectionWorld {
   }
 
   #carryOut(node: SimVoter, effect: Exclude<Effect, { kind: 'judged' }>): void {
-    // Nobody may hear what the disk could forget.
+    // Flush the vote log before anything leaves the node.
     const isTold = effect.kind !== 'keep' && effect.kind !== 'event'
     if (isTold && !node.disk.isKept()) return this.cutPower(node)
     switch (effect.kind) {
@@ -276,7 +275,7 @@ export class ElectionWorld {
     }
   }
 
-  /** Gossip hands up what it does not hold yet. */
+  /** Like gossip, offers only statements that the receiver does not store yet. */
   #offer(from: SimVoter, to: SimVoter, statement: ElectionStatement): void {
     if (!to.held.has(statement.digest))
       this.input(to, { kind: 'offered', statement, from: from.id })
@@ -297,9 +296,7 @@ export class ElectionWorld {
     else action()
   }
 
-  /**
-   * Who hears whom is drawn as any datagram is, so what members believe is late and at times wrong.
-   */
+  /** Samples reachability through the faulty network, so membership lags and can be wrong. */
   #look(node: SimVoter, life: number): void {
     if (node.life !== life) return
     this.at(this.nowMs + PEERS_EVERY_MS, () => this.#look(node, life))
@@ -333,7 +330,7 @@ export class ElectionWorld {
     return [...node.heard].map(([id, { isHere, sinceMs }]) => ({ id, isHere, sinceMs, ...WELL }))
   }
 
-  /** A coordinator does something on every member, again and again. */
+  /** Makes a coordinator act on every member periodically. */
   #act(node: SimVoter, life: number): void {
     if (node.life !== life) return
     this.at(this.nowMs + ACT_EVERY_MS, () => this.#act(node, life))
@@ -342,7 +339,7 @@ export class ElectionWorld {
       const mandate = node.election?.mandates.of(name)
       if (mandate?.body.coordinator !== node.id || !this.holds(node, name)) continue
       for (const { id } of this.nodes) {
-        // What hangs on its way arrives when others have long taken over.
+        // Some actions are delayed until long after another coordinator has taken over.
         const lateMs = this.dice.fraction() < LATE_SHARE ? this.dice.below(LATE_MOST_MS) : 0
         const act = (to: SimVoter): void => this.#actOn(node, to, mandate)
         this.#send(node, id, (to) => (lateMs === 0 ? act(to) : this.#later(to, lateMs, act)))
@@ -351,7 +348,7 @@ export class ElectionWorld {
     }
   }
 
-  /** Whatever happens to the member meanwhile. */
+  /** Delivers a delayed action, even if the member has restarted in the meantime. */
   #later(to: SimVoter, lateMs: number, act: (to: SimVoter) => void): void {
     this.at(this.nowMs + lateMs, () => {
       if (!to.isFrozen) act(to)
@@ -364,7 +361,7 @@ export class ElectionWorld {
     this.onAct({ atMs: this.nowMs, by: by.index, on: on.index, mandate, verdict })
   }
 
-  /** Anti-entropy from the start on: what one holds and the other does not gets there. */
+  /** Simulates anti-entropy: periodically sends a peer the statements that it lacks. */
   #compare(node: SimVoter, life: number): void {
     if (node.life !== life) return
     this.at(this.nowMs + 1000, () => this.#compare(node, life))

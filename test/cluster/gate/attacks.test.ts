@@ -1,6 +1,6 @@
-// Goal: a member's key opens the relay and nothing else, whatever its holder asks sshd for. Method: a
-// real sshd on loopback and a client that asks for all of it, once with sshd's own bounds alone and
-// once with those of the key's line alone, as each has to hold without the other.
+// Goal: a member's key starts the relay and nothing else. Method: a client requests every SSH
+// feature from a real sshd on loopback, once with only the restrictions of sshd_config and once
+// with only those of authorized_keys, because each must suffice alone.
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Server } from 'node:net'
@@ -20,7 +20,7 @@ let secrets: Server[]
 let port: number
 let path: string
 let pwned: string
-/** The one with sshd's bounds, the one with those of the line, and one without any. */
+/** Three gates: restricted by sshd_config, by authorized_keys, and by neither. */
 const guarded = new Map<string, TestGate>()
 
 test.before(async () => {
@@ -58,7 +58,7 @@ const withoutBounds = (config: string): string =>
 
 type Callback<T> = (error: Error | null | undefined, value: T) => void
 
-/** What came, or why nothing did. */
+/** Converts a callback API to a promise. */
 function asked<T>(ask: (callback: Callback<T>) => void): Promise<T> {
   return new Promise((resolve, reject) =>
     ask((error, value) => (error ? reject(error) : resolve(value))),
@@ -72,7 +72,7 @@ async function said(channel: ClientChannel): Promise<string> {
   return text
 }
 
-/** What its holder gets by it; nothing, or an error, is what is to be. */
+/** The SSH features that each set of restrictions must deny. */
 const BOTH: readonly [string, (client: Client) => Promise<unknown>][] = [
   [
     'a connection to a port of the machine',
@@ -113,7 +113,7 @@ test('without these bounds he would have had each of them', async () => {
   }
 })
 
-/** Each command leaves a file where a shell has read it. */
+/** Each command creates a file if a shell runs it. */
 const COMMANDS: readonly [string, () => string][] = [
   ['a command', () => `touch ${pwned}`],
   ['a shell', () => `/bin/sh -c 'touch ${pwned}'`],

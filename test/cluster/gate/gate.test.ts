@@ -1,5 +1,5 @@
-// Goal: members reach one another by one kept connection, and only while they are members. Method:
-// gates with an sshd each on loopback, asked as agents ask them.
+// Goal: members reach each other over one persistent connection, and only while they are members.
+// Method: gates with an sshd each on loopback, called through the agent's client.
 import assert from 'node:assert/strict'
 import { chmodSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
@@ -130,7 +130,7 @@ test('who is no member is not asked', async () => {
   await assert.rejects(a.gate.peers.ask(stranger, { kind: 'hello' }), { code: 'UNREACHABLE' })
 })
 
-/** Takes a member out, in the eyes of b. */
+/** Removes a member from b's list. */
 function revoke(place: number): void {
   const { id } = memberAt(place).member
   for (const member of room.members) if (member.id === id) room.members.delete(member)
@@ -140,7 +140,7 @@ function revoke(place: number): void {
 test('of who is revoked all ends: its questions, its connections, its key', async () => {
   const revoked = await room.gate(33)
   const { lane } = await revoked.gate.peers.ask(b.member.id, { kind: 'who' })
-  // One that holds on to its connection although nothing answers any more.
+  // A client that keeps its connection open although it gets no more responses.
   const client = await connectAs(revoked, b)
   const closed = new Promise<void>((resolve) => client.once('close', () => resolve()))
   await new Promise((resolve) => client.exec('gate', resolve))
@@ -229,7 +229,7 @@ function reasonOf(asked: Promise<unknown>): Promise<string> {
   )
 }
 
-/** It is so within a moment, or the limit of the test ends this. */
+/** Polls until the condition holds, or the test times out. */
 async function until(isSo: () => Promise<boolean>): Promise<void> {
   while (!(await isSo())) await pause(systemClock, 5)
 }

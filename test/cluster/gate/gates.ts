@@ -1,5 +1,5 @@
-// Gates of members that are none but here: each with an sshd of its own on loopback, as the service
-// runs it, and the relay as the package has it. Not here: agents with an overlay (test/lab/gate).
+// Gates of fake members for tests. Each has its own sshd on loopback, configured as in the service,
+// and the packaged relay.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -38,14 +38,14 @@ export interface TestGateOptions extends Partial<GateOptions> {
 
 export interface Room {
   readonly port: number
-  /** Who is a member, in everybody's eyes; a test takes out whom it likes. */
+  /** The member list that all gates share. Tests may change it. */
   readonly members: Set<GateMember>
-  /** `place`: the last number of its own address; what it asks comes from 127.0.0.1. */
+  /** `place` is the last octet of its listen address. Its requests come from 127.0.0.1. */
   gate(place: number, options?: TestGateOptions): Promise<TestGate>
   close(): Promise<void>
 }
 
-/** A wire to the socket of a gate, as the relay of a member's key has it. */
+/** Connects to a gate's socket as the relay would for the member `from`. */
 export async function wireTo({ folder }: TestGate, from: string): Promise<Mux> {
   const socket = await connectBytes(join(folder, 'socket'))
   socket.write(`gate 1 ${from}\n`)
@@ -55,7 +55,7 @@ export async function wireTo({ folder }: TestGate, from: string): Promise<Mux> {
   )
 }
 
-/** A member's own ssh with nothing of what our client leaves out. */
+/** An SSH client with a member's key, without the restrictions of the agent's client. */
 export function connectAs(
   { folder }: TestGate,
   to: TestGate,
@@ -76,7 +76,7 @@ export function connectAs(
   })
 }
 
-/** `places`: of those who are members from the start. */
+/** `places`: the last address octets of the initial members. */
 export async function openRoom(...places: readonly number[]): Promise<Room> {
   await ensurePrograms({ sshd: 'openssh-server', ssh: 'openssh-client' })
   const port = await freePort()
@@ -113,7 +113,7 @@ interface TestService extends SshdService {
   readonly started: Promise<void>
 }
 
-/** sshd as a child; systemd does it on a machine. */
+/** Runs sshd as a child process, in place of systemd. */
 function sshdService(folder: string, address: string, port: number, weaken: Weaken): TestService {
   const { promise: started, resolve: tellStarted } = Promise.withResolvers<void>()
   let child: ChildProcess | undefined
@@ -135,7 +135,7 @@ function sshdService(folder: string, address: string, port: number, weaken: Weak
       const config = join(folder, 'sshd_config')
       writeFileSync(config, weaken(readFileSync(config, 'utf8')))
       if (isRoot()) mkdirSync('/run/sshd', { recursive: true, mode: 0o755 })
-      // The folder of temporary files is everybody's; on nodes the modes are looked at.
+      // The temporary folder is world-writable. Real nodes use StrictModes.
       const words = ['-D', '-e', '-f', config, '-o', 'StrictModes=no']
       // Or bash runs this user's .bashrc at each login, which can wait for a lock (pyenv's does).
       words.push('-o', `SetEnv=HOME=${folder}`)
@@ -158,7 +158,7 @@ function sshdService(folder: string, address: string, port: number, weaken: Weak
   }
 }
 
-/** The relay as it is, at the socket of this gate. */
+/** A copy of the packaged relay that uses this gate's socket. */
 function relayFor(folder: string): string {
   const path = join(folder, 'relay')
   writeFileSync(path, `#!/bin/sh\nexec ${RELAY} "$1" ${folder}/socket\n`, { mode: 0o755 })

@@ -1,6 +1,6 @@
-// Goal: each may ask only for what is his: members for blobs, coordinators for actions by a token
-// that holds, operators by their certified key. Method: wires to a gate's socket, as relays open
-// them, without sshd.
+// Goal: each caller may make only its own kind of request: members for blobs, coordinators with a
+// valid token, operators with a certified key. Method: direct connections to a gate's socket,
+// without sshd.
 import assert from 'node:assert/strict'
 import type { Token } from '../../../agent/src/cluster/gate/handlers.ts'
 import type { Mux } from '../../../agent/src/cluster/gate/mux.ts'
@@ -19,7 +19,7 @@ const OTHER = memberAt(43).member.id
 const OPERATOR = new Uint8Array(32).fill(7)
 const REVOKED = new Uint8Array(32).fill(8)
 
-/** Of the book only what says who is an operator. */
+/** A stub trust store that only identifies operators. */
 const BOOK = {
   newestDate: () => 0,
   statements: () => [
@@ -39,7 +39,7 @@ let room: Room
 let gate: TestGate
 let member: Mux
 let other: Mux
-/** Lowest term that is taken. */
+/** The lowest accepted term. */
 let floor = 5
 const acted: Token[] = []
 
@@ -98,7 +98,7 @@ async function ended(lane: GateStream): Promise<void> {
   for await (const _ of lane.iterator()) assert.fail('nothing was to come')
 }
 
-/** What a member asks for, and the reason why it does not get it. */
+/** Requests, each with the reason for which it is refused. */
 const REFUSED: readonly [string, string, () => GateStream][] = [
   ['asks for an action without a token', 'rights', () => member.open({ kind: 'act' })],
   ['brings the token of another', 'rights', () => act({}, other)],

@@ -1,5 +1,5 @@
-// Goal: what sshd and ssh read lets in members and nobody else, whatever members say of themselves.
-// Method: the texts, and OpenSSH's own tools on them.
+// Goal: the key lists admit only members, whatever their records contain. Method: checks of the
+// generated text, and OpenSSH's own tools.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -43,7 +43,7 @@ test('ssh-keygen reads the derived key, and finds the same public half', () => {
   assert.ok(authorizedKeys([overlay], RELAY).includes(said.stdout.trim()))
 })
 
-/** Whatever comes so far past the records' own bounds is stopped where the text is read back. */
+/** Values that the read-back check must catch if they get past the validation of records. */
 const HOSTILE: readonly [string, Partial<GateMember>][] = [
   ['an address that ends the line', { addresses: ['fd00::7\nssh-ed25519 AAAA'] }],
   ['an address that ends its option', { addresses: ['fd00::7",command="/bin/sh'] }],
@@ -80,7 +80,7 @@ test('the lists of a large cluster are written in a moment', () => {
   const before = process.cpuUsage()
   authorizedKeys(many, RELAY)
   knownHosts(many, 4665)
-  // By the processor's time, as the machine may be busy with other things.
+  // Measure CPU time, because the machine may be busy.
   assert.ok(process.cpuUsage(before).user < 500_000)
 })
 

@@ -1,5 +1,5 @@
-// Goal: only who is a member and here is let in, from no address that is another's. Method: members
-// as gossip and the book have them, one of them changed.
+// Goal: the gate admits only current members, and only from their own addresses. Method: stubs of
+// gossip and the trust store, with one member changed per case.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -25,7 +25,7 @@ interface Change {
   readonly since?: number
 }
 
-/** The addresses of members 1 and 2 in the eyes of 3, the second one changed. */
+/** The addresses that member 3 allows for members 1 and 2, with `change` applied to 2. */
 function addressesWith(change: Change): string[][] {
   const { body = {}, standing = 'good', papers = 'admitted', since = 100 } = change
   const members = [1, 2, 3].map((place) => {

@@ -1,6 +1,5 @@
-// Goal: several streams share a connection and none holds up another, and who breaks the rules gets
-// no more than the end of it. Method: both ends in this process, over a pair of streams that holds
-// little, and frames written by hand.
+// Goal: streams share a connection without blocking each other, and a protocol violation only
+// closes it. Method: both ends in one process over small buffers, and hand-written frames.
 import assert from 'node:assert/strict'
 import { duplexPair } from 'node:stream'
 import {
@@ -23,9 +22,9 @@ const test = suite('cluster/gate/mux')
 interface Pair {
   readonly client: Mux
   readonly server: Mux
-  /** The client's end of the wire, to write to it by hand. */
+  /** The client's end of the connection, for writing raw frames. */
   readonly wire: NodeJS.WritableStream
-  /** Why the server broke off. */
+  /** The violation for which the server closed the connection. */
   readonly broken: Promise<string | undefined>
 }
 
@@ -137,7 +136,7 @@ const raw = (...bytes: number[]): Buffer => Buffer.from(bytes)
 const data = frame('data', 1, 'x'.repeat(PAYLOAD_MOST))
 const endless = Array.from({ length: WINDOW_BYTES / PAYLOAD_MOST + 1 }, () => data)
 
-/** What a client writes, and what rule of the server it breaks. */
+/** Client input, and the protocol violation that the server reports for it. */
 const BROKEN: readonly [string, string, Buffer][] = [
   ['bytes that are no frame', 'frame', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
   ['a frame of a kind that is none', 'frame', raw(9, 0, 0, 0, 0, 0, 0, 1)],

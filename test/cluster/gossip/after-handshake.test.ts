@@ -1,5 +1,5 @@
-// Goal: whoever comes while many come asks another than the one that all have for a hint, and comes
-// in whatever becomes of that other. Method: rooms in the simulator that know one machine.
+// Goal: during a burst of joins, a newcomer is referred from the shared hint to another member, and
+// joins even if that member fails. Method: simulated clusters whose nodes share one hint.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import type { SimNode } from '../sim/node.ts'
@@ -14,11 +14,11 @@ const STARTED_MS = 2000
 interface Room {
   readonly world: World
   readonly late: SimNode
-  /** Whom the late one has sent something to, in this order, each once. */
+  /** The nodes that the late node has contacted, in order of first contact. */
   readonly told: SimNode[]
 }
 
-/** All but one start within two seconds, and know the first. */
+/** All nodes but one start within two seconds, with the first as their hint. */
 function room(): Room {
   const world = new World({ seed: 5, nodes: NODES, hasNoBeacons: true })
   const late = world.node(NODES - 1)
@@ -62,14 +62,14 @@ test('where the hint is gone a moment later the one that it named is asked', () 
   assert.ok(told.length > 1)
   world.kill(world.node(0))
   world.run(STARTED_MS + 30_000)
-  // Who knew nobody but the hint is not among them.
+  // Nodes that knew only the hint are missing.
   assert.ok(known(late) > NODES / 2)
 })
 
 test('who comes with many accuses nobody for being busy', () => {
   const { world, late } = room()
   world.start(late)
-  // Until the hint has answered, and nobody else.
+  // Run until the hint, and no other member, has answered.
   for (let ms = 0; known(late) === 0; ms += 0.1) world.run(STARTED_MS + ms)
   assert.equal(known(late), 1)
   for (const node of world.nodes.slice(0, -1)) world.freeze(node)

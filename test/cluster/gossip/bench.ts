@@ -1,5 +1,5 @@
-// One part of the core alone: records of a simulated cluster as its members, a clock of the test,
-// and what it tells others. Not here: whole nodes (stage.ts).
+// A fixture for testing one gossip component alone. It supplies simulated members and a manual
+// clock, and records the messages sent.
 import assert from 'node:assert/strict'
 import { type Member, MemberTable } from '../../../agent/src/cluster/gossip/state/member-table.ts'
 import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
@@ -41,7 +41,7 @@ export class Bench {
     }
   }
 
-  /** The process stands still for so long, and then does all that was due. */
+  /** Stalls the process for `ms`, and then runs all overdue timers. */
   stall(ms: number): void {
     this.#moment.nowMs += ms
     this.#agenda.runDue(this.#moment.nowMs)
@@ -59,7 +59,7 @@ export class Bench {
     return this.members[index] as Member
   }
 
-  /** What was told since this was last asked. */
+  /** The messages of this type that were sent since the last call. */
   tell(type: Message['type']) {
     return this.told.splice(0).filter(({ message }) => message.type === type)
   }

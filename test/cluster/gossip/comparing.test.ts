@@ -1,6 +1,5 @@
-// Goal: who is the last to lack something of what came with many soon asks for it, however slow all
-// were until then.
-// Method: the comparing part alone, among members whose answers took seconds.
+// Goal: the last node to lack an update after a burst syncs soon, however slow its peers have been.
+// Method: anti-entropy alone, among members whose replies took seconds.
 import assert from 'node:assert/strict'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
 import { Tombstones } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
@@ -18,7 +17,7 @@ const test = suite('cluster/gossip/comparing')
 const nothing = (): void => undefined
 const dateS = (): number => 1000
 
-/** A newcomer among 100 that have all just come, and whose answers take so long. */
+/** A newcomer among 100 new members whose replies take `answersMs`. */
 function newcomer(answersMs: number): { readonly bench: Bench; readonly sync: Sync } {
   const bench = new Bench(100)
   const { runtime, roster } = bench
@@ -37,7 +36,7 @@ function newcomer(answersMs: number): { readonly bench: Bench; readonly sync: Sy
   return { bench, sync: new Sync(parts) }
 }
 
-/** Seconds at which it asks while news keep coming, of the first 8. */
+/** The seconds at which it syncs during 8 s of continuous updates. */
 function asksAt({ bench, sync }: ReturnType<typeof newcomer>): number[] {
   const seconds: number[] = []
   for (let second = 0.5; second <= 8; second += 0.5) {

@@ -1,5 +1,5 @@
-// Goal: whatever is asked for, each thing is told once, and what an unproven voice says proves
-// nothing. Method: members and others with good keys ask for too much, and what is told is counted.
+// Goal: a reply contains each item once, and an unauthenticated sender proves nothing. Method:
+// members and non-members with valid keys send excessive requests, and the replies are counted.
 import assert from 'node:assert/strict'
 import type { Message } from '../../../agent/src/cluster/protocol/message.ts'
 import { suite } from '../../harness.ts'
@@ -9,12 +9,12 @@ import { Stage } from './stage.ts'
 
 const test = suite('cluster/gossip/demands')
 
-/** What the first node has told of a kind. */
+/** How many statements of a kind the first node has sent. */
 function told(stage: Stage, kind: 'operator' | 'record'): number {
   return stage.node(0).gossip?.traffic.sentStatements.get(kind) ?? 0
 }
 
-/** As often as one message wants something at most. */
+/** A `want` message filled with copies of one digest. */
 function wantMuch(stage: Stage): Message {
   const { digest } = stage.world.cluster.papers.operator
   return { type: 'want', digests: Array.from({ length: 32 }, () => digest) }
@@ -62,7 +62,7 @@ test('who asks for one member many times in a datagram is told of it once', () =
   assert.equal(told(stage, 'record'), before + 1)
 })
 
-/** What a member pulls 5,000 times within a second, and how often it is told of. */
+/** Sends 5,000 pulls within a second, and returns the number of records sent in reply. */
 function pulled(stage: Stage, { node, record, mouth }: ReturnType<typeof takenOver>): number {
   const before = told(stage, 'record')
   const messages: Message[] = [{ type: 'pull', ids: [stage.node(1).id.slice(8, 24)] }]

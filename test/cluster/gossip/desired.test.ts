@@ -1,5 +1,5 @@
-// Goal: all members hold the newest desired state that an operator has signed, and nobody else's.
-// Method: configs at the socket of one member of a small cluster, good but for one thing.
+// Goal: all members store the newest configuration signed by an operator, and no other. Method:
+// configurations with one defect each are given to one member of a small cluster.
 import assert from 'node:assert/strict'
 import type { ConfigBody } from '../../../agent/src/cluster/protocol/config.ts'
 import {
@@ -33,7 +33,7 @@ function configOf({ world }: Stage, forgery: Forgery = {}): ConfigStatement {
   return makeStatement('config', body, signerOf(world, secret, clusterId), simSuite)
 }
 
-/** What each of the members holds, by name. */
+/** The digest of each member's active configuration. */
 const heldBy = (stage: Stage): (string | undefined)[] =>
   [0, 1, 2].map((index) => stage.bookOf(index).orders.config?.digest)
 
@@ -64,7 +64,7 @@ test('of two clusters that meet the higher version counts, and who had that know
   stage.pass(10_000)
   assert.deepEqual(heldBy(stage), all(few))
   assert.equal(stage.bookOf(0).orders.other?.digest, many.digest)
-  // An older one, of a member that was away, does not hide it.
+  // A still older version from a returning member does not replace that record.
   stage.brings(configOf(stage))
   stage.pass(1000)
   assert.equal(stage.bookOf(0).orders.other?.digest, many.digest)
@@ -121,7 +121,7 @@ test('desired state of an operator who was taken back counts no more, be its dat
   stage.brings(configOf(stage, { secret: other, version: 8 }))
   stage.pass(2000)
   assert.deepEqual(heldBy(stage), all(undefined))
-  // A good one need not be of a higher version than what counts no more.
+  // Its replacement does not need a higher version.
   stage.brings(configOf(stage, { version: 2 }))
   stage.pass(2000)
   assert.deepEqual(heldBy(stage), all(configOf(stage, { version: 2 })))

@@ -1,6 +1,5 @@
-// Goal: whoever says how much, what is held of it is bounded, and no more of it is sent than of
-// anything else. Method: floods by one who has a good key of some kind, and what is held is
-// counted. Not here: datagrams that nobody can read (fuzz.test.ts, strangers.test.ts).
+// Goal: memory and outgoing traffic stay bounded however much a peer sends. Method: an attacker
+// with some valid key floods a node, and the node's stored state is counted.
 import assert from 'node:assert/strict'
 import {
   EARLY_MOST,
@@ -37,7 +36,7 @@ const test = suite('cluster/gossip/floods', {
 
 const COUNT = 10_000
 
-/** What the first node holds; throws where nobody is. */
+/** The sizes of the first node's state. Throws if it is not running. */
 function heldBy(stage: Stage) {
   const held = stage.node(0).gossip?.held
   assert.ok(held)
@@ -180,7 +179,7 @@ test('what a flood by a seed leaves has a bound, and so has what is told on of i
   assert.equal(rumours, SPREAD_MOST)
 })
 
-/** The papers of a cluster alone, as a flood of many thousands goes faster without a network. */
+/** A bare trust store, because large floods run faster without the network. */
 function bookOf({ world }: Stage): TrustStore {
   const { clusterId } = world.cluster
   const { operator, delegation } = world.cluster.papers
@@ -226,7 +225,7 @@ test.campaign(
       ids.filter((id) => book.standing(id) === 'admitted'),
       ids.slice(0, 2),
     )
-    // A certificate and a receipt each, and the cluster's own papers.
+    // A certificate and a receipt per node, plus the cluster's own statements.
     assert.ok([...book.statements()].length < 2 * CERTIFICATES_OF_DELEGATION_MOST + 10)
   },
 )
@@ -252,7 +251,7 @@ test('a seed that certifies as many nodes as it can keeps no member out, and nob
   const comer = certificateOf(stage.world, stage.node(2).id)
   assert.equal(book.add(comer, true).kind, 'new')
   assert.equal(book.standing(stage.node(2).id), 'unjudged')
-  // The receipt came on top, each certificate in the place of another.
+  // Only the receipt is extra, because each new certificate evicted another.
   assert.equal([...book.statements()].length, held + 1)
 })
 
@@ -262,7 +261,7 @@ test('an operator key that makes as many seeds as it can bars nobody who comes b
   const kinds = Array.from({ length: 1100 }, (_, index) => {
     return book.add(delegationOf(stage.world, { name: `false ${index}` })).kind
   })
-  // One was held before.
+  // One delegation was already stored.
   assert.equal(kinds.indexOf('refused'), 1023)
   const seed = delegationOf(stage.world, { name: 'true' })
   const certificate = certificateOf(stage.world, stage.node(0).id, seed)

@@ -1,5 +1,4 @@
-// Those who say too much: machines of the attacker's, and a member whose process he has taken over.
-// Not here: what they say (the tests), and the cluster that hears it (stage.ts).
+// The senders in flood tests: the attacker's own machines, and a compromised member.
 import assert from 'node:assert/strict'
 import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { Statement } from '../../../agent/src/cluster/protocol/statement.ts'
@@ -8,7 +7,7 @@ import { publicHalf } from '../sim/suite.ts'
 import { Mouth, secretOf } from './forge.ts'
 import type { Stage } from './stage.ts'
 
-/** Machines of the attacker's that nobody has installed, all at the place beside the cluster. */
+/** An attacker's machine with no credentials. All use the spare node's address. */
 export function identity(stage: Stage, index: number): SimNode {
   const seed = secretOf(`identity ${index}`)
   const id = nodeIdOf(publicHalf(seed))
@@ -16,7 +15,7 @@ export function identity(stage: Stage, index: number): SimNode {
   return { ...beside, id, machine: { ...beside.machine, seed, id } }
 }
 
-/** A member's process taken over: its key, its record, a voice. */
+/** A compromised member: its keys, its record and a way to send as it. */
 export function takenOver(stage: Stage, index: number) {
   const node = stage.node(index)
   const record = node.gossip?.record

@@ -1,5 +1,4 @@
-// What an attacker makes with the keys that he has: papers and datagrams that are good but for one
-// thing. Not here: what becomes of them (the tests), and the cluster that he tries (stage.ts).
+// Forges statements and datagrams with an attacker's keys. Each is valid except for one defect.
 import { createHash } from 'node:crypto'
 import type { DelegationBody, OperatorBody } from '../../../agent/src/cluster/protocol/admission.ts'
 import { type Header, sealDatagram } from '../../../agent/src/cluster/protocol/datagram.ts'
@@ -36,7 +35,7 @@ export const START_S = 1_800_000_000
 export const WEEK_S = 7 * 86_400
 export const EXPIRED = { notBefore: START_S - WEEK_S, notAfter: START_S - WEEK_S / 2 }
 
-/** 32 bytes that follow from a word. */
+/** 32 bytes derived from a word. */
 export function secretOf(word: string): Uint8Array {
   return new Uint8Array(createHash('sha256').update(word).digest())
 }
@@ -67,7 +66,7 @@ export interface DelegationForgery extends Partial<DelegationBody> {
   readonly clusterId?: Uint8Array
 }
 
-/** A seed of the cluster's operator, whose admission key is the cluster's too unless told else. */
+/** A delegation, by default with the cluster's own operator and admission key. */
 export function delegationOf(world: World, forgery: DelegationForgery = {}): DelegationStatement {
   const { by, operatorSecret, clusterId, ...body } = forgery
   const { papers } = world.cluster
@@ -88,7 +87,7 @@ export function certificateOf(
   return makeStatement('certificate', body, signerOf(world, secret), simSuite)
 }
 
-/** What `acceptor`, by its seed, says to have accepted. */
+/** A receipt signed with the key seed `acceptor`. */
 export function receiptOf(
   world: World,
   acceptor: Uint8Array,
@@ -125,7 +124,7 @@ export function rotationOf(
   return makeStatement('rotation', body, signerOf(world, before), simSuite)
 }
 
-/** A record of a machine, by its own key unless told else. */
+/** A machine's record, by default signed with its own key. */
 export function recordOf(
   world: World,
   node: SimNode,
@@ -147,7 +146,7 @@ export function recordOf(
   return makeStatement('record', body, signerOf(world, secret), simSuite)
 }
 
-/** The bytes of a statement changed and signed again, whether they still have a spelling or not. */
+/** Modifies a statement's bytes and signs them again, even if they no longer decode. */
 export function rewritten<S extends Statement>(
   world: World,
   statement: S,
@@ -163,7 +162,7 @@ export function rewritten<S extends Statement>(
   return { ...statement, bytes: unsigned.bytes, digest }
 }
 
-/** A process of the attacker's that knows the discovery secret. */
+/** An attacker's process that knows the discovery secret. */
 export class Mouth {
   readonly #world: World
   readonly #salt: Uint8Array
@@ -174,7 +173,7 @@ export class Mouth {
     this.#salt = salt
   }
 
-  /** A datagram of form 2 of these bytes. */
+  /** Wraps the bytes in a discovery datagram (form 2). */
   whisper(plain: Uint8Array): Uint8Array {
     const { clusterId, discoverySecret } = this.#world.cluster
     const key = discoveryKey(discoverySecret, this.#salt, clusterId, simSuite)
@@ -195,7 +194,7 @@ export class Mouth {
     return this.whisper(encodeMessages([whole]))
   }
 
-  /** A datagram of form 1 of the machine `own`, whose record is `record`, for `to`. */
+  /** A pair datagram (form 1) to `to` from the machine `own`, whose record is `record`. */
   say(own: SimNode, record: RecordStatement, to: SimNode, plain: Uint8Array): Uint8Array {
     const { clusterId } = this.#world.cluster
     const theirs = to.gossip?.record.body

@@ -1,6 +1,6 @@
-// Goal: the dead leave all tables a day after their death and stay out of them, whoever starts in
-// between; and who was forgotten is a member again as soon as it speaks for itself. Method: the
-// core in the simulator, with a day of ten minutes.
+// Goal: a dead node leaves all member tables after a day and stays out, even if members restart. A
+// forgotten node is a member again as soon as it makes contact. Method: the simulator, with a day
+// shortened to ten minutes.
 import assert from 'node:assert/strict'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
 import { type MergerParts, StatementMerger } from '../../../agent/src/cluster/gossip/merge.ts'
@@ -24,7 +24,7 @@ const DAY_MS = 600_000
 const DAY_S = DAY_MS / 1000
 const NODES = 8
 const DEAD = 7
-/** A death is found within this time. */
+/** A death is detected within this time. */
 const FOUND_MS = 20_000
 
 const stageOf = (nodes = NODES): Stage => new Stage(nodes, { deadRememberedMs: DAY_MS })
@@ -33,7 +33,7 @@ function up(stage: Stage): SimNode[] {
   return stage.world.nodes.filter(({ gossip }) => gossip !== undefined)
 }
 
-/** Who holds a node in its table, dead or alive. */
+/** The members that list a node, dead or alive. */
 function holders(stage: Stage, index: number): number[] {
   const { id } = stage.node(index)
   return up(stage).flatMap((one) => (one.gossip?.roster.get(id) === undefined ? [] : [one.index]))
@@ -43,7 +43,7 @@ function areViewsEqual(stage: Stage): boolean {
   return new Set(up(stage).map(({ gossip }) => gossip?.view)).size === 1
 }
 
-/** What a node has told of another from a moment on. */
+/** The states that `observer` has reported for a node since `fromMs`. */
 function states(stage: Stage, observer: number, of: number, fromMs = 0): string[] {
   const { id } = stage.node(of)
   return stage.world.observed.flatMap(({ atMs, observer: by, event }) =>
@@ -81,7 +81,7 @@ for (const [how, end] of [
   })
 }
 
-/** Nor is it told of anew, and nothing is compared any more. */
+/** Checks that the node is not reported again and that anti-entropy stops. */
 function staysOut(stage: Stage, fromMs: number): void {
   const asked = () =>
     up(stage).map(({ gossip }) => gossip?.traffic.sentMessages.get('buckets') ?? 0)
@@ -93,7 +93,7 @@ function staysOut(stage: Stage, fromMs: number): void {
   for (const { index } of up(stage)) assert.deepEqual(states(stage, index, DEAD, fromMs), [])
 }
 
-/** Of two nodes that come by a seed of one join the second, which is the last, is quarantined. */
+/** Two nodes join with a seed that allows one join, so the last node is quarantined. */
 function withQuarantined(): Stage {
   const stage = new Stage(NODES - 2, { nodes: NODES, deadRememberedMs: DAY_MS })
   const { cluster } = stage.world
@@ -213,7 +213,7 @@ for (const [how, days] of [
     stage.pass(days * DAY_MS)
     assert.equal(holders(stage, 4).includes(0), false)
     stage.world.network.heal()
-    // They hear of one another by beacons, which are sent every half a minute.
+    // They find each other through beacons, which are sent every 30 s.
     stage.pass(40_000)
     for (const { index } of up(stage)) assert.equal(stage.listed(index), NODES)
     assert.ok(areViewsEqual(stage))
@@ -261,7 +261,7 @@ test('the word of a member brings nobody back that is forgotten', () => {
   assert.deepEqual(holders(stage, 3), [])
 })
 
-/** A death to which one member's accusation of this date comes first. */
+/** Kills a node whose first accusation has the given date. */
 function dieWithDate(since: (dateS: number) => number): Stage {
   const stage = stageOf()
   const { boot = 0, incarnation = 0 } = stage.node(DEAD).gossip?.record.body ?? {}
@@ -288,7 +288,7 @@ for (const [name, since] of [
   })
 }
 
-/** What the first of eight says when it accuses the last, as these others have with these dates. */
+/** The date in the first node's accusation of the last, after others accused it with `dates`. */
 function dateToldAfter(...dates: readonly number[]): number | undefined {
   const bench = new Bench(8)
   const world = new World({ seed: 3, nodes: 8 })
@@ -329,7 +329,7 @@ function dateToldAfter(...dates: readonly number[]): number | undefined {
 }
 
 function noted(): void {
-  // Nobody waits for it.
+  // Intentionally empty.
 }
 
 test('an accuser copies a date that two others name, and else takes its own', () => {

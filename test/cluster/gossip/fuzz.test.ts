@@ -1,7 +1,7 @@
-// Goal: no datagram whatever ends a member or fills its memory, be it a stranger's, of one who was
-// invited, or of a member gone bad; a stranger is answered by nothing. Method: datagrams at random
-// and changed from captured ones go in at the socket of the whole core; what is held is counted.
-// SEED chooses which, COUNT how many in all (100000, a campaign 1000000).
+// Goal: no datagram crashes a member or fills its memory, whether it comes from an outsider, a
+// holder of the discovery secret or a compromised member. Outsiders get no reply. Method: random
+// and mutated datagrams are fed to a whole node, and its state is counted. SEED selects them, and
+// COUNT says how many (100000, or 1000000 in a campaign).
 import assert from 'node:assert/strict'
 import { PENDING_MOST } from '../../../agent/src/cluster/gossip/state/config.ts'
 import { encodeMessages, type Message } from '../../../agent/src/cluster/protocol/message.ts'
@@ -20,13 +20,13 @@ const test = suite('cluster/gossip/fuzz', {
   timeoutMs: 120_000 + count,
 })
 
-/** Time passes after so many, so that what they have begun is done. */
+/** Time advances after each batch, so that the timers that it set can run. */
 const BATCH = 500
 const BATCH_MS = 20
 
 const tried = { datagrams: 0, failures: 0 }
 
-/** Sends a share of all to the first node; says which datagram it was that failed. */
+/** Sends `share` of COUNT datagrams to the first node, and reports one that fails. */
 function fuzz(stage: Stage, share: number, next: (index: number) => Uint8Array, from?: number) {
   const source = from === undefined ? undefined : stage.node(from).address
   let batch: Uint8Array[] = []
@@ -59,7 +59,7 @@ function send(
   stage.pass(BATCH_MS)
 }
 
-/** What is held by the first node after it all, within the bounds that are for good. */
+/** Checks that the first node's state is within its limits. */
 function assertBounded(stage: Stage, before: NonNullable<ReturnType<typeof heldBy>>): void {
   const { members, pending, statements, sessions, rumours, timers } = heldBy(stage)
   assert.ok(members <= before.members + 1, `${members} members`)
@@ -76,7 +76,7 @@ function heldBy(stage: Stage) {
   return held
 }
 
-/** The same datagrams with a good tag, so that they come to the seal. */
+/** Recomputes the tag, so that the datagram reaches decryption. */
 function retagged(stage: Stage, bytes: Uint8Array): Uint8Array {
   const end = bytes[9] === 1 ? 32 : 38
   if (bytes.length < end) return bytes
@@ -186,7 +186,7 @@ function said(stage: Stage, other: ReturnType<typeof recordOf>): Message[] {
   ]
 }
 
-/** As a datagram carries it: not nothing, and no more than it holds. */
+/** Makes a payload non-empty and small enough for a datagram. */
 function bounded(plain: Uint8Array, most: number): Uint8Array {
   return plain.length === 0 ? new Uint8Array(1) : plain.subarray(0, most)
 }

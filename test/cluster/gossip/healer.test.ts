@@ -1,5 +1,5 @@
-// Goal: looking for the lost shares a waking with other work, at its own pace. Method: the healer
-// alone, with a hint where nobody is and a clock of the test.
+// Goal: reconnect rounds share wakeups with other work but keep their own rate. Method: the
+// reconnector alone, with an unreachable hint and a manual clock.
 import assert from 'node:assert/strict'
 import { Reconnector } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
 import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
@@ -9,7 +9,9 @@ import { Bench } from './bench.ts'
 
 const test = suite('cluster/gossip/healer')
 
-/** When it has looked, of half a minute with beats so far apart. Of two members each always does. */
+/**
+ * Times of the attempts in 30 s with beats `beatMs` apart. With two members every round has one.
+ */
 function lookedAt(beatMs: number): number[] {
   const bench = new Bench(2)
   const { runtime, roster } = bench

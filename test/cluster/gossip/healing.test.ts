@@ -1,5 +1,5 @@
-// Goal: members find one another again, whatever came together. Method: the core in the simulator.
-// Not here: splits, deaths and restarts as the dice have them (test/cluster/sim).
+// Goal: members find each other again after combined faults. Method: fixed scenarios in the
+// simulator.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { Stage } from './stage.ts'
@@ -7,7 +7,7 @@ import { Stage } from './stage.ts'
 const test = suite('cluster/gossip/healing')
 
 test('after a power cut in a split the halves find one another, though nobody hears beacons', () => {
-  // All know the first node by their seeds, and it is gone for good.
+  // The first node is the only hint, and it never returns.
   const stage = new Stage(5, { hasNoBeacons: true })
   const [first, ...others] = stage.world.nodes.slice(0, 5)
   if (first !== undefined) stage.world.kill(first)
@@ -26,7 +26,7 @@ test('after a power cut in a split the halves find one another, though nobody he
 test('of two members none holds the other dead while it hears it', () => {
   const stage = new Stage(2)
   stage.world.network.cut(0, 1)
-  // The other one hears nothing, asks for some 12 s, and is silent from then on.
+  // The other node receives nothing, probes for about 12 s, and then goes silent.
   stage.pass(16_000)
   assert.deepEqual([stage.listed(0), stage.listed(1)], [2, 1])
   stage.pass(16_000)

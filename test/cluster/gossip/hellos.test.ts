@@ -1,6 +1,6 @@
-// Goal: first contact gives nothing to who is not there himself, with a node that may be answered:
-// 0 bytes, counted at the socket from which it came. Method: the core in the simulator; captured
-// datagrams, and hellos and beacons of one who knows the discovery secret.
+// Goal: a spoofed, replayed or revoked handshake gets 0 bytes in reply, counted at its source
+// address. Method: the simulator, with captured datagrams, and hellos and beacons from an attacker
+// who knows the discovery secret.
 import assert from 'node:assert/strict'
 import { Sessions } from '../../../agent/src/cluster/gossip/join/sessions.ts'
 import { openHeader } from '../../../agent/src/cluster/protocol/datagram.ts'
@@ -18,7 +18,7 @@ import { type Captured, STRANGER, Stage } from './stage.ts'
 
 const test = suite('cluster/gossip/hellos')
 
-/** Of one who was let in once and tries what else a hello may bring. */
+/** A hello crafted by an attacker who knows the discovery secret. */
 interface Hello {
   readonly statements?: readonly Statement[]
   readonly salt?: Uint8Array
@@ -140,7 +140,7 @@ test('a hello of a node that was taken back is answered by nothing', () => {
   assert.equal(stage.saysHello([own(stage)], salt(stage)), 0)
 })
 
-// Who names the place of another gets it no datagram that the other did not ask for.
+// A spoofed source address must not direct traffic at a third party.
 
 test('a hello of a known start goes to a place of its record, and to no other', () => {
   const stage = new Stage()
@@ -205,7 +205,7 @@ test('a beacon of a node that was taken back is answered by nothing', () => {
   assert.equal(stage.answerTo([bytes], stage.node(0), address), 0)
 })
 
-// What was captured.
+// Replayed datagrams.
 
 const isOf =
   (form: number) =>
@@ -227,7 +227,7 @@ for (const [what, form] of [
       assert.ok(mine.length > 0)
       assert.equal(stage.answerTo(captured.map(({ bytes }) => bytes)), 0)
       assert.equal(stage.node(0).gossip?.view, view)
-      // Who was heard from elsewhere would be sent to there.
+      // An accepted replay would redirect the member's traffic to the replay's source.
       for (const index of [1, 2]) {
         const via = stage.node(0).gossip?.roster.get(stage.node(index).id)?.via
         assert.notEqual(via?.host, STRANGER.host)
@@ -262,7 +262,7 @@ test('answers of a stranger to what he has overheard make him nobody', () => {
   stage.pass(5)
   const hellos = stage.captured.filter(isOf(2)).slice(-50)
   for (const { bytes } of hellos) {
-    // His own bytes behind a good header, and a header of his own before good bytes.
+    // Forged bytes after a valid header, and a forged header before valid bytes.
     for (const at of [10, 30, 60]) {
       const forged = bytes.slice()
       forged.fill(0xa5, at, at + 16)
@@ -310,13 +310,13 @@ test('a datagram of the key epoch before is taken for a minute, and never after'
   assert.equal(opened(kept, day + 30_000), 'replay')
   assert.equal(opened(later, day + 61_000), 'epoch')
   assert.equal(opened(first, 9 * day), 'epoch')
-  // Who slept for days hears its peers again, and nothing that is older than that.
+  // A node that slept for days accepts the current epoch, but not the ones that it missed.
   const missed = sent(2 * day + 2)
   assert.equal(opened(sent(4 * day + 4), 4 * day + 5), 'taken')
   assert.equal(opened(missed, 4 * day + 6), 'epoch')
 })
 
-// What is no datagram, and what is too much.
+// Malformed datagrams and floods.
 
 test('datagrams longer than any are answered by nothing, however well they begin', () => {
   const stage = new Stage()

@@ -1,5 +1,5 @@
-// Goal: machines that are short of time, and rooms that are switched on at once, cost as little as
-// they must and lose nobody. Method: the core in the simulator, its work counted.
+// Goal: overloaded machines and mass starts cause little extra work and no false deaths. Method:
+// the simulator, counting the work done.
 import assert from 'node:assert/strict'
 import { suite as realSuite, type Suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { decodeStatement } from '../../../agent/src/cluster/protocol/statement.ts'
@@ -13,7 +13,7 @@ const test = suite('cluster/gossip/load', {
   covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
 })
 
-/** Counts what one of its functions is asked. */
+/** A suite that records the calls to one of its functions. */
 function counted(name: 'agree' | 'verify'): { readonly suite: Suite; readonly asked: unknown[][] } {
   const asked: unknown[][] = []
   const original = simSuite[name] as (...given: unknown[]) => unknown
@@ -58,7 +58,7 @@ test('one that is gone is still found once all answer fast again', () => {
 })
 
 test('one that stood still makes nobody slow to find another that dies', () => {
-  // The turn in which it is probed is drawn: of one seed alone the time would say little.
+  // The probe order is random, so a single seed would say little.
   const timesMs = [1, 2, 3, 4, 5].map((seed) => {
     const stage = new Stage(6, { seed })
     stage.world.freeze(stage.node(1))
@@ -92,7 +92,7 @@ test('a room that is switched on at once is signed for twice a node, give or tak
   }
   assert.ok(receipts.size >= 2 * (nodes - 1), `only ${receipts.size}`)
   assert.ok(receipts.size <= 4 * nodes, `${receipts.size}`)
-  // A certificate, its receipts and two records of each; and each hello looks at its record.
+  // Per member: a certificate, its receipts and two records. Each hello also verifies a record.
   const each = asked.length / nodes / nodes
   assert.ok(each < 8, `${each} signatures for each member`)
 })
@@ -109,7 +109,7 @@ test('a room that is short of time and knows one machine is one cluster, without
   const told = world.nodes.map(
     ({ gossip }) => gossip?.traffic.sentStatements.get('certificate') ?? 0,
   )
-  // Once to each, and what crosses on its way.
+  // Once per member, plus duplicates that cross in transit.
   const each = told.reduce((sum, count) => sum + count, 0) / nodes / nodes
   assert.ok(each < 2, `each certificate was told ${each} times by each`)
 })

@@ -35,7 +35,7 @@ test('a revoked node is out everywhere, is not answered, and does not come back'
   const toRevoked = stage.captured.filter(
     ({ from, to }) => from !== stage.node(3) && to.host === stage.node(3).address.host,
   )
-  // Beacons go to all that are on the network; nothing else may.
+  // Only beacons, which are broadcast, may still reach it.
   assert.ok(toRevoked.every(({ bytes: sent }) => sent.length < 200))
   stage.world.kill(stage.node(3))
   stage.world.start(stage.node(3))
@@ -111,7 +111,7 @@ test('a copied disk is found out, and both machines are named', () => {
   assert.equal(member?.agreed, 'quarantined')
   const told = stage.world.observed.filter(({ event }) => event.kind === 'conflict')
   assert.ok(told.length > 0)
-  // A third one tells where both are.
+  // A third member reports both addresses.
   const reasons = stage.world.observed.flatMap(({ observer, event }) =>
     observer === stage.node(0).index && event.kind === 'member' && event.reason
       ? [event.reason]
@@ -120,7 +120,7 @@ test('a copied disk is found out, and both machines are named', () => {
   const places = [original, clone].map(({ address }) => addressKey(address))
   for (const place of places) assert.ok(reasons.at(-1)?.includes(place), reasons.join('; '))
   assert.equal(member && twinAddresses(member).length, 1)
-  // The two themselves as well.
+  // Both machines quarantine themselves too.
   for (const { gossip } of [original, clone]) {
     assert.equal(gossip?.roster.get(original.id)?.agreed, 'quarantined')
   }
@@ -130,7 +130,7 @@ test('once the copy is gone one start of the original ends the conflict', () => 
   const stage = new Stage(3)
   const original = stage.node(1)
   const clone = startClone(stage, original, original.machine.disk.boot)
-  // Whatever the copy has told of itself in the meantime.
+  // The clone publishes several newer records first.
   for (const port of [1, 2, 3, 4, 5, 6]) {
     const addresses = [{ ...clone.address, port }]
     stage.world.input(clone, { kind: 'links', addresses, links: [] })
@@ -177,13 +177,13 @@ for (const [much, starts] of [
       stage.world.start(node)
       stage.pass(3000)
     }
-    // All hold a later record than the first one of a start.
+    // Make the members store a later record than the first of this boot.
     stage.world.input(node, { kind: 'publish', particulars: { roles: ['web'] } })
     stage.pass(3000)
     stage.world.kill(node)
     stage.pass(10_000)
     assert.equal(stage.listed(0), 2)
-    // Its questions are lost: they alone are as long as datagrams are.
+    // Drop its hello requests, which are the only full-size datagrams.
     const { network } = stage.world
     const ways = network.ways.bind(network)
     network.ways = (from, to, bytes) =>
@@ -248,12 +248,12 @@ test('of two machines with one identity none is told again and again that it is 
   assert.deepEqual(answered, [true, false])
 })
 
-// What one member says of another.
+// Statements by one member about another.
 
 test('one member alone cannot have another held dead', () => {
   const stage = new Stage(4)
   const { boot, incarnation } = stage.node(1).gossip?.record.body ?? { boot: 0, incarnation: 0 }
-  // It cannot say that it is not so.
+  // Keep the suspect from refuting.
   stage.silence(1)
   for (let round = 0; round < 20; round++) {
     stage.brings(stage.accusation(2, 1, { boot, incarnation }))
@@ -305,8 +305,8 @@ test('a boot beyond the highest that can be written is void', () => {
   const record = stage.node(1).gossip?.record
   assert.ok(record)
   const beyond = new Uint8Array(record.bytes)
-  // The boot stands behind kind, length and node id; eight bytes with the highest bit set are
-  // longer than any.
+  // The boot counter follows the kind, length and node id. Eight continuation bytes are too long
+  // for a varint.
   beyond.fill(0xff, 35, 43)
   assert.ok(isRefused(decodeStatement(beyond, realSuite)))
 })

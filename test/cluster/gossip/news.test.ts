@@ -1,5 +1,5 @@
-// Goal: when very much is new all learn it by few datagrams, and what is urgent does not wait for
-// it. Method: parts of the core on a bench, and the core in the simulator.
+// Goal: a burst of updates reaches all members in few datagrams and does not delay urgent ones.
+// Method: single gossip components, and the simulator.
 import assert from 'node:assert/strict'
 import { Broadcasts } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
 import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
@@ -31,12 +31,12 @@ class RumourBench extends Bench {
     )
   }
 
-  /** All but the first twenty members are new at once. */
+  /** Starts a burst by broadcasting the records of all but the first twenty members. */
   storm(): void {
     for (const { record } of this.members.slice(20)) this.rumours.add(record)
   }
 
-  /** How often a member's record was told. */
+  /** How often a member's record was sent. */
   timesTold(index: number): number {
     const { record } = this.member(index)
     return this.told.filter(
@@ -45,17 +45,17 @@ class RumourBench extends Bench {
   }
 }
 
-/** Of who starts late: what it and others have told since. */
+/** The traffic that a late joiner causes. */
 interface Late {
-  /** Its datagrams in the half second after which it knows all. */
+  /** The datagrams that it sends in the half second that it needs to learn all members. */
   readonly datagrams: number
-  /** Receipts that each has told within a second; the one that it asks is the first. */
+  /** The receipts that each member sends within a second, starting with the one that it asks. */
   readonly receipts: readonly number[]
-  /** Records that it has told within five seconds. */
+  /** The records that it sends within five seconds. */
   readonly records: number
 }
 
-/** One node more starts in a settled room. */
+/** Starts one more node in a converged cluster. */
 function startLate(seed: number): Late {
   const world = new World({ seed, nodes: NODES, hasNoBeacons: true })
   const [late, ...others] = world.nodes.toReversed()
@@ -75,7 +75,7 @@ function startLate(seed: number): Late {
   return { datagrams, receipts, records }
 }
 
-/** Rooms take long to settle: all that look at one share them. */
+/** These clusters take long to converge, so the tests share the results. */
 let seen: readonly Late[] | undefined
 const allLate = (): readonly Late[] => (seen ??= [1, 2, 3].map(startLate))
 
@@ -175,7 +175,7 @@ test.campaign(
   () => {
     for (const { receipts } of allLate()) {
       const [first = 0, ...others] = receipts
-      // Two of each member, and the others tell on those of the new one.
+      // Two receipts per member. The others relay only the new node's receipts.
       assert.ok(first < 2.5 * NODES, `${first} receipts told by the first`)
       assert.ok(Math.max(...others) < NODES / 3, `${Math.max(...others)} told by another`)
     }
@@ -257,14 +257,14 @@ test('who died alone and is soon back is there for all at once, and news only on
     const member = gossip?.roster.get(flapping.id)
     assert.equal(member && gossip?.stateOf(member), 'alive')
   }
-  // Coordinators and members that did not look again would not agree on whom a play is for.
+  // Without `updated` events, coordinators and members would disagree on a play's hosts.
   assert.deepEqual([heard('updated'), heard('member')], [4, 0])
   stage.pass(30_000)
   assert.equal(heard('member'), 4)
 })
 
 test('who hears for 20 s and is deaf for 20 s, again and again, dies once for people', () => {
-  // Seeds by which it is found deaf again only after five seconds.
+  // With these seeds, detecting the next outage takes five seconds.
   for (const seed of [4, 13]) {
     const world = new World({ seed, nodes: 10 })
     for (const node of world.nodes) world.start(node)

@@ -1,6 +1,6 @@
-// Goal: whose key the root did not make an operator's, or took back, lets nobody in and takes
-// nobody out. Method: papers that are good but for the operator, offered at the socket of every
-// member by software of the attacker's and then by the agent's own.
+// Goal: an operator key that is uncertified or revoked can neither admit nor revoke nodes. Method:
+// credentials that are valid except for their operator are offered to every member, first by the
+// attacker's software and then by the agent itself.
 import assert from 'node:assert/strict'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { Statement } from '../../../agent/src/cluster/protocol/statement.ts'
@@ -28,7 +28,7 @@ const other = secretOf('another operator')
 const nextRoot = secretOf('next root')
 const key = publicHalf(other)
 
-/** The papers of the machine beside the cluster by another operator. */
+/** Credentials for the spare node, issued under another operator. */
 function papersBy({ world }: Stage, forgery: OperatorForgery): Statement[] {
   const operator = operatorOf(world, { operatorKey: key, ...forgery })
   return [operator, ...below(world, operator)]
@@ -39,7 +39,7 @@ function below(world: World, operator: ReturnType<typeof operatorOf>): Statement
   return [delegation, certificateOf(world, world.node(3).id, delegation)]
 }
 
-/** With a name of these bytes, which no spelling has; the name is the last of the body. */
+/** Credentials whose operator has an invalid name. The name is the last field of the body. */
 function named(stage: Stage, name: Uint8Array | string): Statement[] {
   const { root } = stage.world.cluster.papers
   const good = operatorOf(stage.world, { operatorKey: key, name: '-' })
@@ -50,7 +50,7 @@ function named(stage: Stage, name: Uint8Array | string): Statement[] {
   return [operator, ...below(stage.world, operator)]
 }
 
-/** Dates stand behind the key, six bytes each. */
+/** Swaps the operator's two dates, which follow the key and have six bytes each. */
 function backwards(stage: Stage): Statement[] {
   const { root } = stage.world.cluster.papers
   const good = operatorOf(stage.world, { operatorKey: key, notAfter: START_S + WEEK_S })
@@ -158,7 +158,7 @@ test('a second successor of a root, named later, makes no operators', () => {
   assert.equal(stage.offers([rival, ...papersBy(stage, { root: other })]), 0)
 })
 
-// What an operator that was taken back does.
+// Revoked operators.
 
 const onOperator = (stage: Stage, operator: Uint8Array, date: number, takes = false) =>
   revocationOf(
@@ -202,7 +202,7 @@ test('an operator that was taken back with what it admitted leaves none of that'
   for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3)
 })
 
-/** Whether the others still have the second node after this revocation of it. */
+/** Whether the second node is still a member after these statements try to revoke it. */
 function keeps(stage: Stage, ...statements: readonly Statement[]): boolean {
   stage.brings(...statements)
   stage.pass(3000)

@@ -1,5 +1,5 @@
-// Goal: papers that are not in order make nobody a member. Method: the core in the simulator, with
-// an attacker who knows the discovery secret.
+// Goal: invalid credentials admit nobody. Method: the simulator, with an attacker who knows the
+// discovery secret.
 import assert from 'node:assert/strict'
 import {
   type AdmissionStatement,
@@ -27,14 +27,14 @@ const test = suite('cluster/gossip/papers')
 
 const OTHER = secretOf('other')
 
-// Papers that are not in order: whoever has the discovery secret and these is no member.
+// Invalid credentials, which must not admit even a holder of the discovery secret.
 
 interface Forgery {
   readonly name: string
   readonly papers: (stage: Stage) => AdmissionStatement[]
 }
 
-/** The attacker's own papers, with one of them made anew. */
+/** The attacker's valid credentials. Each forgery replaces one of them. */
 const own = (stage: Stage): AdmissionStatement[] =>
   stage.world.cluster.papers.admit(stage.node(3).id)
 

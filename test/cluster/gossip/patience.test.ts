@@ -1,7 +1,6 @@
-// Goal: who has just come with many others is not held dead for being busy, and who has been there
-// for long is found dead as soon as ever; nor do a few that start together wait for each other.
-// Method: accusations of one member, with a storm noted and answers that take seconds; clusters in
-// the simulator.
+// Goal: a node that just joined in a burst is not declared dead for being busy. Established
+// members, and those of a small cluster that started together, are detected at normal speed.
+// Method: accusations of one member during a burst with slow replies, and simulated clusters.
 import assert from 'node:assert/strict'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
 import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
@@ -17,7 +16,7 @@ const test = suite('cluster/gossip/patience')
 
 const noted = (): void => undefined
 
-/** Milliseconds from the second of two accusations to the death of a member that was met then. */
+/** Milliseconds from the second accusation until the member is declared dead. */
 function diesAfter(metMs: number, isStorm: boolean, betweenMs = 0): number {
   const bench = new Bench(12)
   const world = new World({ seed: 3, nodes: 12 })

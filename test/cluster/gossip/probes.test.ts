@@ -1,5 +1,5 @@
-// Goal: what others say in probes has bounds, and counts only from those who were asked. Method:
-// the prober alone, with records of a simulated cluster and a clock of the test.
+// Goal: ping-reqs are limited, and a relayed ack counts only from a member that was asked. Method:
+// the prober alone, with simulated members and a manual clock.
 import assert from 'node:assert/strict'
 import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
 import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
@@ -25,7 +25,7 @@ class ProberBench extends Bench {
     this.prober = new Prober(this.runtime, this.roster, new LocalHealth(), storm, port)
   }
 
-  /** The member is probed until others are asked; who they are, and by which sequence. */
+  /** Probes a member until ping-reqs are sent. Returns their recipients and sequence number. */
   asks(index: number): { readonly asked: readonly Member[]; readonly sequence: number } {
     this.prober.confirm(this.member(index))
     this.pass(1000)
@@ -88,7 +88,7 @@ test('who comes late to the end of a probe asks anew before it accuses', () => {
   assert.equal(bench.accused, 1)
 })
 
-/** When it has probed, of half a minute with beats so far apart; each ping is answered. */
+/** The times of the probes in 30 s with beats `beatMs` apart. Every ping is answered. */
 function probedAt(beatMs: number): number[] {
   const bench = new ProberBench(5)
   for (const member of bench.members.slice(1)) bench.prober.add(member)

@@ -1,6 +1,5 @@
-// Goal: a receipt admits the one node that a member has accepted, by the one certificate that it
-// has looked at. Method: papers whose dates are over, so that nothing but a receipt could admit
-// them, offered at the socket of every member.
+// Goal: a receipt admits only the node and the certificate that a member has checked. Method:
+// expired credentials, which only a receipt could admit, are offered to every member.
 import assert from 'node:assert/strict'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type {
@@ -30,14 +29,14 @@ interface Late {
   readonly certificate: CertificateStatement
 }
 
-/** Papers of the machine beside the cluster by a seed that is over. */
+/** Credentials for the spare node from an expired seed. */
 function late({ world }: Stage, index = 3): Late {
   const delegation = delegationOf(world, EXPIRED)
   const certificate = certificateOf(world, world.node(index).id, delegation)
   return { papers: [world.cluster.papers.operator, delegation, certificate], certificate }
 }
 
-/** While that seed was good: a receipt of another date is refused for its date alone. */
+/** A date on which that seed was valid, so that a receipt is not refused just for its date. */
 const IN_TIME_S = START_S - 0.75 * WEEK_S
 
 const seedOf = (stage: Stage, index: number) => stage.node(index).machine.seed
@@ -182,7 +181,7 @@ for (const [what, days] of [
   ['with a clock that is ten years behind', -3650],
 ] as const) {
   test(`who comes ${what} knows all members, whoever accepts it`, () => {
-    // Where one that has accepted nobody was first to accept it, it knew that one alone.
+    // Covers the case in which the first acceptor has accepted no other member.
     for (const seed of [1, 2, 7]) {
       const stage = new Stage(3, { seed })
       stage.node(3).wallOffsetS = days * 86_400
@@ -265,7 +264,7 @@ for (const [what, date] of [
 const seniorOf = ({ world }: Stage) =>
   delegationOf(world, { ...EXPIRED, mayCoordinate: true, name: 'x' })
 
-/** Certificates of a good seed without the right, and of one that is over with it. */
+/** Two certificates: from a valid seed that may not coordinate, and an expired one that may. */
 function both(stage: Stage) {
   const { world } = stage
   const good = delegationOf(world, { mayCoordinate: false, name: 'good' })
@@ -279,7 +278,7 @@ function both(stage: Stage) {
   }
 }
 
-/** The certificate of this seed has a lower digest than the good one, so it was preferred. */
+/** Finds an expired seed whose certificate would win on digest order alone. */
 function olds(stage: Stage) {
   const good = delegationOf(stage.world, { mayCoordinate: false, name: 'good' })
   const mine = certificateOf(stage.world, stage.node(3).id, good).digest

@@ -1,6 +1,6 @@
-// Goal: a record is believed of whoever signed it, in its newest version, and only what it may say.
-// Method: records that are good but for one thing, by whoever has papers; they come in at the
-// socket, so that the decoder is among the guards.
+// Goal: a record is accepted only if its own node signed it, it is the newest, and its fields are
+// valid. Method: a certified node sends records with one defect each. They arrive as datagrams, so
+// the decoder is tested too.
 import assert from 'node:assert/strict'
 import type { RecordStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
@@ -28,7 +28,7 @@ const addresses =
 const PORT = [0x12, 0x39]
 const four = (...host: readonly number[]) => [4, ...host, ...PORT]
 const six = (hex: string) => [6, ...Buffer.from(hex.padEnd(32, '0'), 'hex'), ...PORT]
-/** One field besides no address. */
+/** One field and no addresses. */
 const field =
   (number: number, ...bytes: readonly number[]): Change =>
   (body) =>
@@ -96,7 +96,7 @@ const VOID: readonly [what: string, change: Change][] = [
   ['an SSH key of small order', field(2, 1, ...new Uint8Array(31))],
 ]
 
-/** A record of the machine beside the cluster by its own key, changed and signed again. */
+/** The spare node's record, modified and signed again with its own key. */
 function changed(stage: Stage, change: Change): RecordStatement {
   const node = stage.node(3)
   return rewritten(stage.world, recordOf(stage.world, node), node.machine.seed, change)
@@ -166,7 +166,7 @@ test('nobody says hello with the record of a member that he has captured', () =>
 
 // Versions.
 
-/** What the others hold of the second node after somebody has said this record of it. */
+/** The record of the second node that each other member stores after receiving these. */
 function heldAfter(stage: Stage, ...records: readonly RecordStatement[]): (string | undefined)[] {
   stage.brings(...records)
   stage.pass(3000)
@@ -211,7 +211,7 @@ test('of two records of one version all hold the same one, whichever they heard 
     const lower = two.toSorted((a, b) => (a.digest < b.digest ? -1 : 1))[0]
     const both = heldAfter(stage)
     assert.deepEqual(both, [lower?.digest, lower?.digest])
-    // And tell of it, once each, however often they hear them.
+    // Each reports the equivocation once, however often it receives the records.
     for (const each of [0, 2]) {
       stage.world.input(stage.node(each), { kind: 'statements', statements: order })
       const told = stage.world.observed.filter(

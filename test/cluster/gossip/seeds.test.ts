@@ -1,5 +1,5 @@
-// Goal: a seed lets in what its operator allowed, as long as it is good, and no more. Method: the
-// core in the simulator; seeds that are good but for one thing, and one good seed in wrong hands.
+// Goal: a seed admits only what its operator allowed, and only while it is valid. Method: the
+// simulator, with seeds that have one defect each, and a stolen valid seed.
 import assert from 'node:assert/strict'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type {
@@ -30,7 +30,7 @@ const test = suite('cluster/gossip/seeds')
 
 const throwaway = secretOf('throw-away')
 
-/** Papers of a machine by a seed of its own admission key. */
+/** A machine's credentials from a seed with its own admission key. */
 function papersBy(
   { world }: Stage,
   forgery: DelegationForgery = {},
@@ -160,11 +160,11 @@ test('a seed cannot take back, and its holder cannot have it given back', () => 
   const stage = new Stage()
   stage.brings(onSeed(stage, false))
   stage.pass(1000)
-  // A newer seed of the same admission key, of other dates and another name.
+  // A newer seed with the same admission key, but other dates and another name.
   assert.equal(stage.offers(papersBy(stage, { name: 'again', notAfter: START_S + WEEK_S / 2 })), 0)
 })
 
-// A node that was taken back comes back by no other way.
+// A revoked node has no way back.
 
 const onNode = (stage: Stage, index: number) =>
   revocationOf(stage.world, stage.world.cluster.papers.operatorSecret, {
@@ -209,9 +209,9 @@ test('a node that was taken back while it was away is out when it returns after 
   }
 })
 
-// Bounds of a seed.
+// The limits of a seed.
 
-/** `count` machines start one after the other by a seed of these bounds. */
+/** Starts `count` machines one after another, with a seed that has these limits. */
 function joins(forgery: DelegationForgery, count: number): Stage {
   const stage = new Stage(3, { nodes: 3 + count })
   for (let index = 3; index < 3 + count; index++) {
@@ -231,7 +231,7 @@ test('of more joins than a seed allows the newest are quarantined, the same ones
     const standings = [3, 4, 5, 6, 7].map((other) => {
       return stage.bookOf(index).standing(stage.node(other).id)
     })
-    // Its own papers are good in the eyes of each, its place is not.
+    // A node trusts its own credentials, but applies the join limit to itself too.
     assert.deepEqual(standings, [good, good, bad, bad, bad], `node ${index}`)
   }
   assert.equal(stage.listed(0), 5)
@@ -346,7 +346,7 @@ test('who holds a seed of no joins left has no member quarantined by another cer
   const victim = stage.node(1)
   const delegation = papersBy(stage, { mostJoins: 1 }, 3)[1] as ReturnType<typeof delegationOf>
   const own = stage.bookOf(0).certificateOf(victim.id)?.digest ?? ''
-  // Signatures are the seed's to choose until the digest is lower.
+  // The seed's holder can keep signing until a digest is lower.
   const forged = Array.from({ length: 64 }, (_, index) => {
     const dated = delegationOf(stage.world, {
       ...delegation.body,

@@ -1,5 +1,5 @@
-// A small settled cluster with an attacker beside it: what he sends goes in at the socket, and what
-// is sent to him is counted there. Not here: what he tries (the tests).
+// A small converged cluster and a spare node for the attacker. Tests inject datagrams, and count
+// the bytes that are sent back.
 import type { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import type { Address } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { addressKey } from '../../../agent/src/cluster/protocol/encoding/address.ts'
@@ -20,12 +20,12 @@ export interface Captured {
   readonly bytes: Uint8Array
 }
 
-/** Nobody of the cluster lives there. */
+/** An address that no member has. */
 export const STRANGER: Address = addressOf(9999)
 
-/** No statement fits into so few. */
+/** Too small for any statement. */
 const PROBE_MOST_BYTES = 100
-/** No hello with a record fits into so few. */
+/** Too small for a hello with a record. */
 const BEACON_LESS_BYTES = 200
 
 export class Stage {
@@ -34,16 +34,16 @@ export class Stage {
   readonly #count: number
   readonly #mouths = new Map<string, Mouth>()
   #answeredBytes = 0
-  /** What is sent there is counted. */
+  /** The address whose incoming bytes are counted. */
   #watched = ''
 
-  /** `members` nodes are up and know one another; the others are the attacker's to start. */
+  /** Starts `members` nodes and lets them converge. The rest are left for the attacker. */
   constructor(members = 3, options: Partial<WorldOptions> = {}) {
     this.#count = members
     this.world = new World({ seed: 11, nodes: members + 1, ...options })
     this.world.onSend = (from, to, bytes) => {
       this.captured.push({ from, to, bytes })
-      // Beacons go to all that are on the network.
+      // Beacons are broadcast, so they are not replies.
       const isBeacon = bytes[9] === 2 && bytes.length < BEACON_LESS_BYTES
       if (isBeacon && this.#watched !== addressKey(STRANGER)) return
       if (addressKey(to) === this.#watched) this.#answeredBytes += bytes.length
@@ -66,12 +66,12 @@ export class Stage {
     this.world.run(this.world.nowMs + ms)
   }
 
-  /** A datagram at the socket of the first node. */
+  /** Delivers a datagram to the first node. */
   injects(bytes: Uint8Array, from = STRANGER): void {
     this.world.inject(from, this.node(0), bytes)
   }
 
-  /** Bytes that come back to where these come from, within ten seconds. */
+  /** Delivers datagrams, and returns the bytes sent back to `from` within ten seconds. */
   answerTo(datagrams: readonly Uint8Array[], to = this.node(0), from = STRANGER): number {
     this.#answeredBytes = 0
     this.#watched = addressKey(from)
@@ -80,17 +80,17 @@ export class Stage {
     return this.#answeredBytes
   }
 
-  /** What has come back since the last question of answerTo. */
+  /** The bytes sent back since the last call of `answerTo` began. */
   get answeredBytes(): number {
     return this.#answeredBytes
   }
 
-  /** How many members a node lists as there, itself among them. */
+  /** How many live members a node lists, including itself. */
   listed(index: number): number {
     return (this.node(index).gossip?.roster.living().length ?? -1) + 1
   }
 
-  /** What one node says of another, signed by it; since now. */
+  /** One node's signed accusation of another, dated now. */
   accusation(
     by: number,
     of: number,
@@ -103,7 +103,7 @@ export class Stage {
     return makeStatement('accusation', body, signerOf(this.world, machine.seed), simSuite)
   }
 
-  /** Nothing but pings and acks of the node arrives: it cannot say that something is not so. */
+  /** Lets only the node's pings and acks through, so that it cannot refute. */
   silence(index: number): void {
     const { network } = this.world
     const ways = network.ways.bind(network)
@@ -111,14 +111,14 @@ export class Stage {
       from === index && bytes.length > PROBE_MOST_BYTES ? [] : ways(from, to, bytes)
   }
 
-  /** A member says statements to the first node as if they had come from itself. */
+  /** Submits statements locally on the first node. */
   brings(...statements: readonly Statement[]): void {
     this.world.input(this.node(0), { kind: 'statements', statements })
   }
 
   /**
-   * The machine beside the cluster, with software of the attacker's, says hello to every member
-   * with these papers, twice, as some papers rest on others; who then has it in its table.
+   * Sends forged hellos with these credentials from the spare node to every member, twice because
+   * statements depend on each other. Returns how many members then list it.
    */
   offers(papers: readonly Statement[], record?: RecordStatement): number {
     const attacker = this.#beside()
@@ -134,7 +134,7 @@ export class Stage {
     return this.#holding(attacker)
   }
 
-  /** A hello of these statements to the first node, by a process of this salt; what it answers. */
+  /** Sends the first node a hello with these statements and salt. Returns the reply's size. */
   saysHello(
     statements: readonly Statement[],
     salt: Uint8Array,
@@ -147,7 +147,7 @@ export class Stage {
     return this.answerTo([bytes], to, from)
   }
 
-  /** The same machine starts with the agent's own software; who has it in its table then. */
+  /** Starts the real agent code on the spare node. Returns how many members then list it. */
   starts(papers: Statement[], ms = 10_000): number {
     const attacker = this.#beside()
     attacker.machine.disk.statements = papers as typeof attacker.machine.disk.statements
@@ -156,7 +156,7 @@ export class Stage {
     return this.#holding(attacker)
   }
 
-  /** One for each process, or its counters would come twice. */
+  /** One sender per salt, or counters would repeat. */
   #mouthOf(salt: Uint8Array): Mouth {
     const name = Buffer.from(salt).toString('hex')
     const mouth = this.#mouths.get(name) ?? new Mouth(this.world, salt)

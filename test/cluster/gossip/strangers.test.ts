@@ -1,5 +1,5 @@
-// Goal: a stranger on the network gets nothing, not even an answer. Method: the core in the
-// simulator; each case is seen red without its guard.
+// Goal: an outsider on the network gets nothing, not even a reply. Method: the simulator. Each case
+// fails if its guard is removed.
 import assert from 'node:assert/strict'
 import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import { addressKey } from '../../../agent/src/cluster/protocol/encoding/address.ts'
@@ -15,7 +15,7 @@ const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => 
 
 const isDiscovery = ({ bytes: sent }: Captured): boolean => sent[9] === 2
 const isPair = ({ bytes: sent }: Captured): boolean => sent[9] === 1
-/** Only a hello that wants an answer is padded to all of its datagram. */
+/** Only a hello request is padded to a full datagram. */
 const isAskingFor =
   ({ address }: SimNode) =>
   ({ bytes: sent, to }: Captured): boolean =>
@@ -53,7 +53,7 @@ test('datagrams of another cluster are answered by nothing', () => {
   assert.equal(stage.answerTo(others), 0)
 })
 
-/** Receivers, and the cluster in which other nodes have asked them by a hello. */
+/** Each receiver, with cluster options under which it gets hello requests. */
 const ASKED = [
   [0, { hasNoBeacons: true }],
   [1, {}],

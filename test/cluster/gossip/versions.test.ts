@@ -1,5 +1,5 @@
-// Goal: members of neighbouring versions talk, and who shares no version with a member leaves it in
-// peace. Method: the record of a machine beside a simulated cluster says what it speaks.
+// Goal: members with overlapping protocol versions communicate, and those without leave each other
+// alone. Method: a spare node announces its versions to a simulated cluster.
 import assert from 'node:assert/strict'
 import { versionWarnings } from '../../../agent/src/cluster/agent/control/warnings.ts'
 import { memberViews } from '../../../agent/src/cluster/node/member-view.ts'
@@ -10,7 +10,7 @@ import { Stage } from './stage.ts'
 
 const test = suite('cluster/gossip/versions')
 
-/** A member that says no word after its hello, and what goes to it in the minute that follows. */
+/** Joins a member that is silent after its hello, and records what it is sent for a minute. */
 function cameWith(lowest: number, highest: number) {
   const stage = new Stage(3)
   const beside = stage.node(3)

@@ -1,4 +1,4 @@
-// A cluster made of keys that are counted out, so that every test has the same papers.
+// A cluster with deterministic keys, so that every test has the same certificates.
 import { createHash } from 'node:crypto'
 import type { Seed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import {
@@ -19,12 +19,12 @@ import {
   type ReceiptStatement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 
-/** 32 bytes that are the same in every run, and others for every name. */
+/** 32 bytes derived from a name. */
 export function secret(name: string): Uint8Array {
   return new Uint8Array(createHash('sha256').update(name).digest())
 }
 
-/** Seconds since 1970, a moment at which the papers here are valid. */
+/** A time at which these certificates are valid, in seconds since 1970. */
 export const NOW = 1_800_000_000
 export const DAY = 86_400
 
@@ -84,7 +84,7 @@ export function seedBy(parts: Partial<Seed> = {}): Seed {
   }
 }
 
-/** A key of a node, its id, and its certificate by a seed. */
+/** A node's key, its id, and its certificate from the seed `by`. */
 export function member(name: string, by = delegation, key = ADMISSION) {
   const own = secret(name)
   const id = nodeIdOf(publicKeyOf(own))

@@ -1,5 +1,5 @@
-// Goal: a sealed key opens by its password alone, and nothing else passes for it. Method: one file
-// is made and spoilt in every part. Not here: where the password comes from (test/cli).
+// Goal: only the right password opens a key file, and a modified file is rejected. Method: one file
+// is created, and each part of it is corrupted in turn.
 import assert from 'node:assert/strict'
 import { scryptSync } from 'node:crypto'
 import { openKey, sealedKeyOf, sealKey } from '../../../agent/src/cluster/identity/encrypted-key.ts'

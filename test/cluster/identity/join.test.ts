@@ -1,6 +1,5 @@
-// Goal: a machine joins by a seed once, keeps what it needs and nothing that admits others. Method:
-// stores in folders of their own. Not here: what members make of the papers
-// (test/cluster/identity/trust/trust-store.test.ts).
+// Goal: a machine joins with a seed once, and stores its credentials but nothing that could admit
+// others. Method: stores in temporary folders.
 import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,6 @@
-// Goal: no key is taken that another program might read differently, or that signs for everybody;
-// derived keys are those that other programs make of the same seed. Method: tables of encodings;
-// derived.json is what openssl, wg and ssh-keygen answer (generate.py).
+// Goal: keys that verifiers may disagree on, or that validate any message, are rejected. Derived
+// keys match those of other tools. Method: tables of encodings, and derived.json, the output of
+// openssl, wg and ssh-keygen (generate.py).
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,7 +18,7 @@ const test = suite('cluster/identity/keys')
 const bytes = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'))
 const zeros = (count: number) => '00'.repeat(count)
 
-/** The points of small order, and every other spelling of their y within 255 bits, both signs. */
+/** The points of small order, and all other 255-bit encodings of their y, with both signs. */
 const BAD: [what: string, hex: string][] = [
   ['the identity point', `01${zeros(31)}`],
   ['the identity point with the sign bit', `01${zeros(30)}80`],
@@ -68,7 +68,7 @@ test('a point with a part of small order is no key, although it is canonical', (
   const mixed = Buffer.from(other).toString('hex')
   assert.ok(!isStrictKey(bytes(mixed)))
   assert.ok(!isStrictKey(bytes(sign(mixed))))
-  // The id alone looks well: the point is seen when the key is admitted.
+  // The id parses, because the point's order is checked only on admission.
   assert.ok(parseNodeId(`ed25519:${mixed}`))
 })
 

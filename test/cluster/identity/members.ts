@@ -1,4 +1,4 @@
-// Members of one small cluster, and how they are taken back.
+// The members of a small test cluster, and their revocations.
 
 import assert from 'node:assert/strict'
 import { makeRevocation } from '../../../agent/src/cluster/identity/issue.ts'
@@ -19,7 +19,7 @@ import {
   ROOT,
 } from './cluster.ts'
 
-/** What every member holds of the cluster. */
+/** The statements that every member has. */
 export const base = [operator, delegation]
 export const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((name) => member(name)) as [
   Member,
@@ -29,7 +29,7 @@ export const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((name) => member(name)) as 
 ]
 export const me = member('me')
 
-/** A book of a node that has looked at the dates of `a` itself. */
+/** The trust store of a node that has checked the validity period of `a` itself. */
 export function bookWithA(...more: readonly AdmissionStatement[]): TrustStore {
   const book = bookOf('me', [...base, a.certificate, b.certificate, c.certificate])
   assert.ok(book.judge(a.id, NOW))

@@ -1,5 +1,5 @@
-// Goal: a new cluster's /16 is clear of common defaults and of what its operator's machine uses.
-// Method: many cluster ids, and routes as /proc/net/route has them.
+// Goal: a new cluster's /16 avoids common defaults and the networks of the operator's machine.
+// Method: many cluster ids, and routes in the format of /proc/net/route.
 import assert from 'node:assert/strict'
 import { networksIn } from '../../../agent/src/cli/operator/networks-in-use.ts'
 import { prefixOf } from '../../../agent/src/cluster/identity/mesh-prefix.ts'

@@ -1,4 +1,4 @@
-// Goal: health that comes and goes makes no news. Method: measures one after the other.
+// Goal: a flapping health value is not published. Method: sequences of measurements.
 import assert from 'node:assert/strict'
 import { Debounced } from '../../../agent/src/cluster/node/debounce.ts'
 import { suite } from '../../harness.ts'

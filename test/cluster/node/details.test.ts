@@ -1,5 +1,5 @@
-// Goal: a machine that is short of something says so, and does not make news of it again and again.
-// Method: measures by hand.
+// Goal: a machine reports a shortage, and the flag does not flap. Method: hand-written
+// measurements.
 import assert from 'node:assert/strict'
 import { healthOf, type Measured } from '../../../agent/src/cluster/node/details.ts'
 import type { Health } from '../../../agent/src/cluster/protocol/record.ts'
@@ -19,7 +19,9 @@ const WELL: Measured = {
 const flags = (health: Health): string[] =>
   Object.entries(health).flatMap(([name, isSo]) => (isSo ? [name] : []))
 
-/** What it says when it is so, and what it is when it says so no more; between the two it stays. */
+/**
+ * Each flag, a measurement that sets it, and one between the thresholds that leaves it as it is.
+ */
 const WORSE: readonly [keyof Health, Partial<Measured>, Partial<Measured>?][] = [
   ['isLoaded', { loadPerCore: 1.6 }, { loadPerCore: 1.2 }],
   ['isShortOfMemory', { memoryLeft: 0.04 }, { memoryLeft: 0.07 }],

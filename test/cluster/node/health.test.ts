@@ -1,5 +1,5 @@
-// Goal: a machine is told of as it is now, and not as it was when its agent started. Method:
-// hardware and a clock by hand.
+// Goal: a machine's details follow changes after the agent has started. Method: fake hardware and a
+// manual clock.
 import assert from 'node:assert/strict'
 import { HealthMonitor } from '../../../agent/src/cluster/node/health.ts'
 import { readDetails } from '../../../agent/src/cluster/node/parse-details.ts'

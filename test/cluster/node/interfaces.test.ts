@@ -1,5 +1,5 @@
-// Goal: a node says to be where other machines reach it, and calls where they hear it. Method:
-// interfaces as the system lists them.
+// Goal: a node advertises addresses and sends beacons only on networks that reach other machines.
+// Method: interface lists in the system's format.
 import assert from 'node:assert/strict'
 import { linksOf } from '../../../agent/src/cluster/node/interfaces.ts'
 import { addressKey } from '../../../agent/src/cluster/protocol/encoding/address.ts'

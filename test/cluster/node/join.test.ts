@@ -1,5 +1,5 @@
-// Goal: a seed makes a machine a node, and whatever becomes of its file the node is one. Method: a
-// seed in a folder, and a removal that fails.
+// Goal: a machine joins with a seed, and stays a member whatever happens to the file. Method: a
+// seed in a folder, and a deletion that fails.
 import assert from 'node:assert/strict'
 import {
   chmodSync,
@@ -126,7 +126,7 @@ test('hints of the seed are known at each start, whoever was there since', () =>
 
 const at = (path: string): string => join(folder, path)
 
-/** What a node of this cluster has promised, whom it knows, and what its roles and bundles left. */
+/** A node's state: its votes, its peers, and the files of its roles and bundles. */
 const KEPT = [
   'state/promises',
   'state/desired',
@@ -144,7 +144,7 @@ test('who comes to another cluster begins without the state of before, which lie
   }
   assert.deepEqual(joinHere(), [])
   assert.ok(areThere().every(Boolean))
-  // Nothing but its identity was taken away.
+  // Only the identity is removed.
   renameSync(at('identity'), at('identity.before'))
   const hint: Address = { family: 4, host: '10.0.0.1', port: 4665 }
   const seed = { ...otherSeed(), hints: [hint] }
@@ -155,7 +155,7 @@ test('who comes to another cluster begins without the state of before, which lie
   const aside = /^state: this machine has a new identity; .* is in (.*)$/.exec(line)?.[1] ?? ''
   assert.equal(readFileSync(join(aside, 'promises'), 'utf8'), 'state/promises')
   assert.equal(readFileSync(join(aside, 'tried/mesh/a'), 'utf8'), 'roles/mesh/a')
-  // A voter that came back without its promises could vote twice.
+  // A voter that returned without its vote log could vote twice.
   rmSync(at('identity'), { recursive: true })
   renameSync(at('identity.before'), at('identity'))
   joinHere()

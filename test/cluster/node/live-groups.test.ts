@@ -1,6 +1,5 @@
-// Goal: in `-i cluster` each member is in the groups of what it is, and every group is there that a
-// play may name. Method: the agent's socket with made-up members behind it. Not here: the names of
-// members (live-inventory.test.ts).
+// Goal: `-i cluster` puts each member in the right groups, and defines every group that a play may
+// name. Method: an agent socket that serves fake members.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -29,7 +28,7 @@ const MEMBERS = [
   overlayIpv6: `fd00::${at}`,
   ...member,
 }))
-/** By its id, as the other name is a role's. */
+/** Named by its id, because its hostname is a role's name. */
 const CALLED_MESH = `node-${'4'.repeat(12)}`
 const RUN = { roles: [{ role: 'voters' }, { role: 'mesh' }, { role: 'slurm-worker' }] }
 

@@ -1,5 +1,5 @@
-// Goal: no member is taken for another host in `-i cluster`, whatever it calls itself. Method: the
-// agent's socket with made-up members behind it. Real ones are in test/lab/membership.
+// Goal: no hostname lets a member pose as another host in `-i cluster`. Method: an agent socket
+// that serves fake members. test/lab/membership uses real ones.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -49,7 +49,7 @@ async function hostsOf(made: readonly Made[]): Promise<Inventory['hosts']> {
   return draft.finish([]).hosts
 }
 
-/** The names that members get, in their order; the place of each is told by its address. */
+/** The members' inventory names, in the order given. Hosts are matched to them by address. */
 async function namesOf(...made: readonly Made[]): Promise<string[]> {
   const named = [...(await hostsOf(made))].map(([name, { vars }]) => ({
     name,
@@ -104,7 +104,7 @@ for (const hostname of CLAIMS) {
   })
 }
 
-/** What others send through the tunnel to a member that claims this address. */
+/** The WireGuard peer entry of a member that claims this address. */
 async function tunnelOf(overlayIpv4: string): Promise<string> {
   const [host] = (await hostsOf([{ hostname: 'a', overlayIpv4 }])).values()
   return JSON.stringify(toPlain(host?.vars.get('cluster_os_peers')?.value ?? ''))

@@ -1,5 +1,5 @@
-// Goal: of what a member says of itself, people see what holds. Method: members of a simulated
-// cluster, seen by another.
+// Goal: a member's view shows only those of its claims that are valid. Method: members of a
+// simulated cluster, as another member sees them.
 import assert from 'node:assert/strict'
 import type { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { isCutOff, memberViews } from '../../../agent/src/cluster/node/member-view.ts'

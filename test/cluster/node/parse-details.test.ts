@@ -1,5 +1,4 @@
-// Goal: what a member tells of its machine is shown, and can do nothing to who shows it. Method:
-// details that are good, odd and hostile, as bytes of a blob.
+// Goal: a member's details are safe to display. Method: valid, unusual and hostile blobs.
 import assert from 'node:assert/strict'
 import { detailsOf } from '../../../agent/src/cluster/node/details.ts'
 import { readDetails } from '../../../agent/src/cluster/node/parse-details.ts'

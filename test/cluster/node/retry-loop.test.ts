@@ -1,5 +1,5 @@
-// Goal: what rests on something is done again when that has changed, and never twice at a time.
-// Method: a clock that is moved by hand, and runs that end when they are told to.
+// Goal: a task runs again when its inputs change, and never concurrently with itself. Method: a
+// manual clock, and runs that the test completes.
 import assert from 'node:assert/strict'
 import { RetryLoop } from '../../../agent/src/cluster/node/retry-loop.ts'
 import { suite } from '../../harness.ts'
@@ -86,7 +86,7 @@ test('what failed, and was then not wanted for a while, is done when it is wante
   const { want, said, runs, pass } = bench(() => false)
   want('a')
   await pass(20)
-  // Nobody has it look meanwhile.
+  // Change the inputs without calling `look`.
   said.wanted = undefined
   await pass(1000)
   want('a')

@@ -1,5 +1,5 @@
-// Goal: settings that an agent cannot live with are refused with their place, before they end it.
-// Method: files with one setting; what passes must fit into what is told of it.
+// Goal: unusable settings are refused with their location before they can crash the agent. Method:
+// files with one setting each. Accepted values must fit in the node's record and details.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Everything that can be said, for fast-check: bodies of statements and messages as
-// docs/reference/protocol.md bounds them.
+// fast-check generators for all statement bodies and messages, within the limits of
+// docs/reference/protocol.md.
 import fc from 'fast-check'
 import { isEdwardsKey, isMontgomeryKey } from '../../../agent/src/cluster/protocol/crypto/point.ts'
 import { VERDICTS } from '../../../agent/src/cluster/protocol/election.ts'
@@ -110,7 +110,7 @@ const record: fc.Arbitrary<RecordBody> = fc
   )
   .map(([head, fields]) => ({ ...head, ...fields }))
 
-/** Papers end after they begin. */
+/** Orders the dates, so that the validity period does not end before it begins. */
 function inOrder<T extends { readonly notBefore: number; readonly notAfter: number }>(body: T): T {
   const [notBefore, notAfter] = [body.notBefore, body.notAfter].toSorted((a, b) => a - b)
   return { ...body, notBefore, notAfter }
@@ -118,7 +118,7 @@ function inOrder<T extends { readonly notBefore: number; readonly notAfter: numb
 
 const role = fc.stringMatching(/^[a-z][a-z0-9-]{0,9}$/)
 const signature = raw(64)
-/** Of one, three ... nine. */
+/** An odd number of voters, from one to nine. */
 const voters = fc
   .uniqueArray(nodeId, { minLength: 1, maxLength: 9 })
   .map((ids) => (ids.length % 2 === 0 ? ids.slice(1) : ids).toSorted())
@@ -197,7 +197,7 @@ const type = <T extends string>(name: T) => fc.constant(name)
 const sequence = small(0xffff)
 const statement = fc.constantFrom(...statements.map(([statement]) => statement))
 
-/** Two statements of the largest fit into any datagram. */
+/** At most two statements, so that they fit in a datagram. */
 const some = fc.array(statement, { maxLength: 2 })
 
 const tenure = { role, term: u48 }

@@ -1,5 +1,5 @@
-// Bytes changed at random, from good ones: how fuzzing draws its datagrams. The same seed gives the
-// same bytes on every machine. Not here: what is fuzzed (fuzz.test.ts, ../gossip/fuzz.test.ts).
+// Random mutations of valid bytes, for the fuzz tests. The same seed gives the same bytes on every
+// machine.
 
 export type Chance = (below: number) => number
 
@@ -15,7 +15,7 @@ export function chanceOf(start: number): Chance {
   }
 }
 
-/** Bytes that stand at the edges of what numbers, counts and lengths may be. */
+/** Boundary values for numbers, counts and lengths. */
 const EDGES = [0, 1, 2, 0x7f, 0x80, 0xff]
 
 type Change = (bytes: Uint8Array, chance: Chance, others: readonly Uint8Array[]) => Uint8Array
@@ -43,7 +43,7 @@ const CHANGES: readonly Change[] = [
   (_, chance) => Uint8Array.from({ length: chance(1300) }, () => chance(256)),
 ]
 
-/** One of the good ones, changed one to three times. */
+/** Picks a valid input and mutates it one to three times. */
 export function changed(good: readonly Uint8Array[], chance: Chance): Uint8Array {
   let bytes = good[chance(good.length)] ?? new Uint8Array(0)
   for (let times = 1 + chance(3); times > 0 && bytes.length > 0; times--) {

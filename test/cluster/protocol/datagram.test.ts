@@ -1,5 +1,5 @@
-// Goal: a datagram opens for whom it was sealed, as it was sealed, and for nobody else; strangers
-// are told from others before anything is opened. Method: the sample cluster; every bit flipped.
+// Goal: only its recipient can decrypt a datagram, and only unmodified. Foreign datagrams are
+// rejected before decryption. Method: the sample cluster, with every bit flipped in turn.
 import assert from 'node:assert/strict'
 import { suite as cryptography } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import {
@@ -127,7 +127,7 @@ test('nothing, and more than a datagram carries, is not sealed', () => {
   }
 })
 
-/** What ada and bob know of each other, as one who seals and as one who opens. */
+/** The key inputs of ada as the sender and bob as the receiver. */
 const sealing = { ...adaAndBob, epoch: 258 }
 const opening = {
   ...sealing,

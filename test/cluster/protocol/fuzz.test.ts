@@ -1,6 +1,6 @@
-// Goal: no bytes whatever make a decoder throw, and whatever is taken has one spelling. Method:
-// datagrams, messages and statements at random and changed from good ones; SEED chooses which,
-// COUNT how many (100000, a campaign 1000000).
+// Goal: no input makes a decoder throw, and every accepted input is canonical. Method: random and
+// mutated datagrams, messages and statements. SEED selects them, and COUNT says how many (100000,
+// or 1000000 in a campaign).
 import assert from 'node:assert/strict'
 import { suite as cryptography } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import {
@@ -31,16 +31,16 @@ import {
   tag,
 } from './samples.ts'
 
-/** A campaign has ten times as many and the time for it. */
+/** A campaign tries ten times as many, with a longer time limit. */
 const count = Number(process.env['COUNT'] ?? 100_000)
 const test = suite('cluster/protocol/fuzz', {
   covers: ['agent/src/cluster/protocol'],
   timeoutMs: 120_000 + count,
 })
-/** Spellings that went into a decoder. */
+/** The number of inputs decoded so far. */
 let tried = 0
 
-/** Tries `share` of all, and says which bytes it was that failed; how many were taken. */
+/** Tries `share` of COUNT inputs, and reports one that fails. Returns how many were accepted. */
 function fuzz(
   share: number,
   good: readonly Uint8Array[],
@@ -66,9 +66,9 @@ const keys = { pair: adaToBob(258), discovery: adaDiscovery }
 const FORMS: readonly Form[] = ['pair', 'discovery']
 const plains = (form: Form) => samples[form].map((messages) => encodeMessages(messages))
 
-/** Whether it is taken; what is taken is written as it was, as far as it was read. */
+/** Whether the bytes are accepted. If so, the decoded part must encode to the same bytes. */
 function checkMessages(bytes: Uint8Array, form: Form): boolean {
-  // No datagram holds so much.
+  // Too large for a datagram.
   if (bytes.length > PLAIN_MAX_BYTES[form]) return false
   const read = decodeMessages(bytes, form, cryptography)
   if (isRefused(read)) return false
@@ -89,7 +89,7 @@ function checkStatement(bytes: Uint8Array): boolean {
   return true
 }
 
-/** Opened as far as it lets: a tag made anew brings it to the seal. */
+/** Decodes as far as possible. The tag is recomputed, so that the input reaches decryption. */
 function checkDatagram(bytes: Uint8Array, form: Form): boolean {
   const retagged = bytes.slice()
   const end = form === 'pair' ? 32 : 38

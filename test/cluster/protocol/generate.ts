@@ -1,8 +1,6 @@
-// Writes the golden vectors, vectors.json: what a node written from docs/reference/protocol.md
-// alone must read and write alike. Nothing in them is by chance. vectors.test.ts keeps the file as
-// this makes it.
-//
-//   node test/cluster/protocol/generate.ts
+// `node test/cluster/protocol/generate.ts` writes the golden vectors, vectors.json, which any
+// implementation of docs/reference/protocol.md must reproduce. They are deterministic, and
+// vectors.test.ts checks that the file is up to date.
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { known } from '../../../agent/src/cluster/election/quorum.ts'
@@ -71,7 +69,7 @@ const ABOUT = [
   'refused datagrams are changed from the first of their form and have to fail at tag or seal.',
 ]
 
-/** As JSON: bytes in hexadecimal digits, and statements within messages by their bytes. */
+/** Converts to JSON. Bytes, and statements within messages, become hexadecimal strings. */
 export function plainOf(value: unknown): unknown {
   if (value instanceof Uint8Array) return hexOf(value)
   if (typeof value === 'bigint') return value.toString(16).padStart(16, '0')
@@ -114,9 +112,7 @@ function datagramVector({ header, key, plain }: Sealed) {
   return { header, key, nonce: nonceOf(header), associated, plain, datagram }
 }
 
-/**
- * Every sample in a datagram of its own; counters rise, the last of form 1 is of the next epoch.
- */
+/** One datagram per sample, with increasing counters. The last of form 1 uses the next epoch. */
 function sealed(): Sealed[] {
   const first = pairHeader.form === 'pair' ? pairHeader : undefined
   if (first === undefined) throw new Error('the sample header is of form 2')
@@ -162,7 +158,7 @@ function retagged(datagram: Uint8Array): Uint8Array {
   return changed
 }
 
-/** The first of each form, changed. */
+/** Corrupted copies of the first datagram of each form. */
 function refusedDatagrams(all: readonly Sealed[]) {
   const firsts = ['pair', 'discovery'].flatMap((form) => {
     const first = all.find(({ header }) => header.form === form)
@@ -180,7 +176,7 @@ function refusedDatagrams(all: readonly Sealed[]) {
   })
 }
 
-/** What is taken although some of it is passed over. */
+/** Payloads that are accepted although parts of them are skipped. */
 function lenient() {
   const [ping = []] = pairMessages
   const answer = discoveryMessages.at(-1) ?? []

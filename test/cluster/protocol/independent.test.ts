@@ -1,7 +1,6 @@
-// Goal: docs/reference/protocol.md is enough to read what nodes send. Method:
-// independent/decode.py, written from the page and the vectors and sharing no code with the agent,
-// reads every golden vector; and vectors that were changed must not pass, or its silence would
-// prove nothing.
+// Goal: docs/reference/protocol.md is enough to decode the nodes' traffic. Method:
+// independent/decode.py, written from that page and the vectors and sharing no code with the agent,
+// reads every golden vector. Corrupted vectors must fail, to show that it checks them.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -41,7 +40,7 @@ function golden(): Vectors {
   return JSON.parse(text) as Vectors
 }
 
-/** Runs the decoder; a machine without python3 cannot prove anything, and that is a failure. */
+/** Runs the decoder. A missing python3 fails the test instead of skipping it. */
 function decode(args: string[] = [], env = process.env): Answer {
   const ended = spawnSync('python3', ['-B', DECODER, ...args], { encoding: 'utf8', env })
   if (ended.error !== undefined) {
@@ -66,7 +65,7 @@ function decodeChanged(change: (vectors: Vectors) => void): Answer {
   }
 }
 
-/** The places that have a mismatch, each once. */
+/** The distinct locations of the mismatches. */
 function places({ mismatches }: Answer): string[] {
   return [...new Set(mismatches.map(({ where }) => where))]
 }

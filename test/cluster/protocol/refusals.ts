@@ -1,6 +1,5 @@
-// Spellings that a decoder refuses, each with the reason and why, written out byte for byte in
-// hexadecimal digits as docs/reference/protocol.md has them. Used by refused.test.ts and by
-// generate.ts.
+// Encodings that a decoder must refuse, each with a reason code and an explanation, written in
+// hexadecimal from docs/reference/protocol.md. Used by refused.test.ts and generate.ts.
 import type { RefusalReason } from '../../../agent/src/cluster/protocol/encoding/decode-error.ts'
 import { ada, adaRecord, bob, hexOf } from './samples.ts'
 
@@ -22,7 +21,7 @@ const SALT = '5a'.repeat(16)
 const SIGNATURE = '00'.repeat(64)
 const DATE = '000065000000'
 const EARLIER = '000064ffffff'
-/** The prime 2^255 - 19 and one more, as keys are spelled. */
+/** The prime 2^255 - 19 and the next integer, encoded as keys. */
 const PRIME = `ed${'ff'.repeat(30)}7f`
 const PRIME_AND_ONE = `ee${'ff'.repeat(30)}7f`
 const ORDER_8 = '26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05'

@@ -1,5 +1,5 @@
-// Goal: everything has one spelling; every other one is refused, with its reason. Method: a table
-// of spellings (refusals.ts), and each good one cut short at every length.
+// Goal: every value has one encoding, and any other is refused with the right reason. Method: a
+// table of encodings (refusals.ts), and each valid one truncated at every length.
 import assert from 'node:assert/strict'
 import { suite as cryptography } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { isRefused } from '../../../agent/src/cluster/protocol/encoding/decode-error.ts'

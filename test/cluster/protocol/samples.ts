@@ -1,5 +1,5 @@
-// A small cluster whose every secret follows from a word, with one statement of each kind and one
-// message of each type. Tests and the golden vectors (generate.ts) are made of it.
+// A small cluster with deterministic secrets, one statement of each kind and one message of each
+// type. The tests and the golden vectors (generate.ts) are built from it.
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
 import { known, setOfReset } from '../../../agent/src/cluster/election/quorum.ts'
 import { makeConfig } from '../../../agent/src/cluster/identity/issue.ts'
@@ -31,7 +31,7 @@ export function bytesOf(hex: string): Uint8Array {
   return new Uint8Array(Buffer.from(hex, 'hex'))
 }
 
-/** 32 bytes that follow from a word. */
+/** 32 bytes derived from a word. */
 export function secretOf(word: string): Uint8Array {
   return new Uint8Array(createHash('sha256').update(`cluster-os vector ${word}`).digest())
 }
@@ -41,7 +41,7 @@ const DER = {
   x25519: '302e020100300506032b656e04220420',
 } as const
 
-/** The public half, 32 bytes. */
+/** The 32-byte public key. */
 export function publicOf(secret: Uint8Array, curve: keyof typeof DER = 'ed25519'): Uint8Array {
   const der = Buffer.concat([Buffer.from(DER[curve], 'hex'), secret])
   const key = createPublicKey(createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }))
@@ -101,7 +101,7 @@ const start = 1_800_000_000
 export const adaAddress: Address = { family: 4, host: '192.0.2.1', port: 4664 }
 export const bobAddress: Address = { family: 6, host: '2001:db8::2:0:0:1', port: 4664 }
 
-/** The most that a record of this version says. */
+/** A record with every field of this version. */
 export const fullBody: RecordBody = {
   nodeId: ada.id,
   boot: 3,
@@ -132,7 +132,7 @@ export const fullBody: RecordBody = {
   otherFields: [{ number: 200, bytes: bytesOf('c0ffee') }],
 }
 
-/** The least that a record says. */
+/** A minimal record. */
 export const smallBody: RecordBody = {
   nodeId: bob.id,
   boot: 2 ** 48 - 1,
@@ -223,7 +223,7 @@ const config = makeConfig(
   { clusterId, secret: operatorSeed },
   { version: 128, date: start + 7 * day, ...named },
 )
-/** The set that follows that of the reset: ada alone, then bob alone. */
+/** The reset's voter set is ada alone, and its successor is bob alone. */
 export const firstSet = setOfReset(reset, suite)
 export const nextSet = {
   genesis: firstSet.history,
@@ -232,7 +232,7 @@ export const nextSet = {
   voters: [bob.id],
 }
 const proposed = { ...nextSet, term: 130, proposer: ada.id, consents: [] }
-/** Without consents: what a coordinator of the voters proposes. */
+/** A proposal is a voter set without consents. */
 export const proposal = makeStatement('voters', proposed, signerOf(ada.seed), suite)
 export const consented = consentBytes(known(nextSet, suite).digest, 130, clusterId)
 const voters = makeStatement(
@@ -280,7 +280,7 @@ export const statements: readonly (readonly [statement: Statement, seed: Uint8Ar
   [config, operatorSeed],
 ]
 
-/** A record to be changed. */
+/** A record for tests to modify. */
 export const adaRecord: RecordStatement = record
 
 const chain = [record, certificate, receipt] as const
@@ -290,7 +290,7 @@ const blob = hexOf(secretOf('blob').slice(0, 16))
 /** How a message names the set that its sender knows. */
 const setNamed = { set: firstSet.digest.slice(0, 16), version: 1 }
 
-/** Each is the messages of one datagram of form 1. */
+/** Each entry is the payload of one pair datagram (form 1). */
 export const pairMessages: readonly (readonly Message[])[] = [
   [{ type: 'ping', sequence: 65_535, view: 0xfedcba9876543210n }],
   [{ type: 'ack', sequence: 1, view: 0n }],
@@ -356,7 +356,7 @@ export const pairMessages: readonly (readonly Message[])[] = [
   [{ type: 'voters-request', version: 1 }],
 ]
 
-/** Each is the message of one datagram of form 2. */
+/** Each entry is the payload of one discovery datagram (form 2). */
 export const discoveryMessages: readonly (readonly Message[])[] = [
   [
     {

@@ -1,6 +1,6 @@
-// Vectors of what two members compare (docs/reference/protocol/, sections 3 and 8): versions, the
-// view, the sums of buckets, ids with their versions, and which of two records is newer. Made by
-// the agent's own parts. Used by generate.ts.
+// Anti-entropy vectors (docs/reference/protocol/, sections 3 and 8): versions, the view, bucket
+// checksums, id lists, and the ordering of records. The agent's own code computes them for
+// generate.ts.
 
 import type { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
 import type { Tombstones } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
@@ -33,7 +33,7 @@ const all = statements.map(([statement]) => statement)
 const isKept = ({ kind }: Statement): boolean => kind !== 'record' && kind !== 'accusation'
 const [, bobRecord] = all.filter(({ kind }) => kind === 'record') as RecordStatement[]
 
-/** A member's table as it compares it with others'. */
+/** The checksums and id lists of a member table. */
 function tableVector(held: Held, kept: readonly Statement[]) {
   const roster = new MemberTable(ada.id, suite)
   const holdings = new StatementStore()
@@ -64,7 +64,7 @@ function tableVector(held: Held, kept: readonly Statement[]) {
     (_, bucket) => roster.sums.bucket(bucket) ^ holdings.sums.bucket(bucket),
   )
   const [member] = roster.all()
-  // Another that differs in every bucket.
+  // Pose as a peer that differs in every bucket.
   if (member !== undefined) {
     sync.buckets(
       member,
@@ -117,7 +117,7 @@ const PAIRS: readonly (readonly [why: string, one: RecordStatement, other: Recor
   ['of one version the lower digest, once more', adaRecord, record({ addresses: [] })],
 ]
 
-/** Of two records of one node, by name, the one that is kept. */
+/** For each pair of records of one node, the digest of the winner. */
 export function newer() {
   return PAIRS.map(([why, one, other]) => {
     return { why, one, other, kept: compareRecords(one, other) > 0 ? 'one' : 'other' }

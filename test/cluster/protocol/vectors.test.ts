@@ -1,5 +1,5 @@
-// Goal: the golden vectors are what the code says, and stay so: a change of the protocol is seen as
-// a change of the file. Method: each is read from its bytes alone and compared with what it says.
+// Goal: the golden vectors match the code, so that a protocol change shows as a change of the file.
+// Method: each vector is decoded from its bytes alone and compared with its stated value.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { suite as cryptography } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
@@ -86,7 +86,7 @@ const clusterId = bytesOf(golden.clusterId)
 const secret = bytesOf(golden.secrets.discovery)
 const [ada, bob] = golden.nodes as [NodeVector, NodeVector]
 
-/** A value as the file has it: absent keys and prototypes do not count. */
+/** Normalises a value as JSON does, dropping undefined keys and prototypes. */
 function asFile(value: unknown): unknown {
   return JSON.parse(JSON.stringify(plainOf(value)))
 }

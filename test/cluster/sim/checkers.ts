@@ -1,6 +1,5 @@
-// What must hold of a cluster at every tick, and what in the end. Each checker says what it saw in
-// words, with time and nodes. Every one has a planted bug that it finds (planted.ts). Not here: the
-// runs (run.ts).
+// The safety and liveness checks of the gossip simulator. A violation is described with its time
+// and nodes. Each checker is tested with a planted bug (planted.ts).
 import { SPREAD_MOST } from '../../../agent/src/cluster/gossip/state/config.ts'
 import {
   compareRecords,
@@ -28,8 +27,8 @@ export interface Checker {
 }
 
 /**
- * Records never grow older in one table, and no dead record comes to life. Who was forgotten
- * meanwhile, by a clock that is wrong by years, is another: it may come back as it was.
+ * A table never replaces a record with an older one, or revives a dead record. The exception is a
+ * member that was forgotten in between because a clock was wrong by years.
  */
 function monotonic(): Checker {
   const seen = new WeakMap<Member, { record: RecordStatement; wasDead: boolean }>()
@@ -60,7 +59,7 @@ function monotonic(): Checker {
 /** Time without faults after which nobody has a reason to be accused. */
 const WELL_MS = 6000
 
-/** No node that is well is held dead by another that is. */
+/** No healthy node declares another healthy node dead. */
 function accuracy(): Checker {
   return {
     name: 'accuracy',
@@ -80,10 +79,10 @@ function isWell(world: World, node: SimNode, sinceMs = WELL_MS): boolean {
   return world.nowMs - Math.max(node.upSinceMs, world.faultMs) > sinceMs
 }
 
-/** Who was held dead wrongly has heard of it by then, and all have heard its answer. */
+/** The time for a wrongly accused node to find out, and for its refutation to reach all members. */
 const REFUTED_MS = 20_000
 
-/** Nobody who is well stays dead in the eyes of another that is. */
+/** No healthy node stays dead in the view of another healthy node. */
 function refutation(): Checker {
   return {
     name: 'refutation',
@@ -101,7 +100,7 @@ function refutation(): Checker {
   }
 }
 
-/** In the end all that are up hold the same view of the same nodes. */
+/** Eventually all running nodes have the same view. */
 function convergence(): Checker {
   return {
     name: 'convergence',
@@ -120,7 +119,7 @@ function convergence(): Checker {
   }
 }
 
-/** Who is gone is held dead by all in the end, and only they. */
+/** Eventually all members list exactly the stopped nodes as dead. */
 function completeness(): Checker {
   return {
     name: 'completeness',
@@ -139,9 +138,9 @@ function completeness(): Checker {
   }
 }
 
-/** Bytes a second of one node within WINDOW_MS, once nothing has happened for SETTLED_MS; */
+/** The limit on a node's bytes per second over WINDOW_MS, after SETTLED_MS without faults. */
 const CALM_BYTES_MOST = 1000
-/** and whatever happens: joins, repairs, and halves that hear each other by one member alone. */
+/** The limit at any time, even during joins, repairs and partitions bridged by one member. */
 const BYTES_MOST = 12_000
 const WINDOW_MS = 10_000
 const SETTLED_MS = 30_000
@@ -174,7 +173,7 @@ function bounds(): Checker {
   }
 }
 
-/** No key seals two texts under one nonce. */
+/** No nonce is used twice with one key. */
 function nonces(): Checker {
   return {
     name: 'nonces',
@@ -185,7 +184,7 @@ function nonces(): Checker {
   }
 }
 
-/** No two processes of a machine speak by one boot, unless its disk was rolled back by hand. */
+/** No two processes of a machine use the same boot counter, unless its disk was rolled back. */
 function boots(): Checker {
   const spoken = new Map<SimNode, { boot: number; life: number; rollbacks: number | undefined }>()
   return {
@@ -223,7 +222,7 @@ function who(world: World, id: string): string {
   return String(world.nodes.find((node) => node.id === id)?.index ?? id)
 }
 
-/** What each node holds of each other, for people. */
+/** Each node's member table, for failure reports. */
 function tables(world: World): string {
   return world.nodes
     .filter(({ gossip }) => gossip !== undefined)

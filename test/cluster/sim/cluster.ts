@@ -1,5 +1,5 @@
-// The keys and papers of a simulated cluster: a root, an operator, a seed, and machines that were
-// installed by it. Not here: what the machines do (world.ts).
+// The keys and credentials of a simulated cluster: a root, an operator, a seed, and the machines
+// installed with it.
 
 import { Gossip } from '../../../agent/src/cluster/gossip/core.ts'
 import { addressesOfMembers } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
@@ -28,13 +28,13 @@ import type { Clock } from '../../../agent/src/shared/sys/clock.ts'
 import { PowerCut, SimDisk, type Unsynced } from './disk.ts'
 import { publicHalf } from './suite.ts'
 
-/** What a start finds. */
+/** The persistent state that a process finds when it starts. */
 export interface Disk {
   boot: number
-  /** How often a copy of it from before has been put in its place. */
+  /** How often the disk has been restored from an older copy. */
   rollbacks?: number
   statements: AdmissionStatement[]
-  /** Where members were, as the agent remembers it from one start to the next. */
+  /** The cached peer addresses. */
   peers: readonly Address[]
 }
 
@@ -44,7 +44,7 @@ export interface Machine {
   readonly gossipSecret: Uint8Array
   readonly gossipKey: Uint8Array
   readonly disk: Disk
-  /** Where all of it lies, in the files that the agent has. */
+  /** The simulated disk that holds this state, in the agent's file formats. */
   readonly files: SimDisk
 }
 
@@ -55,7 +55,7 @@ interface StartOptions {
   readonly moment: Moment
   readonly keepsSalt: boolean
   readonly deadRememberedMs: number | undefined
-  /** Of the process: nothing comes of it after its end. */
+  /** The process's clock, whose timers stop when it exits. */
   readonly clock: Pick<Clock, 'now' | 'after'>
 }
 
@@ -63,11 +63,11 @@ export interface Cluster {
   readonly machines: readonly Machine[]
   readonly clusterId: Uint8Array
   readonly discoverySecret: Uint8Array
-  /** For those who forge papers. */
+  /** Exposed for tests that forge credentials. */
   readonly papers: Papers
-  /** What the newest process of a machine has of admission. */
+  /** The trust store of a machine's latest process. */
   bookOf(machine: Machine): TrustStore | undefined
-  /** What that process keeps for the next one. */
+  /** The peer cache of that process. */
   memoryOf(machine: Machine): PeerCache | undefined
   start(machine: Machine, options: StartOptions): Gossip
 }
@@ -132,14 +132,14 @@ export function makeCluster(
   }
 }
 
-/** With nobody there what was known before stays, as in the agent. */
+/** As in the agent, an empty peer list does not overwrite the cached one. */
 function keep(disk: Disk, book: TrustStore, { roster }: Gossip): void {
   try {
     disk.statements = [...book.statements()]
     const peers = addressesOfMembers(roster)
     if (peers.length > 0) disk.peers = peers
   } catch (error) {
-    // Who cut it ends the process.
+    // The code that cut the power also kills the process.
     if (!(error instanceof PowerCut)) throw error
   }
 }
@@ -159,7 +159,7 @@ export interface Papers {
   readonly delegation: DelegationStatement
 }
 
-/** An operator of the root, and by him a seed of a week that gives nodes their certificates. */
+/** Creates an operator, and a seed valid for a week that certifies the nodes. */
 function papersOf(
   dice: Prng,
   root: Uint8Array,

@@ -1,6 +1,6 @@
-// A disk as a power cut leaves it. What a process writes is there for the next one; what was not
-// synced when the power went is there in part: a file up to any byte, names as they were after any
-// change. The agent's own writeDurable writes to it. Not here: what is written, and when.
+// A disk that simulates power cuts under the agent's own writeDurable. Writes survive the end of a
+// process. After a power cut, an unsynced file may be truncated at any byte, and the folder may
+// revert to any state since its last sync.
 import type { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import { type Disk, writeDurable } from '../../../agent/src/shared/sys/durable-write.ts'
 
@@ -12,7 +12,7 @@ interface File {
 
 type Names = ReadonlyMap<string, File>
 
-/** What a disk forgets to sync, or of which file: planted bugs. */
+/** Planted bugs: the disk skips the sync of all files, of the folder, or of one named file. */
 export type Unsynced = 'file' | 'folder' | { readonly name: string }
 
 /** The power went in the middle of a write. */
@@ -38,7 +38,7 @@ export class SimDisk {
         return act(...words)
       }
     this.#disk = {
-      // One is open at a time.
+      // Only one file is open at a time.
       open: step((path) => {
         const isForgotten = typeof unsynced === 'object' && path.includes(unsynced.name)
         const isSynced = unsynced !== 'file' && !isForgotten
@@ -73,17 +73,17 @@ export class SimDisk {
     return this.#names.get(path)?.bytes
   }
 
-  /** As the agent writes all that must outlive it. PowerCut. */
+  /** Writes durably, as the agent does. May throw PowerCut. */
   write(path: string, bytes: Uint8Array): void {
     writeDurable(path, bytes, MODE, this.#disk)
   }
 
-  /** The power will go within the next write, at a step that is drawn. */
+  /** Makes the power fail at a random step of the next write. */
   failWithinWrite(dice: Prng): void {
     this.#callsLeft = dice.below(WRITE_CALLS)
   }
 
-  /** The power has gone, and the machine may start again. */
+  /** Applies the data loss of a power cut. The machine can then start again. */
   cutPower(dice: Prng): void {
     this.#callsLeft = Number.POSITIVE_INFINITY
     const found = oneOf(dice, this.#folders)
@@ -96,7 +96,7 @@ export class SimDisk {
   }
 }
 
-/** Where there is no choice nothing is drawn: what has synced all goes on as after a kill. */
+/** Uses no randomness for a single item, so a fully synced disk behaves exactly as after a kill. */
 function oneOf<T>(dice: Prng, items: readonly T[]): T {
   return items[items.length === 1 ? 0 : dice.below(items.length)] as T
 }

@@ -1,5 +1,5 @@
-// Goal: a cluster that is larger than any bench has room for is as quick as the goals want, and as
-// quiet. Method: the simulator; NODES says how many, three hundred in the campaign.
+// Goal: a cluster too large to benchmark with real processes meets the latency and traffic goals.
+// Method: the simulator with NODES members, three hundred in the campaign.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { seed } from '../../seed.ts'

@@ -1,6 +1,5 @@
-// What a large cluster's members learn of each other, and how fast: as the benchmark beside serf
-// asks of real processes, of more than a machine has room for. Not here: more than
-// some thousand members (shared.ts).
+// Measures how fast changes and deaths spread in a simulated cluster, as the comparison with Serf
+// does for fewer, real processes. For thousands of members, see shared.ts.
 import { quantile } from '../../quantile.ts'
 import { tellTried } from '../../tried.ts'
 import { deathsIn, sentBytes } from './loss.ts'
@@ -21,12 +20,12 @@ export interface Large {
   readonly crashP50Ms: number
   readonly halfKilledMs: number
   readonly bytesPerSecond: number
-  /** In the idle minute, by each that holds a living one dead. */
+  /** During the idle minute, counted once per observer. */
   readonly falseDeaths: number
 }
 
 const ALWAYS = { bytesPerSecond: 230, falseDeaths: 0 }
-/** What is wanted of up to so many members. */
+/** The goals for clusters of up to `members` nodes. */
 const GOALS: readonly (readonly [members: number, most: Partial<Large>])[] = [
   [10, { ...ALWAYS, changeP99Ms: 100, crashP50Ms: 4000, halfKilledMs: 8000 }],
   [100, { ...ALWAYS, changeP99Ms: 250, crashP50Ms: 5500, halfKilledMs: 14_000 }],
@@ -34,7 +33,7 @@ const GOALS: readonly (readonly [members: number, most: Partial<Large>])[] = [
   [10_000, { ...ALWAYS, changeP99Ms: 800, crashP50Ms: 10_000, bytesPerSecond: 250 }],
 ]
 
-/** Tells a campaign what was found of so many members, and who asks what is above the goals. */
+/** Reports the measurements to the campaign, and returns the goals that were missed. */
 export function judge(nodes: number, found: Partial<Large>): string[] {
   const most: Partial<Large> = GOALS.find(([members]) => members >= nodes)?.[1] ?? ALWAYS
   const figures = Object.entries(found)
@@ -57,7 +56,7 @@ export function runLarge({ seed, nodes, changes, crashes }: LargeTrial): Large {
     world.at(node.index * STARTS_EVERY_MS, () => world.start(node))
   }
   const joinedMs = passUntil(world, () => world.nodes.every((one) => known(one) === nodes - 1))
-  // Papers are signed for a while after.
+  // Wait for the receipts, which are signed for a while after the joins.
   world.run(world.nowMs + 120_000 + 150 * nodes)
   const idle = passIdle(world)
   const changeMs = Array.from({ length: changes }, (_, at) => change(world, at))
@@ -85,7 +84,7 @@ function passIdle(world: World): Pick<Large, 'bytesPerSecond' | 'falseDeaths'> {
   return { bytesPerSecond, falseDeaths }
 }
 
-/** Until all others know what one tells anew of itself. */
+/** The time until all other nodes have one node's new record. */
 function change(world: World, at: number): number {
   const [subject] = world.dice.pick(living(world), 1)
   if (subject === undefined) return Number.NaN
@@ -98,7 +97,7 @@ function change(world: World, at: number): number {
   return tookMs
 }
 
-/** Until all that live hold dead whoever is killed now. */
+/** Kills `count` nodes, and returns the time until all survivors list them as dead. */
 function kill(world: World, count: number): number {
   for (const node of world.dice.pick(living(world), count)) world.kill(node)
   const left = living(world)
@@ -107,7 +106,7 @@ function kill(world: World, count: number): number {
   return tookMs
 }
 
-/** Simulated milliseconds that it took. */
+/** Returns the simulated milliseconds that passed. */
 function passUntil(world: World, isDone: () => boolean): number {
   const startMs = world.nowMs
   while (!isDone()) {

@@ -1,5 +1,4 @@
-// The clock of a simulated machine that never goes back: from anywhere on, at a rate of its own,
-// and still while the machine sleeps. Not here: the calendar (world.ts).
+// A simulated machine's monotonic clock. It has its own offset and rate, and stops during suspend.
 
 export class LocalClock {
   #offsetMs: number
@@ -14,17 +13,17 @@ export class LocalClock {
     return this.#stoppedAtMs !== undefined
   }
 
-  /** What it shows at a time of the simulation. */
+  /** The local time at a given simulation time. */
   at(nowMs: number): number {
     return this.#offsetMs + this.#rate * (this.#stoppedAtMs ?? nowMs)
   }
 
-  /** The time of the simulation at which it will show so much. */
+  /** The simulation time at which the clock reaches `localMs`. */
   whenAt(localMs: number): number {
     return (localMs - this.#offsetMs) / this.#rate
   }
 
-  /** Another rate from now on, without a jump. */
+  /** Changes the rate without a jump. */
   setRate(rate: number, nowMs: number): void {
     this.#offsetMs += (this.#rate - rate) * (this.#stoppedAtMs ?? nowMs)
     this.#rate = rate

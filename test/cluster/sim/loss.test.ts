@@ -1,5 +1,5 @@
-// Goal: a network that loses datagrams costs no living member its place. Method: simulated hours of
-// twenty nodes; SHARE says how many of them, 1 for all of the campaign, and LOSS at which loss.
+// Goal: packet loss does not get live members declared dead. Method: twenty nodes for simulated
+// hours. SHARE is the fraction of the campaign's hours to run, and LOSS selects the loss rate.
 import assert from 'node:assert/strict'
 import { onAllCores } from '../../allcores.ts'
 import { suite } from '../../harness.ts'
@@ -7,15 +7,14 @@ import { seed } from '../../seed.ts'
 import { tellTried } from '../../tried.ts'
 import { type Losses, type LossTrial, runLoss } from './loss.ts'
 
-/** Of what the campaign tries. */
 const SHARE = Number(process.env['SHARE'] ?? 0.001)
 const NODES = 20
 
 interface Claim {
   readonly loss: number
-  /** In the campaign. */
+  /** The length of the full campaign. */
   readonly nodeHours: number
-  /** At most so many false deaths in a node-hour. */
+  /** The limit on false deaths per node-hour. */
   readonly most: number
 }
 
@@ -25,11 +24,11 @@ const ALL: readonly Claim[] = [
   { loss: 0.25, nodeHours: 500, most: 0 },
   { loss: 0.4, nodeHours: 200, most: 0.1 },
 ]
-/** Of all losses, or of the one that the campaign asks for, in percent. */
+/** The loss rate to test, in percent. If unset, all are tested. */
 const PERCENT = process.env['LOSS']
 const CLAIMS = ALL.filter(({ loss }) => PERCENT === undefined || loss * 100 === Number(PERCENT))
 
-/** Longer ones are as many networks with seeds of their own, on all cores. */
+/** Longer trials are split into parts with their own seeds, which run on all cores. */
 const PART_HOURS = 50
 
 const test = suite('cluster/sim/loss', {

@@ -1,27 +1,26 @@
-// Living members on a network that loses datagrams, for hours of simulated time: how many are held
-// dead, and what each node sends. Not here: how many hours (loss.test.ts).
+// Measures false deaths and traffic on a lossy network over hours of simulated time.
 import { QUIET } from './network.ts'
 import { World, type WorldOptions } from './world.ts'
 
 export interface LossTrial {
   readonly seed: number
   readonly nodes: number
-  /** Share of datagrams lost, of each way. */
+  /** The share of datagrams lost in each direction. */
   readonly loss: number
-  /** All nodes together. */
+  /** Summed over all nodes. */
   readonly nodeHours: number
   readonly options?: Partial<WorldOptions>
 }
 
 export interface Losses {
-  /** A living member held dead by a living one, counted by each that holds it so. */
+  /** Live members declared dead, counted once per observer. */
   readonly falseDeaths: number
   /** Bytes that a node sends in a second, headers included. */
   readonly bytesPerSecond: number
 }
 
 const START_WITHIN_MS = 3000
-/** All know all, and their first records are old. */
+/** The time for the cluster to converge and for its first broadcasts to end. */
 const SETTLED_MS = 60_000
 const SLICE_MS = 60_000
 
@@ -43,12 +42,12 @@ export function runLoss({ seed, nodes, loss, nodeHours, options }: LossTrial): L
   return { falseDeaths, bytesPerSecond: (sentBytes(world) - before) / nodes / seconds }
 }
 
-/** How often a member was held dead, by each that did so, since `observed` was emptied. */
+/** The deaths reported by all observers since `observed` was last cleared. */
 export function deathsIn({ observed }: World): number {
   return observed.filter(({ event }) => event.kind === 'member' && event.state === 'dead').length
 }
 
-/** Of all nodes together, since they were made. */
+/** The total over all nodes since the simulation began. */
 export function sentBytes({ nodes }: World): number {
   return nodes.reduce((sum, node) => sum + node.sentBytes, 0)
 }

@@ -1,6 +1,5 @@
-// Which faults come when, drawn from the seed: each seed has its own mix, as a fault that never
-// meets another proves little. After the chaos everything is mended, and what must hold in the end
-// is asked. Not here: how a fault is done (world.ts, network.ts).
+// Plans a different mix of faults for each seed, because faults in isolation prove little. All
+// faults are then repaired, so that convergence can be checked.
 import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import type { NetworkOptions } from './network.ts'
 import { addressOf, type World } from './world.ts'
@@ -19,12 +18,12 @@ export interface Plan {
   readonly faults: readonly Fault[]
   readonly isTimersFirst: boolean
   readonly hasNoBeacons: boolean
-  /** When the seeds of all nodes are over by weeks; before it there are no faults. */
+  /** When the date jumps to weeks after the join seeds' expiry. No faults occur before it. */
   readonly overMs: number | undefined
-  /** Faults are over from here on. */
+  /** When the last fault has ended. */
   readonly calmMs: number
   readonly endMs: number
-  /** Nodes that are to be gone in the end. */
+  /** The nodes that stay down at the end. */
   readonly gone: Set<number>
 }
 
@@ -32,11 +31,13 @@ export interface Plan {
 export const CALM_MS = 60_000
 
 const HOUR_MS = 3_600_000
-/** Of a run in which a machine sleeps for an hour, whatever else happens. */
+/** The length of a run in which a machine is suspended for an hour, among other faults. */
 export const HOUR_TICKS = (HOUR_MS + 2 * CALM_MS) / 100
 const SLEEP_MOST_MS = 300_000
 
-/** Time for all to be accepted; who is not when its seed is over stays out. */
+/**
+ * The time for all nodes to get receipts. A node without one is locked out when its seed expires.
+ */
 const ACCEPTED_MS = 45_000
 
 const LOSSES = [0, 0, 0.01, 0.05, 0.1, 0.25]
@@ -106,7 +107,7 @@ const restart: Kind = (dice, nodes) => {
 
 const crash: Kind = (dice, nodes, gone) => {
   const index = dice.below(nodes)
-  // Half of them are to live, or there is nothing to agree on.
+  // At least half the nodes must survive, or convergence would mean little.
   if (gone.size + 1 > nodes / 2) return restart(dice, nodes, gone)
   gone.add(index)
   return {
@@ -215,7 +216,7 @@ const rollback: Kind = (dice, nodes) => {
     begin: (world) => world.kill(world.node(index)),
     end: (world) => {
       const node = world.node(index)
-      // Another fault may have switched it on since, and nobody changes the disk of one that runs.
+      // Another fault may have restarted the node, and a disk is only restored while it is off.
       world.kill(node)
       const { disk } = node.machine
       disk.boot = Math.max(0, disk.boot - 2)
@@ -240,7 +241,7 @@ const KINDS: readonly Kind[] = [
   rollback,
 ]
 
-/** All is well from now on, but for the nodes that are to be gone. */
+/** Repairs all faults, except for the nodes that stay down. */
 export function mend(world: World, plan: Plan): void {
   world.network.heal()
   world.network.options = { ...plan.network, loss: Math.min(plan.network.loss, 0.05) }

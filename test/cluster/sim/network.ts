@@ -1,17 +1,16 @@
-// A network of datagrams with every fault as a named option. Who may hear whom is decided when a
-// datagram is sent; when it arrives is drawn then too. Not here: time (world.ts) and when faults
-// begin and end (nemesis.ts).
+// A simulated datagram network in which every fault is a named option. Delivery and delay are
+// decided when a datagram is sent.
 import type { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 
 export interface NetworkOptions {
-  /** Share of datagrams lost, of each way. */
+  /** The share of datagrams lost in each direction. */
   readonly loss: number
   readonly delayLeastMs: number
-  /** Exponential beyond the least; reorders what is sent close together. */
+  /** The delay above the minimum is exponential, which reorders datagrams sent close together. */
   readonly delayMeanMs: number
   /** Share of datagrams that arrive twice. */
   readonly duplicates: number
-  /** Share of datagrams of which one bit is turned. */
+  /** The share of datagrams with one flipped bit. */
   readonly corruption: number
 }
 
@@ -23,15 +22,15 @@ export const QUIET: NetworkOptions = {
   corruption: 0,
 }
 
-/** Nothing waits in a network for longer. */
+/** The cap on a datagram's delay. */
 const DELAY_MOST_MS = 3000
 
 export class Network {
   options: NetworkOptions
   readonly #dice: Prng
-  /** Ways that are cut, as `from>to`. */
+  /** The blocked directions, as `from>to`. */
   readonly #cut = new Set<string>()
-  /** More loss for what some nodes receive or send. */
+  /** Extra loss per node, for incoming (`deaf`) and outgoing (`mute`) datagrams. */
   readonly deaf = new Map<number, number>()
   readonly mute = new Map<number, number>()
 
@@ -40,7 +39,7 @@ export class Network {
     this.#dice = dice
   }
 
-  /** Delays after which a datagram arrives, each with its bytes; none when it is lost. */
+  /** The delay and bytes of each copy of a datagram that arrives. Empty if it is lost. */
   ways(from: number, to: number, bytes: Uint8Array): { delayMs: number; bytes: Uint8Array }[] {
     if (this.#cut.has(`${from}>${to}`)) return []
     const { loss, duplicates, corruption } = this.options
@@ -64,7 +63,7 @@ export class Network {
     this.#cut.add(`${from}>${to}`)
   }
 
-  /** Two groups that do not hear each other. */
+  /** Partitions the two groups from each other. */
   split(a: readonly number[], b: readonly number[]): void {
     for (const one of a) {
       for (const other of b) {

@@ -1,5 +1,4 @@
-// A simulated machine as its world sees it. Not here: its keys and disk (cluster.ts), and what
-// happens to it (world.ts).
+// The runtime state of a simulated machine.
 import type { Gossip } from '../../../agent/src/cluster/gossip/core.ts'
 import type { Address } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -17,7 +16,7 @@ export interface SimNode {
   readonly clock: LocalClock
   /** Seconds that the machine's wall clock is off. */
   wallOffsetS: number
-  /** What came while the process stood still. */
+  /** The datagrams that arrived while the process was stalled. */
   inbox: { from: Address; bytes: Uint8Array }[]
   upSinceMs: number
   /** Counts starts, so that timers of ended processes do nothing. */
@@ -27,7 +26,7 @@ export interface SimNode {
   sentDatagrams: number
 }
 
-/** Switched off; its clock begins anywhere. */
+/** Creates a node that is switched off, with a random clock offset. */
 export function nodeOf(
   machine: Machine,
   address: Address,

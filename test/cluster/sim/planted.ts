@@ -1,6 +1,5 @@
-// Bugs on purpose: each takes a guard out of the core, and names the checker that must find it
-// within a few seeds. A checker that finds nothing here would find nothing there. Not here: the
-// checkers.
+// Deliberate bugs, which show that the checkers work. Each removes a guard from the gossip code,
+// and names the checker that must detect it within a few seeds.
 
 import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
@@ -15,11 +14,11 @@ export interface Planted {
   readonly name: string
   readonly found: string
   readonly options?: Partial<WorldOptions>
-  /** Puts the bug in; the answer takes it out. */
+  /** Installs the bug, and returns a function that removes it. */
   readonly plant: () => () => void
 }
 
-/** Puts another method in the place of one of a class. */
+/** Replaces a method of a class. */
 function replace<T extends object, K extends keyof T>(
   prototype: T,
   name: K,
@@ -112,7 +111,7 @@ export const PLANTED: readonly Planted[] = [
         'heard',
         () =>
           function (this: Broadcasts, statement) {
-            // Not all: news that never end, but do not explode.
+            // Requeue only one in four, so that broadcasts never end but do not grow without limit.
             if (heard++ % 4 === 0) this.add(statement)
           },
       )

@@ -1,15 +1,15 @@
-// Cores that all simulated processes share, in turns: whatever a process handles takes its time and
-// waits for what the process did before. So a machine that is short of time can be simulated, and
-// whom all others ask gets no more of it than they. Not here: what is handled (world.ts).
+// CPU cores that the simulated processes share round-robin, to model overload. Each input costs
+// time and queues behind the process's earlier work. A node that all others contact gets no larger
+// share than they do.
 import type { Suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 
 export interface ProcessorOptions {
   readonly cores: number
-  /** What a process takes to start, for a datagram, and for a timer that is due. */
+  /** The CPU cost of starting, of a datagram and of a timer. */
   readonly startMs: number
   readonly datagramMs: number
   readonly wakeMs: number
-  /** What it takes besides for each use of cryptography. */
+  /** The extra CPU cost of each cryptographic operation. */
   readonly suiteMs?: Readonly<Partial<Record<keyof Suite, number>>>
 }
 
@@ -23,9 +23,9 @@ interface Line {
   isRunning: boolean
 }
 
-/** A process that has run so long lets others run. */
+/** The time slice. */
 const TURN_MS = 3
-/** A socket holds no more datagrams that wait to be read. */
+/** The capacity of a socket's receive queue, in datagrams. */
 const WAITING_MOST = 2000
 
 export class Processor {
@@ -33,9 +33,9 @@ export class Processor {
   readonly #suiteMs: NonNullable<ProcessorOptions['suiteMs']>
   #idle: number
   readonly #lines = new Map<object, Line>()
-  /** Lines whose process waits for a core, the first in turn first. */
+  /** The run queue: the processes that wait for a core, in order. */
   readonly #ready: Line[] = []
-  /** What the action that runs has taken besides. */
+  /** The extra cost that the running action has accumulated. */
   #moreMs = 0
 
   constructor(options: ProcessorOptions, after: (delayMs: number, action: () => void) => void) {
@@ -44,12 +44,12 @@ export class Processor {
     this.#after = after
   }
 
-  /** Whether a datagram for the process is lost, as it has too much to do. */
+  /** Whether the process's queue is full, so that a datagram for it is dropped. */
   isFull(process: object): boolean {
     return (this.#lines.get(process)?.waiting.length ?? 0) >= WAITING_MOST
   }
 
-  /** Does an action once the process had so much time for it. */
+  /** Runs an action once the process has had `costMs` of CPU time for it. */
   work(process: object, costMs: number, action: () => void): void {
     const line = this.#lines.get(process) ?? { waiting: [], isRunning: false }
     this.#lines.set(process, line)
@@ -59,7 +59,7 @@ export class Processor {
     this.#next()
   }
 
-  /** The same, and each use takes its time of the process whose action runs. */
+  /** Wraps a suite, so that each operation is charged to the running process. */
   charging(suite: Suite): Suite {
     const slow = Object.entries(this.#suiteMs).map(([name, costMs]) => {
       const original = suite[name as keyof Suite] as (...given: unknown[]) => unknown

@@ -1,5 +1,5 @@
-// The order of all that happens, a heap by time, then by entry; and the clock of a process, whose
-// timers are entries of it.
+// The simulator's event queue, a heap ordered by time and then by insertion, and process clocks
+// whose timers use it.
 import type { Clock } from '../../../agent/src/shared/sys/clock.ts'
 
 interface Entry {
@@ -12,7 +12,7 @@ export class Queue {
   readonly #heap: Entry[] = []
   #order = 0
 
-  /** Does all that is due until then, in order; `clock` shows the time of each. */
+  /** Runs all events up to `untilMs` in order, setting `clock` to the time of each. */
   run(untilMs: number, clock: { nowMs: number }): void {
     for (;;) {
       const nextMs = this.#heap[0]?.atMs

@@ -1,6 +1,5 @@
-// Goal: a cluster of more members than whole nodes have room for is as quick as the goals want, and
-// as quiet. Method: members that share a table; NODES says how many, a thousand and ten thousand in
-// the campaigns.
+// Goal: a cluster too large to simulate with full nodes meets the latency and traffic goals.
+// Method: NODES members that share one table, 1,000 and 10,000 in the campaigns.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { seed } from '../../seed.ts'

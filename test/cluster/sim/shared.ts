@@ -1,7 +1,7 @@
-// News and deaths among more members than there is room for as whole nodes, each of which holds all
-// others: here one table serves all, and a node has its own view of one member alone. Rumours,
-// probes and accusations are the product's; each node is among those that it asks. Not here:
-// joining, repair and papers (large.ts).
+// Simulates updates and deaths in clusters too large for a member table per node. All nodes share
+// one table, and each has a private view of just one member. Broadcasts, probes and suspicions use
+// the real code, though a node may pick itself as a target. There are no joins, anti-entropy or
+// credentials.
 
 import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
@@ -37,14 +37,14 @@ import { HEADERS_BYTES, START_S } from './world.ts'
 
 export type Shared = Omit<Large, 'joinedMs' | 'halfKilledMs'>
 
-/** All have probed enough to know how long answers take. */
+/** The time for all nodes to measure round trips. */
 const SETTLING_MS = 20_000
 const IDLE_MS = 20_000
 const STEP_MS = 10
 const LIMIT_MS = 60_000
 const SEALING_BYTES = DATAGRAM_MAX_BYTES - PLAIN_MAX_BYTES.pair + HEADERS_BYTES
 
-/** The one table, but for a member that this node has a view of its own of. */
+/** The shared table, with this node's private copy of one member. */
 class View extends MemberTable {
   readonly #table: MemberTable
   readonly #self: NodeId
@@ -56,7 +56,7 @@ class View extends MemberTable {
     this.#table = table
   }
 
-  /** From now on what others hold of this one is theirs. */
+  /** Makes a private copy of this member, so that other nodes' changes do not affect it. */
   watch({ id }: Member): void {
     const held = this.#table.get(id) as Member
     this.#own = { ...held, isSelf: id === this.#self }
@@ -100,7 +100,7 @@ interface Peer {
   isGone: boolean
 }
 
-/** What `runLarge` tells of whole nodes, of as many as one likes. */
+/** Takes the measurements of `runLarge` for any number of nodes. */
 export function runShared({ seed, nodes, changes, crashes }: LargeTrial): Shared {
   const table = new SharedTable(nodes, seed)
   table.run(SETTLING_MS)
@@ -127,7 +127,7 @@ export function runShared({ seed, nodes, changes, crashes }: LargeTrial): Shared
 
 class SharedTable {
   sentBytes = 0
-  /** Living members that were accused: here they cannot answer. */
+  /** Counts accusations of live members, which cannot refute in this simulation. */
   falseDeaths = 0
   readonly #dice: Prng
   readonly #queue = new Queue()
@@ -143,7 +143,7 @@ class SharedTable {
     this.#network = new Network(QUIET, new Prng(this.#dice.next()))
     const cluster = makeCluster(nodes, seed, simSuite, START_S)
     this.#clusterId = cluster.clusterId
-    // Of nobody who is in it.
+    // An empty id, so that no member is the table's own node.
     this.#table = new MemberTable('', simSuite)
     this.#peers = cluster.machines.map((machine) => this.#peer(machine))
     this.#byId = new Map(this.#peers.map((peer) => [peer.self.id, peer]))
@@ -154,7 +154,7 @@ class SharedTable {
     this.#queue.run(this.#moment.nowMs + ms, this.#moment)
   }
 
-  /** One tells something new of itself; milliseconds until all know. */
+  /** Updates one node's record. Returns the milliseconds until all nodes have it. */
   change(role: string): number {
     const { subject, others } = this.#draw()
     subject.self.setParticulars({ ...subject.self.particulars, roles: [role] })
@@ -166,7 +166,7 @@ class SharedTable {
     return tookMs
   }
 
-  /** One is gone; milliseconds until all hold it dead. */
+  /** Kills one node. Returns the milliseconds until all nodes list it as dead. */
   crash(): number {
     const { subject, others } = this.#draw()
     subject.isGone = true
@@ -176,7 +176,7 @@ class SharedTable {
     return tookMs
   }
 
-  /** Somebody whom all others have a view of their own of. */
+  /** Picks a random subject, and gives every other node a private view of it. */
   #draw(): { readonly subject: Peer; readonly others: readonly Peer[] } {
     const living = this.#peers.filter(({ isGone }) => !isGone)
     const [subject] = this.#dice.pick(living, 1)
@@ -189,7 +189,7 @@ class SharedTable {
   #passUntil(isDone: () => boolean): number {
     const startMs = this.#moment.nowMs
     while (!isDone()) {
-      // There is no repair here: what has missed somebody stays unknown.
+      // Without anti-entropy, a node that misses a broadcast never catches up.
       if (this.#moment.nowMs - startMs > LIMIT_MS) return Number.POSITIVE_INFINITY
       this.run(STEP_MS)
     }
@@ -237,7 +237,7 @@ class SharedTable {
     const admission = { dateS: START_S, isMember: () => true }
     const graves = new Tombstones(runtime, suspicions, options, () => START_S)
     const parts = { runtime, signer, self, roster: view, admission, rumours, suspicions, graves }
-    // Accusations of who is gone need no more of it: nobody answers them.
+    // These parts are enough for accusations of dead nodes, which are never refuted.
     const intake = new StatementMerger(parts as unknown as MergerParts)
     const peer: Peer = {
       self,
@@ -254,7 +254,7 @@ class SharedTable {
     return peer
   }
 
-  /** Whatever happens to a node, and then when it is to be woken. */
+  /** Runs an action on a node, and then schedules its next wakeup. */
   #do(peer: Peer, action: () => void): void {
     if (peer.isGone) return
     const { nowMs } = this.#moment
@@ -304,7 +304,7 @@ class SharedTable {
   }
 }
 
-/** As whole nodes do with a record that is newer. */
+/** Merges and rebroadcasts a newer record, as a full node does. */
 function learn(view: View, rumours: Broadcasts, record: RecordStatement, from: NodeId): void {
   const held = view.get(record.body.nodeId)
   if (held === undefined || compareRecords(record, held.record) <= 0) return
@@ -313,7 +313,7 @@ function learn(view: View, rumours: Broadcasts, record: RecordStatement, from: N
 }
 
 function ignored(): void {
-  // Nobody waits for it.
+  // Intentionally empty.
 }
 
 const NONE = new Uint8Array(0)

@@ -1,7 +1,6 @@
-// Goal: under any mix of faults the members agree in the end, nobody well is held dead, tables only
-// grow newer, traffic stays bounded; and the checkers that say so are not blind. Method: seeds,
-// each a cluster of its own under faults of its own. COUNT seeds from SEED on, TICKS of 100 ms
-// each.
+// Goal: under any mix of faults the members converge, no healthy node is declared dead, records
+// never regress, traffic stays bounded, and the checkers detect planted bugs. Method: COUNT seeds
+// from SEED on, each with its own cluster and faults, for TICKS of 100 ms.
 import assert from 'node:assert/strict'
 import { runSeeds } from '../../allcores.ts'
 import { isCampaign, suite } from '../../harness.ts'
@@ -34,7 +33,7 @@ test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
     failures: failures.length,
   })
   assert.equal(failures.length, 0, failures.slice(0, 3).join('\n'))
-  // A simulation without faults and traffic keeps every promise too.
+  // A run without faults or traffic would pass trivially.
   assert.ok(outcomes.some(({ faults }) => faults > 0))
   assert.ok(outcomes.every(({ datagrams }) => datagrams > 0))
 })

@@ -1,6 +1,5 @@
-// Cryptography of the simulator: keyed sums instead of ciphers, so that thousands of seeds run in
-// minutes. It refuses what the real one refuses, but hides nothing and withstands nobody. Not here:
-// the real one (cluster/protocol/crypto/suite.ts).
+// Fake cryptography for the simulator: keyed checksums instead of ciphers, so that thousands of
+// seeds run in minutes. It rejects what the real suite rejects, but provides no security.
 import type { Suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 
 type Bytes = Uint8Array<ArrayBuffer>
@@ -31,10 +30,10 @@ function sum(length: number, label: number, ...inputs: readonly Uint8Array[]): B
 const SEAL_BYTES = 16
 const NONE = new Uint8Array(0)
 
-/** The public half of a secret: both halves are known to whoever simulates. */
+/** The fake public key of a secret. The simulator knows both. */
 export function publicHalf(secret: Uint8Array): Bytes {
   const key = sum(32, 1, secret)
-  // Below the prime and of no small order for sure, as the decoder looks for.
+  // Make the key canonical and not of small order, so that the decoder accepts it.
   key[31] = (key[31] as number) & 0x3f
   key[1] = 0x5a
   return key
@@ -72,7 +71,7 @@ export const simSuite: Suite = {
   digest: (bytes) => sum(32, 7, bytes, NONE),
 }
 
-/** The same, and says when a key seals two texts under one nonce. */
+/** Wraps a suite, and calls `onTwice` when a nonce is reused with a key. */
 export function watched(suite: Suite, onTwice: () => void): Suite {
   const used = new Set<string>()
   return {

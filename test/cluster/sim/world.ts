@@ -1,6 +1,5 @@
-// A cluster of simulated machines: the very core of the agent under a network, clocks, disks and
-// processes that fail on demand. One queue orders everything; the same seed gives the same run. Not
-// here: which faults come when (nemesis.ts), and what must hold (checkers.ts).
+// Simulates a cluster that runs the real gossip state machine. The network, clocks, disks and
+// processes fail on demand. One queue orders all events, so the same seed gives the same run.
 import { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 import type { Effect, GossipEvent, Input } from '../../../agent/src/cluster/gossip/state/types.ts'
 import type { Suite } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
@@ -18,19 +17,19 @@ export interface WorldOptions {
   readonly nodes: number
   readonly network?: NetworkOptions
   readonly suite?: Suite
-  /** Salts that a restart does not draw anew: a planted bug. */
+  /** A planted bug: a restarted process reuses its salt. */
   readonly keepsSalts?: boolean
-  /** What disks do not sync: a planted bug. */
+  /** A planted bug: disks skip these syncs. */
   readonly unsynced?: Unsynced
-  /** Timers before datagrams when a process goes on, as a driver that does not wait one turn. */
+  /** After a stall, run timers before reading datagrams, as a naive driver would. */
   readonly isTimersFirst?: boolean
   /** A network that carries no beacons: everybody has the first node's address as a hint. */
   readonly hasNoBeacons?: boolean
-  /** How long the dead are remembered, if not a day. */
+  /** How long dead members are remembered. The default is one day. */
   readonly deadRememberedMs?: number
-  /** Of a large cluster there are too many to remember all. */
+  /** Disables the check for nonce reuse, which takes too much memory in a large cluster. */
   readonly forgetsNonces?: boolean
-  /** Cores that all nodes share; without it nothing takes time. */
+  /** Cores that all nodes share. Without this option, processing takes no time. */
   readonly processor?: ProcessorOptions
 }
 
@@ -42,7 +41,7 @@ export interface Observed {
 
 /** UDP and IPv4. */
 export const HEADERS_BYTES = 28
-/** The default receive buffer of Linux holds about so many small datagrams. */
+/** About as many small datagrams as the default receive buffer of Linux holds. */
 const INBOX_MOST = 256
 export const START_S = 1_800_000_000
 
@@ -53,7 +52,7 @@ export class World {
   readonly cluster: Cluster
   readonly observed: Observed[] = []
   nowMs = 0
-  /** Faults that go on, and when the last one began or ended. */
+  /** The number of active faults, and when one last began or ended. */
   faults = 0
   faultMs = 0
   nonceUsedTwice: string | undefined
@@ -63,7 +62,7 @@ export class World {
   readonly #suite: Suite
   readonly #byAddress = new Map<string, SimNode>()
   readonly #processor: Processor | undefined
-  /** Lives whose timer is due and waits for a core. */
+  /** The nodes whose due timer waits for a core, each with the `life` of its process. */
   readonly #waking = new Map<SimNode, number>()
   #laterS = 0
   #trace = 0x811c9dc5
@@ -80,17 +79,17 @@ export class World {
     this.nodes = this.cluster.machines.map((machine, index) => this.#node(machine, index))
   }
 
-  /** A number that two runs of one seed share. */
+  /** A hash of the run, equal for two runs of one seed. */
   get trace(): number {
     return this.#trace >>> 0
   }
 
-  /** Seconds since 1970, as a clock that is right tells them. */
+  /** The true time, in seconds since 1970. */
   get dateS(): number {
     return START_S + this.#laterS + Math.floor(this.nowMs / 1000)
   }
 
-  /** By all calendars much time passes, in which nothing else happens. */
+  /** Advances all wall clocks without running any events. */
   passWeeks(weeks: number): void {
     this.#laterS += weeks * 7 * 86_400
   }
@@ -132,13 +131,13 @@ export class World {
     this.#handle(node, { kind: 'start' })
   }
 
-  /** The process is gone, and what it had not written yet. */
+  /** Kills the process, losing any state that it has not written. */
   kill(node: SimNode): void {
     node.gossip = undefined
     node.life++
   }
 
-  /** As it writes what it remembers. What was not synced is lost too. */
+  /** Cuts the power while the node writes its state. Unsynced data is lost. */
   cutPower(node: SimNode): void {
     const { files } = node.machine
     files.failWithinWrite(this.dice)
@@ -147,7 +146,7 @@ export class World {
     files.cutPower(this.dice)
   }
 
-  /** Says good-bye and ends half a second later. */
+  /** The node announces that it is leaving, and exits half a second later. */
   leave(node: SimNode): void {
     this.#handle(node, { kind: 'leave' })
     const { life } = node
@@ -173,12 +172,12 @@ export class World {
     this.#tellLinks(node)
   }
 
-  /** A laptop that is closed: its clock stands still, and what comes meanwhile is lost. */
+  /** Suspends the machine: its monotonic clock stops, and incoming datagrams are lost. */
   suspend(node: SimNode): void {
     node.clock.stop(this.nowMs)
   }
 
-  /** Goes on where it was, as if no time had passed but by the calendar. */
+  /** Resumes the machine. Only its wall clock shows that time has passed. */
   resume(node: SimNode): void {
     if (!node.clock.isStopped) return
     node.clock.goOn(this.nowMs)
@@ -187,11 +186,11 @@ export class World {
     this.#tellLinks(node)
   }
 
-  /** The machine has another address from now on, unless that is another's. */
+  /** Changes the machine's address, unless the new one is in use. */
   move(node: SimNode, address: Address): void {
     if (this.#byAddress.has(addressKey(address))) return
-    // Who sleeps finds nobody who moves meanwhile but by beacons, nor do two that have both moved
-    // while the one is off that all know.
+    // Without beacons, skip moves that could split the cluster for good: while a node is suspended,
+    // or while the shared hint is down.
     const isAnyAsleep = this.nodes.some(({ clock }) => clock.isStopped)
     const isAlone = isAnyAsleep || this.node(0).gossip === undefined
     if (this.#options.hasNoBeacons === true && isAlone) return
@@ -215,7 +214,7 @@ export class World {
     this.faultMs = this.nowMs
   }
 
-  /** Another rate from now on, without a jump of the clock that never goes back. */
+  /** Sets the clock's rate and the wall clock's offset. The monotonic clock does not jump. */
   setClock(node: SimNode, rate: number, wallOffsetS: number): void {
     node.clock.setRate(rate, this.nowMs)
     node.wallOffsetS = wallOffsetS
@@ -226,19 +225,19 @@ export class World {
   input(node: SimNode, input: Input): void {
     if (node.gossip === undefined) return
     this.#handle(node, input)
-    // As the agent does before an operator has his answer.
+    // The agent also persists an operator's statements before it replies.
     if (input.kind === 'statements') this.cluster.memoryOf(node.machine)?.write()
   }
 
-  /** Puts a datagram on the wire as if it came from anywhere. */
+  /** Delivers a datagram with an arbitrary source address. */
   inject(from: Address, to: SimNode, bytes: Uint8Array): void {
     this.#arrive(to, to.life, from, bytes)
   }
 
-  /** Sees every datagram that is sent. */
+  /** Called for every datagram that is sent. */
   onSend: (from: SimNode, to: Address, bytes: Uint8Array) => void = () => undefined
 
-  /** Looks at every nonce of every key. */
+  /** Adds the check for nonce reuse. */
   #watched(plain: Suite): Suite {
     const suite = this.#processor?.charging(plain) ?? plain
     if (this.#options.forgetsNonces === true) return suite
@@ -295,7 +294,7 @@ export class World {
     }
   }
 
-  /** One beacon is one datagram however many hear it. */
+  /** A beacon counts as one datagram, however many nodes receive it. */
   #send(node: SimNode, to: Address, bytes: Uint8Array, group?: Address): void {
     const isCounted = group === undefined || to.host === firstOther(this.nodes, node)
     if (isCounted) {
@@ -313,7 +312,7 @@ export class World {
     }
   }
 
-  /** Now, or when the cores have got to it. */
+  /** Runs the action now, or queues it if CPU time is simulated. */
   #work(node: SimNode, costMs: number | undefined, action: () => void): void {
     if (this.#processor === undefined || costMs === undefined) return action()
     this.#processor.work(node, costMs, action)
@@ -338,19 +337,19 @@ export class World {
     const localMs = node.gossip?.wakeAtMs
     if (localMs === undefined) return
     const atMs = Math.max(node.clock.whenAt(localMs), this.nowMs)
-    // A timer that is due earlier is there already; it sets the next.
+    // An earlier timer is already set, and will schedule the next.
     if (node.timerAtMs <= atMs && node.timerAtMs >= this.nowMs) return
     node.timerAtMs = atMs
     const { life } = node
-    // A real timer is never early: rounding must not make it so. One that an earlier one has
-    // replaced is none any more.
+    // The margin keeps rounding from firing the timer early, which a real one never does. A timer
+    // that an earlier one has replaced does nothing.
     this.at(atMs + 0.001, () => {
       if (node.timerAtMs === atMs) this.#wake(node, life)
     })
   }
 
   #wake(node: SimNode, life: number): void {
-    // One timer of a process waits, however often it would be due.
+    // Queue at most one wakeup per process.
     if (this.#waking.get(node) === life) return
     this.#waking.set(node, life)
     this.#work(node, this.#options.processor?.wakeMs, () => {

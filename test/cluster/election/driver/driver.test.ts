@@ -1,6 +1,5 @@
-// Goal: nobody hears of a promise that a power cut could undo, and no person of a hand-over that
-// cannot be. Method: an agent's elections, on a disk that takes nothing at first; the members are
-// simulated.
+// Goal: no vote is sent before it is durable, and an impossible handover is refused. Method: the
+// agent's election driver with simulated members, on a disk that rejects writes at first.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -24,7 +23,7 @@ const test = suite('cluster/election/driver/driver')
 const place = mkdtempSync(join(tmpdir(), 'elections-'))
 test.after(() => rmSync(place, { recursive: true }))
 
-/** Those of the first member. */
+/** The election driver of the first member. */
 function electionsOn(stage: Stage, folder: string) {
   const { gossip } = stage.node(0)
   assert.ok(gossip)
@@ -50,7 +49,7 @@ test('what is promised is on disk before all are to hold it', () => {
   const folder = join(place, 'state')
   const stage = new Stage(1)
   const { elections, told, lines } = electionsOn(stage, folder)
-  // No folder can be made where a file is.
+  // A file in its place keeps the folder from being created.
   writeFileSync(folder, '')
   const statement = makeReset(hand(OPERATOR), [stage.node(0).id], NOW)
   elections.input({ kind: 'offered', statement, from: undefined })

@@ -1,5 +1,5 @@
-// Goal: nodes on one network find each other, and beacons are left out only where others speak for
-// them. Method: the beacons alone on a bench, and the addresses that a node names.
+// Goal: nodes on one network find each other, and a node skips beacons only if enough others send
+// them. Method: the beacon component alone, and the addresses that a node advertises.
 import assert from 'node:assert/strict'
 import { Beacons } from '../../../../agent/src/cluster/gossip/join/beacons.ts'
 import { StatementStore } from '../../../../agent/src/cluster/gossip/state/statement-store.ts'
@@ -27,7 +27,7 @@ class BeaconBench extends Bench {
     this.beacons.setLinks([{ name: 'eth0', beacons: [group] }], false)
   }
 
-  /** Beacons of ten minutes in which these are heard each second. */
+  /** The beacons sent in ten minutes while one arrives from each of `heard` every second. */
   sentWhile(...heard: readonly NodeId[]): number {
     this.pass(MINUTE_MS)
     this.sent = 0

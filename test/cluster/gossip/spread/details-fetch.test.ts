@@ -1,5 +1,5 @@
-// Goal: a member that gives its details slowly, or bit by bit, holds up nobody else for long.
-// Method: the part that fetches alone, with a clock of the test.
+// Goal: a member that serves its details slowly or in tiny pieces does not block other fetches for
+// long. Method: the fetcher alone, with a manual clock.
 import assert from 'node:assert/strict'
 import { DetailsFetcher } from '../../../../agent/src/cluster/gossip/spread/details-fetch.ts'
 import { ReplyBudget } from '../../../../agent/src/cluster/gossip/spread/reply-budget.ts'
@@ -15,10 +15,10 @@ const SIZE = 16_384
 const digestOf = (bytes: Uint8Array): string =>
   Buffer.from(simSuite.digest(bytes)).toString('hex', 0, 16)
 
-/** What the details of a machine are here. */
+/** A machine's details in these tests. */
 const blobOf = (index: number): Uint8Array => new Uint8Array(SIZE).fill(index)
 
-/** A node that knows two others, and how each of them answers. */
+/** A node with two peers whose replies the test controls. */
 class BlobBench extends Bench {
   readonly blobs: DetailsFetcher
   readonly come: string[] = []
@@ -30,7 +30,7 @@ class BlobBench extends Bench {
     for (const index of [1, 2]) this.blobs.noticed(this.member(index))
   }
 
-  /** Answers what was asked of a member by parts of so many bytes. */
+  /** Answers the requests to a member with chunks of at most `most` bytes. */
   answers(index: number, most = 1024): void {
     const member = this.member(index)
     for (const one of this.told.filter((asked) => asked.member === member)) {
@@ -43,7 +43,7 @@ class BlobBench extends Bench {
     }
   }
 
-  /** How long it takes until the details of the second are here, at most a minute. */
+  /** The time until the second peer's details are fetched, capped at a minute. */
   msUntilOther(bad: (ms: number) => void): number {
     for (let ms = 0; ms < 60_000; ms += 10) {
       if (this.come.includes(this.member(2).id)) return ms

@@ -1,6 +1,6 @@
-// Goal: what a node keeps of itself is whole after a kill or a full disk at any step, is for its
-// owner alone, and is never made anew in silence. Method: a disk that ends at its k-th call, half
-// of a write included; then the folder is opened as after a restart.
+// Goal: a node's identity survives a kill or a full disk at any step, is private, and is never
+// silently regenerated. Method: a disk that fails at its k-th call, possibly in mid-write. The
+// folder is then opened as after a restart.
 import assert from 'node:assert/strict'
 import {
   chmodSync,
@@ -37,7 +37,7 @@ const PAPERS = [operator, delegation, member('a').certificate]
 
 class Killed extends Error {}
 
-/** Ends at a call, counted from 1, after half of it if it writes; nothing works after it. */
+/** Fails permanently at call `atCall`, counted from 1. A write at that call is half done. */
 function dyingDisk(atCall: number): { readonly disk: Disk; readonly isDead: () => boolean } {
   let calls = 0
   const dies = () => {
@@ -65,7 +65,7 @@ function dyingDisk(atCall: number): { readonly disk: Disk; readonly isDead: () =
   return { disk: dying, isDead: () => calls >= atCall }
 }
 
-/** Calls `act` with a disk that ends at each call in turn, until it comes through. */
+/** Runs `act` with a disk that fails at each call in turn, until `act` succeeds. */
 function killedAtEach(
   prepare: (store: Store) => void,
   act: (store: Store) => void,

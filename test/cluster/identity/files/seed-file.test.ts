@@ -1,6 +1,5 @@
-// Goal: a seed says the same when it is read as when it was written, and a spoilt one is refused at
-// the very place, with a hint, before it is used and without showing what stands there. Method: a
-// whole seed, and one mistake at a time put into its lines.
+// Goal: a seed file round-trips. An invalid one is refused before use, with the location and a
+// hint, and without revealing its contents. Method: one error at a time is put into a valid file.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -79,7 +78,7 @@ const otherId = publicKeyOf(otherRoot)
 const foreignOperator = operatorBy({}, otherRoot, otherId)
 const foreign = delegationBy({}, foreignOperator, secret('operator'), otherId)
 
-/** A byte of a statement turned, so that its signature is no more. */
+/** Flips a byte of a statement, which invalidates its signature. */
 function turned(bytes: Uint8Array): string {
   const copy = new Uint8Array(bytes)
   copy[copy.length - 40] = (copy[copy.length - 40] ?? 0) ^ 1
@@ -87,7 +86,7 @@ function turned(bytes: Uint8Array): string {
 }
 
 const LINES = text.split('\n')
-/** The line of a name, counted from 1. */
+/** The line number of a key, from 1. */
 const lineOf = (name: string) => LINES.findIndex((line) => line.trim().startsWith(`${name}:`)) + 1
 
 const STRUCTURE: [what: string, spoil: (text: string) => string, said: RegExp, at: string][] = [
@@ -110,7 +109,7 @@ const STRUCTURE: [what: string, spoil: (text: string) => string, said: RegExp, a
   ['wifi as text', (all) => all.replace(/wifi:[^]*/, 'wifi: a'), /mapping/, `${lineOf('wifi')}:7`],
 ]
 
-/** The value of a name, another one, what is said, and the column where it differs from the usual. */
+/** A key, an invalid value, the expected message, and the column if it is not the usual one. */
 const VALUES: [name: string, value: string, said: RegExp, column?: number][] = [
   ['cluster', nodeIdOf(CLUSTER_ID).toUpperCase(), /not a key/],
   ['cluster', `ed25519:01${'00'.repeat(31)}`, /not a key/],
@@ -154,7 +153,7 @@ const VALUES: [name: string, value: string, said: RegExp, column?: number][] = [
   ['password', 'a'.repeat(65), /8 to 63/],
 ]
 
-/** Lists are written over several lines: the name's whole part is put on one. */
+/** Replaces a key's whole entry, which may be a list of several lines, with one line. */
 function withValue(name: string, value: string): string {
   const start = lineOf(name) - 1
   const indent = /^ */.exec(LINES[start] ?? '')?.[0] ?? ''
@@ -179,7 +178,7 @@ for (const [index, [name, value, said, column]] of VALUES.entries()) {
     assert.equal(error.code, 'SEED')
     assert.match(error.message, said)
     assert.ok(error.hint)
-    // What two parts say together is told at the second.
+    // A conflict between two fields is reported at the second.
     const told = /^(?:rotations|operator|delegation|expect)\b/.exec(error.message)?.[0] ?? name
     const where = error.where as { line: number; column: number }
     if (told === 'rotations' && name !== told) {

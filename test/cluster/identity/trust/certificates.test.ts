@@ -1,6 +1,6 @@
-// Goal: who has a seed signs any number of certificates for any node, and by none of them does he
-// bar it or make members hold different papers. Method: certificates of one body and many
-// signatures, in shuffled orders by a fixed seed. Not here: who signs them (chains.test.ts).
+// Goal: a seed's holder can sign any number of certificates for a node, but cannot lock it out or
+// make members store different ones. Method: competing certificates for one node, shuffled with a
+// fixed seed.
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { makeCertificate, makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
@@ -30,14 +30,14 @@ import { a, b, base, bookWithA, c, digests, onNode } from '../members.ts'
 const test = suite('cluster/identity/trust/certificates')
 
 const node = member('node')
-/** Of this operator, and all of them over. */
+/** Expired seeds of the cluster's operator. */
 const over = Array.from({ length: 8 }, (_, index) =>
   delegationBy({ name: `over ${index}`, notBefore: NOW - 9 * DAY, notAfter: NOW - 2 * DAY }),
 )
 
 /**
- * Certificates of the node by one seed, other signatures under one body. The holder of a seed has
- * a signature for every nonce he likes; here the right to coordinate is what tells two apart.
+ * Two certificates for the node from one seed. An attacker could vary the signature's nonce. Here
+ * they differ in the right to coordinate.
  */
 function pairOf(by = delegation): [CertificateStatement, CertificateStatement] {
   const of = (mayCoordinate: boolean) =>
@@ -150,7 +150,7 @@ test('what a node has held is taken from its disk though a lower certificate lie
   assert.equal(book.certificateOf(node.id)?.digest, high.digest)
 })
 
-/** Two of each seed for one node, receipts for several of them, and acceptors that fall. */
+/** Two certificates per seed for one node, receipts for several, and revocations of acceptors. */
 const STORY: readonly AdmissionStatement[] = (() => {
   const delegations = Array.from({ length: 3 }, (_, index) =>
     delegationBy({ name: `good ${index}` }),
@@ -177,7 +177,7 @@ const STORY: readonly AdmissionStatement[] = (() => {
   ]
 })()
 
-/** As gossip does: what was not taken comes again until nothing changes. */
+/** Like gossip, offers rejected statements again until nothing changes. */
 function settled(order: readonly AdmissionStatement[]): AdmissionStatement[] {
   const book = bookOf('watcher', [...base, a.certificate])
   assert.ok(book.judge(a.id, NOW))
@@ -203,7 +203,7 @@ test('the same certificates leave the same ones in every order', () => {
 
 test('a book that is read again holds the same, in whatever order it lies on the disk', () => {
   const kept = settled(STORY)
-  // Nobody on this machine was looked at but itself.
+  // This node has checked no validity period but its own.
   inAnyOrder(kept, (order) => assert.deepEqual(held(bookOf('a', order)), digests(kept)))
 })
 

@@ -1,5 +1,5 @@
-// Goal: a paper is held only if whoever had to sign it did, up to the cluster id. Method: one paper
-// at a time that lacks one thing, to a book that has all that it rests on.
+// Goal: a statement is stored only if its signatures chain to the cluster id. Method: statements
+// with one defect each are added to a trust store that has all their dependencies.
 import assert from 'node:assert/strict'
 import {
   makeCertificate,
@@ -43,11 +43,11 @@ const otherId = publicKeyOf(other)
 const node = member('node')
 const friend = member('friend')
 const bounded = delegationBy({ mayCoordinate: false })
-/** Canonical and on the curve, with a part of small order: the base point turned by half. */
+/** Canonical and on the curve, but of mixed order: the base point plus the point of order 2. */
 const mixed = new Uint8Array(Buffer.from(`95${'99'.repeat(31)}`, 'hex'))
 const base = [operator, delegation, bounded, node.certificate, friend.certificate]
 
-/** The same with the lowest bit of a byte of the body turned; it still decodes. */
+/** Flips the lowest bit of one body byte. The statement still decodes. */
 function turned(statement: AdmissionStatement, at: number): AdmissionStatement {
   return withBytes(statement, at, [(statement.bytes[3 + at] ?? 0) ^ 1])
 }
@@ -236,7 +236,7 @@ test('an operator makes 1024 seeds at most, and leaves room for those of others'
     return book.add(delegationBy({ name: `seed ${index}` })).kind
   })
   assert.equal(kinds.indexOf('refused'), 1024)
-  // Another paper of the same key brings no room.
+  // A second certificate for the same operator key does not raise the limit.
   const again = operatorBy({ name: 'again' })
   assert.equal(book.add(again).kind, 'new')
   assert.equal(book.add(delegationBy({ name: 'more' }, again)).kind, 'refused')

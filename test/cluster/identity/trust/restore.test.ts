@@ -1,6 +1,5 @@
-// Goal: who was a member is one after a restart, whatever has become of the dates since. Method:
-// statements as they lie on the disk of one node. Not here: how they get there
-// (test/cluster/identity/files/node-store.test.ts).
+// Goal: members are still members after a restart, even if their seeds have expired. Method: a
+// trust store is built from the statements on one node's disk.
 import assert from 'node:assert/strict'
 import { suite } from '../../../harness.ts'
 import { bookOf, receiptBy } from '../cluster.ts'

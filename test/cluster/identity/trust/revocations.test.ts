@@ -1,5 +1,5 @@
-// Goal: who was taken back is out for good, and only what should go goes with it, whatever is heard
-// first. Method: a small cluster of known keys. Not here: who may take back whom (chains.test.ts).
+// Goal: a revocation is permanent and removes exactly the right nodes, in any arrival order.
+// Method: a small cluster with known keys.
 import assert from 'node:assert/strict'
 import { publicKeyOf } from '../../../../agent/src/cluster/identity/keys.ts'
 import { suite } from '../../../harness.ts'

@@ -1,6 +1,5 @@
-// Goal: who is a member follows from the papers alone, in whatever order they come. Method: small
-// clusters of known keys; shuffles by a fixed seed. Not here: papers that lack a signature
-// (chains.test.ts), and who is taken back (revocations.test.ts).
+// Goal: membership depends only on the statements, not on their order. Method: small clusters with
+// known keys, shuffled with a fixed seed.
 
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
@@ -96,7 +95,7 @@ test('a wrong year on what the root takes back takes a day from each seed, and n
     assert.equal(book.newestDate(), NOW + DAY)
     assert.ok(book.judge(node.id, NOW))
   }
-  // What operators and members have dated since is no bound.
+  // The cap moves with the dates that operators and members sign later.
   const book = bookOf('me', [...base, wrong, onNode(b, NOW + 3 * DAY)])
   assert.equal(book.newestDate(), NOW + 4 * DAY)
 })
@@ -282,7 +281,7 @@ test('of two hundred identities from one seed three have rights', () => {
 test('a node that has papers of two seeds takes a place of the one it was accepted by', () => {
   const one = delegationBy({ mostJoins: 1, name: 'one' })
   const [x, y] = [member('x', one), member('y', one)]
-  // The certificate of the lowest digest is preferred among those that nobody has looked at.
+  // Among unchecked certificates, the lowest digest is preferred.
   const delegations = Array.from({ length: 64 }, (_, index) =>
     delegationBy({ name: `other ${index}` }),
   )
@@ -332,7 +331,7 @@ test('roles are those of the delegation; none there means all', () => {
   assert.equal(book.rolesOf(a.id), undefined)
 })
 
-/** Everything that happens to a cluster, with its newest words in conflict. */
+/** A cluster's whole history, ending in conflicting statements. */
 const STORY: readonly AdmissionStatement[] = (() => {
   const nodes = Array.from({ length: 6 }, (_, index) => member(`story ${index}`, three))
   const other = delegationBy({ name: 'spare' })
@@ -357,7 +356,7 @@ const STORY: readonly AdmissionStatement[] = (() => {
   ]
 })()
 
-/** As gossip does: what was not taken comes again until nothing changes. */
+/** Like gossip, offers rejected statements again until nothing changes. */
 function settled(order: readonly AdmissionStatement[]): unknown {
   const book = bookOf('watcher', [...base, a.certificate])
   assert.ok(book.judge(a.id, NOW))

@@ -1,5 +1,5 @@
-// Goal: a counter counts once, in any order within the window, and never behind it. Method: cases,
-// and a set that remembers all, for what fast-check makes up.
+// Goal: a counter is accepted once, in any order within the window, and never behind it. Method: a
+// table of cases, and fast-check inputs compared with a model that remembers every counter.
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { ReplayWindow } from '../../../../agent/src/cluster/protocol/crypto/replay-window.ts'

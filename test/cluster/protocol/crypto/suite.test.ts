@@ -1,5 +1,5 @@
-// Goal: the cryptography is the one that the page names, and takes nothing that is not canonical.
-// Method: the vectors of the papers and RFCs; points of small order.
+// Goal: the primitives match the protocol reference and reject non-canonical input. Method:
+// published test vectors, and points of small order.
 import assert from 'node:assert/strict'
 import { Point } from '@noble/ed25519'
 import {
@@ -14,7 +14,7 @@ const test = suite('cluster/protocol/crypto/suite')
 
 const counting = (count: number) => Uint8Array.from({ length: count }, (_, index) => index)
 
-/** Of the SipHash paper, appendix A, and of the vectors that come with it: least byte first there. */
+/** From appendix A of the SipHash paper and its reference vectors, which are little-endian. */
 const SIPHASH: readonly (readonly [length: number, tag: string])[] = [
   [0, '726fdb47dd0e0e31'],
   [1, '74f839c593dc67fd'],
@@ -26,7 +26,7 @@ const SIPHASH: readonly (readonly [length: number, tag: string])[] = [
 for (const [length, tag] of SIPHASH) {
   test(`SipHash-2-4 of ${length} bytes is that of the paper`, () => {
     assert.equal(hexOf(cryptography.tag(counting(16), counting(length))), tag)
-    // In the midst of others.
+    // The same input inside a larger buffer.
     const bytes = Uint8Array.from([7, ...bytesOf(tag), 7, ...counting(length), 7, 7, 7])
     assert.ok(cryptography.isTagged(counting(16), bytes, 1, 10, 10 + length))
     for (let at = 1; at < 9; at++) {
@@ -82,7 +82,7 @@ test('a signature with S above the order of the group is refused', () => {
 })
 
 test('a key of small order signs nothing', () => {
-  // By such a key, R of order 1 and S of 0 satisfy the equation of any message that hashes well.
+  // With such a key, R = identity and S = 0 verify for any message with a suitable hash.
   const one = `01${'00'.repeat(31)}`
   const signature = bytesOf(one + '00'.repeat(32))
   for (let byte = 0; byte < 64; byte++) {

@@ -1,5 +1,5 @@
-// Goal: node ids and addresses have one spelling as text; nothing else is taken where texts come
-// from outside, and every spelling of the system becomes that one.
+// Goal: node ids and addresses have one canonical text form. Untrusted input must use it, and every
+// form that the operating system reports is normalised to it.
 import assert from 'node:assert/strict'
 import {
   addressKey,
@@ -16,7 +16,7 @@ import { ada, hexOf } from '../samples.ts'
 
 const test = suite('cluster/protocol/encoding/address')
 
-/** What the system may say, and the one name; undefined when it is no address. */
+/** A host as the system may report it, and its canonical form, or undefined if it is invalid. */
 const HOSTS: readonly (readonly [host: string, key: string | undefined])[] = [
   ['10.0.0.1', '10.0.0.1:4664'],
   ['0.0.0.0', '0.0.0.0:4664'],

@@ -1,5 +1,5 @@
-// Goal: a mistake of the program is no datagram: what has no spelling is not written, by none of
-// the codecs, whatever they are part of.
+// Goal: a bug never produces a malformed datagram: every codec throws on a value that it cannot
+// encode.
 import assert from 'node:assert/strict'
 import { address, ipv4 } from '../../../../agent/src/cluster/protocol/encoding/address.ts'
 import { Reader, Writer } from '../../../../agent/src/cluster/protocol/encoding/bytes.ts'
@@ -80,7 +80,7 @@ for (const [what, codec, value] of UNWRITABLE) {
   })
 }
 
-/** How many items a list of at most four asks for. */
+/** How many items a list codec with a limit of four tries to read. */
 function readsOf(bytes: readonly number[]): number {
   let reads = 0
   const counting = {
