@@ -173,7 +173,7 @@ function heldBy({ world, others }: Scene): unknown {
 }
 
 for (const [name, make] of Object.entries(STATEMENTS)) {
-  test(`nobody believes ${name}`, () => {
+  test(`no member accepts ${name}`, () => {
     const scene = settled()
     const before = heldBy(scene)
     const statement = make(scene)
@@ -190,7 +190,7 @@ for (const [name, make] of Object.entries(STATEMENTS)) {
 }
 
 for (const [name, make] of Object.entries(MESSAGES)) {
-  test(`nothing comes of who ${name}`, () => {
+  test(`nothing changes when a liar ${name}`, () => {
     const scene = settled()
     const before = heldBy(scene)
     const message = make(scene)
@@ -214,7 +214,7 @@ function judged(
   return effects.flatMap((effect) => (effect.kind === 'judged' ? effect.verdict.kind : []))
 }
 
-test('a member obeys a mandate from its coordinator alone', () => {
+test('a member accepts a quorum certificate only from its coordinator', () => {
   const scene = settled()
   const { liar, holder, others } = scene
   const good = holder.election?.mandates.of(ROLE)
@@ -224,7 +224,7 @@ test('a member obeys a mandate from its coordinator alone', () => {
   assert.deepEqual(judged(scene, member, good, holder.id), ['accepted'])
 })
 
-test('a member obeys no second coordinator in one term', () => {
+test('a member accepts no second coordinator in one term', () => {
   const scene = settled()
   const { liar, holder, others, term } = scene
   const good = holder.election?.mandates.of(ROLE)
@@ -237,7 +237,7 @@ test('a member obeys no second coordinator in one term', () => {
   assert.deepEqual(rival && judged(scene, holder, rival, liar.id), ['fenced'])
 })
 
-test('a member obeys nobody who may coordinate no more, whatever votes it has', () => {
+test('a member rejects a coordinator that is no longer eligible, despite its votes', () => {
   const scene = settled()
   const { world, liar, holder, others } = scene
   const body = { ...scene, role: ROLE, term: scene.term + 1, coordinator: liar.id }
@@ -251,7 +251,7 @@ test('a member obeys nobody who may coordinate no more, whatever votes it has', 
   assert.deepEqual([without(liar.id), without('nobody')], [['unproven'], ['accepted']])
 })
 
-test('a stranger is not heard', () => {
+test('messages from a non-member are ignored', () => {
   const scene = settled()
   const message = { type: 'resign', role: ROLE, term: scene.term, successor: [] } as const
   const stranger = `ed25519:${'ab'.repeat(32)}`
@@ -303,7 +303,7 @@ const PUSHES: Readonly<Record<string, (scene: Scene, at: number) => ElectionMess
 }
 
 for (const [name, make] of Object.entries(PUSHES)) {
-  test(`who tells without end ${name} drives no coordinator from term to term`, () => {
+  test(`repeated claims ${name} do not keep raising the term`, () => {
     const scene = settled()
     let elections = 0
     scene.world.onEvent = (_, { kind }) => {
@@ -350,7 +350,7 @@ const ASKS: Readonly<Record<string, (scene: Scene, at: number) => ElectionMessag
 }
 
 for (const [name, make] of Object.entries(ASKS)) {
-  test(`who ${name} keeps no role from others`, () => {
+  test(`a liar that ${name} cannot block an election`, () => {
     const scene = settled()
     scene.world.kill(scene.holder)
     flood(scene, 15_000, (at) => make(scene, at))
@@ -358,7 +358,7 @@ for (const [name, make] of Object.entries(ASKS)) {
   })
 }
 
-test('who asks for the sets of voters without end is answered twice a second', () => {
+test('a flood of requests for voter sets is answered twice a second', () => {
   const { world, liar, holder } = settled()
   const moment = world.momentOf(holder)
   const message = { type: 'voters-request', version: 0 } as const
@@ -372,7 +372,7 @@ test('who asks for the sets of voters without end is answered twice a second', (
   assert.equal(gifts.length, 2)
 })
 
-test('a voter that signs its votes falsely leaves no coordinator without a mandate', () => {
+test('badly signed votes do not leave a coordinator without a quorum certificate', () => {
   let elected = 0
   for (const at of [0, 1, 2, 3]) {
     const { world, holder, term } = settled()
@@ -393,7 +393,7 @@ test('a voter that signs its votes falsely leaves no coordinator without a manda
   assert.ok(elected > 0)
 })
 
-test('a voter that has agreed to voters whom nobody proposed is passed over', () => {
+test('a voter that reports consent to a set that nobody proposed is ignored', () => {
   const scene = settled()
   const { world, liar, holder } = scene
   const { proposal } = ownSet(scene, true)

@@ -7,7 +7,7 @@ import { ElectionWorld } from './world.ts'
 
 const test = suite('cluster/election/fencing')
 
-test('who has obeyed itself obeys the coordinator that it finds, in a term above both', () => {
+test('two merged one-node clusters accept one coordinator, in a term above both', () => {
   for (let seed = SEED; seed < SEED + 12; seed++) {
     const world = new ElectionWorld({ seed, nodes: 2 })
     world.network.split([0], [1])

@@ -135,7 +135,7 @@ test('of five nodes three may leave at once', () => {
   cluster.look()
 })
 
-test('of two nodes the one that votes hands that over when it leaves', () => {
+test('the only voter of two nodes hands over its seat when it leaves', () => {
   const cluster = new Cluster(SEED, 2)
   const [voter, other] = [true, false].map((votes) =>
     cluster.members.find((node) => cluster.isVoter(node) === votes),
@@ -146,7 +146,7 @@ test('of two nodes the one that votes hands that over when it leaves', () => {
   cluster.run(REPLACED_MS)
 })
 
-test('of two nodes the one that votes stops elections when it dies, until it is back', () => {
+test('elections stop while the only voter of two nodes is down', () => {
   const cluster = new Cluster(SEED, 2)
   const { world } = cluster
   const voter = cluster.members.find((node) => cluster.isVoter(node))

@@ -34,14 +34,14 @@ function joined() {
   return { world, comer, holder }
 }
 
-test('an id that was drawn to rank first takes no role from who has it', () => {
+test('an id chosen to rank first does not take a role from its holder', () => {
   const { world, comer, holder } = joined()
   world.onEvent = (node, { kind }) => assert.ok(kind !== 'elected' || node !== comer)
   world.run(30 * MINUTE_MS)
   assert.ok(world.holds(holder, ROLE))
 })
 
-test('an id that was drawn to rank first is behind those that have been there for longer', () => {
+test('an id chosen to rank first ranks below members with longer uptime', () => {
   const { world, comer, holder } = joined()
   world.run(world.nowMs + 20_000)
   world.kill(holder)

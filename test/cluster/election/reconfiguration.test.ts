@@ -10,7 +10,7 @@ import { CLUSTER, ElectionWorld, type SimVoter } from './world.ts'
 
 const test = suite('cluster/election/reconfiguration')
 
-test('a set is agreed to although one of its voters was revoked since', () => {
+test('a proposed set gets consent even if one of its voters has since been revoked', () => {
   const world = new ElectionWorld({ seed: 3, nodes: 5 })
   for (const node of world.nodes) world.start(node)
   world.run(20_000)
@@ -43,7 +43,7 @@ test('a set is agreed to although one of its voters was revoked since', () => {
   assert.deepEqual(voter.election?.electorate.agreed, [statement])
 })
 
-test('a voter that is new gives no vote in a term that those before it may have used', () => {
+test('a new voter does not vote in a term that earlier voters may have used', () => {
   const world = new ElectionWorld({ seed: 3, nodes: 3 })
   for (const node of world.nodes) world.start(node)
   world.run(20_000)
@@ -74,7 +74,7 @@ for (const [slowness, histories] of [
   [1, 2],
   [4, 1],
 ] as const) {
-  test(`where answers take ${slowness} times as long, machines that meet late begin ${histories} clusters`, () => {
+  test(`at slowness ${slowness}, machines that meet late form ${histories} clusters`, () => {
     const world = new ElectionWorld({ seed: 3, nodes: 4 })
     world.slowness = slowness
     const begun = new Set<string>()
@@ -92,7 +92,7 @@ test('a coordinator needs the new voters when they change while it asks the old 
   assert.deepEqual(runSeed(2765, 2000).violations, [])
 })
 
-test('machines that come and are gone at once leave who was there its roles', () => {
+test('nodes that join and die at once do not cost the first node its roles', () => {
   const world = new ElectionWorld({ seed: 3, nodes: 3 })
   const [first, ...others] = world.nodes
   assert.ok(first !== undefined)

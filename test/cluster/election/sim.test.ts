@@ -42,7 +42,7 @@ test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
 
 const HOURS = Math.ceil(COUNT / 32)
 
-test(`nobody acts by what it held before an hour of sleep, in ${HOURS} seeds`, async () => {
+test(`no node acts on a lease from before an hour of sleep, in ${HOURS} seeds`, async () => {
   const first = { seed: SEED, ticks: HOUR_TICKS }
   const { failures } = await runSeeds<ElectionBrief>(RUN, HOURS, first)
   assert.equal(failures.length, 0, failures.slice(0, 3).join('\n'))

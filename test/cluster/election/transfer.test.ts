@@ -20,7 +20,7 @@ function settled(count: number, delayMeanMs = QUIET.delayMeanMs) {
   return { world, nodes: [holder, second, third] as const }
 }
 
-test('a coordinator that is not well hands over as soon as another is, and not before', () => {
+test('an unhealthy coordinator hands over as soon as a healthy candidate exists', () => {
   const { world, nodes } = settled(5)
   const [best, holder, other] = nodes
   world.input(best, { kind: 'move', role: 'mesh', to: holder.id })
@@ -68,7 +68,7 @@ test('the preferred member is elected first, whatever its rank', () => {
   assert.ok(world.holds(preferred, 'mesh'))
 })
 
-test('who is named takes a role at once, also when others vote than before', () => {
+test('a named successor takes the role at once, even after a voter change', () => {
   for (const seed of [1, 3, 9]) {
     const world = new ElectionWorld({ seed, nodes: 5, network: QUIET })
     for (const node of world.nodes) world.start(node)
@@ -100,7 +100,7 @@ function setAble(world: ElectionWorld, able: readonly SimVoter[]): void {
   }
 }
 
-test('a coordinator that cannot do its role for long leaves it to who can', () => {
+test('a coordinator that stays unable to run its role yields to an able node', () => {
   const { world, nodes } = settled(5)
   const [holder, , able] = nodes
   setAble(world, [able])
@@ -123,7 +123,7 @@ function toldLate(world: ElectionWorld): number {
   return world.nodes.reduce((sum, { told }, at) => sum + told - (before[at] ?? 0), 0)
 }
 
-test('a role that nobody can do costs hardly a message, and has a coordinator once one can', () => {
+test('a role that no node can run costs few messages, and is filled once one can', () => {
   const [without, world] = [[], [{ name: 'mesh', isStateful: false, isReady: false }]].map(
     (roles) => new ElectionWorld({ seed: 3, nodes: 12, network: QUIET, roles }),
   )
@@ -138,7 +138,7 @@ test('a role that nobody can do costs hardly a message, and has a coordinator on
   assert.ok(world.holds(able, 'mesh'))
 })
 
-test('who lost a role that it could not do keeps it when it is elected later', () => {
+test('a node that lost a role while unable keeps it when it is elected again', () => {
   const { world, nodes } = settled(5)
   const [holder, second, able] = nodes
   setAble(world, [second, able])
@@ -154,7 +154,7 @@ test('who lost a role that it could not do keeps it when it is elected later', (
   assert.ok(world.holds(holder, 'mesh'))
 })
 
-test('votes of before an operator named other voters elect nobody after, whenever that is', () => {
+test('votes cast before a voter reset elect nobody after it, whatever the timing', () => {
   for (let laterMs = 2800; laterMs < 5000; laterMs += 25) {
     // Votes take a while.
     const { world, nodes } = settled(5, 150)
@@ -176,7 +176,7 @@ test('votes of before an operator named other voters elect nobody after, wheneve
   }
 })
 
-test('a role that nobody can do does not go round, and is there once somebody can', () => {
+test('a role that no node can run does not circulate, and is filled once one can', () => {
   const { world, nodes } = settled(5)
   let changes = 0
   world.onEvent = (_, event) => {
@@ -190,7 +190,7 @@ test('a role that nobody can do does not go round, and is there once somebody ca
   assert.ok(world.holds(nodes[1], 'mesh'))
 })
 
-test('who is alone keeps a role that it cannot do', () => {
+test('a lone node keeps a role that it cannot run', () => {
   const world = new ElectionWorld({ seed: 3, nodes: 1 })
   const [node] = world.nodes
   assert.ok(node !== undefined)
@@ -201,7 +201,7 @@ test('who is alone keeps a role that it cannot do', () => {
   assert.ok(world.holds(node, 'mesh'))
 })
 
-test('the better one that cannot do a role is offered it once, not each time it is looked at', () => {
+test('a better candidate that cannot run a role is offered it only once', () => {
   const { world, nodes } = settled(3)
   const [holder, better] = nodes
   const peers = world.nodes.map(({ id }) => ({
@@ -223,7 +223,7 @@ test('the better one that cannot do a role is offered it once, not each time it 
   assert.equal(elections, 1)
 })
 
-test('who follows a coordinator that died says so, and the first that there was none', () => {
+test('the election reason is vacant at first, and lost after a coordinator dies', () => {
   const world = new ElectionWorld({ seed: 3, nodes: 5 })
   const reasons: string[] = []
   world.onEvent = (_, event) => {
@@ -239,7 +239,7 @@ test('who follows a coordinator that died says so, and the first that there was 
   assert.deepEqual(reasons, ['vacant', 'lost'])
 })
 
-test('who wanted another coordinator renews the lease of the one that was elected', () => {
+test("a voter that voted for another candidate renews the winner's lease", () => {
   const { world, nodes } = settled(3)
   const [holder, voter, other] = nodes
   const term = holder.election?.mandates.of('mesh')?.body.term
@@ -258,7 +258,7 @@ test('who wanted another coordinator renews the lease of the one that was electe
 })
 
 for (const afterMs of [200, 450, 700]) {
-  test(`coordinators that begin ${afterMs} ms apart come to renew at one instant`, () => {
+  test(`coordinators that start ${afterMs} ms apart synchronise their renewals`, () => {
     const { world, nodes } = settled(5)
     const holderOf = (role: string) => world.nodes.find((node) => world.holds(node, role))
     const to = world.nodes.find((node) => ['mesh', 'slurm'].every((r) => holderOf(r) !== node))

@@ -105,7 +105,7 @@ for (const by of ['sshd', 'the line of the key']) {
   }
 }
 
-test('without these bounds he would have had each of them', async () => {
+test('without these restrictions a member gets each of those features', async () => {
   for (const [what, act] of BOTH) {
     const client = await connectAs(member, guarded.get('nobody') as TestGate)
     assert.ok(await act(client), what)
@@ -124,7 +124,7 @@ const COMMANDS: readonly [string, () => string][] = [
 ]
 
 for (const [what, command] of COMMANDS) {
-  test(`of ${what} that a member sends nothing is run`, async () => {
+  test(`nothing runs when a member sends ${what}`, async () => {
     const client = await connectAs(member, guarded.get('sshd') as TestGate)
     const channel = await asked<ClientChannel>((done) => client.exec(command(), done))
     await said(channel)
@@ -141,7 +141,7 @@ test('a member gets no files by sftp', async () => {
   client.end()
 })
 
-test('what a member puts into the environment does not reach the relay', async () => {
+test("a member's environment variables do not reach the relay", async () => {
   const client = await connectAs(member, guarded.get('sshd') as TestGate)
   const env = { PERL5OPT: `-Mwarnings;system("touch\\t${pwned}")`, ENV: pwned, BASH_ENV: pwned }
   await said(await asked((done) => client.exec('gate', { env }, done)))
@@ -161,18 +161,18 @@ test('a member has one session on a connection', async () => {
 
 const soon = (config: string): string => config.replace(/^(UnusedConnectionTimeout) 10$/m, '$1 1')
 
-test('a connection that asks for nothing is ended', async () => {
+test('an unused connection is closed', async () => {
   const client = await connectAs(member, await room.gate(25, { weaken: soon }))
   await new Promise<void>((resolve) => client.once('close', () => resolve()))
 })
 
-test('a member comes in as no other user', async () => {
+test('a member cannot log in as another user', async () => {
   const to = guarded.get('sshd') as TestGate
   for (const username of ['daemon', 'nobody', 'root'].filter((one) => one !== userInfo().username))
     await assert.rejects(connectAs(member, to, { username }), /authentication methods failed/)
 })
 
-test('nobody comes in by a password', async () => {
+test('password login is refused', async () => {
   const to = guarded.get('sshd') as TestGate
   const config = { privateKey: undefined, password: 'root', tryKeyboard: true }
   await assert.rejects(connectAs(member, to, config as object), /authentication/)

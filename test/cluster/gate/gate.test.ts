@@ -42,21 +42,21 @@ async function textOf(lane: GateStream): Promise<string> {
   return text
 }
 
-test('a member is asked, and knows whose key came in', async () => {
+test('a member answers a request and knows the authenticated caller', async () => {
   const { head, lane } = await a.gate.peers.ask(b.member.id, { kind: 'who' })
   assert.deepEqual(head, { from: a.member.id })
   lane.end('over there')
   assert.equal(await textOf(lane), 'over there')
 })
 
-test('a member asks itself by the same words', async () => {
+test('a member calls itself through the same interface', async () => {
   const { head, lane } = await a.gate.peers.ask(a.member.id, { kind: 'who' })
   assert.deepEqual(head, { from: a.member.id })
   lane.end()
   await textOf(lane)
 })
 
-test('its folder and socket are shared again once systemd has given them to root alone', () => {
+test('group access to the folder and socket is restored after systemd resets it', () => {
   const modes = (): number[] =>
     [a.folder, join(a.folder, SOCKET)].map((path) => statSync(path).mode & 0o777)
   assert.deepEqual(modes(), [0o750, 0o660])
@@ -65,7 +65,7 @@ test('its folder and socket are shared again once systemd has given them to root
   assert.deepEqual(modes(), [0o750, 0o660])
 })
 
-test('a socket that cannot be shared is told of until it is', () => {
+test('a failure to share the socket is reported until it is fixed', () => {
   const socket = join(a.folder, SOCKET)
   renameSync(socket, `${socket}.away`)
   a.gate.shareAgain()
@@ -75,7 +75,7 @@ test('a socket that cannot be shared is told of until it is', () => {
   assert.equal(a.gate.failure, undefined)
 })
 
-test('many questions share one connection', async () => {
+test('many requests share one connection', async () => {
   const nonces = await Promise.all(
     Array.from({ length: 40 }, async () => {
       const { head, lane } = await a.gate.peers.ask(b.member.id, { kind: 'hello' })
@@ -87,7 +87,7 @@ test('many questions share one connection', async () => {
   assert.equal(new Set(nonces).size, 1)
 })
 
-test('members tell the date by clocks of their own, and who is away tells none', async () => {
+test('members report the date by their own clocks, and an absent one reports none', async () => {
   const dayMs = 86_400_000
   const clock = { ...systemClock, wall: () => systemClock.wall() + dayMs }
   const ahead = await room.gate(36, { clock })
@@ -101,7 +101,7 @@ test('members tell the date by clocks of their own, and who is away tells none',
   )
 })
 
-test('who is held dead is waited for no longer, and asked anew when it is back', async () => {
+test('requests to a dead member fail at once, and succeed again when it returns', async () => {
   const { lane } = await a.gate.peers.ask(b.member.id, { kind: 'who' })
   a.gate.peers.letGo(b.member.id)
   await assert.rejects(textOf(lane), { reason: 'gone' })
@@ -109,7 +109,7 @@ test('who is held dead is waited for no longer, and asked anew when it is back',
   assert.deepEqual(head, { from: a.member.id })
 })
 
-test('of who dies while it is called no other address is tried', async () => {
+test('no further address is tried if a member dies during the connect', async () => {
   const { member } = memberAt(37)
   room.members.add(member)
   a.gate.membersChanged()
@@ -125,7 +125,7 @@ test('of who dies while it is called no other address is tried', async () => {
   await new Promise((resolve) => silent.close(resolve))
 })
 
-test('who is no member is not asked', async () => {
+test('a request to a non-member fails', async () => {
   const stranger = memberAt(99).member.id
   await assert.rejects(a.gate.peers.ask(stranger, { kind: 'hello' }), { code: 'UNREACHABLE' })
 })
@@ -137,7 +137,7 @@ function revoke(place: number): void {
   b.gate.membersChanged()
 }
 
-test('of who is revoked all ends: its questions, its connections, its key', async () => {
+test('revoking a member ends its requests and connections and removes its key', async () => {
   const revoked = await room.gate(33)
   const { lane } = await revoked.gate.peers.ask(b.member.id, { kind: 'who' })
   // A client that keeps its connection open although it gets no more responses.
@@ -151,12 +151,12 @@ test('of who is revoked all ends: its questions, its connections, its key', asyn
   await assert.rejects(revoked.gate.peers.ask(b.member.id, { kind: 'hello' }), /Permission denied/)
 })
 
-test('a key that is still in the list brings nothing to who is no member any more', async () => {
+test('a former member is rejected even if its key is still listed', async () => {
   const wire = await wireTo(b, memberAt(33).member.id)
   await assert.rejects(wire.open({ kind: 'hello' }).answer, { reason: 'gone' })
 })
 
-test('a good key from another address than its own is refused', async () => {
+test('a valid key from the wrong address is refused', async () => {
   const moved = await room.gate(35)
   room.members.add({ ...moved.member, addresses: ['127.0.0.35'] })
   b.gate.membersChanged()
@@ -166,7 +166,7 @@ test('a good key from another address than its own is refused', async () => {
   client.end()
 })
 
-test('a member that shows another host key than that of its record is not talked to', async () => {
+test("a host key that differs from the member's record is rejected", async () => {
   await room.gate(36)
   const owner = memberAt(34).member
   room.members.delete([...room.members].find(({ id }) => id === owner.id) ?? owner)
@@ -178,7 +178,7 @@ test('a member that shows another host key than that of its record is not talked
   })
 })
 
-test('a member has a few connections at a time, and one more brings it nothing', async () => {
+test('a connection beyond the limit per member is refused', async () => {
   const { id } = memberAt(34).member
   const wires = await Promise.all(Array.from({ length: WIRES_MOST }, () => wireTo(b, id)))
   for (const wire of wires) await wire.open({ kind: 'hello' }).answer
@@ -190,7 +190,7 @@ test('a member has a few connections at a time, and one more brings it nothing',
   }
 })
 
-test('a member that coordinates all roles that there can be comes in for each at once', async () => {
+test('a member can connect for the maximum number of roles at once', async () => {
   const clients = await Promise.all(
     Array.from({ length: LEADER_LEASES_MOST }, () => connectAs(a, b)),
   )
@@ -209,7 +209,7 @@ test('hundreds of connections without a key keep no member out', async () => {
   for (const socket of sockets) socket.destroy()
 })
 
-test('what a relay does not say as it should is answered by nothing', async () => {
+test('a malformed relay greeting gets no response', async () => {
   const lines = ['gate 2 x\n', `gate 1 ${'f'.repeat(100)}`, 'GET / HTTP/1.1\r\n\r\n'.repeat(9)]
   for (const line of lines) {
     const socket = await connectBytes(`${b.folder}/socket`)

@@ -102,7 +102,7 @@ async function ended(lane: GateStream): Promise<void> {
 const REFUSED: readonly [string, string, () => GateStream][] = [
   ['asks for an action without a token', 'rights', () => member.open({ kind: 'act' })],
   ['brings the token of another', 'rights', () => act({}, other)],
-  ['has a token of a term that is over', 'fenced', () => act({ term: 4 })],
+  ['has a token from an earlier term', 'fenced', () => act({ term: 4 })],
   ['has a token of term 0', 'rights', () => act({ term: 0 })],
   ['has a token of term 2^63', 'rights', () => act({ term: 2 ** 63 })],
   ['has a token whose term is a text', 'rights', () => act({ term: '9' })],
@@ -120,12 +120,12 @@ const REFUSED: readonly [string, string, () => GateStream][] = [
 ]
 
 for (const [what, reason, ask] of REFUSED) {
-  test(`a member is refused that ${what}`, async () => {
+  test(`a member that ${what} is refused`, async () => {
     await assert.rejects(ask().answer, { reason })
   })
 }
 
-test('a role acts once at a time, and a higher term ends the action before it', async () => {
+test('a role runs one action at a time, and a higher term aborts the previous one', async () => {
   const first = act()
   await first.answer
   await assert.rejects(act().answer, { reason: 'busy' })
@@ -149,22 +149,22 @@ test('an operator has a stream to the executor, both ways', async () => {
 })
 
 const SECRETS: readonly [string, Uint8Array, (nonce: string) => readonly [string, string]][] = [
-  ['a key that no paper names', new Uint8Array(32).fill(1), (nonce) => [nonce, gate.member.id]],
+  ['an uncertified key', new Uint8Array(32).fill(1), (nonce) => [nonce, gate.member.id]],
   ['the key of an operator who was revoked', REVOKED, (nonce) => [nonce, gate.member.id]],
-  ['a key whose paper is over', new Uint8Array(32).fill(9), (nonce) => [nonce, gate.member.id]],
+  ['an expired key', new Uint8Array(32).fill(9), (nonce) => [nonce, gate.member.id]],
   ['a proof for another connection', OPERATOR, () => ['0'.repeat(32), gate.member.id]],
   ['a proof for another member', OPERATOR, (nonce) => [nonce, OTHER]],
 ]
 
 for (const [what, secret, signs] of SECRETS) {
-  test(`nobody is an operator by ${what}`, async () => {
+  test(`operator authentication fails with ${what}`, async () => {
     const { nonce } = await member.open({ kind: 'hello' }).answer
     const proof = operatorProof(secret, ...signs(String(nonce)))
     await assert.rejects(member.open({ kind: 'executor', ...proof }).answer, { reason: 'rights' })
   })
 }
 
-test('a term that was raised meanwhile is heeded', async () => {
+test('a term raised in the meantime fences the old one', async () => {
   floor = 9
   await assert.rejects(act({ term: 8 }).answer, { reason: 'fenced', message: 'term 9' })
 })

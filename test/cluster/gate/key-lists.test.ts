@@ -28,12 +28,12 @@ test('a key may start the relay for its node, from its own addresses, and nothin
   assert.equal(line.split('\n').length, 2)
 })
 
-test('a host is known by its id and by its places', () => {
+test('a host is listed by its id and its addresses', () => {
   const line = knownHosts([overlay], 4665)
   assert.ok(line.startsWith(`${member.id},[fd00::7]:4665,[10.77.0.7]:4665 ssh-ed25519 AAAA`), line)
 })
 
-test('ssh-keygen reads the derived key, and finds the same public half', () => {
+test('ssh-keygen reads the derived key and finds the same public key', () => {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-os-key-'))
   const file = join(folder, 'key')
   writeFileSync(file, privateKeyFile(deriveKey(seed, 'ssh-user')), { mode: 0o600 })
@@ -60,19 +60,19 @@ const HOSTILE: readonly [string, Partial<GateMember>][] = [
 ]
 
 for (const [what, change] of HOSTILE) {
-  test(`nobody is written into the lists who has ${what}`, () => {
+  test(`the lists reject a member that has ${what}`, () => {
     const hostile = { ...overlay, ...change }
     assert.throws(() => authorizedKeys([overlay, hostile], RELAY), /read back/)
     assert.throws(() => knownHosts([overlay, hostile], 4665), /read back/)
   })
 }
 
-test('a relay whose path would end the option is written nowhere', () => {
+test('a relay path that would break out of the option is rejected', () => {
   assert.throws(() => authorizedKeys([overlay], '/bin/sh -c "id"'), /read back/)
   assert.throws(() => authorizedKeys([overlay], '/a b'), /read back/)
 })
 
-test('the lists of a large cluster are written in a moment', () => {
+test('the lists of a large cluster are generated quickly', () => {
   const many = Array.from({ length: 1000 }, (_, at) => ({
     ...overlay,
     addresses: [`fd00::${(at + 1).toString(16)}`],

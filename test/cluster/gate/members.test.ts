@@ -58,7 +58,7 @@ test('a member is let in from its two addresses', () => {
   assert.deepEqual(addressesWith({}), [FIRST, ['10.77.0.2']])
 })
 
-test('a member that is held dead is let in: it may be we who are cut off', () => {
+test('a dead member is let in, because this node may be the one cut off', () => {
   assert.deepEqual(addressesWith({ standing: 'dead' }), [FIRST, ['10.77.0.2']])
 })
 
@@ -67,7 +67,7 @@ const OUT: readonly [string, Change][] = [
   ['who is quarantined', { standing: 'quarantined' }],
   ['who joined one too many', { papers: 'quarantined' }],
   ['who has left', { body: { status: 'left' } }],
-  ['whose papers nobody has accepted', { papers: 'unjudged' }],
+  ['whose credentials no member has accepted', { papers: 'unjudged' }],
 ]
 
 for (const [who, change] of OUT) {
@@ -80,14 +80,14 @@ for (const [who, change] of OUT) {
   })
 }
 
-test('an IPv4 address that two claim lets in the older member alone', () => {
+test('an IPv4 address that two members claim goes to the older one', () => {
   for (const overlayIpv4 of ['10.77.0.1', '10.77.0.3']) {
     assert.deepEqual(addressesWith({ body: { overlayIpv4 }, since: 101 }), [FIRST, []])
   }
   assert.deepEqual(addressesWith({ body: { overlayIpv4: '10.77.0.1' }, since: 99 }), [[], FIRST])
 })
 
-test('an IPv4 address outside of the overlay lets nobody in', () => {
+test('an IPv4 address outside the mesh is not allowed', () => {
   for (const overlayIpv4 of ['10.78.0.2', '192.168.1.1', '127.0.0.1']) {
     assert.deepEqual(addressesWith({ body: { overlayIpv4 } }), [FIRST, []])
   }

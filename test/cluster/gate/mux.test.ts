@@ -48,7 +48,7 @@ async function all(lane: GateStream): Promise<Buffer> {
   return Buffer.concat(chunks)
 }
 
-test('what goes in comes out, whole and in order, in as many lanes as may be at a time', async () => {
+test('data arrives complete and in order on the maximum number of streams', async () => {
   const { client } = pair(echo)
   const sent = Array.from({ length: STREAMS_MOST }, (_, at) =>
     Buffer.from(Uint8Array.from({ length: 700_000 }, (__, byte) => (byte * 7 + at) % 251)),
@@ -58,7 +58,7 @@ test('what goes in comes out, whole and in order, in as many lanes as may be at 
   client.close()
 })
 
-test('a side that has ended still hears the answer', async () => {
+test('a half-closed side still receives the response', async () => {
   const { client } = pair((_, lane) => {
     lane.begin({})
     lane.resume().once('end', () => lane.end('late'))
@@ -67,7 +67,7 @@ test('a side that has ended still hears the answer', async () => {
   client.close()
 })
 
-test('a question that is cut off in its middle ends, and one that was whole is answered', async () => {
+test('a truncated request fails, and a complete one is answered', async () => {
   const ends: string[] = []
   const { wire } = pair((ask, lane) => {
     const name = String(ask['name'])
@@ -81,7 +81,7 @@ test('a question that is cut off in its middle ends, and one that was whole is a
   assert.deepEqual(ends.toSorted(), ['all whole', 'half the connection has ended'])
 })
 
-test('who does not read holds up himself, and gets no more than a window', async () => {
+test('a stalled reader blocks only its own stream, and gets at most one window', async () => {
   let written = 0
   const { client } = pair((ask, lane) => {
     lane.begin({})
@@ -100,7 +100,7 @@ test('who does not read holds up himself, and gets no more than a window', async
   client.close()
 })
 
-test('a refusal comes with its reason, and what follows is still answered', async () => {
+test('a refusal carries its reason, and later requests are still answered', async () => {
   const { client } = pair((ask, lane) => {
     if (ask['no'] === true) lane.refuse({ refused: 'quota', message: 'no room' })
     else echo(ask, lane)
@@ -113,7 +113,7 @@ test('a refusal comes with its reason, and what follows is still answered', asyn
   client.close()
 })
 
-test('one question more than may be at a time is refused, and the others go on', async () => {
+test('a request beyond the stream limit is refused, and the others continue', async () => {
   const { client } = pair((_, lane) => lane.begin({}))
   const lanes = Array.from({ length: STREAMS_MOST + 1 }, () => client.open({}))
   await assert.rejects(lanes.at(-1)?.answer as Promise<Head>, { reason: 'busy' })
@@ -121,7 +121,7 @@ test('one question more than may be at a time is refused, and the others go on',
   client.close()
 })
 
-test('with the wire all ends, and nobody waits for ever', async () => {
+test('closing the connection ends all streams and leaves no caller waiting', async () => {
   const { client, server } = pair((_, lane) => lane.begin({}))
   const lane = client.open({})
   await lane.answer
@@ -164,7 +164,7 @@ const BROKEN: readonly [string, string, Buffer][] = [
 ]
 
 for (const [what, rule, bytes] of BROKEN) {
-  test(`the connection of who sends it is ended by ${what}`, async () => {
+  test(`the server closes the connection on ${what}`, async () => {
     const { wire, broken, client } = pair((_, lane) => lane.begin({}))
     wire.write(bytes)
     assert.equal(await broken, rule)
@@ -172,7 +172,7 @@ for (const [what, rule, bytes] of BROKEN) {
   })
 }
 
-test('data without end for a lane that is over ends the connection', async () => {
+test('endless data for a closed stream ends the connection', async () => {
   const { wire, broken, client } = pair((_, lane) => lane.refuse({ refused: 'unknown' }))
   await assert.rejects(client.open({}).answer, { reason: 'unknown' })
   for (let count = 0; count < 64; count++) wire.write(data)

@@ -36,7 +36,7 @@ function room(): Room {
 
 const known = ({ gossip }: SimNode): number => gossip?.roster.living().length ?? 0
 
-test('who comes with many says hello to the hint, and then to another that it names', () => {
+test('in a burst a newcomer contacts the hint, then the member it is referred to', () => {
   const { world, late, told } = room()
   world.start(late)
   world.run(STARTED_MS + 10)
@@ -47,7 +47,7 @@ test('who comes with many says hello to the hint, and then to another that it na
   assert.equal(known(late), NODES - 1)
 })
 
-test('where the one that is named is gone the hint is asked', () => {
+test('a newcomer falls back on the hint if the referred member is down', () => {
   const { world, late } = room()
   for (const node of world.nodes.slice(1, -1)) world.kill(node)
   world.start(late)
@@ -55,7 +55,7 @@ test('where the one that is named is gone the hint is asked', () => {
   assert.ok((late.gossip?.roster.size ?? 0) > NODES / 2)
 })
 
-test('where the hint is gone a moment later the one that it named is asked', () => {
+test('a newcomer uses the referred member if the hint dies just after answering', () => {
   const { world, late, told } = room()
   world.start(late)
   world.run(STARTED_MS + 2)
@@ -66,7 +66,7 @@ test('where the hint is gone a moment later the one that it named is asked', () 
   assert.ok(known(late) > NODES / 2)
 })
 
-test('who comes with many accuses nobody for being busy', () => {
+test('a newcomer in a burst does not suspect busy members', () => {
   const { world, late } = room()
   world.start(late)
   // Run until the hint, and no other member, has answered.
@@ -77,7 +77,7 @@ test('who comes with many accuses nobody for being busy', () => {
   assert.equal(late.gossip?.traffic.sentStatements.get('accusation'), undefined)
 })
 
-test('forged answers that name somebody do not keep a death from being seen', () => {
+test('forged referrals do not delay failure detection', () => {
   const seenMs = [0, 24].map((forged) => {
     const world = new World({ seed: 4, nodes: 3 })
     const [peer, victim, third] = [world.node(0), world.node(1), world.node(2)]
@@ -102,7 +102,7 @@ test('forged answers that name somebody do not keep a death from being seen', ()
   assert.ok(Math.max(...seenMs) < 140_000, seenMs.join())
 })
 
-test('who has just started asks its hint ever later, and then each second for ever', () => {
+test('a new node retries its hint with backoff, and then every second indefinitely', () => {
   const world = new World({ seed: 5, nodes: 2, hasNoBeacons: true })
   const [hint, alone] = [world.node(0), world.node(1)]
   const sentMs: number[] = []
@@ -117,7 +117,7 @@ test('who has just started asks its hint ever later, and then each second for ev
   assert.ok(sentMs.length > 30, `${sentMs.length}`)
 })
 
-test('a hint is asked at once by who gets a cable late', () => {
+test('a node contacts its hint at once when a link comes up late', () => {
   const world = new World({ seed: 5, nodes: 2, hasNoBeacons: true })
   const [hint, late] = [world.node(0), world.node(1)]
   world.start(hint)
@@ -130,7 +130,7 @@ test('a hint is asked at once by who gets a cable late', () => {
   assert.equal(known(late), 1)
 })
 
-test('a hint need not know that it is at that address', () => {
+test('a hint works even if its node does not know that the address is its own', () => {
   const world = new World({ seed: 5, nodes: 3, hasNoBeacons: true })
   const [hint, late] = [world.node(1), world.node(2)]
   const outer = addressOf(9)
@@ -145,7 +145,7 @@ test('a hint need not know that it is at that address', () => {
   assert.equal(known(late), 1)
 })
 
-test('who comes among many with a wrong clock, and is dead before its receipt, comes in', () => {
+test('a node with a wrong clock joins even if declared dead before its receipt', () => {
   for (let seed = 1; seed <= 10; seed++) {
     const world = new World({ seed, nodes: 11 })
     for (const node of world.nodes.slice(0, -1)) world.start(node)

@@ -47,7 +47,7 @@ function asksAt({ bench, sync }: ReturnType<typeof newcomer>): number[] {
   return seconds
 }
 
-test('who lacks little asks again soon enough, however slow all are', () => {
+test('a node that lacks little syncs again soon, however slow its peers are', () => {
   const one = newcomer(8000)
   const other = one.bench.member(1)
   one.sync.begin(other)

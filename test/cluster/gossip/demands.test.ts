@@ -20,7 +20,7 @@ function wantMuch(stage: Stage): Message {
   return { type: 'want', digests: Array.from({ length: 32 }, () => digest) }
 }
 
-test('a member that wants a paper many times over gets it once', () => {
+test('a member that requests a statement many times in a datagram gets it once', () => {
   const stage = new Stage()
   const { node, record, mouth } = takenOver(stage, 2)
   const before = told(stage, 'operator')
@@ -29,7 +29,7 @@ test('a member that wants a paper many times over gets it once', () => {
   assert.equal(told(stage, 'operator'), before + 1)
 })
 
-test('a node without papers that wants one many times over gets it once', () => {
+test('a non-member that requests a statement many times in a datagram gets it once', () => {
   const stage = new Stage()
   const to = stage.node(0)
   const node = identity(stage, 0)
@@ -41,7 +41,7 @@ test('a node without papers that wants one many times over gets it once', () => 
   assert.equal(told(stage, 'operator'), before + 1)
 })
 
-test('who says of all that it lacks it, again and again, is told of each member once', () => {
+test("repeated empty id lists get each member's record once", () => {
   const stage = new Stage()
   const { node, record, mouth } = takenOver(stage, 2)
   const lists = Array.from({ length: 200 }, (_, index): Message => {
@@ -52,7 +52,7 @@ test('who says of all that it lacks it, again and again, is told of each member 
   assert.equal(told(stage, 'record'), before + 3)
 })
 
-test('who asks for one member many times in a datagram is told of it once', () => {
+test('pulling one member many times in a datagram returns its record once', () => {
   const stage = new Stage()
   const { node, record, mouth } = takenOver(stage, 2)
   const short = stage.node(1).id.slice(8, 24)
@@ -77,7 +77,7 @@ function pulled(stage: Stage, { node, record, mouth }: ReturnType<typeof takenOv
   return told(stage, 'record') - before
 }
 
-test('a member that asks without end is answered within a budget, which time fills up again', () => {
+test('replies to a flood of requests stay within a budget that refills over time', () => {
   const stage = new Stage()
   const asking = takenOver(stage, 2)
   const first = pulled(stage, asking)
@@ -88,7 +88,7 @@ test('a member that asks without end is answered within a budget, which time fil
   assert.ok(pulled(stage, asking) > 256)
 })
 
-test('who knows the discovery secret does not keep a dead member alive by hellos of its own', () => {
+test('hellos forged with the discovery secret do not keep a dead member alive', () => {
   const stage = new Stage()
   const dead = stage.node(1)
   const record = stage.node(0).gossip?.roster.get(dead.id)?.record

@@ -39,7 +39,7 @@ const heldBy = (stage: Stage): (string | undefined)[] =>
 
 const all = (config: ConfigStatement | undefined) => [config, config, config].map((x) => x?.digest)
 
-test('all members hold the highest version, whatever is heard first', () => {
+test('all members store the highest version, in any arrival order', () => {
   for (const versions of [
     [1, 2, 3],
     [3, 1, 2],
@@ -55,7 +55,7 @@ test('all members hold the highest version, whatever is heard first', () => {
   }
 })
 
-test('of two clusters that meet the higher version counts, and who had that knows of the other', () => {
+test('when clusters merge the higher version wins, and its holders record the other', () => {
   const stage = new Stage()
   const [few, many] = [configOf(stage, { version: 3 }), configOf(stage, { version: 2 })]
   for (const [index, config] of [few, many, many].entries()) {
@@ -70,7 +70,7 @@ test('of two clusters that meet the higher version counts, and who had that know
   assert.equal(stage.bookOf(0).orders.other?.digest, many.digest)
 })
 
-test('of two of one version all members hold the same, and know that there was another', () => {
+test('all members choose the same of two equal versions, and record the other', () => {
   const stage = new Stage()
   const two = [configOf(stage), configOf(stage, { document: 'd1'.repeat(32) })]
   for (const [index, config] of two.entries()) {
@@ -99,7 +99,7 @@ const FORGERIES: readonly [what: string, forge: (stage: Stage) => ConfigStatemen
 ]
 
 for (const [what, forge] of FORGERIES) {
-  test(`nobody holds desired state ${what}`, () => {
+  test(`no member stores a configuration ${what}`, () => {
     const stage = new Stage()
     stage.brings(forge(stage))
     stage.pass(2000)
@@ -107,7 +107,7 @@ for (const [what, forge] of FORGERIES) {
   })
 }
 
-test('desired state of an operator who was taken back counts no more, be its date before that', () => {
+test("a revoked operator's configuration is dropped, even if dated earlier", () => {
   const stage = new Stage()
   const { root } = stage.world.cluster.papers
   const key = publicHalf(other)
@@ -127,7 +127,7 @@ test('desired state of an operator who was taken back counts no more, be its dat
   assert.deepEqual(heldBy(stage), all(configOf(stage, { version: 2 })))
 })
 
-test('a member that starts has the desired state from its disk, and a new one from others', () => {
+test('a restarted member loads the configuration from disk, and a new one fetches it', () => {
   const stage = new Stage()
   const config = configOf(stage)
   stage.brings(config)

@@ -43,7 +43,7 @@ function heldBy(stage: Stage) {
   return held
 }
 
-test('of ten thousand nodes without papers that say hello 512 records wait, and no keys stay', () => {
+test('hellos from 10,000 uncertified nodes leave 512 records and no session keys', () => {
   const stage = new Stage()
   for (let index = 0; index < COUNT; index++) {
     const node = identity(stage, index)
@@ -59,7 +59,7 @@ test('of ten thousand nodes without papers that say hello 512 records wait, and 
   assert.ok(sessions <= PENDING_MOST + 3, `${sessions} sessions`)
 })
 
-test('ten thousand beacons of as many nodes leave nothing', () => {
+test('beacons from ten thousand nodes leave no state', () => {
   const stage = new Stage()
   const before = heldBy(stage)
   for (let index = 0; index < COUNT; index++) {
@@ -80,7 +80,7 @@ type Flood = (stage: Stage, index: number) => Statement
 
 const FLOODS: readonly [what: string, flood: Flood][] = [
   [
-    'records of nodes without papers',
+    'records of nodes without credentials',
     (stage, index) => recordOf(stage.world, identity(stage, index)),
   ],
   [
@@ -141,7 +141,7 @@ const FLOODS: readonly [what: string, flood: Flood][] = [
 ]
 
 for (const [what, flood] of FLOODS) {
-  test(`ten thousand ${what}, by one member, leave next to nothing`, () => {
+  test(`ten thousand ${what}, from one member, leave almost no state`, () => {
     const stage = new Stage()
     const before = heldBy(stage)
     const { tell } = takenOver(stage, 2)
@@ -159,7 +159,7 @@ for (const [what, flood] of FLOODS) {
   })
 }
 
-test('of ten thousand receipts by nobody, told by one member, a thousand wait', () => {
+test('only a thousand of 10,000 receipts from unknown acceptors are buffered', () => {
   const stage = new Stage()
   const { tell } = takenOver(stage, 2)
   const certificate = certificateOf(stage.world, stage.node(1).id)
@@ -169,7 +169,7 @@ test('of ten thousand receipts by nobody, told by one member, a thousand wait', 
   assert.equal(heldBy(stage).early, EARLY_MOST)
 })
 
-test('what a flood by a seed leaves has a bound, and so has what is told on of it', () => {
+test('a flood of certificates from one seed leaves bounded state and broadcasts', () => {
   const stage = new Stage()
   const ids = Array.from({ length: 2 * SPREAD_MOST }, (_, index) => identity(stage, index).id)
   stage.brings(...ids.map((id) => certificateOf(stage.world, id)))
@@ -207,7 +207,7 @@ test('one seed certifies as many nodes as a cluster has at most, and others stil
 })
 
 test.campaign(
-  'of a hundred thousand identities that come by one seed of two joins two have rights',
+  'only two of a hundred thousand identities from a seed that allows two joins get rights',
   () => {
     const stage = new Stage()
     const book = bookOf(stage)
@@ -230,7 +230,7 @@ test.campaign(
   },
 )
 
-test('a seed that certifies as many nodes as it can keeps no member out, and nobody who comes', () => {
+test('a seed at its certificate limit locks out neither members nor newcomers', () => {
   const stage = new Stage()
   const book = bookOf(stage)
   const spare = delegationOf(stage.world, { name: 'spare' })
@@ -255,7 +255,7 @@ test('a seed that certifies as many nodes as it can keeps no member out, and nob
   assert.equal([...book.statements()].length, held + 1)
 })
 
-test('an operator key that makes as many seeds as it can bars nobody who comes by another', () => {
+test('an operator key at its seed limit does not lock out a node with another seed', () => {
   const stage = new Stage()
   const book = bookOf(stage)
   const kinds = Array.from({ length: 1100 }, (_, index) => {
@@ -274,7 +274,7 @@ test('an operator key that makes as many seeds as it can bars nobody who comes b
   assert.ok(book.judge(stage.node(0).id, START_S))
 })
 
-test('a stolen operator key that takes back all it can does not keep the root from it', () => {
+test('a stolen operator key that fills the revocation list can still be revoked', () => {
   const stage = new Stage()
   const book = bookOf(stage)
   const { root, operatorSecret } = stage.world.cluster.papers

@@ -57,7 +57,7 @@ for (const [how, end] of [
   ['died', (stage: Stage, node: SimNode) => stage.world.kill(node)],
   ['left', (stage: Stage, node: SimNode) => stage.world.leave(node)],
 ] as const) {
-  test(`who ${how} is out of all tables after a day, whoever was started in between`, () => {
+  test(`a node that ${how} leaves all tables after a day, even if members restart`, () => {
     const stage = stageOf()
     end(stage, stage.node(DEAD))
     const endMs = stage.world.nowMs
@@ -109,7 +109,7 @@ function withQuarantined(): Stage {
   return stage
 }
 
-test('who is quarantined and silent for a day is forgotten, whoever was started in between', () => {
+test('a quarantined node is forgotten after a silent day, even if members restart', () => {
   const stage = withQuarantined()
   stage.world.kill(stage.node(DEAD))
   stage.pass(DAY_MS / 2)
@@ -123,13 +123,13 @@ test('who is quarantined and silent for a day is forgotten, whoever was started 
   staysOut(stage, stage.world.nowMs)
 })
 
-test('who is quarantined and there stays listed', () => {
+test('a quarantined node that is running stays listed', () => {
   const stage = withQuarantined()
   stage.pass(1.5 * DAY_MS)
   assert.deepEqual(holders(stage, DEAD), [0, 1, 2, 3, 4, 5, 6, 7])
 })
 
-test('who left more than a day ago is not taken from who tells of it', () => {
+test('gossip about a node that left more than a day ago is ignored', () => {
   const stage = stageOf(4)
   const { dateS } = stage.world
   const past = { status: 'left', leftAt: dateS - DAY_S } as const
@@ -141,7 +141,7 @@ test('who left more than a day ago is not taken from who tells of it', () => {
   assert.deepEqual(holders(stage, 4), [0])
 })
 
-test('who forgets sooner, as its clock is fast, does not ask for what it has forgotten', () => {
+test('a node that forgets early because of a fast clock does not refetch the record', () => {
   const stage = stageOf()
   const fast = stage.node(1)
   stage.world.setClock(fast, 1, DAY_MS / 4000)
@@ -157,7 +157,7 @@ test('who forgets sooner, as its clock is fast, does not ask for what it has for
   assert.ok(areViewsEqual(stage))
 })
 
-test('who has forgotten too soon, as its clock was wrong, is told again and finds nobody alive', () => {
+test('a node that forgot early because of a wrong clock relearns the member as dead', () => {
   const stage = stageOf()
   const wrong = stage.node(1)
   for (const end of ['kill', 'leave'] as const) stage.world[end](stage.node(end === 'kill' ? 7 : 6))
@@ -174,7 +174,7 @@ test('who has forgotten too soon, as its clock was wrong, is told again and find
   assert.deepEqual(states(stage, 1, 6, rightMs), ['left'])
 })
 
-test('who has forgotten too soon one that lives has it answer, by way of others too', () => {
+test('a live member that was forgotten too early refutes its death, even indirectly', () => {
   const stage = stageOf()
   stage.world.network.split([1], [0, 2, 3, 4, 5, 6, 7])
   stage.pass(FOUND_MS)
@@ -220,7 +220,7 @@ for (const [how, days] of [
   })
 }
 
-test('who was forgotten comes back to those who are told of it and cannot ask it', () => {
+test('a forgotten node returns through gossip to members that cannot reach it', () => {
   const stage = stageOf()
   stage.world.network.split([0, 1, 2, 3, 8], [4, 5, 6, 7])
   stage.pass(1.1 * DAY_MS)
@@ -231,7 +231,7 @@ test('who was forgotten comes back to those who are told of it and cannot ask it
   assert.equal(stage.listed(4), NODES)
 })
 
-test('who slept while another died tells nobody that it is alive, and forgets it too', () => {
+test('a node that slept through a death does not revive the member, and forgets it', () => {
   const stage = stageOf()
   const [sleeper, dead] = [stage.node(6), stage.node(DEAD)]
   stage.world.freeze(sleeper)
@@ -250,7 +250,7 @@ test('who slept while another died tells nobody that it is alive, and forgets it
   }
 })
 
-test('the word of a member brings nobody back that is forgotten', () => {
+test("another member's gossip does not revive a forgotten node", () => {
   const stage = stageOf(4)
   const record = stage.node(3).gossip?.record
   assert.ok(record)
@@ -278,7 +278,7 @@ for (const [name, since] of [
   ['long ago', () => 0],
   ['in a year', (dateS: number) => dateS + 365 * 86_400],
 ] as const) {
-  test(`an accuser that dates a death ${name} has it forgotten neither sooner nor later`, () => {
+  test(`one accuser that dates a death ${name} does not change when it is forgotten`, () => {
     const stage = dieWithDate(since)
     stage.pass(DAY_MS - 3 * FOUND_MS)
     assert.equal(holders(stage, DEAD).length, NODES - 1)
@@ -332,7 +332,7 @@ function noted(): void {
   // Intentionally empty.
 }
 
-test('an accuser copies a date that two others name, and else takes its own', () => {
+test('an accuser copies a date that two others support, or else uses its own', () => {
   assert.equal(dateToldAfter(), 1000)
   assert.equal(dateToldAfter(10), 1000)
   assert.equal(dateToldAfter(10, 700), 700)
@@ -340,7 +340,7 @@ test('an accuser copies a date that two others name, and else takes its own', ()
   assert.equal(dateToldAfter(10, 5000), 1000)
 })
 
-test('the two oldest dates count, however many others were heard before', () => {
+test('the two oldest dates count, however many others arrived first', () => {
   assert.equal(dateToldAfter(700, 700, 700, 700, 10, 20), 20)
   assert.equal(dateToldAfter(10, 700, 700, 700, 700, 20), 20)
   assert.equal(dateToldAfter(700, 700, 700, 700, 10), 700)
@@ -358,7 +358,7 @@ test('all forget a member together that died while the clocks of some were years
   assert.ok(areViewsEqual(stage), `held by ${holders(stage, DEAD).join()}`)
 })
 
-test('two accusers that date a death long ago have it forgotten until the node speaks', () => {
+test('a node whose death two accusers backdate is forgotten until it makes contact', () => {
   const stage = stageOf()
   const victim = stage.node(DEAD)
   const { boot = 0, incarnation = 0 } = victim.gossip?.record.body ?? {}

@@ -87,7 +87,7 @@ function retagged(stage: Stage, bytes: Uint8Array): Uint8Array {
   return copy
 }
 
-test('a stranger, whatever he sends, is answered by nothing and leaves nothing', () => {
+test('fuzzed datagrams from an outsider get no reply and leave no state', () => {
   const stage = new Stage()
   const good = stage.captured.map(({ bytes }) => bytes)
   const before = heldBy(stage)
@@ -106,7 +106,7 @@ test('a stranger, whatever he sends, is answered by nothing and leaves nothing',
   }
 })
 
-test('one who was invited, whatever he whispers, is no member and fills nothing', () => {
+test('fuzzed discovery datagrams admit nobody and leave bounded state', () => {
   const stage = new Stage()
   const before = heldBy(stage)
   const [node, to] = [stage.node(3), stage.node(0)]
@@ -139,7 +139,7 @@ test('one who was invited, whatever he whispers, is no member and fills nothing'
   }
 })
 
-test('a member gone bad, whatever it says, ends nobody and fills nothing', () => {
+test('fuzzed messages from a member crash nobody and leave bounded state', () => {
   const stage = new Stage()
   const [node, to] = [stage.node(2), stage.node(0)]
   const record = node.gossip?.record
@@ -191,7 +191,7 @@ function bounded(plain: Uint8Array, most: number): Uint8Array {
   return plain.length === 0 ? new Uint8Array(1) : plain.subarray(0, most)
 }
 
-test('as many were tried as were asked for', () => {
+test('the requested number of datagrams was tried', () => {
   tellTried(tried)
   assert.ok(tried.datagrams >= count && tried.failures === 0, `${tried.datagrams} datagrams`)
 })

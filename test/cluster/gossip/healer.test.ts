@@ -32,12 +32,12 @@ function lookedAt(beatMs: number): number[] {
   return times
 }
 
-test('looks for the lost fall in with what wakes a member a little more often', () => {
+test('reconnect rounds align with a slightly faster beat', () => {
   const late = lookedAt(900).filter((atMs) => atMs > 15_000)
   assert.deepEqual([late.length, late.filter((atMs) => atMs % 900 !== 0)], [17, []])
 })
 
-test('a flood of beats brings looks for the lost forward by a fifth at most', () => {
+test('a flood of beats shortens the reconnect interval by at most a fifth', () => {
   const times = lookedAt(10)
   const gaps = times.slice(1).map((atMs, at) => atMs - (times[at] ?? 0))
   assert.deepEqual(new Set(gaps), new Set([800]))

@@ -6,7 +6,7 @@ import { Stage } from './stage.ts'
 
 const test = suite('cluster/gossip/healing')
 
-test('after a power cut in a split the halves find one another, though nobody hears beacons', () => {
+test('a partition heals after a power cut, even without beacons', () => {
   // The first node is the only hint, and it never returns.
   const stage = new Stage(5, { hasNoBeacons: true })
   const [first, ...others] = stage.world.nodes.slice(0, 5)
@@ -23,7 +23,7 @@ test('after a power cut in a split the halves find one another, though nobody he
   )
 })
 
-test('of two members none holds the other dead while it hears it', () => {
+test('with two members, neither declares the other dead while it receives from it', () => {
   const stage = new Stage(2)
   stage.world.network.cut(0, 1)
   // The other node receives nothing, probes for about 12 s, and then goes silent.

@@ -93,7 +93,7 @@ const HELLOS: readonly [what: string, hello: (stage: Stage) => Hello][] = [
 ]
 
 for (const [what, hello] of HELLOS) {
-  test(`a hello ${what} is answered by nothing`, () => {
+  test(`a hello ${what} gets no reply`, () => {
     const stage = new Stage()
     const { statements = [own(stage)], message = {}, ...rest } = hello(stage)
     assert.equal(stage.saysHello(statements, rest.salt ?? salt(stage), message), 0)
@@ -101,13 +101,13 @@ for (const [what, hello] of HELLOS) {
   })
 }
 
-test('a hello of one who was invited is answered by no more than it was', () => {
+test('the reply to a holder of the discovery secret is no larger than its hello', () => {
   const stage = new Stage()
   const answered = stage.saysHello([own(stage)], salt(stage))
   assert.ok(answered > 0 && answered <= 1200, `${answered} bytes`)
 })
 
-test('a hello that is answered asks for all of its datagram', () => {
+test('a hello must fill its datagram to be answered', () => {
   const stage = new Stage()
   const mouth = new Mouth(stage.world, salt(stage))
   const asking = encodeMessages([
@@ -133,7 +133,7 @@ test('one hello sent twice is answered once', () => {
   assert.equal(stage.answerTo([bytes, bytes], stage.node(0), stage.node(3).address), 0)
 })
 
-test('a hello of a node that was taken back is answered by nothing', () => {
+test('a hello from a revoked node gets no reply', () => {
   const stage = new Stage()
   const target = { kind: 'node', key: keyOf(stage.node(3).id) } as const
   stage.brings(revocationOf(stage.world, stage.world.cluster.papers.operatorSecret, target))
@@ -142,14 +142,14 @@ test('a hello of a node that was taken back is answered by nothing', () => {
 
 // A spoofed source address must not direct traffic at a third party.
 
-test('a hello of a known start goes to a place of its record, and to no other', () => {
+test('a hello from a known boot is answered only at an address in its record', () => {
   const stage = new Stage()
   const papers = [own(stage), certificateOf(stage.world, stage.node(3).id)]
   assert.ok(stage.saysHello(papers, salt(stage)) > 0)
   assert.equal(stage.saysHello(papers, salt(stage), {}, STRANGER), 0)
 })
 
-test('a hello of an older start of a member goes nowhere', () => {
+test("a hello from a member's earlier boot gets no reply", () => {
   const stage = new Stage()
   const certificate = certificateOf(stage.world, stage.node(3).id)
   const [older, newer] = [1, 2].map((boot) =>
@@ -172,7 +172,7 @@ const BEACONS: readonly [what: string, beacon: (stage: Stage) => Partial<BeaconM
 
 for (const asksAnswer of [true, false]) {
   for (const [what, beacon] of BEACONS) {
-    test(`a beacon ${what} is answered by nothing, ${asksAnswer ? 'asked' : 'unasked'}`, () => {
+    test(`a beacon ${what} gets no reply, ${asksAnswer ? 'asked' : 'unasked'}`, () => {
       const stage = new Stage()
       const mouth = new Mouth(stage.world, salt(stage))
       const message = {
@@ -189,7 +189,7 @@ for (const asksAnswer of [true, false]) {
   }
 }
 
-test('a beacon of a node that was taken back is answered by nothing', () => {
+test('a beacon from a revoked node gets no reply', () => {
   const stage = new Stage()
   const { id, address } = stage.node(3)
   const target = { kind: 'node', key: keyOf(id) } as const
@@ -217,7 +217,7 @@ for (const [what, form] of [
   ['a ping, an ack or news', 1],
 ] as const) {
   for (const ms of [1000, 60_000]) {
-    test(`${what} sent again ${ms / 1000} s later from its own place and from others does nothing`, () => {
+    test(`${what} replayed ${ms / 1000} s later from any address has no effect`, () => {
       const stage = new Stage()
       const captured = stage.captured.filter(isOf(form)).slice(-200)
       stage.pass(ms)
@@ -236,7 +236,7 @@ for (const [what, form] of [
   }
 }
 
-test('a join that was captured brings the node that joined nothing and its thief nothing', () => {
+test('a replayed join gets no reply and does not revive the dead node', () => {
   const stage = new Stage()
   stage.world.start(stage.node(3))
   stage.pass(5000)
@@ -256,7 +256,7 @@ test('a join that was captured brings the node that joined nothing and its thief
   assert.equal(stage.listed(0), 3)
 })
 
-test('answers of a stranger to what he has overheard make him nobody', () => {
+test("an outsider's answers to captured datagrams do not admit it", () => {
   const stage = new Stage()
   stage.world.start(stage.node(3))
   stage.pass(5)
@@ -280,7 +280,7 @@ test('answers of a stranger to what he has overheard make him nobody', () => {
   )
 })
 
-test('a datagram of the key epoch before is taken for a minute, and never after', () => {
+test('a datagram of the previous key epoch is accepted for one minute only', () => {
   const { world } = new Stage()
   const [ada, bob] = [world.node(0), world.node(1)]
   const { clusterId, discoverySecret } = world.cluster
@@ -318,7 +318,7 @@ test('a datagram of the key epoch before is taken for a minute, and never after'
 
 // Malformed datagrams and floods.
 
-test('datagrams longer than any are answered by nothing, however well they begin', () => {
+test('oversized datagrams get no reply, even with a valid header', () => {
   const stage = new Stage()
   const [sample] = stage.captured.filter(isOf(1)).toReversed()
   assert.ok(sample)
@@ -332,13 +332,13 @@ test('datagrams longer than any are answered by nothing, however well they begin
   assert.equal(stage.ignored(0, 'length'), before + long.length)
 })
 
-test('empty datagrams are answered by nothing', () => {
+test('empty datagrams get no reply', () => {
   const stage = new Stage()
   const nothing = Array.from({ length: 100 }, () => new Uint8Array(0))
   assert.equal(stage.answerTo(nothing), 0)
 })
 
-test('under ten thousand strange datagrams a second a node joins as if there were none', () => {
+test('a node joins normally under ten thousand foreign datagrams a second', () => {
   const stage = new Stage()
   stage.world.start(stage.node(3))
   let sent = 0

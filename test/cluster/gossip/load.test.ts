@@ -28,7 +28,7 @@ function assertAllKnowAll({ nodes }: World): void {
   for (const { gossip } of nodes) assert.equal(gossip?.roster.living().length, nodes.length - 1)
 }
 
-test('members that answer later and later are not given up', () => {
+test('members whose replies get ever slower are not declared dead', () => {
   const stage = new Stage(4)
   for (const delayMs of [150, 300, 450, 600, 800, 1000]) {
     stage.world.network.options = { ...stage.world.network.options, delayLeastMs: delayMs }
@@ -46,7 +46,7 @@ test('answers that are slow all the time make nobody suspect', () => {
   assert.deepEqual(stage.world.observed, [])
 })
 
-test('one that is gone is still found once all answer fast again', () => {
+test('a dead member is still detected once replies are fast again', () => {
   const stage = new Stage(4)
   stage.world.network.options = { ...stage.world.network.options, delayLeastMs: 600 }
   stage.pass(30_000)
@@ -57,7 +57,7 @@ test('one that is gone is still found once all answer fast again', () => {
   assert.equal(stage.listed(0), 3)
 })
 
-test('one that stood still makes nobody slow to find another that dies', () => {
+test("one stalled member does not slow the detection of another's death", () => {
   // The probe order is random, so a single seed would say little.
   const timesMs = [1, 2, 3, 4, 5].map((seed) => {
     const stage = new Stage(6, { seed })
@@ -78,7 +78,7 @@ test('one that stood still makes nobody slow to find another that dies', () => {
   assert.ok(middleMs < 4500, timesMs.join())
 })
 
-test('a room that is switched on at once is signed for twice a node, give or take a few', () => {
+test('a mass start produces about two receipts per node', () => {
   const { suite: watched, asked } = counted('verify')
   const nodes = 30
   const world = new World({ seed: 3, nodes, suite: watched })
@@ -97,7 +97,7 @@ test('a room that is switched on at once is signed for twice a node, give or tak
   assert.ok(each < 8, `${each} signatures for each member`)
 })
 
-test('a room that is short of time and knows one machine is one cluster, without a false death', () => {
+test('an overloaded mass start with one hint forms one cluster, with no false death', () => {
   const nodes = 100
   const suiteMs = { verify: 0.4, agree: 0.64, hkdf: 0.08, seal: 0.4, sign: 4.8 }
   const processor = { cores: 2, startMs: 350, datagramMs: 0.8, wakeMs: 0.48, suiteMs }
@@ -115,10 +115,10 @@ test('a room that is short of time and knows one machine is one cluster, without
 })
 
 for (const [room, timesMs, apartMs, withinMs] of [
-  ['a room that is short of time', 1, 10, 19_000],
-  ['a room that is shorter of time, where one starts after another', 1.5, 130, 30_000],
+  ['an overloaded mass start', 1, 10, 19_000],
+  ['a staggered start under heavier load', 1.5, 130, 30_000],
 ] as const) {
-  test(`in ${room} nobody waits for others to sign, or asks again and again`, () => {
+  test(`in ${room}, no node waits for receipts or keeps repeating requests`, () => {
     const costs = { verify: 0.17, agree: 0.15, hkdf: 0.05, seal: 0.1, open: 0.1, sign: 0.1 }
     const suiteMs = Object.fromEntries(
       Object.entries(costs).map(([name, costMs]) => [name, timesMs * costMs]),
@@ -132,7 +132,7 @@ for (const [room, timesMs, apartMs, withinMs] of [
   })
 }
 
-test.campaign('many that come at once are signed for twice each, and hardly more', () => {
+test.campaign('nodes that join together get hardly more than two receipts each', () => {
   const nodes = 80
   const world = new World({ seed: 3, nodes })
   for (const [index, node] of world.nodes.entries()) world.at(index * 100, () => world.start(node))
@@ -146,7 +146,7 @@ test.campaign('many that come at once are signed for twice each, and hardly more
   }
 })
 
-test('a member that says much of itself hides no death', () => {
+test('a member that publishes constantly does not hide a death', () => {
   const stage = new Stage(4)
   stage.world.kill(stage.node(2))
   const diedMs = stage.world.nowMs
@@ -162,7 +162,7 @@ test('a member that says much of itself hides no death', () => {
   for (const { atMs } of told) assert.ok(atMs - diedMs < 5000, `${atMs - diedMs} ms`)
 })
 
-test('the tag of a datagram is reckoned once', () => {
+test('the tag of a datagram is computed once', () => {
   let tags = 0
   const isTagged: Suite['isTagged'] = (...given) => {
     tags++
@@ -180,14 +180,14 @@ test('the tag of a datagram is reckoned once', () => {
   assert.equal(tags - before, 1)
 })
 
-test('two members agree on a secret once, for both ways', () => {
+test('two members compute their shared secret once, for both directions', () => {
   const { suite: watched, asked } = counted('agree')
   const stage = new Stage(3, { suite: watched })
   stage.pass(60_000)
   assert.equal(asked.length, 3 * 2)
 })
 
-test('a statement that comes again is not read again', () => {
+test('a repeated statement is not decoded again', () => {
   const stage = new Stage(2)
   const { bytes } = stage.node(0).gossip?.record ?? { bytes: new Uint8Array() }
   const [first, second] = [bytes.slice(), bytes.slice()].map((one) =>

@@ -43,7 +43,7 @@ test('a revoked node is out everywhere, is not answered, and does not come back'
   for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3)
 })
 
-test('what a node had asked just before it was revoked is answered no more', () => {
+test("a request made just before its sender's revocation is not answered", () => {
   const stage = new Stage(4)
   const { node, record, mouth } = takenOver(stage, 3)
   stage.world.kill(stage.node(2))
@@ -62,7 +62,7 @@ test('what a node had asked just before it was revoked is answered no more', () 
   assert.equal(stage.node(0).gossip?.held.sessions, sessions)
 })
 
-test('who is revoked in the middle of a probe is neither probed nor accused any more', () => {
+test('a node revoked during a probe is no longer probed or accused', () => {
   const stage = new Stage(4)
   stage.world.kill(stage.node(3))
   stage.pass(1000)
@@ -101,7 +101,7 @@ function startClone(stage: Stage, original: SimNode, boot: number): SimNode {
   return clone
 }
 
-test('a copied disk is found out, and both machines are named', () => {
+test('a cloned disk is detected, and both machines are reported', () => {
   const stage = new Stage(3)
   const original = stage.node(1)
   const clone = startClone(stage, original, 0)
@@ -169,7 +169,7 @@ for (const [much, starts] of [
   ['a start', 1],
   ['many starts', 3],
 ] as const) {
-  test(`who is behind by ${much}, as its disk was rolled back, learns so by what it answers too`, () => {
+  test(`a node rolled back by ${much} also finds out when it only answers hellos`, () => {
     const stage = new Stage(3)
     const node = stage.node(1)
     for (let start = 0; start < 3; start++) {
@@ -195,7 +195,7 @@ for (const [much, starts] of [
   })
 }
 
-test('who stood still takes nobody for dead before it has read what came meanwhile', () => {
+test('a stalled node declares nobody dead before it has read its backlog', () => {
   const stage = new Stage(5, { isTimersFirst: true })
   const sleeper = stage.node(4)
   const { boot, incarnation } = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record.body ?? {
@@ -215,7 +215,7 @@ test('who stood still takes nobody for dead before it has read what came meanwhi
   assert.equal(stage.listed(4), 5)
 })
 
-test('who stands still as long as a machine that is out of memory is not taken for dead', () => {
+test('a node that stalls as long as an out-of-memory machine is not declared dead', () => {
   const stage = new Stage(5, { isTimersFirst: true })
   for (let round = 0; round < 30; round++) {
     stage.world.freeze(stage.node(4))
@@ -229,7 +229,7 @@ test('who stands still as long as a machine that is out of memory is not taken f
   assert.equal(deaths.length, 0)
 })
 
-test('of two machines with one identity none is told again and again that it is behind', () => {
+test('two machines with one identity do not cause an endless exchange of hellos', () => {
   const stage = new Stage(3)
   const node = stage.node(1)
   stage.world.kill(node)
@@ -250,7 +250,7 @@ test('of two machines with one identity none is told again and again that it is 
 
 // Statements by one member about another.
 
-test('one member alone cannot have another held dead', () => {
+test('one member alone cannot have another declared dead', () => {
   const stage = new Stage(4)
   const { boot, incarnation } = stage.node(1).gossip?.record.body ?? { boot: 0, incarnation: 0 }
   // Keep the suspect from refuting.
@@ -262,7 +262,7 @@ test('one member alone cannot have another held dead', () => {
   assert.equal(stage.node(0).gossip?.roster.get(stage.node(1).id)?.agreed, 'good')
 })
 
-test('one member and the word of the accused itself do not have it held dead', () => {
+test('a self-accusation does not count as the second accusation', () => {
   const stage = new Stage(4)
   const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
   assert.ok(record)
@@ -273,7 +273,7 @@ test('one member and the word of the accused itself do not have it held dead', (
   assert.equal(stage.node(0).gossip?.roster.get(stage.node(1).id)?.agreed, 'good')
 })
 
-test('accusations by those who are no members count for nothing', () => {
+test('accusations by non-members are ignored', () => {
   const stage = new Stage(3)
   const victim = stage.node(1)
   const record = stage.node(0).gossip?.roster.get(victim.id)?.record
@@ -291,7 +291,7 @@ test('accusations by those who are no members count for nothing', () => {
   assert.equal(stage.listed(0), 3)
 })
 
-test('a record that another key has signed is not taken', () => {
+test('a record signed by another key is rejected', () => {
   const stage = new Stage(3)
   const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
   assert.ok(record)
@@ -300,7 +300,7 @@ test('a record that another key has signed is not taken', () => {
   assert.deepEqual(stage.node(0).gossip?.roster.get(stage.node(1).id)?.record.body.roles, [])
 })
 
-test('a boot beyond the highest that can be written is void', () => {
+test('a boot counter beyond the encodable range is refused', () => {
   const stage = new Stage(3)
   const record = stage.node(1).gossip?.record
   assert.ok(record)
@@ -311,7 +311,7 @@ test('a boot beyond the highest that can be written is void', () => {
   assert.ok(isRefused(decodeStatement(beyond, realSuite)))
 })
 
-test('who starts when those who accused a dead member are gone holds it dead too', () => {
+test('a new node learns of a death even if the original accusers are gone', () => {
   const stage = new Stage(6)
   const dead = stage.node(5)
   const { boot = 0, incarnation = 0 } = dead.gossip?.record.body ?? {}

@@ -90,7 +90,7 @@ function comparisons({ nodes }: World): number {
   )
 }
 
-test('in a storm news wait for others, and a refutation does not', () => {
+test('in a burst updates are batched, but a refutation is not', () => {
   const bench = new RumourBench()
   bench.storm()
   bench.rumours.add(bench.member(1).record)
@@ -102,7 +102,7 @@ test('in a storm news wait for others, and a refutation does not', () => {
   assert.ok(bench.timesTold(1) > 0)
 })
 
-test('in a storm a revocation does not wait, and is told on', () => {
+test('in a burst a revocation is sent at once and relayed', () => {
   const bench = new RumourBench()
   bench.storm()
   const { papers } = bench.world.cluster
@@ -117,7 +117,7 @@ test('in a storm a revocation does not wait, and is told on', () => {
   )
 })
 
-test('a revocation reaches all at once while a whole room starts', () => {
+test('a revocation reaches all members at once during a mass start', () => {
   const world = new World({ seed: 5, nodes: 40 })
   for (const node of world.nodes) world.start(node)
   world.run(1500)
@@ -132,7 +132,7 @@ test('a revocation reaches all at once while a whole room starts', () => {
   assert.equal(others.filter(isOut).length, others.length)
 })
 
-test('a storm goes on while a few new things come', () => {
+test('a low rate of updates sustains a burst', () => {
   const bench = new RumourBench()
   bench.storm()
   bench.pass(3000)
@@ -143,7 +143,7 @@ test('a storm goes on while a few new things come', () => {
   assert.equal(bench.timesTold(5), 0)
 })
 
-test('a refutation does not wait for the next round of what may wait', () => {
+test('a refutation does not wait for the next batch', () => {
   const bench = new RumourBench()
   bench.storm()
   bench.pass(300)
@@ -152,7 +152,7 @@ test('a refutation does not wait for the next round of what may wait', () => {
   assert.ok(bench.timesTold(2) > 0)
 })
 
-test('in a storm who makes a thing tells it, and nobody else', () => {
+test('in a burst only the originator broadcasts a statement', () => {
   const bench = new RumourBench()
   bench.storm()
   bench.rumours.add(bench.member(1).record, bench.member(1).id)
@@ -163,7 +163,7 @@ test('in a storm who makes a thing tells it, and nobody else', () => {
 })
 
 test.campaign(
-  'who starts late is told of all in half a second, and asks for it by few datagrams',
+  'a late joiner learns all members in half a second, and sends few datagrams to do so',
   () => {
     for (const { datagrams } of allLate())
       assert.ok(datagrams < NODES / 2, `${datagrams} datagrams`)
@@ -171,7 +171,7 @@ test.campaign(
 )
 
 test.campaign(
-  'who starts late is told of all once, by one member, in whatever order it comes',
+  'a late joiner receives each statement once, from one member, in any arrival order',
   () => {
     for (const { receipts } of allLate()) {
       const [first = 0, ...others] = receipts
@@ -182,11 +182,11 @@ test.campaign(
   },
 )
 
-test('who starts late tells nobody what it has been told of all that were there', () => {
+test('a late joiner does not rebroadcast its initial sync', () => {
   for (const { records } of allLate()) assert.ok(records < NODES / 2, `${records} records told`)
 })
 
-test('while news are on their way nobody compares views that differ by them', () => {
+test('no sync starts over a difference that a broadcast in transit will resolve', () => {
   const world = new World({ seed: 1, nodes: NODES })
   for (const node of world.nodes) world.start(node)
   world.run(120_000)
@@ -201,7 +201,7 @@ test('while news are on their way nobody compares views that differ by them', ()
   assert.equal(comparisons(world), before)
 })
 
-test.campaign('what a storm did not bring is mostly asked for a second after it', () => {
+test.campaign('updates missed in a burst are mostly requested a second after it', () => {
   const knowing = [1, 2, 3, 4, 5, 6, 7, 8].filter((seed) => {
     const world = new World({ seed, nodes: NODES })
     for (const node of world.nodes) world.start(node)
@@ -217,7 +217,7 @@ test.campaign('what a storm did not bring is mostly asked for a second after it'
   assert.ok(knowing.length > 4, `only seeds ${knowing.join()}`)
 })
 
-test('what is small fills the room that what is large leaves', () => {
+test('small items fill the gaps that large ones leave', () => {
   const sizes = [132, 460, 132, 460, 132, 460, 132, 460, 132, 460, 132, 460]
   const datagrams = packedBy(sizes, (bytes) => bytes)
   assert.equal(datagrams.length, 4)
@@ -225,7 +225,7 @@ test('what is small fills the room that what is large leaves', () => {
   assert.equal(datagrams.flat().length, sizes.length)
 })
 
-test('who has just started has nobody on probation: all may have been slow', () => {
+test('a node that has just started puts nobody on probation', () => {
   const stage = new Stage(4)
   const killed = stage.node(3)
   stage.world.freeze(killed)
@@ -236,7 +236,7 @@ test('who has just started has nobody on probation: all may have been slow', () 
   assert.equal(stage.listed(0), 4)
 })
 
-test('who died alone and is soon back is there for all at once, and news only once it stays', () => {
+test('a flapping node is usable at once, but reported alive only after probation', () => {
   const stage = new Stage(5)
   stage.pass(60_000)
   const flapping = stage.node(4)
@@ -263,7 +263,7 @@ test('who died alone and is soon back is there for all at once, and news only on
   assert.equal(heard('member'), 4)
 })
 
-test('who hears for 20 s and is deaf for 20 s, again and again, dies once for people', () => {
+test('a node that keeps alternating 20 s up and 20 s deaf is reported dead once', () => {
   // With these seeds, detecting the next outage takes five seconds.
   for (const seed of [4, 13]) {
     const world = new World({ seed, nodes: 10 })
@@ -284,7 +284,7 @@ test('who hears for 20 s and is deaf for 20 s, again and again, dies once for pe
   }
 })
 
-test('what is moved again and again leaves no heap of what it was', () => {
+test('rescheduling a timer repeatedly does not grow the heap', () => {
   const agenda = new Timers()
   for (let at = 0; at < 10_000; at++) agenda.set('moved', 20_000 - at, () => undefined)
   assert.ok(agenda.size < 100, `${agenda.size} entries`)

@@ -107,7 +107,7 @@ const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][
     (stage) => [rotationOf(stage.world, nextRoot, other, 2), ...papersBy(stage, { root: other })],
   ],
   [
-    'whose paper another operator has cited',
+    'whose certificate another operator has cited',
     ({ world }) => {
       const delegation = delegationOf(world, { operatorSecret: other })
       return [delegation, certificateOf(world, world.node(3).id, delegation)]
@@ -123,20 +123,20 @@ const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][
 ]
 
 for (const [what, papers] of FORGERIES) {
-  test(`nobody comes in by an operator ${what}`, () => {
+  test(`no node is admitted by an operator ${what}`, () => {
     const stage = new Stage()
     assert.equal(stage.offers(papers(stage)), 0)
     assert.equal(stage.starts(papers(stage)), 0)
   })
 }
 
-test('by an operator of the root the same machine comes in, either way', () => {
+test('a certified operator admits the same machine, whichever software it runs', () => {
   const [offered, started] = [new Stage(), new Stage()]
   assert.equal(offered.offers(papersBy(offered, {})), 3)
   assert.equal(started.starts(papersBy(started, {})), 3)
 })
 
-test('by operators of the root before and after a rotation one comes in, and by no third', () => {
+test('operators of the old and the new root admit nodes, and no others do', () => {
   for (const [root, members] of [
     [undefined, 3],
     [nextRoot, 3],
@@ -149,7 +149,7 @@ test('by operators of the root before and after a rotation one comes in, and by 
   }
 })
 
-test('a second successor of a root, named later, makes no operators', () => {
+test('a second, later successor of a root cannot certify operators', () => {
   const stage = new Stage()
   const { root } = stage.world.cluster.papers
   stage.brings(rotationOf(stage.world, root, nextRoot))
@@ -169,7 +169,7 @@ const onOperator = (stage: Stage, operator: Uint8Array, date: number, takes = fa
     takes,
   )
 
-test('an operator that was taken back makes no seed any more', () => {
+test("a revoked operator's new seed admits nobody", () => {
   const stage = new Stage()
   stage.brings(onOperator(stage, other, START_S))
   stage.pass(1000)
@@ -177,7 +177,7 @@ test('an operator that was taken back makes no seed any more', () => {
   assert.equal(stage.starts(papersBy(stage, {})), 0)
 })
 
-test('nor does one whose taking back is heard after its seed', () => {
+test("an operator's seed admits nobody if the revocation arrives after the seed", () => {
   const stage = new Stage()
   const [operator, delegation, certificate] = papersBy(stage, {})
   stage.brings(operator as Statement, delegation as Statement)
@@ -187,14 +187,14 @@ test('nor does one whose taking back is heard after its seed', () => {
   assert.equal(stage.offers([operator, delegation, certificate] as Statement[]), 0)
 })
 
-test('another paper of the key of an operator that was taken back does not bring it back', () => {
+test('a new certificate for a revoked operator key does not restore it', () => {
   const stage = new Stage()
   stage.brings(onOperator(stage, other, START_S))
   stage.pass(1000)
   assert.equal(stage.offers(papersBy(stage, { name: 'again', notAfter: START_S + 9 * WEEK_S })), 0)
 })
 
-test('an operator that was taken back with what it admitted leaves none of that', () => {
+test('revoking an operator with its admitted nodes removes them all', () => {
   const stage = new Stage()
   assert.equal(stage.starts(papersBy(stage, {})), 3)
   stage.brings(onOperator(stage, other, START_S, true))
@@ -217,7 +217,7 @@ const onVictim = (stage: Stage, secret: Uint8Array, date = START_S + 30, takes =
 const WORDS: readonly [what: string, words: (stage: Stage) => Statement[]][] = [
   ['by an operator that nobody made', (stage) => [onVictim(stage, other)]],
   [
-    'by an operator dated after it was taken back',
+    'dated after its operator was revoked',
     (stage) => [
       operatorOf(stage.world, { operatorKey: key }),
       onOperator(stage, other, START_S + 20),
@@ -225,7 +225,7 @@ const WORDS: readonly [what: string, words: (stage: Stage) => Statement[]][] = [
     ],
   ],
   [
-    'by an operator dated after it was taken back, heard before that',
+    'dated after its operator was revoked, but received first',
     (stage) => [
       operatorOf(stage.world, { operatorKey: key }),
       onVictim(stage, other),
@@ -272,7 +272,7 @@ for (const [what, words] of WORDS) {
   })
 }
 
-test('after a revocation by its operator it goes', () => {
+test('a node is removed when its operator revokes it', () => {
   const stage = new Stage()
   assert.ok(!keeps(stage, onVictim(stage, stage.world.cluster.papers.operatorSecret)))
 })

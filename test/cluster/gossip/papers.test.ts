@@ -61,7 +61,7 @@ function reSigned(stage: Stage, at: number, secret: Uint8Array): AdmissionStatem
 }
 
 const FORGERIES: readonly Forgery[] = [
-  { name: 'no papers at all', papers: () => [] },
+  { name: 'an empty list of credentials', papers: () => [] },
   { name: 'no certificate', papers: (stage) => own(stage).slice(0, 2) },
   {
     name: 'no delegation',
@@ -109,7 +109,7 @@ const FORGERIES: readonly Forgery[] = [
 ]
 
 for (const { name, papers } of FORGERIES) {
-  test(`no member by ${name}`, () => {
+  test(`no node is admitted by ${name}`, () => {
     const stage = new Stage()
     const attacker = stage.node(3)
     attacker.machine.disk.statements = papers(stage)
@@ -119,14 +119,14 @@ for (const { name, papers } of FORGERIES) {
   })
 }
 
-test('with papers in order the same machine is a member', () => {
+test('the same machine is admitted with valid credentials', () => {
   const stage = new Stage()
   stage.world.start(stage.node(3))
   stage.pass(5000)
   assert.equal(stage.listed(0), 4)
 })
 
-test('a node with a revoked seed is told so by whom it came to', () => {
+test('a node with a revoked seed gets the revocation from the member it contacts', () => {
   const stage = new Stage()
   const { operatorSecret, delegation } = stage.world.cluster.papers
   const target = { kind: 'admission', key: delegation.body.admissionKey } as const

@@ -44,19 +44,19 @@ function diesAfter(metMs: number, isStorm: boolean, betweenMs = 0): number {
   }
 }
 
-test('a newcomer of many has as much longer as answers take', () => {
+test('the suspicion timeout of a newcomer in a burst scales with reply times', () => {
   assert.ok(diesAfter(0, true) > 3 * diesAfter(0, false))
 })
 
-test('who was there long before them has not', () => {
+test('a burst does not extend the suspicion timeout of an established member', () => {
   assert.equal(diesAfter(120_000, true), diesAfter(120_000, false))
 })
 
-test('who is accused a second time long after the first has time to answer', () => {
+test('a suspect has time to refute a second accusation that comes long after the first', () => {
   assert.ok(diesAfter(120_000, false, 14_000) > diesAfter(120_000, false) / 4)
 })
 
-test('one of a few that have just started together is found dead as soon as any other', () => {
+test('a death in a small, just started cluster is detected at normal speed', () => {
   for (const nodes of [5, 10]) {
     const world = new World({ seed: 7, nodes })
     for (const node of world.nodes) world.start(node)
@@ -71,7 +71,7 @@ test('one of a few that have just started together is found dead as soon as any 
   }
 })
 
-test('who has just started again, alone, finds another dead when all others do', () => {
+test('a node that restarted alone detects a death when the others do', () => {
   for (const nodes of [10, 20]) {
     const world = new World({ seed: 7, nodes })
     for (const node of world.nodes) world.start(node)

@@ -38,7 +38,7 @@ class ProberBench extends Bench {
   }
 }
 
-test('a member that asks for a thousand pings of another gets a few at a time', () => {
+test("only a few of one member's thousand ping-reqs are served at a time", () => {
   const bench = new ProberBench(3)
   for (let sequence = 0; sequence < 1000; sequence++) {
     bench.prober.help(bench.member(1), sequence, bench.member(2).short)
@@ -50,7 +50,7 @@ test('a member that asks for a thousand pings of another gets a few at a time', 
   assert.equal(bench.tell('ping').length, 1)
 })
 
-test('as many members as there are ask for no more pings than a bound', () => {
+test('the ping-reqs served for all members together are limited', () => {
   const bench = new ProberBench(102)
   for (let sequence = 0; sequence < 16; sequence++) {
     for (let asker = 2; asker < 102; asker++) {
@@ -60,7 +60,7 @@ test('as many members as there are ask for no more pings than a bound', () => {
   assert.equal(bench.tell('ping').length, 512)
 })
 
-test('the word of an asked member ends a probe, that of others does not', () => {
+test('a relayed ack ends a probe only if its sender was asked', () => {
   for (const [who, accused] of [
     ['asked', 0],
     ['another', 1],
@@ -79,7 +79,7 @@ test('the word of an asked member ends a probe, that of others does not', () => 
   }
 })
 
-test('who comes late to the end of a probe asks anew before it accuses', () => {
+test('a node whose timeout fires late probes again before it accuses', () => {
   const bench = new ProberBench(8)
   bench.prober.confirm(bench.member(1))
   bench.stall(3000)
@@ -105,7 +105,7 @@ function probedAt(beatMs: number): number[] {
   return times
 }
 
-test('probes fall in with what wakes a member once a second', () => {
+test('probes align with a beat of one second', () => {
   const late = probedAt(1010).filter((atMs) => atMs > 15_000)
   assert.deepEqual([late.length, late.filter((atMs) => atMs % 1010 !== 0)], [15, []])
 })

@@ -136,7 +136,7 @@ const FORGERIES: readonly [what: string, receipts: Forge][] = [
   ],
 ]
 
-test('the certificate that a receipt of a member names is asked for once', () => {
+test("the certificate that a member's receipt names is requested once", () => {
   const stage = new Stage()
   const { tell } = takenOver(stage, 2)
   const { certificate } = late(stage)
@@ -151,7 +151,7 @@ for (const [what, date] of [
   ['before the seed was made', START_S - 3650 * 86_400],
   ['after the seed had expired', START_S],
 ] as const) {
-  test(`after its date nobody comes in by a receipt of a member, dated ${what}`, () => {
+  test(`a node with an expired seed is not admitted by a receipt dated ${what}`, () => {
     const stage = new Stage()
     const { papers, certificate } = late(stage)
     const receipt = receiptOf(stage.world, seedOf(stage, 1), certificate, date)
@@ -160,14 +160,14 @@ for (const [what, date] of [
 }
 
 for (const [what, receipts] of FORGERIES) {
-  test(`after its date nobody comes in by ${what}`, () => {
+  test(`a node with an expired seed is not admitted by ${what}`, () => {
     const stage = new Stage(3, { nodes: 5 })
     const { papers, certificate } = late(stage)
     assert.equal(stage.offers([...papers, ...receipts(stage, certificate)]), 0)
   })
 }
 
-test('by the receipt of a member the same machine comes in, as it was accepted in time', () => {
+test("a member's receipt from before the expiry admits the same machine", () => {
   const stage = new Stage()
   const { papers, certificate } = late(stage)
   assert.equal(
@@ -177,10 +177,10 @@ test('by the receipt of a member the same machine comes in, as it was accepted i
 })
 
 for (const [what, days] of [
-  ['when the seeds of all others are over', 28],
+  ['after all other seeds have expired', 28],
   ['with a clock that is ten years behind', -3650],
 ] as const) {
-  test(`who comes ${what} knows all members, whoever accepts it`, () => {
+  test(`a node that joins ${what} learns all members, whichever accepts it`, () => {
     // Covers the case in which the first acceptor has accepted no other member.
     for (const seed of [1, 2, 7]) {
       const stage = new Stage(3, { seed })
@@ -195,7 +195,7 @@ for (const [what, days] of [
   })
 }
 
-test('who starts again when all seeds are over knows all members', () => {
+test('a node that restarts after all seeds have expired knows all members', () => {
   const stage = new Stage(12)
   stage.pass(20_000)
   for (const node of stage.world.nodes) node.wallOffsetS = 28 * 86_400
@@ -218,11 +218,11 @@ const revoked = (stage: Stage, index: number, date: number) =>
   )
 
 for (const [what, dates] of [
-  ['the second in which it was taken back', [100, 100]],
+  ['the second in which it was revoked', [100, 100]],
   ['a second after', [100, 101]],
   ['a day after', [100, 86_400]],
 ] as const) {
-  test(`a stolen member that was taken back lets nobody in by a receipt of ${what}`, () => {
+  test(`a revoked member admits nobody with a receipt of ${what}`, () => {
     const stage = new Stage()
     const [takenBack, given] = dates
     stage.world.kill(stage.node(2))
@@ -234,7 +234,7 @@ for (const [what, dates] of [
   })
 }
 
-test('whom a stolen member accepted after the date of its taking back goes with it', () => {
+test('nodes that a member accepted after its revocation date are removed with it', () => {
   const stage = new Stage()
   const { papers, certificate } = late(stage)
   const receipt = receiptOf(stage.world, seedOf(stage, 2), certificate, IN_TIME_S)
@@ -250,7 +250,7 @@ for (const [what, date] of [
   ['at the last second that can be written', 2 ** 48 - 1],
   ['in the year 1970', 0],
 ] as const) {
-  test(`one member that dates a receipt ${what} closes the door to nobody`, () => {
+  test(`one member that dates a receipt ${what} locks nobody out`, () => {
     const stage = new Stage(3, { nodes: 5 })
     const { papers, certificate } = late(stage, 4)
     stage.brings(...papers, receiptOf(stage.world, seedOf(stage, 2), certificate, date))
@@ -300,7 +300,7 @@ function standingsOf(stage: Stage) {
   })
 }
 
-test('a seed that is over lends its right to no node that came in by another', () => {
+test('an expired seed grants no rights to a node that joined with another', () => {
   for (const order of ['at once', 'later'] as const) {
     const stage = new Stage()
     const { delegations, meek, proud } = both(stage)

@@ -103,7 +103,7 @@ function changed(stage: Stage, change: Change): RecordStatement {
 }
 
 for (const [what, change] of VOID) {
-  test(`nobody comes in by a record with ${what}`, () => {
+  test(`no node is admitted with a record with ${what}`, () => {
     const stage = new Stage()
     const papers = [certificateOf(stage.world, stage.node(3).id)]
     assert.equal(stage.offers(papers, changed(stage, change)), 0)
@@ -120,14 +120,14 @@ for (const [what, change] of [
   ['with a good name', named('node-1.Example')],
   ['with a field of a later version', field(200, 1, 2, 3)],
 ] as readonly [string, Change][]) {
-  test(`by a record ${what} the same machine comes in`, () => {
+  test(`the same machine is admitted with a record ${what}`, () => {
     const stage = new Stage()
     const papers = [certificateOf(stage.world, stage.node(3).id)]
     assert.equal(stage.offers(papers, changed(stage, change)), 3)
   })
 }
 
-test('a node that is told a group for its own address leaves it out of its record', () => {
+test('a node leaves a multicast address out of its record', () => {
   const stage = new Stage()
   const { address, gossip } = stage.node(0)
   const group = { family: 4, host: '224.0.0.1', port: 4665 } as const
@@ -135,7 +135,7 @@ test('a node that is told a group for its own address leaves it out of its recor
   assert.deepEqual(gossip?.record.body.addresses, [address])
 })
 
-test('nobody comes in by a record that another key has signed', () => {
+test('no node is admitted with a record signed by another key', () => {
   const stage = new Stage()
   const papers = [certificateOf(stage.world, stage.node(3).id)]
   const record = recordOf(stage.world, stage.node(3), {}, secretOf('another'))
@@ -153,7 +153,7 @@ test('nobody takes the place of a member by its id and another key', () => {
   assert.notEqual(stage.node(0).gossip?.roster.get(id)?.record.body.boot, 99)
 })
 
-test('nobody says hello with the record of a member that he has captured', () => {
+test("a hello with a member's captured record is rejected", () => {
   const stage = new Stage()
   const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
   assert.ok(record)
@@ -175,7 +175,7 @@ function heldAfter(stage: Stage, ...records: readonly RecordStatement[]): (strin
   )
 }
 
-test('an older record of a member does not take the place of a newer one', () => {
+test('an older record of a member does not replace a newer one', () => {
   const stage = new Stage()
   const node = stage.node(1)
   for (let start = 0; start < 2; start++) {
@@ -196,7 +196,7 @@ test('an older record of a member does not take the place of a newer one', () =>
   assert.equal(stage.ignored(0, 'stale'), older.length)
 })
 
-test('of two records of one version all hold the same one, whichever they heard first', () => {
+test('all members choose the same of two records with one version, in any order', () => {
   const held = [true, false].map((isTurned) => {
     const stage = new Stage()
     const node = stage.node(1)
@@ -225,7 +225,7 @@ test('of two records of one version all hold the same one, whichever they heard 
 })
 
 for (const boot of [2 ** 48 - 1, 2 ** 47]) {
-  test(`a node whose stolen key names boot ${boot} goes on, and tells of it`, () => {
+  test(`a node whose stolen key claims boot ${boot} keeps running and reports it`, () => {
     const stage = new Stage()
     const node = stage.node(1)
     const stolen = recordOf(stage.world, node, { boot })

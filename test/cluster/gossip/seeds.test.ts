@@ -52,7 +52,7 @@ const onSeed = (stage: Stage, takes: boolean, key = publicHalf(throwaway)) =>
   )
 
 const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][] = [
-  ['that is over', (stage) => papersBy(stage, EXPIRED)],
+  ['that has expired', (stage) => papersBy(stage, EXPIRED)],
   ['that is not good yet', (stage) => papersBy(stage, { notBefore: START_S + WEEK_S })],
   [
     'of another cluster',
@@ -124,20 +124,20 @@ const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][
 ]
 
 for (const [what, papers] of FORGERIES) {
-  test(`nobody comes in by a seed ${what}`, () => {
+  test(`no node is admitted by a seed ${what}`, () => {
     const stage = new Stage()
     assert.equal(stage.offers(papers(stage)), 0)
     assert.equal(stage.starts(papers(stage) as AdmissionStatement[]), 0)
   })
 }
 
-test('by a seed of the operator the same machine comes in, either way', () => {
+test('a valid seed admits the same machine, whichever software it runs', () => {
   const [offered, started] = [new Stage(), new Stage()]
   assert.equal(offered.offers(papersBy(offered)), 3)
   assert.equal(started.starts(papersBy(started)), 3)
 })
 
-test('a seed that was taken back lets nobody in, heard before or after it', () => {
+test('a seed admits nobody once revoked, whichever statement arrives first', () => {
   for (const isHeardBefore of [true, false]) {
     const stage = new Stage()
     const [operator, delegation, certificate] = papersBy(stage)
@@ -148,7 +148,7 @@ test('a seed that was taken back lets nobody in, heard before or after it', () =
   }
 })
 
-test('a seed that was taken back with what it admitted takes that out everywhere', () => {
+test('revoking a seed with its admitted nodes removes them everywhere', () => {
   const stage = new Stage()
   assert.equal(stage.starts(papersBy(stage)), 3)
   stage.brings(onSeed(stage, true))
@@ -156,7 +156,7 @@ test('a seed that was taken back with what it admitted takes that out everywhere
   for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3)
 })
 
-test('a seed cannot take back, and its holder cannot have it given back', () => {
+test('a new delegation of a revoked admission key admits nobody', () => {
   const stage = new Stage()
   stage.brings(onSeed(stage, false))
   stage.pass(1000)
@@ -172,7 +172,7 @@ const onNode = (stage: Stage, index: number) =>
     key: keyOf(stage.node(index).id),
   })
 
-test('a node that was taken back does not come back by a new seed', () => {
+test('a revoked node cannot return with a new seed', () => {
   const stage = new Stage()
   stage.brings(onNode(stage, 3))
   stage.pass(1000)
@@ -180,7 +180,7 @@ test('a node that was taken back does not come back by a new seed', () => {
   assert.equal(stage.starts(papersBy(stage)), 0)
 })
 
-test('nor by a receipt of a member that does not know it yet', () => {
+test('a revoked node cannot return with a receipt from an uninformed member', () => {
   const stage = new Stage()
   const papers = papersBy(stage)
   stage.brings(onNode(stage, 3))
@@ -193,7 +193,7 @@ test('nor by a receipt of a member that does not know it yet', () => {
   assert.equal(stage.offers([...papers, receipt]), 0)
 })
 
-test('a node that was taken back while it was away is out when it returns after 30 days', () => {
+test('a node revoked while it was away is rejected when it returns after 30 days', () => {
   const stage = new Stage(4)
   stage.world.kill(stage.node(3))
   stage.pass(10_000)
@@ -237,7 +237,7 @@ test('of more joins than a seed allows the newest are quarantined, the same ones
   assert.equal(stage.listed(0), 5)
 })
 
-test('of more coordinators than a seed allows the newest are none, the same ones everywhere', () => {
+test("all members deny the newest nodes beyond a seed's coordinator limit", () => {
   const stage = joins({ mostCoordinators: 1 }, 3)
   for (const index of [0, 1, 2]) {
     const may = [3, 4, 5].map((other) => stage.bookOf(index).mayCoordinate(stage.node(other).id))
@@ -245,7 +245,7 @@ test('of more coordinators than a seed allows the newest are none, the same ones
   }
 })
 
-test('who is quarantined has no voice: two of them have nobody held dead', () => {
+test('two quarantined accusers cannot have a member declared dead', () => {
   for (const [mostJoins, agreed] of [
     [1, 'good'],
     [3, 'dead'],
@@ -265,7 +265,7 @@ for (const [who, mostJoins] of [
   ['are quarantined', 1],
   ['have died', 0],
 ] as const) {
-  test(`accusers who ${who} keep no place from those whose word counts`, () => {
+  test(`accusers that ${who} do not crowd out valid accusers`, () => {
     const stage = joins({ mostJoins }, 5)
     const idle = [4, 5, 6, 7]
     if (mostJoins === 0) for (const index of idle) stage.world.kill(stage.node(index))
@@ -283,7 +283,7 @@ for (const [who, mostJoins] of [
   })
 }
 
-test('who becomes one too many by an older receipt of another is quarantined everywhere', () => {
+test('a node that an older receipt pushes past the limit is quarantined everywhere', () => {
   const stage = joins({ mostJoins: 1 }, 2)
   assert.equal(stage.node(0).gossip?.roster.get(stage.node(3).id)?.agreed, 'good')
   const [, , certificate] = papersBy(stage, { mostJoins: 1 }, 4)
@@ -302,7 +302,7 @@ test('who becomes one too many by an older receipt of another is quarantined eve
   }
 })
 
-test('of a thousand identities from one seed of two joins two have rights, everywhere', () => {
+test('only two of a thousand identities from a two-join seed get rights, everywhere', () => {
   const stage = new Stage()
   const delegation = delegationOf(stage.world, {
     mostJoins: 2,
@@ -341,7 +341,7 @@ test('of a thousand identities from one seed of two joins two have rights, every
   assert.equal(gossip.roster.size, 1003)
 })
 
-test('who holds a seed of no joins left has no member quarantined by another certificate', () => {
+test('a certificate from a used-up seed cannot get a member quarantined', () => {
   const stage = joins({ mostJoins: 1 }, 1)
   const victim = stage.node(1)
   const delegation = papersBy(stage, { mostJoins: 1 }, 3)[1] as ReturnType<typeof delegationOf>

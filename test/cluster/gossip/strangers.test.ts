@@ -23,14 +23,14 @@ const isAskingFor =
 
 // A stranger on the network.
 
-test('random bytes of every length are answered by nothing', () => {
+test('random bytes of every length get no reply', () => {
   const stage = new Stage()
   const junk = Array.from({ length: 1300 }, (_, length) => bytes(length))
   assert.equal(stage.answerTo(junk), 0)
   assert.equal(stage.listed(0), 3)
 })
 
-test('random bytes behind a good version and form are answered by nothing', () => {
+test('random bytes after a valid version and form get no reply', () => {
   const stage = new Stage()
   const junk = Array.from({ length: 2000 }, (_, index) => {
     const datagram = bytes(40 + (index % 1160))
@@ -42,7 +42,7 @@ test('random bytes behind a good version and form are answered by nothing', () =
   assert.ok(stage.ignored(0, 'tag') >= 1900)
 })
 
-test('datagrams of another cluster are answered by nothing', () => {
+test("another cluster's datagrams get no reply", () => {
   const stage = new Stage()
   const others: Uint8Array[] = []
   const world = new World({ seed: 99, nodes: 3 })
@@ -71,12 +71,12 @@ for (const [form, isOfForm] of [
   }
 
   for (const [to, options] of ASKED) {
-    test(`${form}: what was captured and is sent again from elsewhere brings nothing, by node ${to}`, () => {
+    test(`${form}: a replay from another address gets no reply from node ${to}`, () => {
       const stage = new Stage(3, options)
       assert.equal(stage.answerTo(capture(stage, to), stage.node(to)), 0)
     })
 
-    test(`${form}: what was captured brings nothing from another node than ${to}`, () => {
+    test(`${form}: datagrams for node ${to} get no reply from another node`, () => {
       const stage = new Stage(3, options)
       const captured = capture(stage, to)
       for (const other of [0, 1, 2]) {
@@ -84,7 +84,7 @@ for (const [form, isOfForm] of [
       }
     })
 
-    test(`${form}: what was captured brings nothing after the receiver started anew, node ${to}`, () => {
+    test(`${form}: a replay gets no reply after node ${to} has restarted`, () => {
       const stage = new Stage(3, options)
       const captured = capture(stage, to)
       stage.world.kill(stage.node(to))
@@ -94,7 +94,7 @@ for (const [form, isOfForm] of [
       assert.equal(stage.answerTo(captured, stage.node(to)), 0)
     })
 
-    test(`${form}: what was captured brings nothing from a node that lost all it knew, node ${to}`, () => {
+    test(`${form}: a replay gets no reply after node ${to} has lost its state`, () => {
       const stage = new Stage(3, options)
       const captured = capture(stage, to)
       for (const node of stage.world.nodes) stage.world.kill(node)
@@ -104,7 +104,7 @@ for (const [form, isOfForm] of [
     })
   }
 
-  test(`${form}: one bit turned anywhere brings nothing`, () => {
+  test(`${form}: a datagram with any bit flipped gets no reply`, () => {
     const stage = new Stage()
     const [sample] = capture(stage).toReversed()
     assert.ok(sample)
@@ -116,7 +116,7 @@ for (const [form, isOfForm] of [
     assert.equal(stage.answerTo(turned), 0)
   })
 
-  test(`${form}: cut off anywhere it brings nothing`, () => {
+  test(`${form}: a datagram truncated anywhere gets no reply`, () => {
     const stage = new Stage()
     const [sample] = capture(stage).toReversed()
     assert.ok(sample)
@@ -125,7 +125,7 @@ for (const [form, isOfForm] of [
   })
 }
 
-test('a captured ping sent again to its receiver is seen once', () => {
+test('a replayed ping is handled only once', () => {
   const stage = new Stage()
   const pings = stage.captured.filter(
     (one) => isPair(one) && one.to.host === stage.node(0).address.host,

@@ -28,14 +28,14 @@ function cameWith(lowest: number, highest: number) {
   return { sent: sent.length, state: view?.state, health: view?.health, warnings }
 }
 
-test('who speaks our version and the next is a member as any: silent, it is dead', () => {
+test('a member with our version and the next is probed, and declared dead if silent', () => {
   const { sent, state, warnings } = cameWith(1, 2)
   assert.ok(sent > 0)
   assert.equal(state, 'dead')
   assert.deepEqual(warnings, [])
 })
 
-test('who speaks only later versions is asked nothing, not accused, and named to people', () => {
+test('a member with only later versions is not probed or accused, but is reported', () => {
   const { sent, state, health, warnings } = cameWith(2, 3)
   assert.equal(sent, 0)
   assert.equal(state, 'alive')

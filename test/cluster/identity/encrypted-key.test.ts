@@ -25,12 +25,12 @@ function refusedBy(spoilt: string, password = PASSWORD, kind: 'root' | 'operator
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64')
 
-test('a sealed key opens by its password, and its public half is read without one', () => {
+test('a key file opens with its password, and its public key is readable without one', () => {
   assert.deepEqual(openKey(text, 'root.key', 'root', PASSWORD), ROOT)
   assert.deepEqual(sealedKeyOf(text, 'root.key', 'root'), publicKeyOf(ROOT))
 })
 
-test('the secret is nowhere in the file, in no spelling', () => {
+test('the file does not contain the secret in any encoding', () => {
   for (const spelling of ['hex', 'base64', 'latin1'] as const) {
     assert.ok(!text.includes(Buffer.from(ROOT).toString(spelling)))
   }
@@ -50,14 +50,14 @@ test('a password is the same however its accents are composed', () => {
   assert.deepEqual(openKey(made, 'operator.key', 'operator', 'cafe\u0301 au lait'), ROOT)
 })
 
-test('a wrong password is said to be one', () => {
+test('a wrong password is reported as such', () => {
   const { code, message, hint } = refusedBy(text, 'another one')
   assert.equal(code, 'ADMISSION')
   assert.match(message, /password does not open root.key/)
   assert.match(hint ?? '', /type it again/)
 })
 
-test('a root key is no operator key, even where the file says so', () => {
+test('a root key does not open as an operator key, even if the file is relabelled', () => {
   assert.match(refusedBy(text, PASSWORD, 'operator').message, /expected operator, got root/)
   const renamed = text.replace('kind: root', 'kind: operator')
   assert.match(refusedBy(renamed, PASSWORD, 'operator').message, /does not open/)
@@ -69,7 +69,7 @@ test('a file that names another public key is refused', () => {
   assert.match(refusedBy(spoilt).message, /does not open/)
 })
 
-test('a secret that is not that of the key beside it is refused, although it was sealed so', () => {
+test('a correctly encrypted secret that does not match the public key is refused', () => {
   const key = publicKeyOf(ROOT)
   const salt = secret('salt').subarray(0, 16)
   const nonce = secret('nonce').subarray(0, 12)
@@ -96,7 +96,7 @@ const flipped = (line: string) => {
 }
 
 for (const name of ['salt', 'nonce', 'ciphertext']) {
-  test(`one flipped bit of the ${name} keeps it shut`, () => {
+  test(`a key file with one flipped bit in its ${name} does not open`, () => {
     const spoilt = text.replace(new RegExp(`^${name}: .*$`, 'm'), flipped)
     assert.notEqual(spoilt, text)
     assert.match(refusedBy(spoilt).message, /does not open/)
@@ -114,7 +114,7 @@ const SPOILT: [what: string, spoil: (file: string) => string, said: RegExp, line
 ]
 
 for (const [what, spoil, said, line] of SPOILT) {
-  test(`a key file is refused that is ${what}`, () => {
+  test(`a key file that is ${what} is refused`, () => {
     const error = refusedBy(spoil(text))
     assert.match(error.message, said)
     assert.equal(error.code, 'ADMISSION')

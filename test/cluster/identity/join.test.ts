@@ -34,7 +34,7 @@ test.after.each(() => rmSync(folder, { recursive: true, force: true }))
 
 const open = () => new Store(join(folder, 'identity'))
 
-test('a machine without an identity gets one, and papers that make it a member', () => {
+test('a machine without an identity gets one, and credentials that make it a member', () => {
   const nodeId = joinBy(open(), seedBy())
   const store = open()
   assert.equal(nodeId, nodeIdOf(publicKeyOf(store.seed())))
@@ -52,7 +52,7 @@ test('a machine without an identity gets one, and papers that make it a member',
   assert.ok(other.judge(nodeId, NOW))
 })
 
-test('the secret that admits is in no file of the node', () => {
+test("the admission secret is in none of the node's files", () => {
   joinBy(open(), seedBy())
   const files = readdirSync(join(folder, 'identity'))
   assert.deepEqual(files.toSorted(), ['cluster', 'papers', 'seed'])
@@ -62,7 +62,7 @@ test('the secret that admits is in no file of the node', () => {
   }
 })
 
-test('a node of the cluster stays as it is, whatever else the seed says', () => {
+test('joining the same cluster again changes nothing, even with a different seed', () => {
   const nodeId = joinBy(open(), seedBy())
   const files = readdirSync(join(folder, 'identity'))
   const before = files.map((file) => readFileSync(join(folder, 'identity', file), 'hex'))

@@ -55,10 +55,10 @@ function sign(hex: string): string {
 }
 
 for (const [what, hex] of BAD) {
-  test(`no key: ${what}`, () => assert.ok(!isStrictKey(bytes(hex))))
+  test(`invalid key: ${what}`, () => assert.ok(!isStrictKey(bytes(hex))))
 }
 
-test('a point with a part of small order is no key, although it is canonical', () => {
+test('a canonical point with a small-order component is rejected', () => {
   // The base point with the point of order 2 added: (x, y) becomes (-x, -y).
   const base = '5866666666666666666666666666666666666666666666666666666666666666'
   assert.ok(isStrictKey(bytes(base)))
@@ -72,7 +72,7 @@ test('a point with a part of small order is no key, although it is canonical', (
   assert.ok(parseNodeId(`ed25519:${mixed}`))
 })
 
-test('of the eight points that differ by a part of small order one is a key', () => {
+test('only one of eight points that differ by a small-order component is valid', () => {
   const small = Point.fromHex('26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05')
   for (let number = 0; number < 20; number += 1) {
     const key = publicKeyOf(secret(`node ${number}`))
@@ -85,7 +85,7 @@ test('of the eight points that differ by a part of small order one is a key', ()
   }
 })
 
-test('public halves are as RFC 8032 has them, and are strict keys', () => {
+test('public keys match RFC 8032 and pass strict validation', () => {
   const [seed, key] = [
     '9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60',
     'd75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a',
@@ -96,7 +96,7 @@ test('public halves are as RFC 8032 has them, and are strict keys', () => {
   }
 })
 
-test('a seed of another length makes no key', () => {
+test('a seed of the wrong length throws', () => {
   assert.throws(() => publicKeyOf(new Uint8Array(31)), /31 bytes/)
 })
 
@@ -140,7 +140,7 @@ test('a derived secret of X25519 is clamped, and two sides agree by it', () => {
   assert.deepEqual(crypto.agree(a.secret, b.publicKey), crypto.agree(b.secret, a.publicKey))
 })
 
-test('an index that is none is a fault', () => {
+test('an invalid key index throws', () => {
   for (const index of [-1, 0.5, Number.NaN]) {
     assert.throws(() => deriveKey(secret('a'), 'gossip', index), /not a valid key index/)
   }

@@ -5,17 +5,17 @@ import { suite } from '../../harness.ts'
 
 const test = suite('cluster/node/debounce')
 
-test('the first measure is told at once', () => {
+test('the first measurement is published at once', () => {
   assert.deepEqual(new Debounced(3).take({ isLoaded: true }), { isLoaded: true })
 })
 
-test('a new value is told when it was measured three times in a row', () => {
+test('a new value is published after three equal measurements in a row', () => {
   const steady = new Debounced<string>(3)
   const told = ['a', 'b', 'b', 'b', 'a'].map((value) => steady.take(value))
   assert.deepEqual(told, ['a', 'a', 'a', 'b', 'b'])
 })
 
-test('a value that comes and goes is never told', () => {
+test('a flapping value is never published', () => {
   const steady = new Debounced<string>(3)
   const told = ['a', 'b', 'b', 'a', 'b', 'b', 'a'].map((value) => steady.take(value))
   assert.deepEqual(new Set(told), new Set(['a']))

@@ -32,7 +32,7 @@ const WORSE: readonly [keyof Health, Partial<Measured>, Partial<Measured>?][] = 
 ]
 
 for (const [flag, bad, between] of WORSE) {
-  test(`${flag} is said while it is so, and nothing else with it`, () => {
+  test(`${flag} is the only flag set while its condition holds`, () => {
     const before = healthOf({ ...WELL, ...bad }, undefined)
     assert.deepEqual(flags(before), [flag])
     assert.deepEqual(flags(healthOf(WELL, before)), [])
@@ -42,7 +42,7 @@ for (const [flag, bad, between] of WORSE) {
   })
 }
 
-test('what cannot be measured is taken for good', () => {
+test('a value that cannot be measured counts as healthy', () => {
   const unknown = { ...WELL, memoryLeft: undefined, diskLeft: undefined }
   assert.deepEqual(flags(healthOf(unknown, undefined)), [])
 })

@@ -7,7 +7,7 @@ import { suite } from '../../harness.ts'
 
 const test = suite('cluster/node/health')
 
-test('a link that comes up after the start is told of within a minute', () => {
+test('a link that comes up after the start is reported within a minute', () => {
   let nowMs = 1000
   let speeds: Readonly<Record<string, number>> = {}
   const clock = { now: () => nowMs, wall: () => 0, after: () => () => undefined }

@@ -19,12 +19,12 @@ const OTHERS =
 const MORE = 'lxdbr0 incusbr0 virbr0 vnet3 vmnet8 vboxnet0 wg0 tailscale0 ztabcd tun0 tap0'
 const RARE = 'docker_gwbridge vxlan.calico nodelocaldns weave mpqemubr0 wg-home wt0 l4tbr0 idrac'
 
-test('addresses of containers, virtual machines, tunnels and VPNs are told to nobody', () => {
+test('addresses of containers, virtual machines, tunnels and VPNs are not advertised', () => {
   const found = `${OTHERS} ${MORE} ${RARE}`.split(' ').map((name) => on(name))
   assert.deepEqual(linksOf(found, CHOICE), { addresses: [], links: [] })
 })
 
-test('networks of machines are used, be they bridged, bonded or wireless', () => {
+test('LAN interfaces are used, including bridged, bonded and wireless ones', () => {
   for (const name of 'eth0 enp3s0 eno1 wlan0 bond0 br0 br-lan br-ex vmbr0 ib0'.split(' ')) {
     const { addresses, links } = linksOf([on(name)], CHOICE)
     assert.deepEqual(addresses.map(addressKey), ['10.0.0.7:4665'], name)
@@ -39,7 +39,7 @@ test("addresses of Kubernetes' networks are left out on any interface, unless th
   assert.equal(linksOf([on('eth0', '10.42.0.7')], CHOICE).addresses.length, 1)
 })
 
-test('an interface that is named is used whatever it is', () => {
+test('an explicitly named interface is always used', () => {
   const { links } = linksOf([on('eth0'), on('wg0')], { ...CHOICE, interfaces: ['wg0'] })
   assert.deepEqual(
     links.map(({ name }) => name),
@@ -47,7 +47,7 @@ test('an interface that is named is used whatever it is', () => {
   )
 })
 
-test('what is advertised comes first, and addresses of one link last', () => {
+test('configured external addresses come first, and link-local ones last', () => {
   const outer = { family: 4, host: '203.0.113.5', port: 4665 } as const
   const found = [on('eth0', 'fe80::1', 64), on('eth0', '2001:db8::1', 64), on('eth0')]
   const { addresses } = linksOf(found, { ...CHOICE, advertise: [outer] })

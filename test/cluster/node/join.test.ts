@@ -52,7 +52,7 @@ function joinHere(remove?: (path: string) => void, cluster = CLUSTER_ID) {
   return logged
 }
 
-test('a seed is taken away once it was used', () => {
+test('a seed is deleted after use', () => {
   assert.deepEqual(joinHere(), [])
   assert.equal(existsSync(join(folder, 'seed.yml')), false)
   assert.deepEqual(joinHere(), [])
@@ -70,7 +70,7 @@ function failing(path: string): never {
   throw Object.assign(new Error(`EROFS: ${path}`), { code: 'EROFS' })
 }
 
-test('a seed that cannot be taken away is told, and the node is a member at each start', () => {
+test('a seed that cannot be deleted is logged, and the node still starts as a member', () => {
   const told = new RegExp(`^seed: cannot be removed.*\\[Service\\] ReadWritePaths=${folder}, see`)
   for (const start of [1, 2]) {
     const [line = ''] = joinHere(failing)
@@ -79,7 +79,7 @@ test('a seed that cannot be taken away is told, and the node is a member at each
 })
 
 if (process.getuid?.() === 0) {
-  test('a seed that another user keeps to himself is told with what to do', () => {
+  test("another user's private seed file is reported with a hint", () => {
     const file = join(folder, 'seed.yml')
     chownSync(file, 65_534, 0)
     assert.throws(() => joinHere(), { code: 'SEED', hint: `chown root ${file}` })
@@ -94,7 +94,7 @@ const USELESS: readonly [what: string, text: string, why: RegExp][] = [
 ]
 
 for (const [what, text, why] of USELESS) {
-  test(`a member that finds a seed ${what} at its start stays a member, and knows why`, () => {
+  test(`a member that starts with a seed ${what} stays a member and reports it`, () => {
     joinHere()
     const file = join(folder, 'seed.yml')
     writeFileSync(file, text, { mode: 0o600 })
@@ -105,7 +105,7 @@ for (const [what, text, why] of USELESS) {
   })
 }
 
-test('a member has nothing against a seed of its cluster, and looking at one makes no member', () => {
+test('a seed of the same cluster is no failure, and checking a seed does not join', () => {
   const [file, store] = [join(folder, 'seed.yml'), new Store(join(folder, 'identity'))]
   writeFileSync(join(folder, 'other.yml'), seedText(otherSeed()), { mode: 0o600 })
   assert.equal(seedFailure(store, join(folder, 'other.yml')), undefined)
@@ -114,7 +114,7 @@ test('a member has nothing against a seed of its cluster, and looking at one mak
   assert.equal(seedFailure(store, file), undefined)
 })
 
-test('hints of the seed are known at each start, whoever was there since', () => {
+test("the seed's hints survive restarts and changes of the cached peers", () => {
   const hint: Address = { family: 4, host: '10.0.0.1', port: 4665 }
   const seed = seedBy({ hints: [hint] })
   writeFileSync(join(folder, 'seed.yml'), seedText(seed), { mode: 0o600 })
@@ -135,7 +135,7 @@ const KEPT = [
   'roles/mesh/a',
 ]
 
-test('who comes to another cluster begins without the state of before, which lies beside', () => {
+test('joining another cluster archives the old state and starts without it', () => {
   const areThere = (): boolean[] => KEPT.map((path) => existsSync(at(path)))
   joinHere()
   for (const path of KEPT) {
@@ -162,7 +162,7 @@ test('who comes to another cluster begins without the state of before, which lie
   assert.ok(areThere().every(Boolean))
 })
 
-test('places that have not changed are not written again', () => {
+test('unchanged addresses are not written again', () => {
   const state = join(folder, 'state')
   const place: Address = { family: 4, host: '10.0.0.1', port: 4665 }
   const write = (host: string): number => {

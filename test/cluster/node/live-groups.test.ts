@@ -64,7 +64,7 @@ test('members are in groups by role, label and GPU, and a role that nobody has i
   })
 })
 
-test('who is dead is no host and keeps its tunnel, and who has left does not', () => {
+test('a dead member is not a host but keeps its tunnel, and one that left loses it', () => {
   const peers = inventory.hosts.get('a')?.vars.get('cluster_os_peers')?.value ?? ''
   const keys = (toPlain(peers) as { key: string }[]).map(({ key }) => key)
   assert.deepEqual(keys, ['a', 'b', 'c', 'mesh'])

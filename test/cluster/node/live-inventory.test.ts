@@ -59,7 +59,7 @@ async function namesOf(...made: readonly Made[]): Promise<string[]> {
   return named.toSorted((a, b) => (a.address < b.address ? -1 : 1)).map(({ name }) => name)
 }
 
-test('members are called by their hostnames, with a piece of the id where two have one', async () => {
+test('members are named by hostname, with an id prefix added to duplicates', async () => {
   assert.deepEqual(await namesOf({ hostname: 'web' }, { hostname: 'db' }, { hostname: 'db' }), [
     'web',
     `db-${pieceOf(1)}`,
@@ -67,7 +67,7 @@ test('members are called by their hostnames, with a piece of the id where two ha
   ])
 })
 
-test('nobody gets the name that another has or would have by its id', async () => {
+test("a member cannot claim another's generated name", async () => {
   const twins = [{ hostname: 'db' }, { hostname: 'db' }]
   assert.deepEqual(await namesOf(...twins, { hostname: `db-${pieceOf(0)}` }), [
     `db-${pieceOf(0)}`,
@@ -78,7 +78,7 @@ test('nobody gets the name that another has or would have by its id', async () =
   assert.equal(other, `node-${pieceOf(1)}`)
 })
 
-test('nor that of one that is away while its twin is there alone', async () => {
+test('a generated name stays reserved while the duplicate host is away', async () => {
   const away = { hostname: 'db', state: 'dead' }
   assert.deepEqual(await namesOf({ hostname: 'db' }, away, { hostname: `db-${pieceOf(0)}` }), [
     'db',
@@ -86,7 +86,7 @@ test('nor that of one that is away while its twin is there alone', async () => {
   ])
 })
 
-test('ids made to begin alike give names that differ', async () => {
+test('ids crafted to share a prefix get different names', async () => {
   const id = `${idOf(0).slice(0, -1)}f`
   const names = await namesOf({ hostname: 'db' }, { hostname: 'db', id })
   assert.deepEqual(
@@ -98,7 +98,7 @@ test('ids made to begin alike give names that differ', async () => {
 const CLAIMS = ['localhost', 'localhost.localdomain', 'all', 'ungrouped', 'gpu', 'web', '127.0.0.1']
 
 for (const hostname of CLAIMS) {
-  test(`who claims to be ${hostname} is called by its id`, async () => {
+  test(`a member with the hostname ${hostname} is named by its id`, async () => {
     const names = await namesOf({ hostname }, { hostname: 'a', roles: ['web'] })
     assert.deepEqual(names, [`node-${pieceOf(0)}`, 'a'])
   })
@@ -110,11 +110,11 @@ async function tunnelOf(overlayIpv4: string): Promise<string> {
   return JSON.stringify(toPlain(host?.vars.get('cluster_os_peers')?.value ?? ''))
 }
 
-test('a member has the tunnel for its address in the overlay', async () => {
+test("a member's mesh address is routed through its tunnel", async () => {
   assert.match(await tunnelOf('10.77.0.1'), /"addresses":\["10\.77\.0\.1\/32","fd00::1\/128"\]/)
 })
 
-test('a tunnel may go to what stays of the addresses of a member, the best first', () => {
+test("tunnel endpoints are a member's stable addresses, best first", () => {
   const six = ['[fd00::1]:4665', '[fd00::2]:4665', '[fe80::1]:4665']
   const four = ['10.0.0.1:4665', '10.0.0.2:4665']
   assert.deepEqual(tunnelHosts([...four, ...six]), ['10.0.0.1', '10.0.0.2', 'fe80::1'])
@@ -124,7 +124,7 @@ test('a tunnel may go to what stays of the addresses of a member, the best first
 const OTHERS = ['10.78.0.1', '192.168.1.1', '10.77.0.0', '10.77.255.255']
 
 for (const address of OTHERS) {
-  test(`nobody gets what is sent to ${address} by claiming it`, async () => {
+  test(`a member cannot attract traffic for ${address} by claiming it`, async () => {
     assert.match(await tunnelOf(address), /"addresses":\["fd00::1\/128"\]/)
   })
 }

@@ -10,7 +10,7 @@ const test = suite('cluster/node/member-view')
 
 const NETWORK = { clusterId: new Uint8Array(32), ipv4: 77 }
 
-test('a member has the roles that it wants and its seed allows', () => {
+test('a member has the roles that it requests and its seed allows', () => {
   const stage = new Stage(2)
   const particulars = { roles: ['storage', 'web'] }
   stage.world.input(stage.node(1), { kind: 'publish', particulars })
@@ -27,7 +27,7 @@ test('a member has the roles that it wants and its seed allows', () => {
   assert.deepEqual(rolesBy(['batch', 'web']), ['web'])
 })
 
-test("an IPv4 address that two claim is the same one's in the eyes of all", () => {
+test('all members agree on the owner of an IPv4 address that two claim', () => {
   const stage = new Stage(3)
   const claim = (index: number, overlayIpv4: string) =>
     stage.world.input(stage.node(index), {
@@ -48,7 +48,7 @@ test("an IPv4 address that two claim is the same one's in the eyes of all", () =
   assert.equal(seen[0]?.filter((member) => member.endsWith(' 10.77.0.2')).length, 1)
 })
 
-test('who hears none of those who are there is cut off, and not who was left alone', () => {
+test('a node is cut off if all peers are unreachable, but not if they have left', () => {
   const ends: Record<string, (stage: Stage, index: number) => void> = {
     cut: (stage, index) => stage.world.kill(stage.node(index)),
     left: (stage, index) => stage.world.input(stage.node(index), { kind: 'leave' }),

@@ -9,7 +9,7 @@ const test = suite('cluster/node/parse-details')
 const told = (text: string) => readDetails(Buffer.from(text))
 const again = (text: string): unknown => JSON.parse(JSON.stringify(told(text)))
 
-test('what an agent tells is taken as it was', () => {
+test("an agent's own details round-trip", () => {
   const machine = {
     processor: { model: 'a CPU', cores: 4 },
     memoryBytes: 2 ** 34,
@@ -29,14 +29,14 @@ test('a label called __proto__ is a label and pollutes nothing', () => {
   assert.equal(({} as Record<string, unknown>)['a'], undefined)
 })
 
-test('of a name twice the last counts, as JSON has it', () => {
+test('the last of two duplicate keys wins, as in JSON.parse', () => {
   assert.deepEqual(again('{"labels": {"a": "1", "a": "2"}, "cpu": 1, "cpu": {"cores": 2}}'), {
     labels: { a: '2' },
     cpu: { cores: 2 },
   })
 })
 
-test('lists as deep as a blob is long are not taken, and what is taken can be written on', () => {
+test('deeply nested lists are dropped, and the result can be serialised', () => {
   const deep = 8000
   const text = `{"gpus": [${'['.repeat(deep)}${']'.repeat(deep)}], "labels": {"a": "b"}}`
   assert.deepEqual(again(text), { gpus: [], labels: { a: 'b' } })
@@ -58,10 +58,10 @@ const HOSTILE: readonly [what: string, text: string, taken: unknown][] = [
 ]
 
 for (const [what, text, taken] of HOSTILE) {
-  test(`left out of details is ${what}`, () => assert.deepEqual(again(text), taken))
+  test(`parsing drops ${what}`, () => assert.deepEqual(again(text), taken))
 }
 
-test('what is no JSON object is nothing', () => {
+test('anything but a JSON object gives undefined', () => {
   for (const text of ['', '[]', '1', 'null', '{', '{"a": NaN}', '\ufeff{}', '{} {}']) {
     assert.equal(told(text), undefined, text)
   }

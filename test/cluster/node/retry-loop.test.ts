@@ -35,7 +35,7 @@ function bench(answer: () => boolean | Promise<boolean> = () => true) {
   return { want, said, repeating, runs, failures, pass: (ms: number) => clock.pass(ms) }
 }
 
-test('it is done once for what comes together, and not again for what is the same', async () => {
+test('a batch of changes causes one run, and unchanged inputs cause none', async () => {
   const { want, runs, pass } = bench()
   for (const word of ['a', 'b', 'c']) want(word)
   await pass(1000)
@@ -47,7 +47,7 @@ test('it is done once for what comes together, and not again for what is the sam
   assert.equal(runs.length, 1)
 })
 
-test('as long as more comes it is waited for, but not for ever', async () => {
+test('further changes postpone a run, but only up to a limit', async () => {
   const { want, runs, pass } = bench()
   for (let count = 0; count < 100; count++) {
     want(`${count}`)
@@ -57,7 +57,7 @@ test('as long as more comes it is waited for, but not for ever', async () => {
   assert.ok((runs[0]?.[0] ?? 0) < 6 * TOGETHER_MS, String(runs[0]))
 })
 
-test('what changes while it runs is seen when that has ended, and never beside it', async () => {
+test('a change during a run causes another run afterwards, never in parallel', async () => {
   const running = Promise.withResolvers<boolean>()
   const { want, runs, pass, repeating } = bench(() => running.promise)
   want('a')
@@ -71,7 +71,7 @@ test('what changes while it runs is seen when that has ended, and never beside i
   assert.deepEqual(runs.at(-1), [1060, 'b'])
 })
 
-test('each failure doubles the pause up to its bound, and the first one is told', async () => {
+test('each failure doubles the backoff up to its cap, and the first is reported', async () => {
   const { want, runs, failures, pass } = bench(() => false)
   want('a')
   await pass(1600)
@@ -82,7 +82,7 @@ test('each failure doubles the pause up to its bound, and the first one is told'
   assert.deepEqual(failures, [10])
 })
 
-test('what failed, and was then not wanted for a while, is done when it is wanted again', async () => {
+test('a failed task that was not needed for a while runs when needed again', async () => {
   const { want, said, runs, pass } = bench(() => false)
   want('a')
   await pass(20)
@@ -94,14 +94,14 @@ test('what failed, and was then not wanted for a while, is done when it is wante
   assert.equal(runs.length, 2)
 })
 
-test('a run that throws is one that failed', async () => {
+test('a run that throws counts as failed', async () => {
   const { want, runs, pass } = bench(() => Promise.reject(new Error('no')))
   want('a')
   await pass(150)
   assert.equal(runs.length, 2)
 })
 
-test('what changes ends the pause after a failure, and what does not change leaves it', async () => {
+test('only a real change cuts the backoff short', async () => {
   const { want, runs, pass } = bench(() => false)
   want('a')
   await pass(20)
@@ -113,7 +113,7 @@ test('what changes ends the pause after a failure, and what does not change leav
   assert.deepEqual(runs.at(-1), [60, 'b'])
 })
 
-test('it is done again at once where somebody says that it is not as it was left', async () => {
+test('a forced run starts at once, even with unchanged inputs', async () => {
   const { want, runs, pass, repeating } = bench()
   want('a')
   await pass(1000)
@@ -122,7 +122,7 @@ test('it is done again at once where somebody says that it is not as it was left
   assert.deepEqual(runs.at(-1), [1000, 'a'])
 })
 
-test('where something changes all the time more and more is taken together, until there is a rest', async () => {
+test('the debounce delay grows under constant change, and resets when idle', async () => {
   const { want, runs, pass } = bench()
   const runsIn = async (changes: number): Promise<number> => {
     const before = runs.length
@@ -138,7 +138,7 @@ test('where something changes all the time more and more is taken together, unti
   assert.equal(await runsIn(8), 8)
 })
 
-test('after it was closed nothing begins any more', async () => {
+test('no run starts after the loop is closed', async () => {
   const { want, runs, pass, repeating } = bench()
   want('a')
   repeating.close()

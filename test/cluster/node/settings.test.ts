@@ -41,7 +41,7 @@ const REFUSED: readonly [string, string, RegExp][] = [
 ]
 
 for (const [name, text, said] of REFUSED) {
-  test(`refused with its place: ${name}`, () => {
+  test(`refused with its location: ${name}`, () => {
     let told = ''
     try {
       read(text)
@@ -57,7 +57,7 @@ test('a role that is named twice is one role', () => {
   assert.deepEqual(read('roles: [b, a, b]').roles, ['b', 'a'])
 })
 
-test('commands find the socket that is set, and the usual one where settings are broken', () => {
+test('commands use the configured socket, or the default if the settings are invalid', () => {
   read('socket: /run/other.sock')
   assert.equal(socketOf(file), '/run/other.sock')
   writeFileSync(file, 'socket: [')
@@ -65,7 +65,7 @@ test('commands find the socket that is set, and the usual one where settings are
   assert.equal(socketOf(join(folder, 'none')), '/run/cluster-os/agent.sock')
 })
 
-test('an agent with all the roles and labels that settings may have runs', async () => {
+test('an agent runs with the maximum roles and labels', async () => {
   const most = read(`roles: [${names(16, 12).join()}]\nlabels:\n${labels(32, 240)}`)
   const advertise = Array.from({ length: 8 }, (_, at) => ({
     family: 6 as const,
@@ -82,7 +82,7 @@ test('an agent with all the roles and labels that settings may have runs', async
   await agent.stop()
 })
 
-test('a machine with thousands of disks tells of as many as fit', () => {
+test('a machine with thousands of disks reports as many as fit', () => {
   const disks = Array.from({ length: 3000 }, (_, at) => ({ name: `disk-${at}`, bytes: 2 ** 40 }))
   const rest = { processor: { model: 'a CPU', cores: 4 }, memoryBytes: 1, gpus: [], speeds: {} }
   const bytes = detailsOf({ ...rest, disks, labels: { rack: '7' } })

@@ -49,7 +49,7 @@ function open(datagram: Uint8Array, key: Uint8Array): Uint8Array | Refused {
 }
 
 for (const [header, key] of forms) {
-  test(`a datagram of form ${header.form} opens as it was sealed`, () => {
+  test(`a datagram of form ${header.form} decrypts to its payload`, () => {
     const opened = openHeader(Buffer.from(seal(header, key)), tag, cryptography) as Opened
     assert.deepEqual(opened.header, header)
     assert.deepEqual(openSealed(opened, key, cryptography), plain)
@@ -82,7 +82,7 @@ for (const [header, key] of forms) {
     assert.ok(isRefused(open(new Uint8Array([...datagram, 0]), key)))
   })
 
-  test(`a datagram of form ${header.form} has a stranger's tag under another secret`, () => {
+  test(`a datagram of form ${header.form} fails the tag check under another secret`, () => {
     const other = tagKey(secretOf('another'), clusterId, cryptography)
     const opened = openHeader(seal(header, key), other, cryptography)
     assert.deepEqual(opened, { refused: 'tag' })
@@ -93,7 +93,7 @@ function reasonOf(bytes: Uint8Array): unknown {
   return openHeader(bytes, tag, cryptography)
 }
 
-test('looks are in the order of length, version, form and tag', () => {
+test('the checks run in the order length, version, form, tag', () => {
   const random = new Uint8Array(1200).fill(9)
   assert.deepEqual(reasonOf(new Uint8Array(0)), { refused: 'length' })
   assert.deepEqual(reasonOf(random.subarray(0, 39)), { refused: 'length' })
@@ -109,12 +109,12 @@ test('looks are in the order of length, version, form and tag', () => {
   assert.deepEqual(reasonOf(versioned.with(9, 1).subarray(0, 40)), { refused: 'tag' })
 })
 
-test('a nonce holds the epoch and the counter where the page has them', () => {
+test('a nonce has the epoch and the counter at the specified offsets', () => {
   assert.equal(hexOf(nonceOf(pairHeader)), '0000010200000000fffefdfc')
   assert.equal(hexOf(nonceOf(discoveryHeader)), '000000000000000000000007')
 })
 
-test('nothing, and more than a datagram carries, is not sealed', () => {
+test('sealing an empty or oversized payload throws', () => {
   for (const [header, key, most] of [
     [pairHeader, adaToBob(258), 1160],
     [discoveryHeader, adaDiscovery, 1154],
@@ -148,7 +148,7 @@ const otherWays: readonly (readonly [what: string, change: Partial<typeof sealin
   ['another gossip key', { publicKey: bob.gossip.publicKey }],
 ]
 
-test('the two sides of a pair have one key', () => {
+test('both sides of a pair derive the same key', () => {
   assert.deepEqual(pairKey(opening, cryptography), pairKey(sealing, cryptography))
 })
 
@@ -164,7 +164,7 @@ test('a gossip key of small order makes no pair key', () => {
   assert.equal(pairKey({ ...sealing, publicKey: new Uint8Array(32) }, cryptography), undefined)
 })
 
-test('a discovery key is of one secret, one salt and one cluster', () => {
+test('a discovery key depends on the secret, the salt and the cluster', () => {
   const datagram = seal(discoveryHeader, adaDiscovery)
   for (const [secret, salt, cluster] of [
     [secretOf('another'), ada.salt, clusterId],
@@ -176,7 +176,7 @@ test('a discovery key is of one secret, one salt and one cluster', () => {
   }
 })
 
-test('a tag is of one cluster', () => {
+test('a tag key depends on the cluster', () => {
   const other = tagKey(discoverySecret, ada.key, cryptography)
   assert.equal(other.length, 16)
   const opened = openHeader(seal(discoveryHeader, adaDiscovery), other, cryptography)

@@ -106,7 +106,7 @@ function checkDatagram(bytes: Uint8Array, form: Form): boolean {
 }
 
 for (const form of FORMS) {
-  test(`datagrams of form ${form}, whatever they hold, are taken or refused`, () => {
+  test(`fuzzed datagrams of form ${form} never make the decoder throw`, () => {
     const good = plains(form).map((plain) =>
       sealDatagram(headers[form], keys[form], tag, plain, cryptography),
     )
@@ -115,26 +115,26 @@ for (const form of FORMS) {
     assert.ok(taken < count * 0.02, `${taken} opened`)
   })
 
-  test(`messages of form ${form}, whatever they say, are refused or written as read`, () => {
+  test(`fuzzed messages of form ${form} are refused or round-trip`, () => {
     const good = plains(form)
     for (const plain of good) assert.ok(checkMessages(plain, form))
     assert.ok(fuzz(0.2, good, (bytes) => checkMessages(bytes, form)) > 0)
   })
 }
 
-test('statements, whatever they say, are refused or written as read', () => {
+test('fuzzed statements are refused or round-trip', () => {
   const good = statements.map(([{ bytes }]) => bytes)
   for (const bytes of good) assert.ok(checkStatement(bytes))
   assert.ok(fuzz(0.2, good, checkStatement) > 0)
 })
 
-test('a list of as many as a count can say takes no more than its bytes', () => {
+test('a list with the maximum count and no items is refused', () => {
   for (const text of ['06ff', '07ff', '0900ffff', '0aff', '0cffff']) {
     assert.ok(isRefused(decodeMessages(bytesOf(text), 'pair', cryptography)), text)
   }
 })
 
-test('as many were tried as were asked for', () => {
+test('the requested number of inputs was tried', () => {
   assert.ok(tried >= count, `${tried} spellings`)
   tellTried({ spellings: tried, failures: 0 })
 })

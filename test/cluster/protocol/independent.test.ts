@@ -86,7 +86,7 @@ function eachByteFlipped<T, K extends keyof T>(vector: T & Record<K, string>, ke
   return Array.from({ length: count }, (_, at) => ({ ...vector, [key]: flipped(vector[key], at) }))
 }
 
-test('a decoder written from the page reads every vector as it says', () => {
+test('a decoder written from the specification agrees with every vector', () => {
   const vectors = golden()
   const { keys, nodes, statements, messages, lenient, datagrams } = vectors
   const { elections, tables, newer, refused } = vectors
@@ -107,7 +107,7 @@ test('a decoder written from the page reads every vector as it says', () => {
   })
 })
 
-test('one flipped byte of a statement is a mismatch there and where it is named', () => {
+test('a flipped byte in a statement is a mismatch there and wherever it is referenced', () => {
   const answer = decodeChanged(({ statements }) => {
     for (const vector of statements) {
       if (vector.kind === 'operator') vector.bytes = flipped(vector.bytes, 40)
@@ -143,7 +143,7 @@ test('each flipped byte of a statement, a message and a datagram is a mismatch',
   assert.deepEqual(places(answer), expected)
 })
 
-test('a changed version, view, sum or id of a table is a mismatch, and so is the other record', () => {
+test('a wrong version, view, checksum, id or winning record is a mismatch', () => {
   const answer = decodeChanged((vectors) => {
     const [, table] = vectors.tables
     const [pair] = vectors.newer
@@ -164,7 +164,7 @@ test('a changed version, view, sum or id of a table is a mismatch, and so is the
   assert.deepEqual(places(answer), [...numbered('tables', [1, 2, 3, 4]), 'newer[0]'])
 })
 
-test('a vector that is to be refused and is good is a mismatch', () => {
+test('a valid vector that is listed as refused is a mismatch', () => {
   const answer = decodeChanged((vectors) => {
     const plain = (form: string) => vectors.messages.find((vector) => vector.form === form)?.plain
     const good: Record<string, string | undefined> = {
@@ -183,7 +183,7 @@ test('a vector that is to be refused and is good is a mismatch', () => {
   assert.ok(answer.mismatches.every(({ found }) => found === 'taken'))
 })
 
-test('a section of the vectors that nobody reads is a mismatch', () => {
+test('an unchecked section of the vectors is a mismatch', () => {
   const answer = decodeChanged((vectors) => Object.assign(vectors, { unheard: [] }))
   assert.deepEqual(
     answer.mismatches.map(({ found }) => found),

@@ -32,7 +32,7 @@ test('a statement cut short anywhere is refused', () => {
   }
 })
 
-test('messages cut short anywhere are refused, but where one ends', () => {
+test('truncated messages are refused, except at a message boundary', () => {
   const forms = [
     ['pair', pairMessages],
     ['discovery', discoveryMessages],

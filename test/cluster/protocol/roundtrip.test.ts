@@ -53,7 +53,7 @@ const test = suite('cluster/protocol/roundtrip')
 const unsigned = { clusterId, sign: () => new Uint8Array(64) }
 
 for (const kind of kinds) {
-  test(`any ${kind} is read as it was written, and written as it was read`, () => {
+  test(`any ${kind} round-trips in both directions`, () => {
     fc.assert(
       fc.property(bodies[kind], (body) => {
         const made = makeStatement(kind, body as never, unsigned, cryptography)
@@ -69,7 +69,7 @@ for (const kind of kinds) {
 
 for (const [type, arbitrary] of Object.entries(messages)) {
   const form = type === 'beacon' || type === 'hello' ? 'discovery' : 'pair'
-  test(`any ${type} is read as it was written`, () => {
+  test(`any ${type} round-trips`, () => {
     fc.assert(
       fc.property(arbitrary as fc.Arbitrary<Message>, (message) => {
         const bytes = encodeMessages([message])
@@ -85,7 +85,7 @@ function fits(list: readonly Message[]): boolean {
   return sizes.reduce((sum, size) => sum + size, 0) <= PLAIN_MAX_BYTES.pair
 }
 
-test('messages one after another are read one after another', () => {
+test('several messages in one payload are decoded in order', () => {
   const { ping, ack, nack, want, statements: told } = messages
   const several = fc.array(fc.oneof<fc.Arbitrary<Message>[]>(ping, ack, nack, told, want))
   fc.assert(
@@ -97,7 +97,7 @@ test('messages one after another are read one after another', () => {
   )
 })
 
-test('a byte changed is refused or another spelling of something else', () => {
+test('a statement with a changed byte is refused or decodes to another value', () => {
   const samples = statements.map(([statement]) => statement)
   const changes = fc.tuple(fc.constantFrom(...samples), fc.nat(), fc.integer({ min: 1, max: 255 }))
   fc.assert(
@@ -116,7 +116,7 @@ test('a byte changed is refused or another spelling of something else', () => {
   )
 })
 
-test('the samples are read as they were written, and written as they were read', () => {
+test('the samples round-trip in both directions', () => {
   for (const [form, samples] of [
     ['pair', pairMessages],
     ['discovery', discoveryMessages],
@@ -130,14 +130,14 @@ test('the samples are read as they were written, and written as they were read',
   }
 })
 
-test('a datagram is read up to a type that is not known', () => {
+test('decoding stops at an unknown message type', () => {
   const [ping = []] = pairMessages
   const bytes = Buffer.concat([encodeMessages(ping), bytesOf('7f0102')])
   assert.deepEqual(decodeMessages(bytes, 'pair', cryptography), ping)
   assert.deepEqual(decodeMessages(bytesOf('7f0102'), 'discovery', cryptography), [])
 })
 
-test('statements that are void or of an unknown kind are passed over, alone', () => {
+test('invalid and unknown statements are skipped without affecting the others', () => {
   assert.deepEqual(decodeMessages(bytesOf(passedOver), 'pair', cryptography), [
     {
       type: 'statements',
@@ -147,14 +147,14 @@ test('statements that are void or of an unknown kind are passed over, alone', ()
   ])
 })
 
-test('a hello that is no question may be padded with zeros', () => {
+test('a hello that requests no answer may be padded with zeros', () => {
   const answer = discoveryMessages[2] ?? []
   const padded = encodeMessages(answer, 1000)
   assert.equal(padded.length, 1000)
   assert.deepEqual(decodeMessages(padded, 'discovery', cryptography), answer)
 })
 
-test('what is said too long, not alone or out of bounds is not written', () => {
+test('encoding throws for oversized, wrongly combined or out-of-range messages', () => {
   const [ping = []] = pairMessages
   const [beacon = []] = discoveryMessages
   const bad: [messages: readonly Message[], padTo?: number][] = [
@@ -215,7 +215,7 @@ test('a rotation is countersigned by the new root key, for its number', () => {
   assert.ok(!isCountersigned(rotation, ada.key, cryptography))
 })
 
-test('a body without a spelling makes no statement', () => {
+test('signing a body that cannot be encoded throws', () => {
   const signer = signerOf(ada.seed)
   const make = (change: object) =>
     makeStatement('record', { ...adaRecord.body, ...change }, signer, cryptography)
@@ -235,7 +235,7 @@ test('a body without a spelling makes no statement', () => {
   assert.throws(() => makeStatement('record', adaRecord.body, short, cryptography))
 })
 
-test('any address has one name and one spelling', () => {
+test('any address has one text form and one encoding', () => {
   fc.assert(
     fc.property(address, (value) => {
       assert.deepEqual(parseAddress(addressKey(value)), value)
@@ -247,7 +247,7 @@ test('any address has one name and one spelling', () => {
   )
 })
 
-test('any node id has one name, of which the short id is the start', () => {
+test('any node id has one text form, and its short id is a prefix of the key', () => {
   fc.assert(
     fc.property(nodeId, (id) => {
       assert.equal(parseNodeId(id), id)

@@ -139,7 +139,7 @@ test('the secrets give the keys of datagrams', () => {
   }
 })
 
-test('each statement is read as it says, and signed by whom it says', () => {
+test('each statement decodes to its stated body and has the stated signer', () => {
   for (const vector of golden.statements) {
     const { kind, body, bytes, digest, signer, signed } = vector
     const statement = decodeStatement(bytesOf(bytes), cryptography)
@@ -151,7 +151,7 @@ test('each statement is read as it says, and signed by whom it says', () => {
   }
 })
 
-test('the messages are read as they say', () => {
+test('the messages decode to their stated values', () => {
   for (const { form, messages, plain } of [...golden.messages, ...golden.lenient]) {
     assert.deepEqual(asFile(decodeMessages(bytesOf(plain), form, cryptography)), messages)
   }
@@ -176,7 +176,7 @@ function refusalOf({ what, bytes, key }: Vectors['refused'][number]): unknown {
   return isRefused(opened) ? opened : openSealed(opened, bytesOf(key ?? ''), cryptography)
 }
 
-test('what is to be refused is refused, for its reason', () => {
+test('each invalid vector is refused for its stated reason', () => {
   for (const vector of golden.refused) {
     assert.deepEqual(refusalOf(vector), { refused: vector.reason }, vector.why)
   }

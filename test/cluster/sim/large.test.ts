@@ -12,7 +12,7 @@ const test = suite('cluster/sim/large', {
   timeoutMs: 10_800_000,
 })
 
-test(`${NODES} members hear of changes and deaths in time, and hold nobody dead who lives`, () => {
+test(`${NODES} members learn of changes and deaths in time, with no false deaths`, () => {
   const found = runLarge({ seed, nodes: NODES, changes: 20, crashes: 3 })
   assert.deepEqual(judge(NODES, found), [])
 })

@@ -64,7 +64,7 @@ for (const claim of CLAIMS) {
   })
 }
 
-test('deaths are seen: where nearly all is lost members are given up', () => {
+test('the trial detects false deaths when nearly all datagrams are lost', () => {
   assert.ok(runLoss({ seed, nodes: 6, loss: 0.85, nodeHours: 0.2 }).falseDeaths > 0)
 })
 

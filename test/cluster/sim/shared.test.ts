@@ -13,12 +13,12 @@ const test = suite('cluster/sim/shared', {
   timeoutMs: 10_800_000,
 })
 
-test(`${NODES} members that share a table hear of changes and deaths in time`, () => {
+test(`${NODES} members that share a table learn of changes and deaths in time`, () => {
   const found = runShared({ seed, nodes: NODES, changes: 10, crashes: 5 })
   assert.deepEqual(judge(NODES, found), [])
 })
 
-test('members that share a table are as quick and as quiet as whole nodes', () => {
+test('members that share a table match full nodes in latency and traffic', () => {
   const trial = { seed, nodes: 20, changes: 10, crashes: 5 }
   const [whole, shared] = [runLarge(trial), runShared(trial)]
   const told = JSON.stringify([whole, shared])

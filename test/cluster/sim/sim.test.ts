@@ -40,7 +40,7 @@ test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
 
 const HOURS = Math.ceil(COUNT / 32)
 
-test(`a machine that slept for an hour breaks no promise, in ${HOURS} seeds`, async () => {
+test(`an hour of sleep violates no invariant, in ${HOURS} seeds`, async () => {
   const { failures } = await runSeeds<SimBrief>(RUN, HOURS, { seed: SEED, ticks: HOUR_TICKS })
   assert.equal(failures.length, 0, failures.slice(0, 3).join('\n'))
 })
@@ -48,7 +48,7 @@ test(`a machine that slept for an hour breaks no promise, in ${HOURS} seeds`, as
 const isHeld = (by: SimNode, node: SimNode): boolean =>
   by.gossip?.roster.living().some(({ id }) => id === node.id) === true
 
-test('a machine that sleeps hears nothing, does not notice, and is back soon after', () => {
+test('a suspended machine receives nothing, does not notice, and soon rejoins', () => {
   const world = new World({ seed: SEED, nodes: 5 })
   for (const node of world.nodes) world.start(node)
   world.run(60_000)

@@ -45,7 +45,7 @@ function electionsOn(stage: Stage, folder: string) {
   return { elections, told, lines }
 }
 
-test('what is promised is on disk before all are to hold it', () => {
+test('the vote log is written before its statements are replicated', () => {
   const folder = join(place, 'state')
   const stage = new Stage(1)
   const { elections, told, lines } = electionsOn(stage, folder)
@@ -62,7 +62,7 @@ test('what is promised is on disk before all are to hold it', () => {
   assert.equal(readVoteFile(folder).reset?.digest, statement.digest)
 })
 
-test('after a start a term below the one that was obeyed is still fenced', () => {
+test('a term below the last accepted one is still fenced after a restart', () => {
   const folder = join(place, 'obeyed')
   const stage = new Stage(3)
   const obeyed = new Map([['mesh', { term: 5, candidate: stage.node(1).id }]])
@@ -76,7 +76,7 @@ test('after a start a term below the one that was obeyed is still fenced', () =>
   assert.deepEqual(elections.judge(old, coordinator), { kind: 'fenced', term: 5 })
 })
 
-test('who speaks only later versions of the protocol is not there for elections', () => {
+test('a member with only later protocol versions counts as absent in elections', () => {
   const stage = new Stage(3)
   const later = stage.node(3)
   const record = recordOf(stage.world, later, { protocol: { lowest: 2, highest: 3 } })
@@ -88,7 +88,7 @@ test('who speaks only later versions of the protocol is not there for elections'
   assert.deepEqual(elections.newcomers().toSorted(), ids.toSorted())
 })
 
-test('a role is not handed to who cannot take it, and the reason is told', () => {
+test('a handover to a node that cannot take the role is refused with a reason', () => {
   const stage = new Stage(3)
   const { elections } = electionsOn(stage, join(place, 'moving'))
   const [, well, gone] = [0, 1, 2].map((index) => stage.node(index))

@@ -41,19 +41,19 @@ class BeaconBench extends Bench {
 
 const ids = (bench: Bench): NodeId[] => bench.members.slice(1).map(({ id }) => id)
 
-test('who hears one node again and again goes on with its own beacons', () => {
+test('repeated beacons from one peer do not suppress our own', () => {
   const bench = new BeaconBench()
   const [one] = ids(bench)
   assert.ok(one)
   assert.ok(bench.sentWhile(one, one, one) > 10)
 })
 
-test('who hears three others is silent', () => {
+test('beacons from three peers suppress our own', () => {
   const bench = new BeaconBench()
   assert.equal(bench.sentWhile(...ids(bench)), 0)
 })
 
-test('who slept finds the others at once, though all have other addresses since', () => {
+test('a resumed node finds its peers at once, even if all addresses have changed', () => {
   const stage = new Stage()
   const { world } = stage
   const [sleeper, ...others] = [2, 0, 1].map((index) => stage.node(index)) as [
@@ -72,7 +72,7 @@ test('who slept finds the others at once, though all have other addresses since'
   assert.deepEqual(held?.record.body.addresses, [stage.node(0).address])
 })
 
-test('of more addresses than a record holds the last, that of a link, stays', () => {
+test('the last, link-local address survives when the address list is truncated', () => {
   const stage = new Stage()
   const addresses = Array.from({ length: 10 }, (_, index) => {
     return { family: 6, host: `2001:db8::${index + 1}`, port: 4665 } as const
@@ -85,7 +85,7 @@ test('of more addresses than a record holds the last, that of a link, stays', ()
   assert.deepEqual(named.at(-1), local)
 })
 
-test('of what is told of a node its certificate comes first', () => {
+test("a node's certificate is sent before its other statements", () => {
   const world = new World({ seed: 3, nodes: 3 })
   const certificate = certificateOf(world, world.node(1).id)
   const receipts = [0, 2].map((by) => receiptOf(world, world.node(by).machine.seed, certificate))

@@ -55,20 +55,20 @@ class BlobBench extends Bench {
   }
 }
 
-test('details come part by part from one member after the other', () => {
+test('details are fetched in chunks from one member at a time', () => {
   const bench = new BlobBench()
   assert.ok(bench.msUntilOther(() => bench.answers(1)) < 1000)
   assert.deepEqual(bench.come, [bench.member(1).id, bench.member(2).id])
   assert.deepEqual(bench.blobs.of(bench.member(2)), blobOf(2))
 })
 
-test('a member that gives its details byte by byte holds up nobody', () => {
+test('a member that serves its details byte by byte blocks no other fetch', () => {
   const bench = new BlobBench()
   const ms = bench.msUntilOther(() => bench.answers(1, 1))
   assert.ok(ms <= 3000, `${ms} ms`)
 })
 
-test('a member that gives its details as late as it can holds up others for 20 s at most', () => {
+test('a member that replies as late as possible blocks others for at most 20 s', () => {
   const bench = new BlobBench()
   const ms = bench.msUntilOther((now) => {
     if (now % 2400 === 2390) bench.answers(1)
@@ -91,7 +91,7 @@ test('details that are replaced during their fetch are not waited for', () => {
   })
 })
 
-test('who asks for the same piece without end is given it within its budget', () => {
+test('repeated requests for one chunk are answered within the reply budget', () => {
   const bench = new BlobBench()
   const { digest } = bench.blobs.setOwn(bench.member(0).id, blobOf(0))
   bench.tell('blob-get')

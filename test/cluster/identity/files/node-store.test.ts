@@ -87,7 +87,7 @@ function killedAtEach(
   }
 }
 
-test('a seed is there whole or not at all, and the next start makes or keeps it', () => {
+test('a seed is written atomically, and the next start creates or reuses it', () => {
   const steps = killedAtEach(
     () => undefined,
     (store) => void store.seed(),
@@ -102,7 +102,7 @@ test('a seed is there whole or not at all, and the next start makes or keeps it'
   assert.equal(steps, 6)
 })
 
-test('a boot is the old or the next, never less and never torn', () => {
+test('the boot counter is the old or the next value, never lower or torn', () => {
   const steps = killedAtEach(
     (store) => {
       store.seed()
@@ -118,7 +118,7 @@ test('a boot is the old or the next, never less and never torn', () => {
   assert.equal(steps, 6)
 })
 
-test('what cannot be read is no matter of space on the disk', () => {
+test('a read error is not blamed on disk space', () => {
   const tooLong = join(folder, '..', 'x'.repeat(300))
   assert.throws(
     () => new Store(tooLong),
@@ -126,7 +126,7 @@ test('what cannot be read is no matter of space on the disk', () => {
   )
 })
 
-test('papers that are there already are not written again, and those that are gone are', () => {
+test('unchanged credentials are written again only if their file is missing', () => {
   const written: string[] = []
   const open: Disk['open'] = (path, mode) => {
     written.push(path)
@@ -141,7 +141,7 @@ test('papers that are there already are not written again, and those that are go
   assert.deepEqual(store.statements(), PAPERS)
 })
 
-test('papers are the old or the new ones', () => {
+test('credentials are replaced atomically', () => {
   const steps = killedAtEach(
     (store) => {
       store.seed()
@@ -158,7 +158,7 @@ test('papers are the old or the new ones', () => {
   assert.equal(steps, 6)
 })
 
-test('a cluster that is named has its papers', () => {
+test('the cluster file never exists without the credentials', () => {
   const steps = killedAtEach(
     (store) => void store.seed(),
     (store) => store.keepMembership(MEMBERSHIP, PAPERS),
@@ -173,7 +173,7 @@ test('a cluster that is named has its papers', () => {
   assert.equal(steps, 12)
 })
 
-test('a join that was killed anywhere is done by the next start, as one node', () => {
+test('a join killed at any step completes at the next start, with one identity', () => {
   const steps = killedAtEach(
     () => undefined,
     (store) => void joinBy(store, seedBy()),
@@ -204,7 +204,7 @@ test('each write is synced before it is renamed, and its folder after', () => {
   assert.deepEqual(said, ['open', 'write', 'sync', 'close', 'rename', 'syncFolder'])
 })
 
-test('a full disk is told, and what stood there is whole', () => {
+test('a full disk is reported, and the previous file is intact', () => {
   const full: Disk = {
     ...disk,
     write: () => {
@@ -219,7 +219,7 @@ test('a full disk is told, and what stood there is whole', () => {
   assert.equal(new Store(folder).boot(), 7)
 })
 
-test('a disk that may only be read is told, and how the service is let write there', () => {
+test('a read-only disk is reported with a hint on letting the service write', () => {
   const readOnly: Disk = {
     ...disk,
     open: () => {
@@ -272,7 +272,7 @@ const READ: Readonly<Record<string, (store: Store) => unknown>> = {
 }
 
 for (const [name, read] of Object.entries(READ)) {
-  test(`${name}: one turned bit anywhere in the file is seen`, () => {
+  test(`${name}: a flipped bit anywhere in the file is detected`, () => {
     whole()
     const path = join(folder, name)
     const bytes = readFileSync(path)
@@ -286,7 +286,7 @@ for (const [name, read] of Object.entries(READ)) {
     }
   })
 
-  test(`${name}: a file cut at any length is seen`, () => {
+  test(`${name}: truncation at any length is detected`, () => {
     whole()
     const path = join(folder, name)
     for (let length = statSync(path).size - 1; length >= 0; length -= 1) {
@@ -318,7 +318,7 @@ for (const [name, read] of Object.entries(READ)) {
 }
 
 for (const left of ['boot', 'cluster', 'papers']) {
-  test(`a seed that is gone is not made anew where ${left} is still there`, () => {
+  test(`a missing seed is not regenerated while ${left} exists`, () => {
     whole()
     for (const file of readdirSync(folder)) if (file !== left) rmSync(join(folder, file))
     const error = thrown(() => new Store(folder).seed())
@@ -327,7 +327,7 @@ for (const left of ['boot', 'cluster', 'papers']) {
   })
 }
 
-test('the file of one thing does not pass for another', () => {
+test('one identity file is not accepted in place of another', () => {
   const store = whole()
   writeFileSync(join(folder, 'boot'), readFileSync(join(folder, 'seed')))
   assert.match(thrown(() => store.boot()).message, /boot is damaged/)
@@ -347,7 +347,7 @@ test('a folder that others may enter, or that is a link, is not used', () => {
   assert.match(thrown(() => new Store(link)).message, /not a private folder/)
 })
 
-test('a draft that a kill has left is overwritten, whatever it is', () => {
+test('a temporary file left by a kill is overwritten, even if it is a link', () => {
   const store = whole()
   symlinkSync('/etc/passwd', join(folder, '.boot.new'))
   const before = readFileSync('/etc/passwd')
@@ -355,7 +355,7 @@ test('a draft that a kill has left is overwritten, whatever it is', () => {
   assert.deepEqual(readFileSync('/etc/passwd'), before)
 })
 
-test("a folder that is another user's is told as such, with what to do", () => {
+test("another user's folder is reported with a hint", () => {
   whole()
   const isRoot = process.geteuid?.() === 0
   if (isRoot) process.seteuid?.(65_534)
@@ -388,7 +388,7 @@ if (process.getuid?.() === 0) {
   test.skip("a folder or file that is another user's is not used", 'only root can give files away')
 }
 
-test('two machines draw different seeds', () => {
+test('two machines generate different seeds', () => {
   const other = new Store(join(folder, '..', 'other'))
   assert.notDeepEqual(new Store(folder).seed(), other.seed())
 })

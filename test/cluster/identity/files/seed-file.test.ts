@@ -56,13 +56,13 @@ function spoiltBy(spoilt: string): ClusterError {
   throw new Error('it was read')
 }
 
-test('what is written is read again, whatever YAML would make of its words', () => {
+test('a seed file round-trips, even with values that are special in YAML', () => {
   assert.deepEqual(parseSeed(text, 'seed.yml'), whole)
   const bare = seedBy()
   assert.deepEqual(parseSeed(seedText(bare), 'seed.yml'), bare)
 })
 
-test('networks of odd names and passwords come back as they are', () => {
+test('unusual Wi-Fi names and passwords round-trip', () => {
   for (const ssid of ['~', '0x10', ' lab ', "a'b", 'a: b # c', '{{ x }}', '\u00fc\u4e2d', '- a']) {
     const password = `${ssid.replaceAll(/[^ -~]/g, '')}"\\'#: {}12345678`
     const seed = seedBy({ wifi: { ssid, password } })
@@ -163,7 +163,7 @@ function withValue(name: string, value: string): string {
 }
 
 for (const [what, spoil, said, at] of STRUCTURE) {
-  test(`a seed is refused at its place that has or is ${what}`, () => {
+  test(`an invalid seed is refused with the location: ${what}`, () => {
     const error = spoiltBy(spoil(text))
     assert.equal(error.code, 'SEED')
     assert.match(error.message, said)
@@ -173,7 +173,7 @@ for (const [what, spoil, said, at] of STRUCTURE) {
 }
 
 for (const [index, [name, value, said, column]] of VALUES.entries()) {
-  test(`a seed is refused at the place of its ${name}: ${said.source} (${index})`, () => {
+  test(`an invalid ${name} is refused with its location: ${said.source} (${index})`, () => {
     const error = spoiltBy(withValue(name, value))
     assert.equal(error.code, 'SEED')
     assert.match(error.message, said)
@@ -198,20 +198,20 @@ function placeOf(at: string) {
   return { file: 'seed.yml', line, column }
 }
 
-test('a mistyped word has the right one as a hint', () => {
+test('a misspelt key gets the nearest valid one as a hint', () => {
   assert.equal(spoiltBy(text.replace('discovery:', 'discvery:')).hint, 'did you mean discovery?')
   const wifiTypo = spoiltBy(text.replace('password:', 'pasword:'))
   assert.equal(wifiTypo.hint, 'did you mean password?')
 })
 
-test('an operator key that signs, and is not strict, leads nowhere', () => {
+test('an operator key of small order is refused', () => {
   // The identity point: with it a signature fits every message.
   const bytes = new Uint8Array(operator.bytes)
   bytes.set([1, ...new Uint8Array(31)], 3)
   assert.match(spoiltBy(withValue('operator', base64(bytes))).message, /not a statement: key/)
 })
 
-test('a delegation that allows more joins than its signature says is refused', () => {
+test('a delegation whose join limit was raised after signing is refused', () => {
   const bounded = delegationBy({ mostJoins: 3, expectedMembers: 4 })
   const bytes = new Uint8Array(bounded.bytes)
   const at = 3 + 32 + 32 + 6 + 6 + 1
@@ -239,7 +239,7 @@ test('no error shows the line of the file, as it may be the secret', () => {
   }
 })
 
-test('a folder, and a file that is too long, are no seeds and are not read', () => {
+test('a folder or an oversized file is refused without being read', () => {
   const folder = mkdtempSync(join(tmpdir(), 'seed-'))
   try {
     assert.throws(() => readSeed(folder), /is not a seed/)

@@ -54,14 +54,14 @@ function held(book: TrustStore): string[] {
   return digests([...book.statements()])
 }
 
-test('certificates by seeds that are over, sent before it comes, do not bar a node', () => {
+test('certificates from expired seeds, sent in advance, do not lock a node out', () => {
   const book = bookWithA(...over, ...over.slice(0, 4).map((by) => member('node', by).certificate))
   assert.equal(book.add(node.certificate).kind, 'new')
   assert.ok(book.judge(node.id, NOW))
   assert.equal(book.certificateOf(node.id)?.digest, node.certificate.digest)
 })
 
-test('those by a seed that was taken back do not either, however long it would have been good', () => {
+test('certificates from revoked seeds with a later expiry do not lock a node out', () => {
   const taken = Array.from({ length: 4 }, (_, index) =>
     delegationBy({
       name: `taken ${index}`,
@@ -83,7 +83,7 @@ test('those by a seed that was taken back do not either, however long it would h
   }
 })
 
-test('of one seed a node has one certificate, whichever comes first', () => {
+test('one certificate per node and seed is stored, regardless of arrival order', () => {
   for (const order of [
     [low, high],
     [high, low],
@@ -97,7 +97,7 @@ test('of one seed a node has one certificate, whichever comes first', () => {
   }
 })
 
-test('what is displaced is named, and who was looked at stays a member by what is in its place', () => {
+test('an evicted certificate is reported, and its replacement keeps the node a member', () => {
   const book = bookWithA(high)
   assert.ok(book.judge(node.id, NOW))
   const added = book.add(low)
@@ -108,7 +108,7 @@ test('what is displaced is named, and who was looked at stays a member by what i
   assert.equal(book.certificateOf(node.id)?.digest, low.digest)
 })
 
-test('a certificate that a receipt is for is let in although a lower one is there, and stays', () => {
+test('a certificate that a receipt names wins over one with a lower digest', () => {
   const receipt = receiptBy(a, highNode)
   const book = bookWithA(low)
   assert.deepEqual(book.add(high), { kind: 'refused', reason: 'bound' })
@@ -119,7 +119,7 @@ test('a certificate that a receipt is for is let in although a lower one is ther
   assert.equal(book.certificateOf(node.id)?.digest, high.digest)
 })
 
-test('a receipt that nobody heeds lets no certificate in', () => {
+test('an untrusted receipt gives a certificate no priority', () => {
   const liar = { ...a, secret: secret('liar') }
   for (const receipt of [
     receiptBy(b, highNode),
@@ -132,7 +132,7 @@ test('a receipt that nobody heeds lets no certificate in', () => {
   }
 })
 
-test('a node that joins takes the certificate that its acceptor has for it', () => {
+test('a joining node adopts the certificate that its acceptor has for it', () => {
   const own = { ...node, certificate: high }
   const book = bookOf('node', [...base, low, a.certificate])
   const receipt = receiptBy(a, own)
@@ -142,7 +142,7 @@ test('a node that joins takes the certificate that its acceptor has for it', () 
   assert.equal(book.standing(a.id), 'admitted')
 })
 
-test('what a node has held is taken from its disk though a lower certificate lies before it', () => {
+test('a stored certificate is restored even if one with a lower digest precedes it', () => {
   const receipts = [receiptBy(a, member('me')), receiptBy(a, highNode)]
   const papers = [low, high, ...receipts, member('me').certificate, a.certificate]
   const book = bookOf('me', [...papers, ...base.toReversed()])
@@ -196,12 +196,12 @@ function inAnyOrder(
   fc.assert(fc.property(orders, check), { seed: 20_262, numRuns: 100 })
 }
 
-test('the same certificates leave the same ones in every order', () => {
+test('the same certificates are stored in every arrival order', () => {
   const expected = digests(settled(STORY))
   inAnyOrder(STORY, (order) => assert.deepEqual(digests(settled(order)), expected))
 })
 
-test('a book that is read again holds the same, in whatever order it lies on the disk', () => {
+test('a reloaded trust store has the same statements, in any order on disk', () => {
   const kept = settled(STORY)
   // This node has checked no validity period but its own.
   inAnyOrder(kept, (order) => assert.deepEqual(held(bookOf('a', order)), digests(kept)))

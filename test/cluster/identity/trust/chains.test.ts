@@ -134,12 +134,8 @@ const VERDICTS: [what: string, statement: AdmissionStatement, verdict: string][]
   ['a revocation by an admission key', makeRevocation(hand(ADMISSION), onNode, NOW), 'missing'],
   ['a revocation by a node', makeRevocation(hand(secret('node')), onNode, NOW), 'missing'],
   ['a revocation in the name of the root', forged(), 'signature'],
-  [
-    'an operator taken back by an operator',
-    makeRevocation(hand(OPERATOR), onOperator, NOW),
-    'rights',
-  ],
-  ['an operator taken back by the root', makeRevocation(hand(ROOT), onOperator, NOW), 'new'],
+  ['an operator revoked by an operator', makeRevocation(hand(OPERATOR), onOperator, NOW), 'rights'],
+  ['an operator revoked by the root', makeRevocation(hand(ROOT), onOperator, NOW), 'new'],
   ['a receipt by itself', receiptBy(node, node), 'rights'],
   ['a receipt by a stranger', receiptBy(member('stranger'), node), 'missing'],
   ['a receipt by who is not admitted', receiptBy(friend, node), 'missing'],
@@ -164,7 +160,7 @@ for (const [what, statement, verdict] of VERDICTS) {
   test(`${verdict}: ${what}`, () => assert.equal(added(statement), verdict))
 }
 
-test('the keys of papers that nobody has signed are not looked at, as that takes long', () => {
+test('the slow key validation is skipped for statements with a bad signature', () => {
   let looks = 0
   const isKey = () => ++looks > 0
   const chains = new Chains({ clusterId: CLUSTER_ID, suite: crypto, isKey })
@@ -176,20 +172,20 @@ test('the keys of papers that nobody has signed are not looked at, as that takes
   assert.equal(looks, 1)
 })
 
-test('what is missing is named, so that it can be asked for', () => {
+test('missing dependencies are reported by digest', () => {
   const book = bookOf('me')
   assert.deepEqual(book.add(node.certificate), { kind: 'missing', digests: [delegation.digest] })
   assert.deepEqual(book.add(delegation), { kind: 'missing', digests: [operator.digest] })
 })
 
-test('a receipt that another signed is refused', () => {
+test('a receipt that its acceptor did not sign is refused', () => {
   const book = bookOf('me', base)
   assert.ok(book.judge(friend.id, NOW))
   const liar = { ...node, secret: secret('me'), id: friend.id }
   assert.deepEqual(book.add(receiptBy(liar, node)), { kind: 'refused', reason: 'signature' })
 })
 
-test('after a rotation both root keys make operators, and a second one follows it', () => {
+test('after a rotation both root keys certify operators, and another can follow', () => {
   const book = bookOf('me', [rotation, sworn])
   const kinds = [ROOT, other, secret('third')].map((root, index) => {
     const operatorKey = publicKeyOf(secret(`ada ${index}`))
@@ -204,7 +200,7 @@ test('a second rotation of one number is refused: a root has one successor', () 
   assert.deepEqual(book.add(rival), { kind: 'refused', reason: 'bound' })
 })
 
-test('a node has four certificates at most, those of the seeds that admit longest', () => {
+test('at most four certificates per node are stored, from the seeds that expire last', () => {
   const delegations = Array.from({ length: 6 }, (_, index) =>
     delegationBy({ name: `seed ${index}`, notAfter: NOW + (index + 1) * DAY }),
   )

@@ -7,7 +7,7 @@ import { a, b, base, c, me } from '../members.ts'
 
 const test = suite('cluster/identity/trust/restore')
 
-test('all who had accepted a node are so again after a restart', () => {
+test("a node's acceptors are still members after it restarts", () => {
   const held = [...base, me.certificate, a.certificate, b.certificate]
   const book = bookOf('me', [...held, receiptBy(a, me), receiptBy(b, me)])
   assert.deepEqual(
@@ -16,7 +16,7 @@ test('all who had accepted a node are so again after a restart', () => {
   )
 })
 
-test('what a node has held is taken from its disk in any order', () => {
+test('stored statements are restored in any order', () => {
   const held = [receiptBy(b, c), receiptBy(a, b), receiptBy(a, me), ...base.toReversed()]
   const certificates = [a, b, c, me].map(({ certificate }) => certificate)
   const book = bookOf('me', [...held, ...certificates])
@@ -26,7 +26,7 @@ test('what a node has held is taken from its disk in any order', () => {
   )
 })
 
-test('after a restart those who were accepted by one another alone are members too', () => {
+test('nodes that have receipts only from each other are members after a restart', () => {
   const certificates = [a, b, c, me].map(({ certificate }) => certificate)
   const receipts = [receiptBy(a, me), receiptBy(b, c), receiptBy(c, b)]
   const book = bookOf('me', [...base, ...certificates, ...receipts])

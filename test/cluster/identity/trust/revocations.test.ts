@@ -8,7 +8,7 @@ import { a, b, base, bookWithA, c, d, digests, onNode, onOperator, onSeed } from
 
 const test = suite('cluster/identity/trust/revocations')
 
-test('a revoked node is one for good, by a new certificate of a good seed too', () => {
+test('a revoked node stays revoked, even with a new certificate from a valid seed', () => {
   const book = bookWithA(onNode(a))
   assert.equal(book.standing(a.id), 'revoked')
   const again = delegationBy({ name: 'again' })
@@ -19,14 +19,14 @@ test('a revoked node is one for good, by a new certificate of a good seed too', 
   assert.ok(!book.mayCoordinate(a.id))
 })
 
-test('a node that was revoked before it came does not come in', () => {
+test('a node that was revoked in advance cannot join', () => {
   const book = bookOf('me', [...base, onNode(d)])
   assert.equal(book.standing(d.id), 'revoked')
   book.add(d.certificate)
   assert.ok(!book.judge(d.id, NOW))
 })
 
-test('what a revoked member accepted before stays, what it says to have accepted after goes', () => {
+test("a revoked member's receipts are valid only if dated before the revocation", () => {
   const before = receiptBy(a, b, NOW - 1)
   const after = receiptBy(a, c, NOW)
   for (const order of [
@@ -42,7 +42,7 @@ test('what a revoked member accepted before stays, what it says to have accepted
   }
 })
 
-test('whom nobody that counts has accepted falls, and so does whom it had accepted', () => {
+test('a node without a valid receipt loses membership, as do the nodes it accepted', () => {
   const book = bookWithA(receiptBy(a, b, NOW), receiptBy(b, c, NOW + 1))
   assert.equal(book.standing(c.id), 'admitted')
   const verdict = book.add(onNode(a, NOW))
@@ -55,7 +55,7 @@ test('whom nobody that counts has accepted falls, and so does whom it had accept
   )
 })
 
-test('a node that never was a member accepts nobody by being revoked', () => {
+test('revoking a non-member does not make its earlier receipts valid', () => {
   const book = bookWithA(onNode(b))
   assert.equal(book.add(receiptBy(b, c, NOW - DAY)).kind, 'missing')
   assert.equal(book.standing(c.id), 'unjudged')
@@ -82,7 +82,7 @@ test('a revoked seed takes what it has let in with it where that is asked', () =
   )
 })
 
-test('a node with papers of another seed stays by those, if they are good too', () => {
+test('a node stays a member through a valid certificate from another seed', () => {
   const other = secret('other seed')
   const spare = delegationBy({ admissionKey: publicKeyOf(other), name: 'spare' })
   const book = bookWithA(spare, member('a', spare, other).certificate, onSeed(true))
@@ -90,14 +90,14 @@ test('a node with papers of another seed stays by those, if they are good too', 
   assert.ok(book.judge(a.id, NOW))
 })
 
-test('an operator that was taken back lets nobody in, and takes all along where asked', () => {
+test('a revoked operator admits nobody, and its nodes are revoked on request', () => {
   const stays = bookWithA(onOperator(NOW))
   assert.equal(stays.standing(a.id), 'admitted')
   assert.ok(!stays.judge(b.id, NOW))
   assert.equal(bookWithA(onOperator(NOW, true)).standing(a.id), 'revoked')
 })
 
-test('what an operator took back before it was taken back counts, and after it does not', () => {
+test("an operator's revocations are valid only if dated before its own", () => {
   for (const isLast of [true, false]) {
     const words = [onNode(a, NOW - 1), onNode(b, NOW), onNode(c, NOW + 1)]
     const order = isLast ? [...words, onOperator(NOW)] : [onOperator(NOW), ...words]

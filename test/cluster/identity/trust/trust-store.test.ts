@@ -37,7 +37,7 @@ test('a node is unknown, then unjudged, then admitted', () => {
   assert.ok(!book.judge(a.id, NOW))
 })
 
-test('a node alone is good in its own eyes', () => {
+test('a node admits itself without a receipt', () => {
   assert.equal(bookOf('me', [...base, me.certificate]).standing(me.id), 'admitted')
 })
 
@@ -53,7 +53,7 @@ const DATES: [what: string, date: number, isGood: boolean, by?: typeof delegatio
 ]
 
 for (const [what, date, isGood, by = delegation] of DATES) {
-  test(`a node whose dates are looked at ${what} is ${isGood ? '' : 'not '}admitted`, () => {
+  test(`a node whose dates are checked ${what} is ${isGood ? '' : 'not '}admitted`, () => {
     const node = member('node', by)
     const book = bookOf('me', [operator, operatorEnds, by, node.certificate])
     assert.equal(book.judge(node.id, date), isGood)
@@ -61,14 +61,14 @@ for (const [what, date, isGood, by = delegation] of DATES) {
   })
 }
 
-test('a clock that was put back does not help: what operators have dated has passed', () => {
+test("setting the clock back behind an operator's signed date revives no seed", () => {
   const book = bookOf('me', [...base, a.certificate])
   book.add(onNode(b, NOW + 8 * DAY))
   assert.equal(book.newestDate(), NOW + 8 * DAY)
   assert.ok(!book.judge(a.id, NOW))
 })
 
-test('what an operator dates counts up to the end of its own paper, whichever comes first', () => {
+test("an operator's dates are capped at its certificate's expiry, in any order", () => {
   const [wrong, shortPaper, longPaper] = [
     onNode(b, NOW + 3650 * DAY),
     operatorBy({ notAfter: NOW + 5 * DAY, name: 'short' }),
@@ -82,7 +82,7 @@ test('what an operator dates counts up to the end of its own paper, whichever co
   }
 })
 
-test('a wrong year on what the root takes back takes a day from each seed, and no more', () => {
+test('a wrong year in a root revocation shortens each seed by at most a day', () => {
   const lost = { kind: 'operator' as const, key: publicKeyOf(secret('lost')) }
   const wrong = makeRevocation(hand(ROOT), lost, NOW + 3650 * DAY)
   const fresh = delegationBy({ name: 'fresh', notBefore: NOW, notAfter: NOW + 7 * DAY })
@@ -100,7 +100,7 @@ test('a wrong year on what the root takes back takes a day from each seed, and n
   assert.equal(book.newestDate(), NOW + 4 * DAY)
 })
 
-test('no single member puts the clock forward by its receipts', () => {
+test('no single member can advance the time floor with its receipts', () => {
   const far = NOW + 6 * DAY
   const book = bookWithA(receiptBy(a, b, far), receiptBy(a, c, far + 1))
   assert.equal(book.newestDate(), 0)
@@ -108,7 +108,7 @@ test('no single member puts the clock forward by its receipts', () => {
   assert.equal(book.newestDate(), NOW + 5)
 })
 
-test('what members have dated counts no more once they are revoked from before it', () => {
+test("a member's dates stop counting once it is revoked as of an earlier date", () => {
   const far = NOW + 6 * DAY
   const book = bookWithA(receiptBy(a, b, NOW), receiptBy(a, c, far), receiptBy(b, c, far))
   assert.equal(book.newestDate(), far)
@@ -117,7 +117,7 @@ test('what members have dated counts no more once they are revoked from before i
   assert.equal(book.newestDate(), NOW + 1)
 })
 
-test('a receipt of a date on which its papers were not good counts for nothing', () => {
+test("a receipt dated outside its chain's validity period is invalid", () => {
   for (const date of [NOW - 3650 * DAY, NOW + 8 * DAY]) {
     const book = bookWithA()
     assert.deepEqual(book.add(receiptBy(a, b, date)), { kind: 'refused', reason: 'rights' })
@@ -125,18 +125,18 @@ test('a receipt of a date on which its papers were not good counts for nothing',
   }
 })
 
-test('a receipt of a member admits, whatever the date is by now', () => {
+test("a member's receipt admits a node regardless of the current date", () => {
   const book = bookWithA(receiptBy(a, b))
   assert.equal(book.standing(b.id), 'admitted')
   assert.equal(book.receipts(b.id), 1)
 })
 
-test('who was accepted by who was accepted is a member too', () => {
+test('acceptance is transitive', () => {
   const book = bookWithA(receiptBy(a, b), receiptBy(b, c))
   assert.equal(book.standing(c.id), 'admitted')
 })
 
-test('a receipt for another certificate than the one that is held waits for it', () => {
+test('a receipt for a certificate that is not stored waits for it', () => {
   const other = member('b', delegationBy({ name: 'other' }))
   const verdict = bookWithA().add(receiptBy(a, other))
   assert.deepEqual(verdict, { kind: 'missing', digests: [other.certificate.digest] })
@@ -149,7 +149,7 @@ test('two nodes that vouch for each other admit nobody', () => {
   assert.equal(book.standing(a.id), 'unjudged')
 })
 
-test('of many receipts the three earliest are kept, whatever comes first', () => {
+test('the three earliest receipts are stored, in any arrival order', () => {
   const names = Array.from({ length: 6 }, (_, index) => member(`acceptor ${index}`))
   const node = member('node')
   const receipts = names.map((acceptor, index) => receiptBy(acceptor, node, NOW + index))
@@ -176,7 +176,7 @@ function refused(reason: string) {
   return { kind: 'refused', reason }
 }
 
-test('a node that joins takes who accepted it for a member, and those it accepted', () => {
+test('a joining node trusts its acceptor and the nodes that it accepted', () => {
   const papers = [...base, me.certificate, a.certificate, b.certificate]
   const book = bookOf('me', papers)
   assert.equal(book.add(receiptBy(a, me)).kind, 'new')
@@ -185,14 +185,14 @@ test('a node that joins takes who accepted it for a member, and those it accepte
   assert.equal(book.standing(b.id), 'admitted')
 })
 
-test('only the first one: another stranger that says so is not taken', () => {
+test('a joining node trusts only the first unknown acceptor', () => {
   const book = bookOf('me', [...base, me.certificate, a.certificate, b.certificate])
   book.add(receiptBy(a, me))
   assert.equal(book.add(receiptBy(b, me)).kind, 'missing')
   assert.equal(book.standing(b.id), 'unjudged')
 })
 
-test('a node that was accepted before does not take a stranger that says it accepts it', () => {
+test('a node that already has a receipt does not trust an unknown acceptor', () => {
   const held = [...base, me.certificate, a.certificate, b.certificate, receiptBy(a, me)]
   const book = bookOf('me', held)
   assert.equal(book.standing(a.id), 'admitted')
@@ -200,14 +200,14 @@ test('a node that was accepted before does not take a stranger that says it acce
   assert.equal(book.standing(b.id), 'unjudged')
 })
 
-test('a member without the right to coordinate has none where its seed has no bound', () => {
+test('a certificate can deny the right to coordinate even if the seed has no limit', () => {
   const meek = makeCertificate(hand(ADMISSION), delegation, d.id, false)
   const book = bookWithA(meek, receiptBy(a, { ...d, certificate: meek }))
   assert.equal(book.standing(d.id), 'admitted')
   assert.deepEqual([book.mayCoordinate(a.id), book.mayCoordinate(d.id)], [true, false])
 })
 
-test('who has accepted us is believed about others, and no other member is', () => {
+test('only a member that accepted us can vouch for others', () => {
   const book = bookOf('me', [...base, ...[a, b, c, me].map(({ certificate }) => certificate)])
   assert.ok(!book.believe(a.id, b.id, NOW))
   for (const receipt of [receiptBy(a, me), receiptBy(a, c)]) book.add(receipt)
@@ -220,7 +220,7 @@ for (const [when, date, standing] of [
   ['before it said so', NOW - 1, 'unjudged'],
   ['later', NOW + 1, 'admitted'],
 ] as const) {
-  test(`who was believed, and is taken back from a date ${when}, leaves others ${standing}`, () => {
+  test(`if its voucher is revoked from a date ${when}, a node is ${standing}`, () => {
     const certificates = [a, b, me].map(({ certificate }) => certificate)
     const book = bookOf('me', [...base, ...certificates, receiptBy(a, me, NOW - DAY / 2)])
     assert.ok(book.believe(a.id, b.id, NOW))
@@ -231,7 +231,7 @@ for (const [when, date, standing] of [
 
 const three = delegationBy({ mostJoins: 3, name: 'three' })
 
-test('joins above the most are quarantined, the newest first, whatever comes first', () => {
+test('the newest joins beyond the limit are quarantined, in any arrival order', () => {
   const nodes = Array.from({ length: 6 }, (_, index) => member(`node ${index}`, three))
   const receipts = nodes.map((node, index) => receiptBy(a, node, NOW + index))
   for (const order of [receipts, receipts.toReversed()]) {
@@ -243,7 +243,7 @@ test('joins above the most are quarantined, the newest first, whatever comes fir
   }
 })
 
-test('who loses its place to a node that was not heard of before is named, and so is who gets it', () => {
+test('both nodes are reported as affected when an earlier join displaces a later', () => {
   const one = delegationBy({ mostJoins: 1, name: 'one' })
   const [later, earlier] = [member('later', one), member('earlier', one)]
   const book = bookWithA(one, later.certificate, receiptBy(a, later, NOW + 1), earlier.certificate)
@@ -254,7 +254,7 @@ test('who loses its place to a node that was not heard of before is named, and s
   assert.equal(book.standing(later.id), 'quarantined')
 })
 
-test('of two that were accepted in one second the lower digest stays', () => {
+test('the lower digest wins between two nodes accepted in the same second', () => {
   const one = delegationBy({ mostJoins: 1, name: 'one' })
   const [x, y] = [member('x', one), member('y', one)]
   const receipts = [receiptBy(a, x), receiptBy(a, y)]
@@ -278,7 +278,7 @@ test('of two hundred identities from one seed three have rights', () => {
   assert.equal(many.filter(({ id }) => book.standing(id) === 'admitted').length, 3)
 })
 
-test('a node that has papers of two seeds takes a place of the one it was accepted by', () => {
+test('a node with certificates from two seeds counts against the accepted one', () => {
   const one = delegationBy({ mostJoins: 1, name: 'one' })
   const [x, y] = [member('x', one), member('y', one)]
   // Among unchecked certificates, the lowest digest is preferred.
@@ -300,7 +300,7 @@ test('a node that has papers of two seeds takes a place of the one it was accept
   }
 })
 
-test('who looks at the dates of two papers accepts the one whose dates are good', () => {
+test('the date check chooses the unexpired one of two certificates', () => {
   const over = Array.from({ length: 64 }, (_, index) =>
     delegationBy({ notBefore: NOW - 9 * DAY, notAfter: NOW - 2 * DAY, name: `over ${index}` }),
   )
@@ -311,7 +311,7 @@ test('who looks at the dates of two papers accepts the one whose dates are good'
   assert.equal(book.certificateOf(a.id)?.digest, a.certificate.digest)
 })
 
-test('the right to coordinate is the certificate, within the bound of its seed', () => {
+test("the certificate grants the right to coordinate, within its seed's limit", () => {
   const two = delegationBy({ mostCoordinators: 1, name: 'two' })
   const meek = makeCertificate(hand(ADMISSION), two, member('meek').id, false)
   const [x, y] = [member('x', two), member('y', two)]
@@ -323,7 +323,7 @@ test('the right to coordinate is the certificate, within the bound of its seed',
   assert.deepEqual(may, [false, true, false])
 })
 
-test('roles are those of the delegation; none there means all', () => {
+test('the delegation limits the roles, and an empty list allows all', () => {
   const web = delegationBy({ roles: ['web'], name: 'web' })
   const x = member('x', web)
   const book = bookWithA(web, x.certificate)
@@ -372,7 +372,7 @@ function settled(order: readonly AdmissionStatement[]): unknown {
   return { held: held(), standings: [...ids].toSorted().map(of) }
 }
 
-test('the same papers give the same members in every order', () => {
+test('the same statements give the same members in every order', () => {
   const expected = settled(STORY)
   const orders = fc.shuffledSubarray([...STORY], { minLength: STORY.length })
   fc.assert(
@@ -381,7 +381,7 @@ test('the same papers give the same members in every order', () => {
   )
 })
 
-test('hearing everything again changes nothing', () => {
+test('adding all statements again changes nothing', () => {
   const book = bookOf('watcher', [...base, a.certificate])
   book.judge(a.id, NOW)
   for (const statement of [...STORY, ...STORY, ...STORY]) book.add(statement)

@@ -29,14 +29,14 @@ for (const [sentence, counters, taken] of CASES) {
   })
 }
 
-test('a run of a million in order is all new', () => {
+test('a million consecutive counters are all accepted', () => {
   const window = new ReplayWindow()
   for (let counter = 0; counter < 1_000_000; counter++) {
     if (!window.take(counter)) assert.fail(`${counter}`)
   }
 })
 
-test('any counters are taken as by one who remembers all of them', () => {
+test('the window agrees with a model that remembers every counter', () => {
   const step = fc.oneof(
     { weight: 8, arbitrary: fc.integer({ min: -1100, max: 40 }) },
     { weight: 1, arbitrary: fc.integer({ min: 900, max: 1200 }) },

@@ -24,7 +24,7 @@ const SIPHASH: readonly (readonly [length: number, tag: string])[] = [
 ]
 
 for (const [length, tag] of SIPHASH) {
-  test(`SipHash-2-4 of ${length} bytes is that of the paper`, () => {
+  test(`SipHash-2-4 of ${length} bytes matches the reference vector`, () => {
     assert.equal(hexOf(cryptography.tag(counting(16), counting(length))), tag)
     // The same input inside a larger buffer.
     const bytes = Uint8Array.from([7, ...bytesOf(tag), 7, ...counting(length), 7, 7, 7])
@@ -40,7 +40,7 @@ test('a tag key has 16 bytes', () => {
   assert.throws(() => cryptography.tag(counting(32), counting(8)))
 })
 
-test('AES-256-GCM is that of its test case 16', () => {
+test('AES-256-GCM matches test case 16 of its specification', () => {
   const key = bytesOf('feffe9928665731c6d6a8f9467308308'.repeat(2))
   const plain = bytesOf(
     'd9313225f88406e5a55909c5aff5269a86a7a9531534f7da2e4c303d8a318a72' +
@@ -58,7 +58,7 @@ test('AES-256-GCM is that of its test case 16', () => {
   assert.equal(cryptography.open(key, nonce, associated, sealed.slice(0, 15)), undefined)
 })
 
-test('Ed25519 is that of RFC 8032, test 3', () => {
+test('Ed25519 matches RFC 8032, test 3', () => {
   const secret = bytesOf('c5aa8df43f9f837bedb7442f31dcb7b166d38535076f094b85ce3a2e0b4458f7')
   const key = bytesOf('fc51cd8e6218a1a38da47ed00230f0580816ed13ba3303ac5deb911548908025')
   const signature =
@@ -81,7 +81,7 @@ test('a signature with S above the order of the group is refused', () => {
   assert.ok(!cryptography.verify(ada.key, message, forged))
 })
 
-test('a key of small order signs nothing', () => {
+test('no signature verifies under a key of small order', () => {
   // With such a key, R = identity and S = 0 verify for any message with a suitable hash.
   const one = `01${'00'.repeat(31)}`
   const signature = bytesOf(one + '00'.repeat(32))
@@ -90,7 +90,7 @@ test('a key of small order signs nothing', () => {
   }
 })
 
-test('X25519 is that of RFC 7748, section 5.2, and agrees both ways', () => {
+test('X25519 matches RFC 7748, section 5.2, and agrees both ways', () => {
   const scalar = bytesOf('a546e36bf0527c9d3b16154b82465edd62144c0ac1fc5a18506a2244ba449ac4')
   const u = bytesOf('e6db6867583030db3594c1a424b15f7c726624ec26b3353b10a903a6d0ab1c4c')
   const product = 'c3da55379de9c6908e94ea4df28d084f32eccf03491c71f754b4075577a28552'
@@ -99,7 +99,7 @@ test('X25519 is that of RFC 7748, section 5.2, and agrees both ways', () => {
   assert.deepEqual(cryptography.agree(bob.gossip.secret, ada.gossip.publicKey), shared)
 })
 
-test('HKDF is that of RFC 5869, case 1', () => {
+test('HKDF matches RFC 5869, case 1', () => {
   const okm = '3cb25f25faacd57a90434f64d0362f2a2d2d0a90cf1a5a4c5db02d56ecc4c5bf34007208d5b887185865'
   const salt = counting(13)
   const info = bytesOf('f0f1f2f3f4f5f6f7f8f9')
@@ -117,13 +117,13 @@ const MONTGOMERY_SMALL = [
 ]
 
 for (const key of MONTGOMERY_SMALL) {
-  test(`X25519 with ${key.slice(0, 8)}, of small order, gives nothing`, () => {
+  test(`X25519 rejects the small-order key ${key.slice(0, 8)}`, () => {
     assert.ok(!isMontgomeryKey(bytesOf(key)))
     assert.equal(cryptography.agree(ada.gossip.secret, bytesOf(key)), undefined)
   })
 }
 
-test('X25519 with a key that is not canonical gives nothing', () => {
+test('X25519 rejects a non-canonical key', () => {
   const high = bob.gossip.publicKey.map((byte, index) => (index === 31 ? byte | 0x80 : byte))
   const aboveNine = bytesOf(`f6${'ff'.repeat(30)}7f`)
   assert.equal(cryptography.agree(ada.gossip.secret, high), undefined)
@@ -157,7 +157,7 @@ test('a key has 32 bytes', () => {
   }
 })
 
-test('a key agrees the same after more keys than are kept prepared', () => {
+test('key agreement gives the same result after the key cache overflows', () => {
   const first = cryptography.agree(ada.gossip.secret, bob.gossip.publicKey)
   for (let index = 0; index < 4200; index++) {
     const key = secretOf(`key ${index}`)

@@ -88,7 +88,7 @@ const BAD_KEYS = [
 ]
 
 for (const key of BAD_KEYS) {
-  test(`the text "${key}" is no address`, () => assert.equal(parseAddress(key), undefined))
+  test(`the text "${key}" is refused`, () => assert.equal(parseAddress(key), undefined))
 }
 
 const digits = hexOf(ada.key)
@@ -106,12 +106,12 @@ const BAD_IDS = [
 ]
 
 for (const id of BAD_IDS) {
-  test(`${JSON.stringify(id.slice(0, 20))} of ${id.length} is no node id`, () => {
+  test(`${JSON.stringify(id.slice(0, 20))} of length ${id.length} is not a node id`, () => {
     assert.equal(parseNodeId(id), undefined)
   })
 }
 
-test('a name is made of 32 bytes, and a key of a name', () => {
+test('converting a malformed key or node id throws', () => {
   assert.throws(() => nodeIdOf(new Uint8Array(31)))
   assert.throws(() => keyOf(`ed25519:${digits.toUpperCase()}`))
 })

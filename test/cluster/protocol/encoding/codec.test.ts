@@ -71,11 +71,11 @@ const UNWRITABLE: readonly Row<unknown>[] = [
   row('an IPv4 address of three', ipv4, '10.0.0'),
   row('an IPv4 address of family 6', address, { family: 6, host: '10.0.0.1', port: 1 }),
   row('an IPv6 address of family 4', address, { family: 4, host: '::1', port: 1 }),
-  row('an IPv6 address in another spelling', address, { family: 6, host: '0::1', port: 1 }),
+  row('a non-canonical IPv6 address', address, { family: 6, host: '0::1', port: 1 }),
 ]
 
 for (const [what, codec, value] of UNWRITABLE) {
-  test(`${what} is not written`, () => {
+  test(`encoding ${what} throws`, () => {
     assert.throws(() => codec.write(new Writer(), value), RangeError)
   })
 }
@@ -94,7 +94,7 @@ function readsOf(bytes: readonly number[]): number {
   return reads
 }
 
-test('a list reads no item when it says too many, and none after one that is not whole', () => {
+test('a list reads no item if its count is too high, and stops at a truncated item', () => {
   assert.equal(readsOf([5, 0, 0, 0, 0]), 0)
   assert.equal(readsOf([4, 0, 0, 0]), 2)
   assert.equal(readsOf([2, 0, 0, 0, 0, 0]), 2)
