@@ -9,15 +9,8 @@
   tasks:
     - import_tasks: ../tasks/wireguard/main.yml
 
-    # First in the file, so that a node's own name is its mesh address too and not 127.0.1.1.
-    - name: Resolve the names of nodes and services
-      blockinfile:
-        path: /etc/hosts
-        marker: '# {mark} cluster-os'
-        block: "{{ cluster_os_hosts | default([]) | join('\n') }}"
-        insertbefore: BOF
-        unsafe_writes: true
-      when: cluster_os_hosts is defined or '# BEGIN cluster-os' in lookup('file', '/etc/hosts', errors='ignore') | string
+    - import_tasks: ../tasks/wireguard/hosts.yml
+      when: cluster_os_hosts is defined or lookup('file', '/etc/hosts', errors='ignore') | string is search('# BEGIN cluster-os|[.]outside-mesh')
 
     - import_tasks: ../tasks/wireguard/firewall.yml
       when: cluster_os_ports is defined

@@ -67,7 +67,7 @@ test.after(async () => {
 test("its rows follow the built-in ones, and a program's fault fails only that row", async () => {
   writeFileSync(join(folder, 'selftest'), SELFTEST, { mode: 0o755 })
   const { stdout, exitCode } = await call('selftest', '--user', 'ada')
-  assert.deepEqual(stdout.replaceAll(folder, '.').split('\n').slice(4, -2), [
+  assert.deepEqual(stdout.replaceAll(folder, '.').split('\n').slice(5, -2), [
     'skipped  MPI job              the built-in role slurm is off',
     'skipped  multiprocessing job  the built-in role slurm is off',
     'skipped  accounting           the role accounting is off',

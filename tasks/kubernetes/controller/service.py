@@ -30,6 +30,7 @@ from .common import (
 )
 from .images import Images
 from .member import LEAVING, Member, distribution_of, grant_for
+from .node_names import write_node_names
 from .plan import Plan, current_plan, is_safe, is_usable, stored_plan, with_usable_nodes
 
 STARTUP_GRACE_S = 180
@@ -79,6 +80,7 @@ class Service(Controller):
 
     def step(self, view: View) -> None:
         self.accepted, self.refusals = "", []
+        write_node_names(view)
         self.settings = settings = read_settings()
         self.plan = current_plan(view, self.plan, settings["distribution"])
         if self.plan:

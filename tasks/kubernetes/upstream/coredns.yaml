@@ -22,6 +22,10 @@ items:
           errors
           ready
           reload
+          hosts /nodes/hosts {
+            ttl 30
+            fallthrough
+          }
           kubernetes cluster.local in-addr.arpa
           #FORWARD
         }
@@ -56,7 +60,9 @@ items:
               volumeMounts:
                 - {name: program, mountPath: /coredns, readOnly: true}
                 - {name: config, mountPath: /etc/coredns}
+                - {name: nodes, mountPath: /nodes, readOnly: true}
           volumes:
+            - {name: nodes, hostPath: {path: /run/cluster-os-kubernetes-dns, type: DirectoryOrCreate}}
             - {name: program, hostPath: {path: /opt/cluster-os/kubernetes/bin/coredns, type: File}}
             - {name: config, configMap: {name: coredns}}
   - apiVersion: v1

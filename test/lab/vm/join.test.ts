@@ -138,6 +138,11 @@ test('it runs a SLURM job in a cgroup that limits its memory', async () => {
   assert.equal(await first.read('systemctl --failed --no-legend'), '')
 })
 
+test('its name has one address, that of the mesh', async () => {
+  const mesh = await first.read("ip -4 -brief address show cos0 | awk -F '[ /]+' '{ print $3 }'")
+  assert.equal(await first.read('hostname --ip-address'), mesh)
+})
+
 test("its agent gets the stick's artifact", async () => {
   await first.until('! test -e /var/lib/cluster-os-image/artifacts/large.bin')
   const sum = createHash('sha256').update(ARTIFACT).digest('hex')

@@ -6,6 +6,7 @@ import { runProgram } from '../../shared/sys/process.ts'
 import { withEach } from '../../shared/sys/semaphore.ts'
 import { reasonLines } from '../node/services.ts'
 import { type Check, counted, failed, type Outcome, ok, type Subject, skipped } from './check.ts'
+import { names } from './names.ts'
 
 const ANSWER_MS = 30_000
 const ASKED_AT_ONCE = 10
@@ -90,6 +91,7 @@ async function services({ status: { services: all = [] } }: Subject): Promise<Ou
 export const CLUSTER_CHECKS: readonly Check[] = [
   { name: 'membership', run: membership },
   { name: 'encrypted links', run: links },
+  { name: 'node names', run: names },
   { name: 'leaders', run: leaders },
   { name: 'services', run: services },
 ]

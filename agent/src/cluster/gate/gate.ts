@@ -14,6 +14,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { Peers } from './client.ts'
 import { Calls, type CallsPort } from './handlers.ts'
 import { authorizedKeys, type GateMember, knownHosts } from './key-lists.ts'
+import { addressesOf } from './name-lookup.ts'
 import { privateKeyFile } from './openssh-keys.ts'
 import { GateServer } from './server.ts'
 import {
@@ -85,6 +86,10 @@ export class Gate {
     const { clock, self } = options
     this.#options = options
     this.calls = new Calls(options)
+    this.calls.add('name-lookup', {
+      for: 'members',
+      answer: async ({ ask, lane }) => lane.begin({ addresses: await addressesOf(ask['name']) }),
+    })
     this.calls.add('hello', {
       for: 'members',
       answer: async ({ lane, nonce }) =>
