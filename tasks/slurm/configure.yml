@@ -64,6 +64,10 @@
   template: {src: job_submit.lua.j2, dest: /etc/slurm/job_submit.lua, mode: '0644'}
   when: "'JobSubmitPlugins' not in slurm_settings | default({})"
 
+- name: Write the script that chooses how srun starts MPI
+  copy: {src: cli_filter.lua, dest: /etc/slurm/cli_filter.lua, mode: '0644'}
+  when: "'CliFilterPlugins' not in slurm_settings | default({})"
+
 - name: Install the program that sends job mail
   copy: {src: cluster-os-slurm-mail, dest: /usr/local/sbin/cluster-os-slurm-mail, mode: '0755'}
 

@@ -128,6 +128,9 @@ slurm_defaults:
   MaxNodeCount: "{{ slurm_max_nodes | default(1024) }}"
   GresTypes: gpu
   MpiDefault: pmix
+  # It chooses pmi2 for MPICH, unless the site has a default of its own.
+  CliFilterPlugins: "{{ none if 'MpiDefault' in slurm_settings | default({}) else 'lua' }}"
+  ScronParameters: enable
   # srun and slurmstepd's PMIx listen on all addresses. role.yml closes this range to the LAN.
   SrunPortRange: 62000-65500
   TaskProlog: /etc/slurm/task-prolog
