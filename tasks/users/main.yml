@@ -85,7 +85,7 @@
   loop: "{{ users_found.differing }}"
   loop_control: {label: "{{ item.name }}"}
 
-- name: Configure sshd to read the keys
+- name: Configure sshd to read the keys, and to admit users from other nodes
   copy:
     dest: /etc/ssh/sshd_config.d/cluster-os-users.conf
     content: |
@@ -93,6 +93,11 @@
       {% if users_found.ssh or users_found.may_set_key %}
       Match User {{ (users_found.ssh + users_found.may_set_key) | unique | join(',') }}
         AuthorizedKeysFile .ssh/authorized_keys {{ users_keys_folder }}/%u /etc/ssh/cluster-os-own-keys/%u
+      {% endif %}
+      {% set names = users_all | map(attribute='name') | reject('in', users_found.clashes) | list %}
+      {% if names and not users_by_hand and users_ssh_between_nodes | default(true) | bool %}
+      Match User {{ names | join(',') }}
+        HostbasedAuthentication yes
       {% endif %}
     mode: '0644'
   notify: Reload sshd

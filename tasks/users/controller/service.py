@@ -9,6 +9,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+import host_trust
 import machine
 from accounts import Account, digest
 from cluster_os import wire
@@ -54,6 +55,7 @@ class Logins(Controller):
             self.accounts = [Account(**known_fields(Account, each)) for each in settings["users"]]
             self.clashes = settings["clashes"]
         self.listen(view)
+        host_trust.trust(list(view.nodes.values()))
         # First, so that a new node does not start with passwords that were replaced.
         self.exchange_all()
         self.apply()
@@ -188,6 +190,7 @@ class Logins(Controller):
         warnings = [{"what": what, "fix": "see: cluster-os doctor"}] if is_stuck else []
         return {
             "credentials": self.digest(),
+            **host_trust.published(bool(self.clashes)),
             "local_values": {"socket": str(SOCKET)},
             "protection": {"warnings": warnings},
         }
