@@ -43,7 +43,9 @@ const RELEASED_PACKAGES = [
 
 const TOOLS_PACKAGES =
   `build-essential gfortran cmake pkgconf libopenmpi-dev python3-dev python3-venv
-  git curl rsync unzip nano vim tmux htop man-db manpages manpages-dev less`.split(/\s+/)
+  git curl rsync unzip nano vim tmux htop man-db manpages manpages-dev less wget zip dos2unix`.split(
+    /\s+/,
+  )
 const ACCOUNTING_PACKAGES = ['slurmdbd', 'mariadb-server-core', 'mariadb-client']
 const MONITORING_PACKAGES = ['prometheus', 'prometheus-alertmanager', 'prometheus-node-exporter']
 

@@ -4,7 +4,7 @@
 
 - name: Create the folders
   file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
-  loop: [/opt/cluster-os, /etc/conda/condarc.d, /etc/xdg/pip, /var/lib/cluster-os-environments/roles]
+  loop: [/opt/cluster-os, /opt/cluster-os/system-modules, /etc/conda/condarc.d, /etc/xdg/pip, /var/lib/cluster-os-environments/roles]
 
 - name: Configure shells, pip and conda, and install the timer that cleans the caches
   template: {src: "{{ item.src }}", dest: "{{ item.dest }}", mode: '0644'}
@@ -22,7 +22,7 @@
   notify: Wake the role environments
 
 # A program that an administrator has installed under such a name stays.
-- name: Put conda, micromamba and Apptainer on the PATH
+- name: Put python, conda, mamba and Apptainer on the PATH
   command: # noqa command-instead-of-module
     argv: [ln, -sfT, "{{ tools_folder }}/launch", "/usr/local/bin/{{ item }}"]
     creates: /usr/local/bin/{{ item }}
@@ -33,6 +33,8 @@
 
 - name: Clean the caches daily
   systemd: {name: cluster-os-caches.timer, state: started, enabled: true}
+
+- import_tasks: usual-names.yml
 
 # These come last, so that a mistyped name delays nothing else.
 - name: Check tools_extra_packages

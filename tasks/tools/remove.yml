@@ -14,7 +14,7 @@
       when: tools_timer.stat.exists
 
     - name: Remove the commands
-      command: find /usr/local/bin -maxdepth 1 -lname '*/tasks/tools/launch' -print -delete
+      command: find /usr/local/bin -maxdepth 1 -lname '*/tasks/tools/*' -print -delete
       register: tools_links
       changed_when: tools_links.stdout != ''
 
@@ -23,6 +23,8 @@
       loop:
         - /etc/profile.d/zz-cluster-os-tools.sh
         - /opt/cluster-os/tools.sh
+        - /opt/cluster-os/system-modules
+        - /var/cache/cluster-os-tools-not-installed
         - /etc/conda/condarc.d/cluster-os.yml
         - /etc/xdg/pip/pip.conf
         - /etc/systemd/system/cluster-os-caches.service

@@ -23,6 +23,18 @@ esac
 # Activation changes the calling shell, so it needs a function. Both prefer the user's own
 # installation: the one that has set CONDA_EXE or MAMBA_EXE, or that is first on the PATH.
 test "$(command -v conda)" = conda || conda() {
+  # The cluster's environments are modules. One in the user's home that has the same name comes first.
+  if test "${1-}" = activate && test ! -d "${HOME-}/.conda/envs/${2-}" &&
+    test ! -d "$(dirname "${CONDA_EXE:-/}")/../envs/${2-}"; then
+    for __cluster_os_name in "${USER-}/${2:-.none}" "${2:-.none}"; do
+      test -e "/opt/cluster-os/modules/$__cluster_os_name/.modulerc.lua" || continue
+      module load "$__cluster_os_name"
+      return
+    done
+  elif test "${1-}" = deactivate && test "${CONDA_SHLVL:-0}" = 0 && test -n "${LMOD_FAMILY_CONDA-}"; then
+    module unload "$LMOD_FAMILY_CONDA"
+    return
+  fi
   case ${1-} in
     activate | deactivate | reactivate)
       __cluster_os_code=$(PS1=${PS1-} command "${CONDA_EXE:-conda}" shell.posix "$@") || return
@@ -45,5 +57,12 @@ test "$(command -v micromamba)" = micromamba || micromamba() {
       hash -r
       ;;
     *) command "${MAMBA_EXE:-micromamba}" "$@" ;;
+  esac
+}
+
+test "$(command -v mamba)" = mamba || mamba() {
+  case ${1-} in
+    activate | deactivate) conda "$@" ;;
+    *) command mamba "$@" ;;
   esac
 }

@@ -25,5 +25,7 @@ tools_packages:
   - manpages
   - manpages-dev
   - less
+tools_optional_packages: [wget, zip, dos2unix]
+tools_tried: /var/cache/cluster-os-tools-not-installed
 # Links in /usr/local/bin to `launch`.
-tools_commands: [conda, micromamba, apptainer, singularity, run-singularity]
+tools_commands: [python, conda, mamba, micromamba, apptainer, singularity, run-singularity]
