@@ -81,6 +81,28 @@ async function assertSchedulerIsInside(lab: ServicesLab): Promise<void> {
   }
 }
 
+const IN_NOTEBOOK = `from dask_jobqueue import SLURMCluster
+import os, ssl, sys, urllib.request as r
+with SLURMCluster(cores=1, memory="1GB", n_workers=1) as cluster, cluster.get_client() as client:
+    print(client.submit(os.getenv, "SLURM_JOB_NAME").result(timeout=300))
+    token = {"Authorization": "token " + os.environ["JUPYTERHUB_API_TOKEN"]}
+    request = r.Request(sys.argv[1] + client.dashboard_link, headers=token)
+    print(r.urlopen(request, context=ssl._create_unverified_context()).read().decode())`
+
+async function assertDaskInNotebook(lab: ServicesLab): Promise<void> {
+  const words = [
+    'bash',
+    '-c',
+    'module load workflows; python -c "$0" "$1" 2>&1',
+    IN_NOTEBOOK,
+    lab.hubUrl,
+  ]
+  const cell = `import subprocess\nprint(subprocess.run(${JSON.stringify(words)}, stdout=-1, text=True).stdout)`
+  for (const where of ['slurm', 'kubernetes'] as const) {
+    assert.match(await runCell(lab.node, where, cell, false), /^dask-worker$[^]*<title>Dask/m)
+  }
+}
+
 export function workflowTests(test: Suite, lab: ServicesLab): void {
   const stateOf = (id: string | undefined): Promise<string> =>
     lab.as('demo', `sacct --noheader --allocations --format State --jobs ${id}`)
@@ -104,6 +126,11 @@ dask config get jobqueue.slurm.interface`,
 
   test.campaign('workflows: Dask is closed to the LAN, and the notebook has its dashboard', () =>
     assertSchedulerIsInside(lab),
+  )
+
+  test.campaign(
+    'workflows: a notebook starts Dask workers as jobs, and links to the dashboard',
+    () => assertDaskInNotebook(lab),
   )
 
   test.campaign('workflows: submitit computes on three nodes, and reports a failure', async () => {
