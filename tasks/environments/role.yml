@@ -30,3 +30,20 @@ commands:
       --id <version>: "build: the version, to match the build for another architecture"
       --json: "list, show: print JSON"
     examples: [add science environment.yml --wait, show science]
+  data:
+    about: "Data sets on each node's own disk: add, list, show, remove, rollback, build"
+    bundled: operator
+    waits: true
+    usage: "[action] [name] [folder]"
+    actions:
+      add NAME FOLDER: add a version from a folder or a packed file; every user can read it
+      list: list the data sets and their versions
+      show NAME: its path, and its state on each node
+      rollback NAME: return to the previous version
+      remove NAME: remove it from the nodes; the operator names a user's as USER/NAME
+      build NAME FOLDER: pack a folder into a file on this machine
+    options:
+      --group <name>: "add: the group of nodes that get it (that of the last version, or all)"
+      --out <file>: "build: the file to write (NAME.data)"
+      --json: "list, show: print JSON"
+    examples: [add digits ./digits --wait, show digits]

@@ -319,6 +319,7 @@ const LISTS = [
   'package',
   'artifact',
   'env',
+  'data',
   'eraseDisk',
   'to',
   'channel',

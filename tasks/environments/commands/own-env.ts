@@ -1,4 +1,4 @@
-// cluster-os env for an ordinary user on a node. The agent's socket is root's, so the command asks
+// `env` and `data` for an ordinary user on a node. The agent's socket is root's, so the command asks
 // tasks/environments/controller/handler.py, which knows the caller by the socket's credentials.
 
 import { readPacked } from '../../../agent/src/cli/image/packed.ts'
@@ -10,9 +10,9 @@ import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { askUnix } from '../../../agent/src/shared/net/unix.ts'
 import { ownUid } from '../../../agent/src/shared/sys/durable-write.ts'
 import { fileKind } from '../../../agent/src/shared/sys/files.ts'
-import type { EnvFlags } from './env.ts'
-import type { Recipe } from './recipe.ts'
-import { listEnvironments, showEnvironment, usageLine, useLine } from './show.ts'
+import { type Kind, shownName, useLine } from './kinds.ts'
+import type { EnvFlags } from './operate.ts'
+import { listEnvironments, showEnvironment, usageLine } from './show.ts'
 import { entriesByName, type Fields, fieldsOf, fromStick, textOf } from './state.ts'
 import { entriesOf, ownerOf, ownIn, type View } from './view.ts'
 
@@ -56,7 +56,7 @@ export async function isOrdinaryUser(flags: EnvFlags, context: CommandContext): 
   return (await currentContact()) === undefined
 }
 
-async function ask(request: object, context: CommandContext, recipe?: Recipe): Promise<Answer> {
+async function ask(request: object, context: CommandContext, recipe?: object): Promise<Answer> {
   const lines = [{ format: FORMAT, ...request }, ...(recipe === undefined ? [] : [recipe])]
   const text = lines.map((line) => JSON.stringify(line)).join('\n')
   let cause: unknown
@@ -83,21 +83,22 @@ async function ask(request: object, context: CommandContext, recipe?: Recipe): P
 }
 
 export interface OwnCommand {
+  readonly kind: Kind
   readonly act: string
   readonly name: string
   readonly file: string
-  readonly readRecipe: () => Recipe
+  readonly readRecipe: () => object
 }
 
 export async function ownEnvCommand(
-  { act, name, file, readRecipe }: OwnCommand,
+  { kind, act, name, file, readRecipe }: OwnCommand,
   flags: EnvFlags,
   context: CommandContext,
 ): Promise<number> {
-  if (act === 'list' || act === 'show') return look(act, name, flags, context)
-  if (act === 'add' && (await readPacked(file)) !== undefined) {
+  if (act === 'list' || act === 'show') return look(kind, act, name, flags, context)
+  if (act === 'add' && fileKind(file) === 'file' && (await readPacked(file)) !== undefined) {
     throw new ClusterError('USAGE', 'only the operator can add a packed file', {
-      hint: 'give the file that it was built from',
+      hint: `give the ${kind.source.toLowerCase()} that it was built from`,
     })
   }
   const limitMs = waitLimitMs(flags)
@@ -110,12 +111,13 @@ export async function ownEnvCommand(
   }
   const answer = await ask(request, context, act === 'add' ? readRecipe() : undefined)
   const { done = name, versions: [version] = [] } = answer
-  if (version === undefined) context.write(`${done} is removed\n`)
-  else context.write(`${done}/${version} is in use\n${useLine(done)}\n`)
+  if (version === undefined) context.write(`${shownName(done)} is removed\n`)
+  else context.write(`${shownName(done)}/${version} is in use\n${useLine(done)}\n`)
   return 0
 }
 
 async function look(
+  kind: Kind,
   act: 'list' | 'show',
   name: string,
   flags: EnvFlags,
@@ -139,7 +141,7 @@ async function look(
   }
   const own = new Map([...view.own].filter(([each]) => ownerOf(each) === answer.user))
   const configured = new Map([...view.configured].filter(([each]) => !each.startsWith('role.')))
-  listEnvironments({ ...view, configured, own }, flags.json === true, context)
+  listEnvironments({ ...view, configured, own }, kind, flags.json === true, context)
   if (flags.json !== true && answer.user !== '') context.write(`${usageLine(own, answer.limit)}\n`)
   return 0
 }

@@ -1,15 +1,29 @@
-// `env build` makes a packed environment on this machine.
-import { join, resolve } from 'node:path'
+// Packs an environment or a data set into a file, on this machine.
+import { dirname, join, resolve } from 'node:path'
 import { installationFolder } from '../../../agent/src/cli/common/installed-program.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { environment, homeFolder } from '../../../agent/src/shared/sys/env.ts'
 import { fileKind, withPrivateFolder, writeAtomic } from '../../../agent/src/shared/sys/files.ts'
 import { runOnTerminal } from '../../../agent/src/shared/sys/process.ts'
+import { usage } from './operate.ts'
 import type { Recipe } from './recipe.ts'
 
 const TOOL = 'tasks/environments/cluster-os-env'
 
-/** The builder prints its progress and its errors. Returns whether it has succeeded. */
+/** It prints its progress and its errors. Returns whether it has succeeded. */
+const runTool = async (...words: readonly string[]): Promise<boolean> =>
+  (await runOnTerminal(['sh', join(installationFolder(), TOOL), ...words])) === 0
+
+export const packFolder = (name: string, folder: string, output: string): Promise<boolean> =>
+  runTool('pack-folder', name, folder, resolve(output))
+
+export function checkOutput(out: string): void {
+  if (fileKind(out) !== undefined) throw usage(`${out} exists`, 'name another file with --out')
+  if (fileKind(dirname(resolve(out))) !== 'folder') {
+    throw usage(`there is no folder ${dirname(out)}`, 'name another file with --out')
+  }
+}
+
 export function buildPacked(
   job: { readonly name: string; readonly version: string; readonly recipe: Recipe },
   output: string,
@@ -24,15 +38,6 @@ export function buildPacked(
   return withPrivateFolder(async (folder) => {
     const file = join(folder, 'job.json')
     writeAtomic(file, Buffer.from(JSON.stringify(job)), 0o600)
-    return (
-      (await runOnTerminal([
-        'sh',
-        join(installationFolder(), TOOL),
-        'build-file',
-        file,
-        resolve(output),
-        cache,
-      ])) === 0
-    )
+    return runTool('build-file', file, resolve(output), cache)
   })
 }

@@ -1,4 +1,4 @@
-// cluster-os env list and env show.
+// `list` and `show` of `cluster-os env` and `cluster-os data`.
 import { join } from 'node:path'
 import { table } from '../../../agent/src/cli/common/table.ts'
 import { reasonLines } from '../../../agent/src/cli/node/services.ts'
@@ -7,6 +7,7 @@ import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileKind, readText, realPath } from '../../../agent/src/shared/sys/files.ts'
+import { DATA_SET, type Kind, kindOf, shownName, useLine } from './kinds.ts'
 import { isInstalled, type NodeState, type VersionState, versionStates } from './state.ts'
 import { entriesOf, type View } from './view.ts'
 
@@ -20,33 +21,52 @@ const WORDS: Readonly<Record<string, string>> = {
 const countOf = ({ nodes }: VersionState): string =>
   `${nodes.filter(isInstalled).length}/${nodes.length}`
 
-export const useLine = (name: string): string =>
-  `use it: module load ${name}, and for jobs: --constraint=env_${name.replace('/', '.')}`
-
 export function usageLine(own: View['own'], limit: { count: number; gib: number }): string {
   const versions = [...own.values()].flatMap((each) => each.versions)
   const used = versions.reduce((sum, { bytes = 0 }) => sum + bytes, 0)
-  return `your own: ${own.size} of ${limit.count} environments, ${sizeText(used)} of ${limit.gib} GiB`
+  const hasData = [...own.keys()].some((name) => kindOf(name) === DATA_SET)
+  const what = hasData ? 'environments and data sets' : 'environments'
+  return `your own: ${own.size} of ${limit.count} ${what}, ${sizeText(used)} of ${limit.gib} GiB`
 }
 
 /** USAGE where there is no such environment. */
 export function versionsOf(view: View, name: string): VersionState[] {
   const entries = entriesOf(view, name)
   if (entries !== undefined) return versionStates(name, entries, view.nodes)
-  throw new ClusterError('USAGE', `there is no environment ${name}`, {
-    hint: 'see: cluster-os env list',
+  const { noun, command } = kindOf(name)
+  throw new ClusterError('USAGE', `there is no ${noun} ${shownName(name)}`, {
+    hint: `see: cluster-os ${command} list`,
   })
 }
 
-export function listEnvironments(view: View, isJson: boolean, { write }: CommandContext): void {
+export function listEnvironments(
+  view: View,
+  kind: Kind,
+  isJson: boolean,
+  { write }: CommandContext,
+): void {
   const names = [...[...view.configured.keys()].toSorted(), ...[...view.own.keys()].toSorted()]
-  const all = names.map((name) => ({ name, versions: versionsOf(view, name) }))
+  const all = names
+    .filter((name) => kindOf(name) === kind)
+    .map((name) => ({ name: shownName(name), versions: versionsOf(view, name) }))
   if (isJson) return write(`${escapeJson(JSON.stringify(all, null, 2))}\n`)
-  if (all.length === 0) return write('no environments; add one: cluster-os env add NAME FILE\n')
+  if (all.length === 0) {
+    return write(`no ${kind.noun}s; add one: cluster-os ${kind.command} add NAME ${kind.source}\n`)
+  }
   const rows = all.flatMap(({ name, versions }) =>
-    versions.map((each) => [name, each.version, each.state, countOf(each)]),
+    versions.map((each) => {
+      const size = each.bytes === undefined ? '-' : sizeText(each.bytes)
+      return [name, each.version, each.state, countOf(each), size, each.group ?? 'all']
+    }),
   )
-  write(`${table([['NAME', 'VERSION', 'STATE', 'NODES'], ...rows])}\n`)
+  const head = [
+    'NAME',
+    'VERSION',
+    'STATE',
+    'NODES',
+    ...(kind === DATA_SET ? ['SIZE', 'GROUP'] : []),
+  ]
+  write(`${table([head, ...rows.map((row) => row.slice(0, head.length))])}\n`)
 }
 
 const reasonOf = ({ node, state, error }: NodeState): { node: string; reason: string } => ({
@@ -56,11 +76,11 @@ const reasonOf = ({ node, state, error }: NodeState): { node: string; reason: st
 
 export function showEnvironment(
   view: View,
-  name: string,
+  stored: string,
   { json, lock }: { readonly json?: boolean; readonly lock?: boolean },
   { write }: CommandContext,
 ): void {
-  const versions = versionsOf(view, name)
+  const [name, versions] = [shownName(stored), versionsOf(view, stored)]
   if (lock === true) return write(lockOf(name, versions))
   if (json === true) return write(`${escapeJson(JSON.stringify({ name, versions }, null, 2))}\n`)
   const lines = versions.flatMap((each) => [
@@ -68,7 +88,7 @@ export function showEnvironment(
     `  ${each.prefix}${each.bytes === undefined ? '' : `, ${sizeText(each.bytes)}`}`,
     ...reasonLines(each.nodes.map(reasonOf)).map((line) => `  ${line}`),
   ])
-  if (versions.some(({ state }) => state === 'in use')) lines.push(useLine(name))
+  if (versions.some(({ state }) => state === 'in use')) lines.push(useLine(stored))
   write(lines.map((line) => `${escapeLine(line)}\n`).join(''))
 }
 

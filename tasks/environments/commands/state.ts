@@ -1,5 +1,6 @@
 // The environments of the configuration, and what the nodes publish about them.
 import { type Desired, parseDesired } from '../../../agent/src/cluster/config/document.ts'
+import { DATA_SET, kindOf } from './kinds.ts'
 
 export const ROLE = 'environments'
 export const ENVS_FOLDER = '/opt/cluster-os/envs'
@@ -9,8 +10,10 @@ export interface Entry {
   readonly version: string
   readonly source?: string
   readonly images?: Readonly<Record<string, string>>
-  /** Of a user's own: the size of its image. */
+  /** Of a user's own and of a data set: the size of its image. */
   readonly bytes?: number
+  /** Of a data set: the nodes that get it. */
+  readonly group?: string
 }
 
 /** What a node has published, and the report that holds the rest. */
@@ -35,6 +38,7 @@ export interface VersionState {
   readonly prefix: string
   readonly state: 'in use' | 'failed' | 'rolling out' | 'previous' | 'over the limit'
   readonly bytes?: number
+  readonly group?: string
   readonly nodes: readonly NodeState[]
 }
 
@@ -63,12 +67,12 @@ export function fromStick(nodes: readonly NodeValues[]): Map<string, readonly En
   for (const node of nodes) {
     const listed = { ...fieldsOf(node.report['versions']), ...fieldsOf(node.values['versions']) }
     for (const [key, entry] of Object.entries(listed)) {
-      const [, name, version = ''] = /^([a-z][\w-]*)\/([0-9a-f]{10})$/.exec(key) ?? []
+      const [, name, version = ''] = /^([a-zA-Z][\w-]*)\/([0-9a-f]{10})$/.exec(key) ?? []
       if (name === undefined || fieldsOf(entry)['stick'] !== true) continue
       if (found.get(name)?.[0]?.images !== undefined) continue
       const { image = '' } = nodeState(node, name, version)
-      const platform = textOf(node.values['platform']) ?? ''
-      const isHeld = /^[0-9a-f]{64} linux-\w+$/.test(`${image} ${platform}`)
+      const platform = kindOf(name) === DATA_SET ? 'any' : (textOf(node.values['platform']) ?? '')
+      const isHeld = /^[0-9a-f]{64} (?:linux-\w+|any)$/.test(`${image} ${platform}`)
       found.set(name, [{ version, ...(isHeld && { images: { [platform]: image } }) }])
     }
   }
@@ -82,7 +86,7 @@ export const isInstalled = ({ state }: NodeState): boolean =>
 const internalName = (name: string): string =>
   name.includes('/') ? `user.${name.replace('/', '.')}` : name
 
-function nodeState(node: NodeValues, name: string, version: string): NodeState {
+export function nodeState(node: NodeValues, name: string, version: string): NodeState {
   const partWith = (field: string, key: string): Fields =>
     Object.hasOwn(fieldsOf(node.values[field]), key) ? node.values : node.report
   const key = `${name}/${version}`
@@ -105,9 +109,10 @@ export function versionStates(
   all: readonly NodeValues[],
 ): VersionState[] {
   const internal = internalName(name)
-  return entries.map(({ version, bytes }, at) => {
+  return entries.map(({ version, bytes, group }, at) => {
     const nodes = all
       .map((node) => nodeState(node, internal, version))
+      .filter(({ state }) => group === undefined || state !== 'absent')
       .toSorted((a, b) => (a.node < b.node ? -1 : 1))
     const isAnywhere = (wanted: string): boolean => nodes.some(({ state }) => state === wanted)
     const hasFailed = !isAnywhere('building') && !isAnywhere('waiting') && isAnywhere('failed')
@@ -115,6 +120,7 @@ export function versionStates(
     const unused = isAnywhere('over the limit') ? 'over the limit' : other
     const state = nodes.some(({ isDefault }) => isDefault) ? 'in use' : unused
     const prefix = `${ENVS_FOLDER}/${internal}/${version}`
-    return { version, prefix, state, ...(typeof bytes === 'number' ? { bytes } : {}), nodes }
+    const known = { ...(typeof bytes === 'number' && { bytes }), ...(group && { group }) }
+    return { version, prefix, state, ...known, nodes }
   })
 }

@@ -1,4 +1,5 @@
-"""cluster-os-env serve | answer | remove | build JOB CACHE | build-file RECIPE OUTPUT CACHE"""
+"""cluster-os-env serve | answer | remove | build JOB CACHE | build-file RECIPE OUTPUT CACHE
+| copy-folder JOB | pack-folder NAME FOLDER OUTPUT"""
 
 import sys
 from pathlib import Path
@@ -33,6 +34,14 @@ def main(words: list[str]) -> int:
             from .packed import build_file
 
             build_file(Path(recipe), Path(output), Path(cache))
+        case ["copy-folder", job]:
+            from .data_folder import copy_job
+
+            return copy_job(Path(job))
+        case ["pack-folder", name, folder, output]:
+            from .data_folder import pack_file
+
+            pack_file(name, Path(folder), Path(output))
         case _:
             print(__doc__, file=sys.stderr)
             return 2

@@ -3,16 +3,17 @@
 import hashlib
 import re
 from collections import Counter
+from collections.abc import Container
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from . import own
 from .build_limits import BuildLimits
-from .common import PLATFORM, SHA256, VERSION, mapping, text
+from .common import ANY_PLATFORM, PLATFORM, SHA256, VERSION, mapping, text
 from .report import Reports
 
-NAME = re.compile(r"(role\.)?[a-z][a-z0-9_-]{0,31}")
+NAME = re.compile(r"(role\.|DATA-)?[a-z][a-z0-9_-]{0,31}")
 KEY = re.compile(f"{NAME.pattern}/{VERSION.pattern}")
 # Other roles put the recipes of their own environments here, as NAME.json.
 RECIPES = Path("/var/lib/cluster-os-environments/roles")
@@ -32,10 +33,18 @@ class Version:
     image: str | None
     # A site's environment that came on the installer stick, and is not in the configuration.
     is_of_stick: bool = False
+    # Of the image, where it is known.
+    size: int = 0
 
     @property
     def key(self) -> str:
         return f"{self.name}/{self.id}"
+
+
+def version_of(name: str, entry: dict[str, Any], source: str | None = None) -> Version:
+    images, size = mapping(entry.get("images")), entry.get("bytes")
+    image = text(images.get(PLATFORM) or images.get(ANY_PLATFORM), SHA256)
+    return Version(name, entry["version"], source, image, size=size if type(size) is int else 0)
 
 
 class Peer:
@@ -94,6 +103,7 @@ class Cluster:
         self.mistakes = list(self.limits.mistakes)
         # The internal names of users' environments that exceed their limit.
         self.suspended: set[str] = set()
+        self.elsewhere: set[str] = set()
         self._removed = mapping(wanted.get("removed"))
         self.removed_from_stick = mapping(wanted.get("removed_from_stick"))
         # The newest version first, then the one before.
@@ -105,13 +115,7 @@ class Cluster:
                 self.mistakes.append(f"{name!r} in the configuration is not as `env add` writes it")
                 continue
             self.environments[name] = [
-                Version(
-                    name,
-                    version,
-                    text(each.get("source"), SHA256),
-                    text(mapping(each.get("images")).get(PLATFORM), SHA256),
-                )
-                for version, each in zip(ids, listed, strict=True)
+                version_of(name, each, text(each.get("source"), SHA256)) for each in listed
             ]
         for path in sorted(RECIPES.glob("*.json")):
             name, version = OF_ROLE + path.stem, hashlib.sha256(path.read_bytes()).hexdigest()[:10]
@@ -127,10 +131,15 @@ class Cluster:
         self.suspended = {own.internal_name(name) for name in self.limits.exceeding(existing)}
         for full_name, record in sorted(existing.items()):
             name = own.internal_name(full_name)
-            self.environments[name] = [
-                Version(name, each["version"], None, each["images"].get(PLATFORM))
-                for each in record["versions"]
-            ]
+            self.environments[name] = [version_of(name, dict(each)) for each in record["versions"]]
+
+    def keep_to(self, groups: Container[str]) -> None:
+        """`groups`: those of this node. It gets no image of a data set for another group."""
+        for name in self.configured.keys() & self.environments.keys():
+            if str(self.configured[name][0].get("group", "all")) not in groups:
+                self.elsewhere.add(name)
+                versions = self.environments[name]
+                self.environments[name] = [Version(name, each.id, None, None) for each in versions]
 
     def _alike(self) -> list[Peer]:
         return [peer for peer in self.peers if peer.platform == PLATFORM]

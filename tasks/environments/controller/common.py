@@ -16,6 +16,8 @@ RESTORED = STATE / "restored-v1.json"
 INFO = ".cluster-os"
 TOOL = Path(__file__).resolve().parent.parent
 PLATFORM = {"x86_64": "linux-64"}.get(platform.machine(), f"linux-{platform.machine()}")
+# That of a data set.
+ANY_PLATFORM = "any"
 VERSION = re.compile(r"[0-9a-f]{10}")
 SHA256 = re.compile(r"[0-9a-f]{64}")
 
@@ -47,6 +49,10 @@ def mapping(value: object) -> dict[str, Any]:
 
 def without_credentials(text: str) -> str:
     return re.sub(r"(?<=://)[^/@\s]+@|/t/[^/\s]+(?=/)", "", text)
+
+
+def size_text(size: float) -> str:
+    return f"{size / 2**30:.1f} GiB" if size >= 2**30 else f"{size / 2**20:.1f} MiB"
 
 
 def sha256_of(path: Path) -> str:

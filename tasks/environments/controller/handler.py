@@ -1,4 +1,4 @@
-"""Answers one `cluster-os env` of an ordinary user, whom the socket's peer credentials name.
+"""Answers one `cluster-os env` or `data` of a user, whom the socket's peer credentials name.
 
 The request is a line of JSON, and for `add` a second line with the recipe. The answer is lines of
 JSON: any number with `progress`, then one with `done`, `view` or `error`.
@@ -23,7 +23,8 @@ from cluster_os.system import Failure
 from . import agent, own
 from .build_limits import has_expired
 from .cluster import Cluster, Peer
-from .common import PLATFORM, RUN, STATE, VERSION
+from .common import ANY_PLATFORM, PLATFORM, RUN, STATE, VERSION, size_text
+from .image import OF_DATA
 from .own import Entry, Record, Records
 from .own_builder import OwnBuild, build_variables
 from .report import Reports
@@ -44,8 +45,8 @@ class Refusal(Exception):
         self.hint = hint
 
 
-def size_text(size: float) -> str:
-    return f"{size / own.GIB:.1f} GiB" if size >= own.GIB else f"{size / 2**20:.1f} MiB"
+def command_for(name: str) -> str:
+    return f"cluster-os {'data' if OF_DATA in name else 'env'}"
 
 
 def own_name(user: str, asked: object) -> str:
@@ -73,7 +74,7 @@ def room_for(name: str, kept: list[Entry], records: Records, limit: own.Limit) -
     if len(others) >= limit.count:
         raise Refusal(
             f"you have reached your limit of {limit.count} environment{'s' * (limit.count > 1)}",
-            "remove one with cluster-os env remove NAME, or ask the operator for more",
+            "data sets count too; remove one with cluster-os env remove NAME or data remove NAME, or ask the operator for more",
         )
     if name not in records and len(records) >= own.MAX_OWN:
         raise Refusal(f"all users together may have {own.MAX_OWN} environments", "ask the operator")
@@ -122,7 +123,9 @@ class Handler:
         try:
             self._answer()
         except Refusal as refusal:
-            self.send(error=str(refusal), hint=refusal.hint)
+            self.send(
+                error=str(refusal).replace(OF_DATA, ""), hint=refusal.hint.replace(OF_DATA, "")
+            )
         except Failure as error:
             self.send(error=f"the build failed: {error}", hint="nothing was changed", is_build=True)
         except (ConnectionError, TimeoutError):
@@ -225,7 +228,8 @@ class Handler:
         before = records[name]["versions"] if name in records else []
         entry: Entry = {"version": secrets.token_hex(5), "recipe": digest, "images": {}, "bytes": 0}
         kept = before[:1]
-        if before and before[0]["recipe"] == digest and request.get("rebuild") is not True:
+        is_rebuilt = OF_DATA in name or request.get("rebuild") is True
+        if before and before[0]["recipe"] == digest and not is_rebuilt:
             if PLATFORM in before[0]["images"]:
                 self.log("the file is unchanged; to solve it again, give --rebuild")
                 return records[name]
@@ -238,7 +242,10 @@ class Handler:
         built = build.run(key, recipe, variables, room)
         if built is None:
             raise too_large(name, room, limit)
-        images = entry["images"] | {PLATFORM: built[0]}
+        images = entry["images"] | {ANY_PLATFORM if OF_DATA in name else PLATFORM: built[0]}
+        if before and before[0]["images"] == images:
+            self.log("the folder is unchanged")
+            return records[name]
         entry = {**entry, "images": images, "bytes": max(entry["bytes"], built[1])}
         # A build takes long: the user, the limit and the records may have changed.
         self._user()
@@ -263,9 +270,10 @@ class Handler:
             if not versions and last in cluster.configured:
                 raise Refusal(f"{last} belongs to the operator", "you can change only your own")
             if not versions:
-                raise Refusal(f"there is no environment {name}", "see: cluster-os env list")
+                noun = "data set" if OF_DATA in name else "environment"
+                raise Refusal(f"there is no {noun} {name}", f"see: {command_for(name)} list")
             if ask == "rollback" and len(versions) < 2:
-                hint = f"to remove it: cluster-os env remove {last}"
+                hint = f"to remove it: {command_for(name)} remove {last}"
                 raise Refusal(f"{name} has no earlier version", hint)
             stored[name] = own.changed_record(stored[name], versions[::-1] * (ask == "rollback"))
         print(f"{own.owner_of(name)} asked to {ask} {name}", flush=True)
@@ -287,7 +295,7 @@ class Handler:
                 f"waiting for {', '.join(late[:5]) or cluster.node}{' and more' * (len(late) > 5)}"
             )
             if time.monotonic() > deadline:
-                hint = "the change is stored, and goes on spreading: cluster-os env list"
+                hint = f"the change is stored, and goes on spreading: {command_for(name)} list"
                 raise Refusal(f"timed out {line}", hint)
             # An empty line shows whether the client is still there.
             self.log("" if line == said else line)

@@ -12,8 +12,9 @@ from typing import NamedTuple
 
 from cluster_os.system import Failure, write_file
 
+from . import data_sets
 from .common import ENVS, INFO, ROOT
-from .image import OF_USER
+from .image import OF_DATA, OF_USER
 from .own import module_name
 
 MODULES = ROOT / "modules"
@@ -56,6 +57,8 @@ KERNEL_KINDS = [
 def method_of(key: str) -> str | None:
     if os.path.ismount(ENVS / key):
         return "mounted"
+    if OF_DATA in key:
+        return "unpacked" if (ENVS / key).is_dir() and any((ENVS / key).iterdir()) else None
     return "unpacked" if (ENVS / key / INFO).is_dir() else None
 
 
@@ -175,7 +178,9 @@ def kernel_file(name: str, kind: Kernel) -> Path:
 
 
 def offer(keys: set[str], defaults: dict[str, str]) -> None:
-    """Makes the modules and kernels those of `keys`, and no others."""
+    """Makes the modules, kernels and data sets' links those of `keys`, and no others."""
+    data_sets.offer({name: version for name, version in defaults.items() if OF_DATA in name})
+    defaults = {name: version for name, version in defaults.items() if OF_DATA not in name}
     files = {
         MODULES / f"{module_key(key)}.lua": module_text(key)
         for key in keys
@@ -207,6 +212,9 @@ def offer(keys: set[str], defaults: dict[str, str]) -> None:
 
 def set_features(names: list[str]) -> None:
     """Where this fails, the role slurm's probe catches up within a minute."""
-    text = "".join(f"env_{name.removeprefix(OF_USER)}\n" for name in sorted(names))
+    text = "".join(
+        f"{'data' if OF_DATA in name else 'env'}_{data_sets.public_name(name)}\n"
+        for name in sorted(names)
+    )
     if write_file(FEATURES, text, 0o644) and os.path.exists(SLURM) and os.path.exists(MUNGE_KEY):
         subprocess.run([SLURM, "node-features"], capture_output=True, check=False)

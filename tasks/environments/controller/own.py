@@ -23,7 +23,7 @@ from .image import OF_USER
 
 FORMAT = 1
 # USER/NAME. Only the user's name may have dots.
-FULL_NAME = re.compile(r"[a-z_][a-z0-9_.-]{0,63}/[a-z][a-z0-9_-]{0,31}")
+FULL_NAME = re.compile(r"[a-z_][a-z0-9_.-]{0,63}/(?:DATA-)?[a-z][a-z0-9_-]{0,31}")
 # The role users keeps one file here for each user of the configuration.
 ACCOUNTS = Path("/var/lib/cluster-os-users")
 # Of all users together. Each version is a mount on every node.

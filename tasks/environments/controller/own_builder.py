@@ -24,7 +24,7 @@ from . import agent
 from .build_limits import MAX_BUILD_S, BuildLimits
 from .builder import CACHE
 from .common import ENVS, INFO, ROOT, TOOL, mapping, without_credentials
-from .image import pack_command
+from .image import OF_DATA, pack_command
 
 PACKER = "cluster-os-pack"
 USERS = CACHE / "users"
@@ -102,8 +102,8 @@ class OwnBuild:
         """The image's SHA-256 and size; None where it has more than `room` bytes."""
         self._clean()
         try:
-            self._prepare(key, recipe, variables)
-            self._build()
+            self._prepare(key, recipe, variables, room)
+            self._build(OF_DATA in key)
             image = self._pack(key, room)
             if image is None:
                 return None
@@ -122,7 +122,7 @@ class OwnBuild:
         self._systemctl("reset-failed")
         remove_tree(self._job)
 
-    def _prepare(self, key: str, recipe: IO[bytes], variables: dict[str, str]) -> None:
+    def _prepare(self, key: str, recipe: IO[bytes], variables: dict[str, str], room: int) -> None:
         job, user, packer = self._job, self._user, pwd.getpwnam(PACKER)
         job.mkdir(parents=True)
         remove_old_caches()
@@ -138,12 +138,12 @@ class OwnBuild:
             # Only the user's own process parses the recipe.
             file.write(f'{{"name": "{name}", "version": "{version}", "recipe": '.encode())
             shutil.copyfileobj(recipe, file)
-            file.write(b"}")
+            file.write(f', "room": {room}}}'.encode())
         (job / "variables").write_text("".join(f"{n}='{v}'\n" for n, v in variables.items()))
         for path in (job / "job.json", job / "built/root"):
             os.chown(path, user.pw_uid, user.pw_gid)
 
-    def _build(self) -> None:
+    def _build(self, is_data: bool) -> None:
         job, root = self._job, self._job / "built/root"
         properties = [
             f"User={self._user.pw_uid}",
@@ -151,8 +151,9 @@ class OwnBuild:
             f"EnvironmentFile={job}/variables",
             *self._limits.properties(),
         ]
-        command = [f"{TOOL}/cluster-os-env", "build", f"{job}/job.json", str(self._downloads)]
-        code = self._run(properties, command, self._log)
+        file = f"{job}/job.json"
+        words = ["copy-folder", file] if is_data else ["build", file, str(self._downloads)]
+        code = self._run(properties, [f"{TOOL}/cluster-os-env", *words], self._log)
         failure = read_failure(root / "error.json", self._user.pw_uid)
         if failure is not None or code != 0:
             unit = set(self._systemctl("show", "--property=Result,ExecMainStatus").split())
@@ -168,14 +169,14 @@ class OwnBuild:
             "LimitCORE=0",
             f"LimitFSIZE={room + 1}",
             # Nodes know an unpacked environment by this folder.
-            f"ExecStartPre=/usr/bin/test -d {prefix / INFO}",
+            f"ExecStartPre=/usr/bin/test -d {prefix if OF_DATA in key else prefix / INFO}",
         ]
         lines: list[str] = []
 
         def keep_last(line: str) -> None:
             lines[:] = [*lines[-2:], line]
 
-        code = self._run(properties, pack_command(prefix, image), keep_last)
+        code = self._run(properties, pack_command(prefix, image, OF_DATA in key), keep_last)
         if image.exists() and image.stat().st_size > room:
             return None
         if code != 0:

@@ -20,6 +20,12 @@ TRAILER_BYTES = 4096
 MAGIC = "cluster-os environment 1\n"
 
 
+def add_trailer(image: Path, name: str, version: str, platform: str) -> None:
+    about = {"name": name, "version": version, "platform": platform}
+    with image.open("ab") as file:
+        file.write((MAGIC + json.dumps(about)).encode().ljust(TRAILER_BYTES))
+
+
 def build_file(job_file: Path, output: Path, cache: Path) -> None:
     if not shutil.which("mksquashfs") or not importlib.util.find_spec("pip"):
         raise Failure("a build needs pip and mksquashfs: apt install python3-pip squashfs-tools")
@@ -44,7 +50,5 @@ def build_file(job_file: Path, output: Path, cache: Path) -> None:
             raise Failure(json.loads((private / "error.json").read_text())["message"])
         if ended.returncode != 0:
             raise Failure("the build did not run; where unshare is not allowed, use sudo")
-        about = {"name": job["name"], "version": job["version"], "platform": PLATFORM}
-        with (private / "image").open("ab") as image:
-            image.write((MAGIC + json.dumps(about)).encode().ljust(TRAILER_BYTES))
+        add_trailer(private / "image", job["name"], job["version"], PLATFORM)
         shutil.move(private / "image", output)

@@ -1,6 +1,6 @@
 """What a node publishes about its environments.
 
-Published values hold 8 KiB. What does not fit there, and the record of users' environments, is in
+Published values hold 8 KiB. What does not fit there, users' environments and data sets are in
 a report: an artifact that the values name. Nodes in the same state make the same report, so a
 cluster at rest has one, and fetches nothing.
 """
@@ -18,12 +18,12 @@ from cluster_os.system import Failure
 
 from . import agent
 from .common import PLATFORM, RUN, SHA256, mapping, text
-from .image import OF_USER
+from .image import is_background
 from .own import Records
 
 FORMAT = 1
 MAX_ERROR = 400
-MAX_VALUES_BYTES = 7800
+MAX_VALUES_BYTES = 7500
 MAX_REPORT_BYTES = 32 * 2**20
 # Of the versions under way, so many are in the values also where the others are not.
 MAX_UNDER_WAY = 8
@@ -71,13 +71,11 @@ def split(
     versions: dict[str, Entry], defaults: dict[str, str], records: Records
 ) -> tuple[dict[str, Any], dict[str, Any] | None]:
     """The values and the report. The operator's stay in the values while they all fit."""
-    shared = {key: entry for key, entry in versions.items() if not key.startswith(OF_USER)}
-    values = describe(
-        shared, {n: each for n, each in defaults.items() if not n.startswith(OF_USER)}
-    )
+    shared = {key: entry for key, entry in versions.items() if not is_background(key)}
+    values = describe(shared, {n: each for n, each in defaults.items() if not is_background(n)})
     if len(json.dumps(values, separators=(",", ":"))) <= MAX_VALUES_BYTES:
         versions = {key: entry for key, entry in versions.items() if key not in shared}
-        defaults = {n: each for n, each in defaults.items() if n.startswith(OF_USER)}
+        defaults = {n: each for n, each in defaults.items() if is_background(n)}
     else:
         keys = [k for state in ("building", "fetching") for k in shared if shared[k].state == state]
         values = describe({key: shared[key] for key in keys[:MAX_UNDER_WAY]}, {})

@@ -13,11 +13,11 @@ from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, read_json, write_file
 from cluster_os.view import Values, View
 
-from . import agent, cuda, install, own, report, stick
+from . import agent, cuda, data_sets, install, own, report, stick
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
 from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
-from .image import OF_USER
+from .image import OF_DATA, is_background
 from .own_builder import USERS, remove_tree
 
 WANTED = STATE / "wanted.json"
@@ -89,12 +89,14 @@ class Service(Controller):
     def step(self, view: View) -> bool:
         """True while something is in progress."""
         wanted, members = WANTED.read_bytes(), agent.members_of(view)
-        seen = (wanted, members, local_changes(), view.revision)
+        groups = {"all", *(name for name, ids in view.groups.items() if view.me.id in ids)}
+        seen = (wanted, members, groups, local_changes(), view.revision)
         if self.converged and self.converged[0] == seen and time.monotonic() < self.converged[1]:
             return False
         cluster = Cluster(json.loads(wanted), members, self.reports)
         with own.stored_records() as records:
             cluster.update(records)
+        cluster.keep_to(groups)
         self.of_stick = stick.add_to(cluster)
         self.in_use = None
         drivers = [self.driver.version(), *(peer.values.get("cuda") for peer in cluster.peers)]
@@ -113,7 +115,7 @@ class Service(Controller):
         of_roles = self.of_roles(cluster, statuses)
         write_file(RUN / "roles.json", json.dumps(of_roles), 0o644)
         self.last_values = self.published(cluster, statuses, records) | {"local_values": of_roles}
-        states = {each.state for key, each in statuses.items() if not key.startswith(OF_USER)}
+        states = {each.state for key, each in statuses.items() if not is_background(key)}
         is_busy = (
             isinstance(self.problem, Waiting)
             or self.builder is not None
@@ -132,11 +134,9 @@ class Service(Controller):
     def is_own_open(
         self, cluster: Cluster, statuses: dict[str, VersionStatus], records: own.Records
     ) -> bool:
-        """Whether a user's environment is on its way here, or its record to another node."""
-        newest = [
-            each[0] for name, each in cluster.environments.items() if name.startswith(OF_USER)
-        ]
-        states = {key: each.state for key, each in statuses.items() if key.startswith(OF_USER)}
+        """Whether a data set or a user's environment is on its way here, or to another node."""
+        newest = [each[0] for name, each in cluster.environments.items() if is_background(name)]
+        states = {key: each.state for key, each in statuses.items() if is_background(key)}
         if self.own_seen[0] != (records, states):
             self.own_seen = ((records, states), time.monotonic())
         return (
@@ -191,7 +191,7 @@ class Service(Controller):
         key = version.key
         if version.name in cluster.suspended:
             return VersionStatus("over the limit")
-        if version.name.startswith(OF_USER) and version.image is None:
+        if is_background(version.name) and version.image is None:
             return VersionStatus("absent")
         method = install.method_of(key)
         held = self.images.get(key) or (read_json(RESTORED) or {}).get(key)
@@ -210,6 +210,10 @@ class Service(Controller):
         if method and (image == held or not is_here or not self.uninstall(key)):
             return VersionStatus(method, image=image)
         if not is_here:
+            if OF_DATA in key and (
+                lack := data_sets.lack_of_space(cluster.artifacts / image, version.size)
+            ):
+                return VersionStatus("failed", lack)
             return VersionStatus("fetching", image=image)
         # A failed build is no reason against an image that another node has made.
         error = self.failure(key) if self.images.get(key) == held == image else None
@@ -254,13 +258,14 @@ class Service(Controller):
 
     def offer(self, cluster: Cluster, statuses: dict[str, VersionStatus]) -> None:
         installed = {key for key in self.images if install.method_of(key)}
+        withheld = cluster.suspended | cluster.elsewhere
         defaults = {
             name: cluster.default_of(name, installed, self.defaults.get(name))
             for name in cluster.environments
-            if name not in cluster.suspended
+            if name not in withheld
         }
         self.defaults = {name: version for name, version in defaults.items() if version}
-        kept = {key for key in statuses if key.split("/")[0] not in cluster.suspended}
+        kept = {key for key in statuses if key.split("/")[0] not in withheld}
         kept |= {f"{name}/{version}" for name, version in self.defaults.items()}
         offered = {n: version for n, version in self.defaults.items() if not n.startswith(OF_ROLE)}
         install.offer(installed & kept, offered)
@@ -273,9 +278,9 @@ class Service(Controller):
         write_file(STATE / "installed.json", json.dumps(state), 0o644)
 
     def is_due(self, cluster: Cluster, key: str) -> bool:
-        """A user's replaced version is not kept, as it would not count towards their limit."""
+        """A replaced data set is not kept, nor a user's version, which would escape their limit."""
         is_removed = key.split("/")[0] not in cluster.environments
-        return is_removed or key.startswith(OF_USER) or time.time() - self.dropped[key] > REPLACED_S
+        return is_removed or is_background(key) or time.time() - self.dropped[key] > REPLACED_S
 
     def of_roles(self, cluster: Cluster, statuses: dict[str, VersionStatus]) -> dict[str, object]:
         """For each role's environment, where it is mounted or why it is not."""
@@ -298,7 +303,7 @@ class Service(Controller):
         for version in (each for listed in cluster.environments.values() for each in listed):
             key, status = version.key, statuses[version.key]
             # An image that is over the limit is kept, as the limit may be raised again.
-            image = status.image or version.image
+            image = status.image or (None if status.state == "failed" else version.image)
             is_held = self.images.get(key) == image and (cluster.artifacts / str(image)).exists()
             entries[key] = report.Entry(
                 status.state,
@@ -315,10 +320,16 @@ class Service(Controller):
         reports = [self.reports.own, *self.reports.named]
         background = [each for each in reports if each] + (rest["artifacts"] if rest else [])
         builder = self.builder
+        warnings = [
+            data_sets.warning(name, cluster.node, statuses[newest.key].note)
+            for name, (newest, *_) in cluster.environments.items()
+            if name.startswith(OF_DATA) and statuses[newest.key].state == "failed"
+        ]
         return {
             **values,
             **({"report": self.reports.own} if self.reports.own else {}),
             **({"cuda": driver} if (driver := self.driver.version()) else {}),
+            **({"protection": {"warnings": warnings[:1]}} if warnings else {}),
             "background_artifacts": list(dict.fromkeys(background)),
             "artifact_names": {
                 each.image: key.split("/")[0] for key, each in entries.items() if each.image
@@ -354,8 +365,8 @@ def first_problem(
     found = [Failure(mistake, is_final=True) for mistake in cluster.mistakes]
     for name, (newest, *_) in cluster.environments.items():
         problem = version_problem(cluster, newest, statuses[newest.key], defaults)
-        # A role reports on its own environment. A user's does not affect the cluster's health.
-        if problem and not name.startswith((OF_ROLE, OF_USER)):
+        # A role reports on its own environment. The node is ready without the others.
+        if problem and not name.startswith(OF_ROLE) and not is_background(name):
             found.append(type(problem)(f"{name}: {problem}", problem.is_final))
     return max(found, key=lambda each: each.is_final, default=None)
 

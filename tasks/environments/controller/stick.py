@@ -11,7 +11,7 @@ from cluster_os.system import PACKED, log, read_json, write_file
 
 from . import agent
 from .cluster import NAME, OF_ROLE, Cluster, Version
-from .common import PLATFORM, STATE, VERSION, mapping, text
+from .common import ANY_PLATFORM, PLATFORM, STATE, VERSION, mapping, text
 from .packed import MAGIC, TRAILER_BYTES
 
 # The images, by NAME/VERSION.
@@ -28,7 +28,8 @@ def key_of(file: Path) -> str | None:
     except ValueError:
         return None
     name, version = text(about.get("name"), NAME), text(about.get("version"), VERSION)
-    return f"{name}/{version}" if name and version and about.get("platform") == PLATFORM else None
+    fits = about.get("platform") in (PLATFORM, ANY_PLATFORM)
+    return f"{name}/{version}" if name and version and fits else None
 
 
 def add_to(cluster: Cluster) -> dict[str, str]:

@@ -63,3 +63,8 @@ def test_a_damaged_file_and_one_for_another_processor_are_left_alone(pack):
     pack("science", A, "linux-riscv64")
     pack("other", A).write_bytes(b"hsqs\xff")
     assert step() == ({}, {})
+
+
+def test_a_data_set_fits_every_processor(pack):
+    pack("DATA-digits", A, "any")
+    assert step()[1] == {"DATA-digits": A}

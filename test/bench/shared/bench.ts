@@ -10,6 +10,7 @@ import { Environments } from '../../lab/environments.ts'
 import { attachNodes, type TestNode } from '../../lab/nodes.ts'
 import { asUser, untilSafe } from '../../lab/shared.ts'
 import { type Pair, type Row, runRows, timed } from '../ratios.ts'
+import { dataSetRows } from './data-sets.ts'
 
 const FILES = Number(process.env['FILES'] || 2000)
 const FOLDER = 'home/demo/bench'
@@ -72,6 +73,7 @@ const ROWS = [
   row('unpack', `unpack ${FILES.toLocaleString('en')} files`, 1 / 1.5, unpack),
   row('status', '`git status` in them', 2, (mount) => again(mount, 'git status --short')),
   row('list', '`ls -lR` of them', 2, (mount) => again(mount, 'ls -lR')),
+  ...dataSetRows(cluster),
 ]
 
 async function measure(): Promise<void> {

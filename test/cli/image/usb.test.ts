@@ -62,13 +62,14 @@ function withPackedFiles(): void {
 test("the stick has the services' and the site's packed files, and usb says what is missing", async () => {
   withPackedFiles()
   writeFileSync(at('mine'), packedFile('science'))
-  const said = await done(`${USB} --env HOME/mine`)
+  writeFileSync(at('digits'), packedFile('DATA-digits', 'any'))
+  const said = await done(`${USB} --env HOME/mine --data HOME/digits`)
   assert.deepEqual(said.match(/.*internet.*/g), [
     "kubernetes will need internet: the image's folder lacks k3s",
   ])
   assert.equal(
     sh('mdir -b -i stick@@3M ::packed'),
-    '::/packed/role.jupyter.env\n::/packed/science.env\n',
+    '::/packed/role.jupyter.env\n::/packed/science.env\n::/packed/DATA-digits.env\n',
   )
   writeFileSync(at('release/role.jupyter.env'), 'other')
   assert.match((await failed(`${USB} --force`)).message, /role\.jupyter\.env is damaged/)

@@ -107,6 +107,27 @@ test('a node gets an artifact from one that has fetched it, with the first holde
     assert.deepEqual(new Set(third.asked), new Set([second.place]))
   }))
 
+test('a large background artifact does not hold up the next one', () =>
+  withMembers([{}, { largeBytes: CHUNK_BYTES }], async (first, second) => {
+    const small = createHash('sha256').update('x').digest('hex')
+    const { peers } = second.gate
+    const [ask, stall] = [peers.ask.bind(peers), Promise.withResolvers<void>()]
+    let chunks = 0
+    peers.ask = async (id, request) => {
+      const isChunk = request['kind'] === 'artifact-chunk' && request['sha256'] === SHA256
+      if (isChunk && ++chunks === CHUNKS) await stall.promise
+      return ask(id, request)
+    }
+    await add(first)
+    const added = { kind: 'artifact-add', sha256: small, bytes: 1 }
+    await text((await first.gate.peers.ask(first.member.id, added)).lane.end('x'))
+    second.artifacts.want([], [SHA256, small])
+    await until(() => second.artifacts.has(small))
+    assert.equal(second.artifacts.has(SHA256), false)
+    stall.resolve()
+    await fetched(second)
+  }))
+
 test('a node with many artifacts lists the needed and the newest, and says that it has more', () =>
   withMembers([{}], async (first) => {
     const { artifacts } = first

@@ -70,6 +70,7 @@ const OPERATING = {
   usb: [
     ['--seed <file>', 'the seed that installed machines join with'],
     ['-o, --out <path>', 'write the stick there: a file, or a removable device such as /dev/sdb'],
+    ['--data <file>', 'a data set from data build, which all nodes get; may be repeated'],
     ['--env <file>', 'an environment from env build, which all nodes offer; may be repeated'],
     ['--artifact <file>', 'a large file that each node adds to its artifacts; may be repeated'],
     ['--erase-disk <serial>', 'install on this disk even if it has data; may be repeated'],

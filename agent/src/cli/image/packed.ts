@@ -89,20 +89,21 @@ export async function readPacked(path: string): Promise<Packed | undefined> {
   }
 }
 
-/** The files of `--env`, by their names on the stick. */
+/** The files of `--env` and `--data`, by their names on the stick. */
 export async function siteFiles(files: readonly string[]): Promise<Map<string, string>> {
   const named = new Map<string, string>()
   for (const file of files) {
     const { name, platform } = (await readPacked(file)) ?? {}
     const refuse = (problem: string, hint: string): ClusterError =>
-      new ClusterError('USAGE', `--env ${file} ${problem}`, { hint })
+      new ClusterError('USAGE', `${file} ${problem}`, { hint })
     if (name === undefined) {
       throw refuse(
-        'is not a packed environment',
-        `pack it first: cluster-os env build NAME ${file}`,
+        'is not a packed environment or data set',
+        `pack it first: cluster-os env build NAME ${file}, or data build NAME FOLDER`,
       )
     }
-    if (platform !== 'linux-64') throw refuse(`is for ${platform}`, 'build it on an x86-64 machine')
+    if (platform !== 'linux-64' && platform !== 'any')
+      throw refuse(`is for ${platform}`, 'build it on an x86-64 machine')
     if (name.startsWith('role.')) {
       throw refuse(
         "is a service's own",

@@ -18,6 +18,7 @@ export interface UsbFlags {
   readonly seed?: string
   readonly out?: string
   readonly artifact?: readonly string[]
+  readonly data?: readonly string[]
   readonly env?: readonly string[]
   readonly eraseDisk?: readonly string[]
   readonly userData?: string
@@ -42,7 +43,8 @@ export async function usbCommand(
   const target = placeOf(out)
   const plain = stickOf(resolve(image), seed, flags)
   const { validUntil, services } = checkSeed(seed)
-  const { own, packed, notes } = await packedFor(plain.image, services, flags.env)
+  const site = [...(flags.env ?? []), ...(flags.data ?? [])]
+  const { own, packed, notes } = await packedFor(plain.image, services, site)
   const stick = { ...plain, packed }
   for (const file of [stick.image, ...stick.artifacts, ...packed.values()]) checkFitsFat(file)
   notes.forEach(progress)

@@ -17,6 +17,7 @@ export const FOR_USERS = [
   ['env show NAME', 'Show the state of one on each node'],
   ['env rollback NAME', 'Return yours to its previous version'],
   ['env remove NAME', 'Remove one of yours'],
+  ['data add NAME FOLDER', 'Put a data set on every node; list, show and remove as for env'],
   ['du', 'Show the size of your home'],
   ['backup list [FOLDER]', 'List the backups, or your files in one'],
   ['backup restore PATH', 'Restore a file or a folder of your home'],
@@ -36,7 +37,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'selftest',
     'metrics',
   ],
-  'Users and their software': ['user', 'env', 'du'],
+  'Users and their software': ['user', 'env', 'data', 'du'],
   'Change what it runs': ['deploy', 'config', 'artifact', 'bundle', 'pause', 'unpause'],
   'Maintain nodes': [
     'upgrade',

@@ -24,6 +24,7 @@ export interface ArtifactsPort
   readonly self: NodeId
   readonly calls: Pick<Calls, 'add'>
   readonly onChange: () => void
+  readonly largeBytes?: number
 }
 
 /** Why an artifact is not here yet. */
@@ -46,6 +47,10 @@ const PIECE_BYTES = 256 * 1024
 /** Limit on the artifacts listed in the node's details, which hold 16 KiB. */
 const LISTED_MOST = 128
 const FETCHING_LISTED_MOST = 32
+
+/** A background artifact above this size, such as a data set, does not hold up the others. */
+const LARGE_BYTES = 2 ** 30
+const MAX_LARGE = 4
 
 const missing = (): GateRefusal => new GateRefusal({ refused: 'missing' })
 const isStill = (): Error => new GateRefusal({ refused: 'slow', message: 'the transfer stalled' })
@@ -74,7 +79,7 @@ export class Artifacts {
       'artifact-chunk': (call: Call) => this.#answerChunk(call),
       'artifact-add': (call: Call) => this.#answerAdd(call),
       'artifact-index': async ({ lane }: Call) => {
-        lane.begin({})
+        lane.begin({ freeBytes: this.store.freeBytes() })
         lane.write(JSON.stringify(this.index()))
       },
     }
@@ -164,10 +169,12 @@ export class Artifacts {
     this.#cancel()
     const tried = new Set<string>(this.#receiving)
     for (;;) {
-      const sha256 = this.#missing().find((each) => !tried.has(each) && !this.#receiving.has(each))
+      const sha256 = this.#missing().find(
+        (each) => !tried.has(each) && !this.#receiving.has(each) && !this.#downloads.has(each),
+      )
       if (sha256 === undefined) break
       tried.add(sha256)
-      await this.#fetch(sha256)
+      await new Promise<void>((next) => void this.#fetch(sha256, next).finally(next))
     }
     this.#isFetching = false
     if (this.#missing().length === 0) return
@@ -175,13 +182,16 @@ export class Artifacts {
     this.#delayMs = Math.min(1.5 * this.#delayMs, AGAIN_MOST_MS)
   }
 
-  async #fetch(sha256: string): Promise<void> {
+  /** `next` starts the next download while this one goes on. */
+  async #fetch(sha256: string, next: () => void): Promise<void> {
     let shown = ''
-    const download = new Download(sha256, {
+    const download: Download = new Download(sha256, {
       ...this.#port,
       store: this.store,
       isWanted: (each) => this.#wanted.has(each),
       onProgress: () => {
+        const isLarge = (download.part?.bytes ?? 0) > (this.#port.largeBytes ?? LARGE_BYTES)
+        if (isLarge && !this.#needed.includes(sha256) && this.#downloads.size <= MAX_LARGE) next()
         const { message } = this.pending(sha256)
         if (message !== shown) this.#port.onChange()
         shown = message

@@ -74,6 +74,12 @@ export class ArtifactStore {
     return new Map(whole.map(([path, bytes]) => [path.slice(-64), bytes]))
   }
 
+  freeBytes(): number {
+    const { folder, freeBytes = files.freeBytes } = this.#options
+    makePrivateFolder(folder)
+    return freeBytes(folder)
+  }
+
   openPart(sha256: string): Promise<OpenFile> {
     makePrivateFolder(this.#options.folder)
     return files.openToChange(this.partPath(sha256))
@@ -81,10 +87,9 @@ export class ArtifactStore {
 
   /** Throws DiskError unless `bytes` more bytes fit. */
   makeRoom(bytes: number): void {
-    const { folder, freeBytes = files.freeBytes } = this.#options
     const needed = bytes + Math.min(bytes, RESERVE_BYTES)
-    if (freeBytes(folder) < needed) this.collect(UNUSED_WHEN_FULL_MS)
-    const free = freeBytes(folder)
+    if (this.freeBytes() < needed) this.collect(UNUSED_WHEN_FULL_MS)
+    const free = this.freeBytes()
     if (free >= needed) return
     throw new DiskError(`the disk is full: ${sizeText(needed)} needed, ${sizeText(free)} free`)
   }
