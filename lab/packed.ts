@@ -46,9 +46,12 @@ export async function buildHere(
   return out
 }
 
-/** The files of the environments that a lab with all services needs. */
+/** The files of the environments that labs use. */
 const SOURCES = {
   demo: 'examples/environments/demo.yml',
+  mpich: 'examples/environments/mpich.yml',
+  pytorch: 'examples/environments/pytorch.yml',
+  ray: 'examples/ray/environment.yml',
   'role.kubernetes': 'tasks/kubernetes/upstream/environment.yml',
   'role.tools': 'tasks/tools/environment.yml',
   'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',

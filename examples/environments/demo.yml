@@ -6,6 +6,5 @@ dependencies:
   - python=3.12
   - numpy
   - mpi4py
-  # Without it the solver may choose MPICH.
   - openmpi
   - ipykernel

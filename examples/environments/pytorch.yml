@@ -8,3 +8,5 @@ dependencies:
   - pytorch=*=cpu_generic*
   - numpy
   - ipykernel
+  # For examples/language-model.
+  - transformers

@@ -1,7 +1,7 @@
 #!/bin/bash
-#SBATCH --nodes=2 --ntasks-per-node=1 --constraint=env_pytorch
+#SBATCH --nodes=2 --ntasks-per-node=1 --mem=1G --constraint=env_pytorch
 module load pytorch
-export MASTER_ADDR=$SLURMD_NODENAME MASTER_PORT=$((20000 + SLURM_JOB_ID % 10000))
-# Over the mesh.
-export GLOO_SOCKET_IFNAME=cos0
-srun python train.py
+# Jobs that share a node each need their own port.
+endpoint=$(hostname --ip-address):$((20000 + SLURM_JOB_ID % 10000))
+srun torchrun --nnodes="$SLURM_NNODES" --nproc-per-node=1 \
+  --rdzv-backend=c10d --rdzv-id="$SLURM_JOB_ID" --rdzv-endpoint="$endpoint" train.py "$@"

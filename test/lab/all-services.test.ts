@@ -6,8 +6,10 @@ import { dumpTests, historyTests, limitTests } from './acceptance/accounting.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
 import { backupTests } from './acceptance/backups.ts'
 import { classroomTests } from './acceptance/classroom.ts'
+import { copiedScriptTests } from './acceptance/copied-scripts.ts'
 import { crowdTests } from './acceptance/crowd.ts'
 import { dailyWorkTests } from './acceptance/daily-work.ts'
+import { dataSetTests } from './acceptance/data-sets.ts'
 import { deathTests } from './acceptance/deaths.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { healthTests } from './acceptance/health.ts'
@@ -52,6 +54,10 @@ limitTests(test, lab)
 dumpTests(test, lab)
 
 dailyWorkTests(test, lab)
+
+copiedScriptTests(test, lab)
+
+dataSetTests(test, lab)
 
 homeTests(test, lab)
 
