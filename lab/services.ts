@@ -16,7 +16,7 @@ import { say } from './say.ts'
 
 export const LAB_USER = 'demo'
 export const PASSWORD_FILE = '/root/demo-password'
-const WAITS_MOST = 5
+const MAX_WAITS = 5
 const ROLE_FAILED = 2
 const CONVERGED_WITHIN = '30m'
 
@@ -90,7 +90,7 @@ export function runSelftest(
   const resize = isLive ? `stty cols ${columns} rows ${rows} <&2; ` : ''
   const script = `${resize}exec cluster-os status --wait --timeout ${CONVERGED_WITHIN} >/dev/null`
   const wait = ['exec', ...(isLive ? ['--tty'] : []), node.container, 'sh', '-c', script]
-  for (let attempt = 0; attempt < WAITS_MOST; attempt++) {
+  for (let attempt = 0; attempt < MAX_WAITS; attempt++) {
     const ended = spawnSync('docker', wait, { stdio: ['ignore', process.stderr, 'inherit'] })
     if (ended.status !== ROLE_FAILED) break
   }

@@ -41,31 +41,32 @@ import { type Lab, makeLab, ROOT, RUN_UP } from './site.ts'
 export type By = 'agent' | 'hand'
 
 const FIRST_NODES = 3
-const MOST_NODES = 50
+const MAX_NODES = 50
 /** Agents that have just been installed on a small machine. */
 const LISTED_WITHIN_MS = 60_000
 const MESHED_SOON_SECONDS = 20
 const MESHED_WITHIN_MS = 180_000
 
 /**
- * `wished`: the number of nodes, by default the current number. `by`: who runs the playbook,
+ * `nodeCount`: the number of nodes, by default the current number. `by`: who runs the playbook,
  * `agent` (a node, on the members it knows) or `hand` (from here).
  */
 export async function up(
-  wished: number | undefined,
+  nodeCount: number | undefined,
   base: string,
   by: By,
   services: readonly string[],
 ): Promise<number> {
-  const isCount = Number.isInteger(wished) && Number(wished) >= 1 && Number(wished) <= MOST_NODES
-  if (wished !== undefined && !isCount) {
-    throw new ClusterError('LAB', `NODES is a number from 1 to ${MOST_NODES}`, {
+  const isCount =
+    Number.isInteger(nodeCount) && Number(nodeCount) >= 1 && Number(nodeCount) <= MAX_NODES
+  if (nodeCount !== undefined && !isCount) {
+    throw new ClusterError('LAB', `NODES is a number from 1 to ${MAX_NODES}`, {
       hint: 'for instance: make up NODES=3',
     })
   }
   const lab = makeLab(RUN_UP)
   await ensureDaemon()
-  const count = wished ?? ((await present()).length || FIRST_NODES)
+  const count = nodeCount ?? ((await present()).length || FIRST_NODES)
   // Nodes keep their image: on the plain one the roles install their packages themselves.
   const [first] = await present()
   const hasPackages =

@@ -88,12 +88,12 @@ async function measureRow(
   row: Row,
   lab: Started,
   peers: readonly Peer[],
-  wishedRounds: number,
+  requestedRounds: number,
 ): Promise<Costs> {
   const taking = peers.filter(({ name }) =>
     name === LOGINS ? row.isBesideLogins === true : row.without?.includes(name) !== true,
   )
-  const rounds = Math.min(wishedRounds, row.maxRounds ?? wishedRounds)
+  const rounds = Math.min(requestedRounds, row.maxRounds ?? requestedRounds)
   const folder = join(lab.lab.folder, 'bench')
   const { playbook, isPlan = false } = row
   const job: Job = { playbook, isPlan, inventory: lab.lab.inventory, folder }

@@ -91,8 +91,8 @@ for (const [words, said, ...answers] of REFUSED) {
   })
 }
 
-function blobsAt(gate: TestGate, name: string, mostBytes = 2 ** 20): Blobs {
-  const bounds = { mostBytes, mostBytesEach: mostBytes }
+function blobsAt(gate: TestGate, name: string, maxBytes = 2 ** 20): Blobs {
+  const bounds = { maxBytes, maxBytesEach: maxBytes }
   const blobs = new Blobs({
     folder: at(name),
     clock: systemClock,

@@ -1,7 +1,7 @@
 // The command line called in this process: its words, its exit code and the error that ended it.
 import { runCli } from '../../agent/src/cli/program.ts'
 import type { CommandContext } from '../../agent/src/engine/api/context.ts'
-import type { ExecutorWish } from '../../agent/src/engine/executor/launch.ts'
+import type { ExecutorRequest } from '../../agent/src/engine/executor/launch.ts'
 import { makePaint } from '../../agent/src/engine/output/color.ts'
 import { Secrets } from '../../agent/src/engine/vault/redaction.ts'
 
@@ -17,7 +17,7 @@ export interface Surroundings {
   readonly environment?: (name: string) => string | undefined
   readonly askSecret?: (question: string) => Promise<string>
   readonly ask?: (question: string, isHidden: boolean) => Promise<string>
-  readonly executor?: ExecutorWish
+  readonly executor?: ExecutorRequest
   readonly stateFolder?: string
   /** Ends the command. */
   readonly signal?: AbortSignal

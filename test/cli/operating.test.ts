@@ -209,9 +209,9 @@ test('voters reset takes whole ids where no agent runs, and a name only of one t
   const said = await done(`voters reset --to ${id} --socket ${at('none')} ${WITH}`)
   const [, path = ''] = /^written: (.*)\n/.exec(said) ?? []
   assert.match(said, /cluster-os statement add FILE/)
-  const paper = decodeStatement(readFileSync(path), crypto)
-  assert.ok(!isRefused(paper) && paper.kind === 'reset')
-  assert.deepEqual(paper.body.voters, [id])
+  const statement = decodeStatement(readFileSync(path), crypto)
+  assert.ok(!isRefused(statement) && statement.kind === 'reset')
+  assert.deepEqual(statement.body.voters, [id])
   const error = await failed(`voters reset --to node-a --socket ${at('none')} ${WITH}`)
   assert.equal(error.code, 'AGENT')
 })

@@ -194,7 +194,7 @@ for (const [words, days, said] of OFF) {
   })
 }
 
-test('a month after the last paper, and within the time of the operator key, no clock is refused', async () => {
+test('a month after the last certificate, and within the time of the operator key, no clock is refused', async () => {
   await daysOff(29, () => done(`operator revoke operator ${WITH}`))
   await daysOff(364, () => done(`revoke ${NODE} ${WITH}`))
 })

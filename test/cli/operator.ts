@@ -119,6 +119,6 @@ export function joined() {
 
 export function take(book: TrustStore, path: string): string {
   const statement = statementAt(path)
-  if (!isOfAdmission(statement)) throw new Error('no paper')
+  if (!isOfAdmission(statement)) throw new Error('not an admission statement')
   return book.add(statement).kind
 }

@@ -48,7 +48,7 @@ const SPLIT_MS = Number(process.env['SECONDS'] ?? 20) * 1000
 
 const NODES = 5
 /** The CPU share of an idle agent; checked only by the long trial, which has the machine to itself. */
-const IDLE_PERCENT_MOST = 1
+const MAX_IDLE_PERCENT = 1
 
 const figures = new Figures()
 
@@ -244,7 +244,7 @@ test('where nothing changes nothing is done, and no unit says a word', async () 
   }
   assert.equal(said, '')
   const idlePercent = figures.of('idlePercent')
-  assert.ok(!IS_MEASURING || idlePercent <= IDLE_PERCENT_MOST, `${idlePercent} % of a core`)
+  assert.ok(!IS_MEASURING || idlePercent <= MAX_IDLE_PERCENT, `${idlePercent} % of a core`)
 })
 
 /** With a pause, or without. */
@@ -343,16 +343,16 @@ test('a role below the floor that was set is not run again, whoever asks for it'
   const [first] = lab.nodes
   assert.ok(first !== undefined)
   const newer = await desired.push('steps', first, '1.1.0')
-  const wish = (digest: string, word: string): Promise<void> => {
+  const setDesired = (digest: string, word: string): Promise<void> => {
     const vars = `{steps_round: ${word}, steps_seconds: "0"}`
     return desired.apply(
       `roles: {steps: {bundle: ${digest}, floor: 1.1.0, vars: ${vars}}}\n`,
       first,
     )
   }
-  await wish(newer, 'newer')
+  await setDesired(newer, 'newer')
   await untilThrough('newer', lab.nodes, DEADLINE_MS)
-  await wish(bundle, 'older')
+  await setDesired(bundle, 'older')
   await until('all say that it rests', DEADLINE_MS, async () => {
     const said = await Promise.all(lab.nodes.map((one) => one.read('cluster-os status')))
     return said.every((status) => status.includes('its version 1.0.0 is below 1.1.0'))

@@ -88,7 +88,7 @@ test('a tunnel in use loses nothing while two nodes join', async () => {
   await assertMesh(lab.nodes)
 })
 
-test('a peer is where it was heard, as behind a router, until the file says anew', async () => {
+test('a peer keeps its observed endpoint, as behind a router, until the file changes it', async () => {
   const key = await node(2).read('wg show cos0 public-key')
   const reload = '/usr/local/sbin/cos0-mesh reload'
   const endpoint = `wg show cos0 endpoints | grep -F ${key} | cut -f 2`

@@ -31,7 +31,7 @@ interface Known {
   readonly differences: readonly string[]
   readonly wrongVerdicts: readonly string[]
   /** The maximum number of tasks whose result may be unknown in check mode. */
-  readonly unknownsMost: number
+  readonly maxUnknowns: number
   readonly factsMissing: readonly string[]
   readonly factsDiffering: readonly string[]
   /** Values that are others a moment later; they have the same shape. */
@@ -68,7 +68,7 @@ test('no verdict of check mode is wrong when compared with the run that follows'
 
 test('check mode leaves few verdicts open, and the playbooks change nothing while it looks', () => {
   const open = [...predicted].filter(([, told]) => statusOf(told) === 'unknown')
-  assert.ok(open.length <= known.unknownsMost, `${open.length} verdicts are open`)
+  assert.ok(open.length <= known.maxUnknowns, `${open.length} verdicts are open`)
 })
 
 type Facts = Readonly<Record<string, unknown>>

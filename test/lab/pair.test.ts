@@ -49,7 +49,7 @@ async function voterIn(one: TestNode): Promise<TestNode | undefined> {
 }
 
 /** `motd` is a role of each node, `steps` one of the cluster. */
-async function wish(word: string, by: TestNode): Promise<void> {
+async function setDesired(word: string, by: TestNode): Promise<void> {
   const [motd, steps] = bundles
   const roles = [
     `motd: {bundle: ${motd}, vars: {motd_text: ${word}}}`,
@@ -67,10 +67,10 @@ test('the death of who does not decide stops nothing', async () => {
   const voter = await voterIn(lab.nodes[0] as TestNode)
   const other = lab.nodes.find((one) => one !== voter)
   assert.ok(voter !== undefined && other !== undefined)
-  await wish('both', voter)
+  await setDesired('both', voter)
   for (const one of lab.nodes) await untilBoth(one, 'both')
   await other.kill()
-  await wish('alone', voter)
+  await setDesired('alone', voter)
   await untilBoth(voter, 'alone')
   await other.start()
   await untilBoth(other, 'alone')
@@ -85,7 +85,7 @@ test('the death of who decides leaves the other its own, and a word of what to d
     const status = await other.read('cluster-os status')
     return /nobody can be elected.*voters reset --to/.test(status)
   })
-  await wish('left', other)
+  await setDesired('left', other)
   await untilThere(other, DEADLINE_MS, greets('left'))
   await untilThere(other, DEADLINE_MS, `cluster-os doctor | grep -q 'are dead: ${voter.name}'`)
   assert.equal(await hasSteps(other, 'left'), false)

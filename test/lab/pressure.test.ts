@@ -46,7 +46,7 @@ const SPIN = 'while :; do :; done'
 const FILL = 'while :; do head -c 512M /dev/zero | tail >/dev/null; done'
 
 /** Code that runs for the first time is read then; an agent whose code is dropped has thousands. */
-const MAJOR_FAULTS_MOST = 200
+const MAX_MAJOR_FAULTS = 200
 
 /** How often a process of a node has waited for a page from the disk; fails when it is gone. */
 async function majorFaults([one, agent]: readonly [TestNode, string]): Promise<number> {
@@ -83,7 +83,7 @@ test('with all cores spinning and memory short nobody is taken for dead', async 
   )
   for (const [at, agent] of agents.entries()) {
     const faults = (await majorFaults(agent)) - (faultsBefore[at] ?? 0)
-    assert.ok(faults <= MAJOR_FAULTS_MOST, `${agent[0].name} read its agent's code ${faults} times`)
+    assert.ok(faults <= MAX_MAJOR_FAULTS, `${agent[0].name} read its agent's code ${faults} times`)
   }
   await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
 })

@@ -12,7 +12,7 @@ import { LAB_LIMIT_MS } from './nodes.ts'
 
 const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 15 : 3))
 /** Of the plays of a campaign; those of every day are equal, all of them. */
-const SHARE_LEAST = Number(process.env['SHARE'] ?? 0.99)
+const MIN_SHARE = Number(process.env['SHARE'] ?? 0.99)
 /** Plays that are small enough for every day. */
 const SEED = Number(process.env['SEED'] ?? 61)
 const SECONDS_EACH = 20
@@ -42,7 +42,7 @@ test(`${COUNT} random plays mean the same to ansible-core`, async () => {
   const said = `seed ${SEED}: ${COUNT - differing.length} of ${COUNT} equal`
   process.stdout.write(`${said}${differing.length === 0 ? '' : `, not ${differing.join(', ')}`}\n`)
   tellTried({ count: COUNT, failures: differing.length })
-  if (share >= SHARE_LEAST) return
+  if (share >= MIN_SHARE) return
   // The first that differs is made as small as it can be and still differ.
   const first = differing[0] ?? 0
   const failure = await fc.check(fc.asyncProperty(trials, compareBoth), {

@@ -56,9 +56,9 @@ const batch = (user: string, words: string): Promise<string> =>
     `sbatch --quiet --wait --time=10 -o job.out ${words} || { cat job.out; exit 1; }; cat job.out`,
   )
 
-async function assertOnMesh(leastBytes: number, work: () => Promise<unknown>): Promise<void> {
+async function assertOnMesh(minBytes: number, work: () => Promise<unknown>): Promise<void> {
   const { mesh, lan } = await trafficOf(lab.nodes, work)
-  assert.ok(mesh >= leastBytes && lan === 0, `${mesh} bytes through the mesh, ${lan} on the LAN`)
+  assert.ok(mesh >= minBytes && lan === 0, `${mesh} bytes through the mesh, ${lan} on the LAN`)
 }
 
 copiedScriptTests(test, lab)

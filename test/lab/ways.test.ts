@@ -144,8 +144,8 @@ const ANCESTRY = `p=$$; while [ "$p" -gt 1 ]; do cat /proc/$p/comm; p=$(ps -o pp
 
 test('a host with the same package walks a play by itself, whoever logs in', async () => {
   await installAgent(node(1).container, await ensurePackage())
-  const wish = packagedExecutor(join(ROOT, 'dist/cluster-os.mjs'))
-  assert.ok(wish)
+  const request = packagedExecutor(join(ROOT, 'dist/cluster-os.mjs'))
+  assert.ok(request)
   const play = join(lab.lab.folder, 'walked.yml')
   const asked = [
     { name: 'who', command: 'id -un', register: 'who' },
@@ -159,7 +159,7 @@ test('a host with the same package walks a play by itself, whoever logs in', asy
   const left: string[] = []
   // As if it were far: else it is asked only where an executor runs already.
   const executor = {
-    program: () => wish.program(false),
+    program: () => request.program(false),
     onAgentless: (host: string, reason: string) => left.push(`${host}: ${reason}`),
   }
   for (const user of ['root', 'ops']) {

@@ -18,7 +18,7 @@ from .common import ANY_PLATFORM, ENVS, ROOT, sha256_of, size_text
 from .image import pack_command
 from .packed import add_trailer
 
-# ARTIFACT_MOST_BYTES of the agent.
+# MAX_ARTIFACT_BYTES of the agent.
 MAX_BYTES = 128 * 2**30
 MAX_FILES = 5_000_000
 PROGRESS_S = 5

@@ -15,7 +15,7 @@ import { ensureSerf, serfVersion } from './serf.ts'
 import type { Figures } from './steps.ts'
 
 async function main(): Promise<void> {
-  const [wishedRounds = '3', wanted = '', ...flags] = process.argv.slice(2)
+  const [requestedRounds = '3', wanted = '', ...flags] = process.argv.slice(2)
   const rows = chooseRows(wanted.split(/\s+/).filter((word) => word !== ''))
   await ensurePrograms({ nft: 'nftables', ip: 'iproute2', unshare: 'util-linux' })
   const program = await ensureSerf()
@@ -25,7 +25,7 @@ async function main(): Promise<void> {
     versions: `${await serfVersion(program)}, Node ${process.version}`,
   }
   for (const row of rows) {
-    const rounds = row.rounds ?? Number(wishedRounds)
+    const rounds = row.rounds ?? Number(requestedRounds)
     const contenders = await measureRow(row, rounds, program)
     const found: Found = { id: row.id, ...facts, rounds, contenders }
     process.stdout.write(tell([found]))

@@ -55,7 +55,7 @@ test('an agent that was told to stop has not left', async () => {
 })
 
 for (const isStoppedJoining of [true, false]) {
-  const when = isStoppedJoining ? 'takes its papers' : 'opens its sockets'
+  const when = isStoppedJoining ? 'obtains its credentials' : 'opens its sockets'
   test(`a signal that comes while the agent ${when} ends it all the same`, async () => {
     const agent = await launchAgent({ isStoppedJoining })
     if (!isStoppedJoining) agent.abort()

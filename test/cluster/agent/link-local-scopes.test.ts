@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { Driver } from '../../../agent/src/cluster/agent/gossip-driver.ts'
 import {
-  HEARD_MOST,
-  PROVEN_MOST,
+  MAX_UNVERIFIED,
+  MAX_VERIFIED,
   Scopes,
 } from '../../../agent/src/cluster/agent/link-local-scopes.ts'
 import { encodeMessages } from '../../../agent/src/cluster/protocol/message.ts'
@@ -56,7 +56,7 @@ test('of ten thousand sources that no member has vouched for some hundred are re
   const scopes = new Scopes(() => false)
   scopes.prove('fe80::a', 'eth0')
   for (let index = 0; index < 10_000; index++) scopes.heard(`fe80::1:${index}`, 'eth1')
-  assert.equal(scopes.size, HEARD_MOST + 1)
+  assert.equal(scopes.size, MAX_UNVERIFIED + 1)
   assert.equal(scopes.of('fe80::1:9999'), 'eth1')
   assert.equal(scopes.of('fe80::a'), 'eth0')
 })
@@ -65,7 +65,7 @@ test('a member that says to be everywhere takes no interface from those that are
   const scopes = new Scopes((host) => host === 'fe80::a')
   scopes.prove('fe80::a', 'eth0')
   for (let index = 0; index < 10_000; index++) scopes.prove(`fe80::1:${index}`, 'eth1')
-  assert.ok(scopes.size <= PROVEN_MOST, `${scopes.size} scopes`)
+  assert.ok(scopes.size <= MAX_VERIFIED, `${scopes.size} scopes`)
   assert.equal(scopes.of('fe80::a'), 'eth0')
 })
 

@@ -39,9 +39,9 @@ test.before(async () => {
   room = await openRoom(51, 52, 53)
   folder = mkdtempSync(join(tmpdir(), 'cluster-os-blobs-'))
   ;[far, near] = [await room.gate(51), await room.gate(52)]
-  blobs = make('far', { mostBytes: 1000 * KIB, mostBytesEach: 600 * KIB })
+  blobs = make('far', { maxBytes: 1000 * KIB, maxBytesEach: 600 * KIB })
   answerBlobs(far.gate.calls, blobs, systemClock)
-  const own = make('near', { mostBytes: 2 ** 30, mostBytesEach: 2 ** 30 })
+  const own = make('near', { maxBytes: 2 ** 30, maxBytesEach: 2 ** 30 })
   ours = { self: MEMBER, peers: near.gate.peers, blobs: own, clock: systemClock }
   ;[member, other] = [await wireTo(far, MEMBER), await wireTo(far, OTHER)]
 })
@@ -54,7 +54,7 @@ test.after(async () => {
 
 const isNeeded = (digest: string): boolean => needed.has(digest)
 
-function make(name: string, bounds: Pick<BlobsOptions, 'mostBytes' | 'mostBytesEach'>): Blobs {
+function make(name: string, bounds: Pick<BlobsOptions, 'maxBytes' | 'maxBytesEach'>): Blobs {
   return new Blobs({ folder: join(folder, name), clock: systemClock, isNeeded, ...bounds })
 }
 
@@ -185,18 +185,18 @@ test('of all members together there is no more than the bound, whoever brings it
   assert.ok(lengths.reduce((sum, length) => sum + length, 0) <= 1000 * KIB)
 })
 
-test('a store that starts anew knows what it has', async () => {
+test('a store that restarts knows what it has', async () => {
   const bytes = fresh(10)
   assert.equal(await put(member, bytes), 'kept')
-  const again = make('far', { mostBytes: 1000 * KIB, mostBytesEach: 600 * KIB })
+  const again = make('far', { maxBytes: 1000 * KIB, maxBytesEach: 600 * KIB })
   // Of what is not whole only what is there.
   assert.ok(again.bytes <= blobs.bytes && again.bytes > 0)
   assert.ok(again.has(digestOf(bytes)))
 })
 
 test('a large blob goes to another node by sshd and comes back, and no byte is another', async () => {
-  const large = make('large', { mostBytes: 2 ** 30, mostBytesEach: 2 ** 30 })
-  const back = { ...ours, blobs: make('back', { mostBytes: 2 ** 30, mostBytesEach: 2 ** 30 }) }
+  const large = make('large', { maxBytes: 2 ** 30, maxBytesEach: 2 ** 30 })
+  const back = { ...ours, blobs: make('back', { maxBytes: 2 ** 30, maxBytesEach: 2 ** 30 }) }
   const third = await room.gate(53)
   answerBlobs(third.gate.calls, large, systemClock)
   const bytes = Buffer.alloc(24 * KIB * KIB)
@@ -214,7 +214,7 @@ test('a large blob goes to another node by sshd and comes back, and no byte is a
 
 test('what lies in the folder by another name is no blob', async () => {
   writeFileSync(join(folder, 'far', shortOf(MEMBER), 'notes'), 'x')
-  const again = make('far', { mostBytes: 1000 * KIB, mostBytesEach: 600 * KIB })
+  const again = make('far', { maxBytes: 1000 * KIB, maxBytesEach: 600 * KIB })
   assert.equal(again.has('notes'), false)
   assert.ok(existsSync(join(folder, 'far', shortOf(MEMBER), 'notes')))
 })

@@ -47,7 +47,7 @@ class Node {
   /** What each member has, by digest; the first one is this node. */
   readonly blobs = new Map<string, Uint8Array>()
   readonly away = new Map<string, Uint8Array>()
-  readonly papers: AdmissionStatement[] = [operator]
+  readonly trusted: AdmissionStatement[] = [operator]
   readonly logged: string[] = []
   ready = 0
   read = (digest: string) => Promise.resolve(this.blobs.get(digest))
@@ -62,7 +62,7 @@ class Node {
       desired: () => this.desired,
       isSigned: (bundle) =>
         isSignedFor(bundle, CLUSTER_ID, (key, dateS) =>
-          isOperator(key, { statements: () => this.papers }, dateS),
+          isOperator(key, { statements: () => this.trusted }, dateS),
         ),
       read: (digest) => this.read(digest),
       fetchFrom: (_from, digest) => {
@@ -135,7 +135,7 @@ test('a bundle that a member has comes from there, and until then the role rests
   assert.deepEqual([node.isReady(), node.warning], [true, ''])
 })
 
-test('what is wished for while a bundle is on its way is looked for right after it', async () => {
+test('a bundle requested during another download is fetched right after it', async () => {
   const slow = node.has({})
   const next = node.has({ version: '2.0.0' })
   const bytes = node.blobs.get(slow)
@@ -191,7 +191,7 @@ test('what a member sends for a bundle that is none leaves the agent and other r
 test('once its operator is taken back a role rests, also where it was run before', async () => {
   assert.equal(await node.wants(node.has({})), true)
   const target = { kind: 'operator', key: publicKeyOf(OPERATOR) } as const
-  node.papers.push(makeRevocation(hand(ROOT), target, NOW))
+  node.trusted.push(makeRevocation(hand(ROOT), target, NOW))
   assert.equal(node.isReady(), false)
   assert.match(node.warning, /no operator/)
 })

@@ -156,7 +156,7 @@ function views(): Checker {
 }
 
 /** The limit on a node's messages per second over the last ten seconds of a stable cluster. */
-const CALM_MOST = 60
+const MAX_CALM = 60
 
 function bounds(): Checker {
   let before = new Map<SimVoter, number>()
@@ -170,7 +170,7 @@ function bounds(): Checker {
       before = new Map(world.nodes.map((node) => [node, node.told]))
       sinceMs = world.nowMs
       const most = Math.max(...rates)
-      return isCalm && most > CALM_MOST ? `${most} messages a second` : undefined
+      return isCalm && most > MAX_CALM ? `${most} messages a second` : undefined
     },
   }
 }

@@ -15,7 +15,7 @@ const VOTERS = [0, 1, 1, 3, 3, 5]
  * docs/operate/nodes.md has it. The longest time without a coordinator in 1,200 seeds was
  * 3.1 s where members left, each the moment after another, and 6.5 s where they died.
  */
-const VACANT_MOST_MS = 8000
+const MAX_VACANT_MS = 8000
 /** 3 s of stable membership, up to 2 s until the proposal, and a joint phase of 3.4 s. */
 const JOINED_MS = 10_000
 /** A death is detected after 4 s, and the voter change above starts 10 s later. */
@@ -56,17 +56,17 @@ class Cluster {
     return this.members[0]?.election?.electorate.current?.voters.includes(id) === true
   }
 
-  /** Runs for up to `mostMs` plus a second, checking that no role is vacant for long. */
-  run(mostMs: number, isOver = () => false): void {
+  /** Runs for up to `maxMs` plus a second, checking that no role is vacant for long. */
+  run(maxMs: number, isOver = () => false): void {
     const { world } = this
-    const endMs = world.nowMs + mostMs + world.dice.below(1000)
+    const endMs = world.nowMs + maxMs + world.dice.below(1000)
     while (world.nowMs < endMs && !isOver()) {
       world.run(world.nowMs + TICK_MS)
       for (const role of ['voters', ...world.roles.map(({ name }) => name)]) {
         const isHeld = this.holder(role) !== undefined
         if (isHeld || !this.#heldMs.has(role)) this.#heldMs.set(role, world.nowMs)
         const vacantMs = world.nowMs - (this.#heldMs.get(role) ?? 0)
-        assert.ok(vacantMs <= VACANT_MOST_MS, `${role} has no coordinator; ${this.#again}`)
+        assert.ok(vacantMs <= MAX_VACANT_MS, `${role} has no coordinator; ${this.#again}`)
       }
     }
   }
@@ -155,7 +155,7 @@ test('elections stop while the only voter of two nodes is down', () => {
   world.run(world.nowMs + REPLACED_MS)
   assert.equal(cluster.holder('voters'), undefined)
   world.start(voter)
-  world.run(world.nowMs + VACANT_MOST_MS)
+  world.run(world.nowMs + MAX_VACANT_MS)
   assert.ok(cluster.holder('voters') !== undefined)
   cluster.look()
 })

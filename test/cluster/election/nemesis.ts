@@ -44,7 +44,7 @@ export function planOf(seed: number, ticks: number): Plan {
   const calmMs = endMs - CALM_MS
   const network: NetworkOptions = {
     loss: oneOf(dice, LOSSES),
-    delayLeastMs: 0.1,
+    minDelayMs: 0.1,
     delayMeanMs: oneOf(dice, DELAYS_MS),
     duplicates: dice.fraction() < 0.3 ? 0.2 : 0,
     corruption: 0,

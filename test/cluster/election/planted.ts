@@ -55,14 +55,14 @@ function longer(real: LeaderLeases['leaseUntilMs']): LeaderLeases['leaseUntilMs'
 }
 
 /** The coordinator ignores renewal replies after this many. */
-const HEARD_MOST = 120
+const MAX_HEARD = 120
 
 function deaf(real: LeaderLeases['renewed']): LeaderLeases['renewed'] {
   const heard = new WeakMap<LeaderLeases, number>()
   return function (this: LeaderLeases, from, message) {
     const count = (heard.get(this) ?? 0) + 1
     heard.set(this, count)
-    return count <= HEARD_MOST && real.call(this, from, message)
+    return count <= MAX_HEARD && real.call(this, from, message)
   }
 }
 

@@ -55,20 +55,20 @@ test('two runs of a seed are the same to the last message', () => {
 })
 
 /** The rarest bug needs a consent to be lost during a voter change. */
-const SEEDS_MOST = 1000
+const MAX_SEEDS = 1000
 
 for (const { name, found, options, plant, isRare } of PLANTED) {
   const register = isRare ? test.campaign : test
   register(`the simulator finds a bug: ${name}`, () => {
     const undo = plant?.()
     try {
-      for (let at = 0; at < SEEDS_MOST; at++) {
+      for (let at = 0; at < MAX_SEEDS; at++) {
         if (runSeed(SEED + at, 1500, options, found).violations.length > 0) return
       }
     } finally {
       undo?.()
     }
-    assert.fail(`${found} saw nothing in ${SEEDS_MOST} seeds`)
+    assert.fail(`${found} saw nothing in ${MAX_SEEDS} seeds`)
   })
 }
 

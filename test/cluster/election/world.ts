@@ -77,7 +77,7 @@ const PEERS_EVERY_MS = 500
 const ACT_EVERY_MS = 700
 const WELL = { mayCoordinate: true, isHealthy: true, roles: [] }
 const LATE_SHARE = 0.4
-const LATE_MOST_MS = 30_000
+const MAX_LATE_MS = 30_000
 /** A placeholder datagram. Only its delivery matters. */
 const BYTES = new Uint8Array(8)
 
@@ -340,7 +340,7 @@ export class ElectionWorld {
       if (mandate?.body.coordinator !== node.id || !this.holds(node, name)) continue
       for (const { id } of this.nodes) {
         // Some actions are delayed until long after another coordinator has taken over.
-        const lateMs = this.dice.fraction() < LATE_SHARE ? this.dice.below(LATE_MOST_MS) : 0
+        const lateMs = this.dice.fraction() < LATE_SHARE ? this.dice.below(MAX_LATE_MS) : 0
         const act = (to: SimVoter): void => this.#actOn(node, to, mandate)
         this.#send(node, id, (to) => (lateMs === 0 ? act(to) : this.#later(to, lateMs, act)))
       }

@@ -6,10 +6,10 @@ import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { peerClockTimes } from '../../../agent/src/cluster/agent/control/peer-clocks.ts'
 import type { Call } from '../../../agent/src/cluster/gate/handlers.ts'
-import { WIRES_MOST } from '../../../agent/src/cluster/gate/server.ts'
+import { MAX_CONNECTIONS } from '../../../agent/src/cluster/gate/server.ts'
 import { SOCKET } from '../../../agent/src/cluster/gate/sshd-config.ts'
 import type { GateStream } from '../../../agent/src/cluster/gate/stream.ts'
-import { LEADER_LEASES_MOST } from '../../../agent/src/cluster/protocol/election.ts'
+import { MAX_LEADER_LEASES } from '../../../agent/src/cluster/protocol/election.ts'
 import { connectBytes } from '../../../agent/src/shared/net/unix.ts'
 import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../harness.ts'
@@ -180,7 +180,7 @@ test("a host key that differs from the member's record is rejected", async () =>
 
 test('a connection beyond the limit per member is refused', async () => {
   const { id } = memberAt(34).member
-  const wires = await Promise.all(Array.from({ length: WIRES_MOST }, () => wireTo(b, id)))
+  const wires = await Promise.all(Array.from({ length: MAX_CONNECTIONS }, () => wireTo(b, id)))
   for (const wire of wires) await wire.open({ kind: 'hello' }).answer
   const more = await wireTo(b, id)
   await assert.rejects(more.open({ kind: 'hello' }).answer, { reason: 'gone' })
@@ -192,7 +192,7 @@ test('a connection beyond the limit per member is refused', async () => {
 
 test('a member can connect for the maximum number of roles at once', async () => {
   const clients = await Promise.all(
-    Array.from({ length: LEADER_LEASES_MOST }, () => connectAs(a, b)),
+    Array.from({ length: MAX_LEADER_LEASES }, () => connectAs(a, b)),
   )
   for (const client of clients) client.end()
 })

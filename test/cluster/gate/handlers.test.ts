@@ -23,14 +23,14 @@ const REVOKED = new Uint8Array(32).fill(8)
 const BOOK = {
   newestDate: () => 0,
   statements: () => [
-    paperOf(OPERATOR, DATE_S + 1000),
-    paperOf(REVOKED, DATE_S + 1000),
-    paperOf(new Uint8Array(32).fill(9), DATE_S - 1),
+    operatorStatementOf(OPERATOR, DATE_S + 1000),
+    operatorStatementOf(REVOKED, DATE_S + 1000),
+    operatorStatementOf(new Uint8Array(32).fill(9), DATE_S - 1),
     { kind: 'revocation', body: { target: { kind: 'operator', key: publicKeyOf(REVOKED) } } },
   ],
 } as unknown as TrustStore
 
-function paperOf(secret: Uint8Array, notAfter: number): unknown {
+function operatorStatementOf(secret: Uint8Array, notAfter: number): unknown {
   const body = { operatorKey: publicKeyOf(secret), notBefore: 0, notAfter }
   return { kind: 'operator', body }
 }

@@ -20,14 +20,14 @@ const NETWORK = { clusterId: new Uint8Array(32).fill(1), ipv4: 77 }
 interface Change {
   readonly body?: Partial<RecordBody>
   readonly standing?: Member['agreed']
-  readonly papers?: Standing
+  readonly admission?: Standing
   /** When it was accepted; the others were at 100. */
   readonly since?: number
 }
 
 /** The addresses that member 3 allows for members 1 and 2, with `change` applied to 2. */
 function addressesWith(change: Change): string[][] {
-  const { body = {}, standing = 'good', papers = 'admitted', since = 100 } = change
+  const { body = {}, standing = 'good', admission = 'admitted', since = 100 } = change
   const members = [1, 2, 3].map((place) => {
     const { id, userKey, hostKey } = memberAt(place).member
     const own = { status: 'here', overlayIpv4: `10.77.0.${place}` }
@@ -38,7 +38,7 @@ function addressesWith(change: Change): string[][] {
   const second = members[1]?.id
   const gossip = { roster: { all: () => members } } as unknown as Gossip
   const book = {
-    standing: (id: string) => (id === second ? papers : 'admitted'),
+    standing: (id: string) => (id === second ? admission : 'admitted'),
     statementsOf: (id: string) => [
       { kind: 'receipt', body: { date: id === second ? since : 100 } },
     ],
@@ -63,11 +63,11 @@ test('a dead member is let in, because this node may be the one cut off', () => 
 })
 
 const OUT: readonly [string, Change][] = [
-  ['who was revoked', { papers: 'revoked' }],
+  ['who was revoked', { admission: 'revoked' }],
   ['who is quarantined', { standing: 'quarantined' }],
-  ['who joined one too many', { papers: 'quarantined' }],
+  ['who joined one too many', { admission: 'quarantined' }],
   ['who has left', { body: { status: 'left' } }],
-  ['whose credentials no member has accepted', { papers: 'unjudged' }],
+  ['whose credentials no member has accepted', { admission: 'unjudged' }],
 ]
 
 for (const [who, change] of OUT) {

@@ -2,12 +2,8 @@
 // closes it. Method: both ends in one process over small buffers, and hand-written frames.
 import assert from 'node:assert/strict'
 import { duplexPair } from 'node:stream'
-import {
-  type FrameKind,
-  frameHeader,
-  PAYLOAD_MOST,
-} from '../../../agent/src/cluster/gate/frames.ts'
-import { Mux, STREAMS_MOST } from '../../../agent/src/cluster/gate/mux.ts'
+import { type FrameKind, frameHeader, MAX_PAYLOAD } from '../../../agent/src/cluster/gate/frames.ts'
+import { MAX_STREAMS, Mux } from '../../../agent/src/cluster/gate/mux.ts'
 import {
   GateRefusal,
   type GateStream,
@@ -50,7 +46,7 @@ async function all(lane: GateStream): Promise<Buffer> {
 
 test('data arrives complete and in order on the maximum number of streams', async () => {
   const { client } = pair(echo)
-  const sent = Array.from({ length: STREAMS_MOST }, (_, at) =>
+  const sent = Array.from({ length: MAX_STREAMS }, (_, at) =>
     Buffer.from(Uint8Array.from({ length: 700_000 }, (__, byte) => (byte * 7 + at) % 251)),
   )
   const came = await Promise.all(sent.map((bytes) => all(client.open({}).end(bytes))))
@@ -88,15 +84,15 @@ test('a stalled reader blocks only its own stream, and gets at most one window',
     if (ask['endless'] !== true) return void lane.end('quick')
     const more = (): void => {
       if (lane.destroyed) return
-      written += PAYLOAD_MOST
-      lane.write(Buffer.alloc(PAYLOAD_MOST), more)
+      written += MAX_PAYLOAD
+      lane.write(Buffer.alloc(MAX_PAYLOAD), more)
     }
     more()
   })
   const slow = client.open({ endless: true })
   await slow.answer
   assert.equal(String(await all(client.open({}).end())), 'quick')
-  assert.ok(written <= WINDOW_BYTES + 2 * PAYLOAD_MOST, `${written}`)
+  assert.ok(written <= WINDOW_BYTES + 2 * MAX_PAYLOAD, `${written}`)
   client.close()
 })
 
@@ -115,7 +111,7 @@ test('a refusal carries its reason, and later requests are still answered', asyn
 
 test('a request beyond the stream limit is refused, and the others continue', async () => {
   const { client } = pair((_, lane) => lane.begin({}))
-  const lanes = Array.from({ length: STREAMS_MOST + 1 }, () => client.open({}))
+  const lanes = Array.from({ length: MAX_STREAMS + 1 }, () => client.open({}))
   await assert.rejects(lanes.at(-1)?.answer as Promise<Head>, { reason: 'busy' })
   await Promise.all(lanes.slice(0, -1).map(({ answer }) => answer))
   client.close()
@@ -133,8 +129,8 @@ test('closing the connection ends all streams and leaves no caller waiting', asy
 const frame = (kind: FrameKind, stream: number, payload = ''): Buffer =>
   Buffer.concat([frameHeader(kind, stream, payload.length), Buffer.from(payload)])
 const raw = (...bytes: number[]): Buffer => Buffer.from(bytes)
-const data = frame('data', 1, 'x'.repeat(PAYLOAD_MOST))
-const endless = Array.from({ length: WINDOW_BYTES / PAYLOAD_MOST + 1 }, () => data)
+const data = frame('data', 1, 'x'.repeat(MAX_PAYLOAD))
+const endless = Array.from({ length: WINDOW_BYTES / MAX_PAYLOAD + 1 }, () => data)
 
 /** Client input, and the protocol violation that the server reports for it. */
 const BROKEN: readonly [string, string, Buffer][] = [

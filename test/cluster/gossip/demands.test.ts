@@ -16,7 +16,7 @@ function told(stage: Stage, kind: 'operator' | 'record'): number {
 
 /** A `want` message filled with copies of one digest. */
 function wantMuch(stage: Stage): Message {
-  const { digest } = stage.world.cluster.papers.operator
+  const { digest } = stage.world.cluster.credentials.operator
   return { type: 'want', digests: Array.from({ length: 32 }, () => digest) }
 }
 

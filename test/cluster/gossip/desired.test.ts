@@ -21,7 +21,7 @@ interface Forgery extends Partial<ConfigBody> {
 }
 
 function configOf({ world }: Stage, forgery: Forgery = {}): ConfigStatement {
-  const { secret = world.cluster.papers.operatorSecret, clusterId, ...change } = forgery
+  const { secret = world.cluster.credentials.operatorSecret, clusterId, ...change } = forgery
   const body: ConfigBody = {
     version: 1,
     date: START_S,
@@ -89,7 +89,7 @@ const FORGERIES: readonly [what: string, forge: (stage: Stage) => ConfigStatemen
   [
     'that names an operator who has not signed it',
     (stage) => {
-      const signer = publicHalf(stage.world.cluster.papers.operatorSecret)
+      const signer = publicHalf(stage.world.cluster.credentials.operatorSecret)
       return configOf(stage, { secret: other, signer })
     },
   ],
@@ -109,7 +109,7 @@ for (const [what, forge] of FORGERIES) {
 
 test("a revoked operator's configuration is dropped, even if dated earlier", () => {
   const stage = new Stage()
-  const { root } = stage.world.cluster.papers
+  const { root } = stage.world.cluster.credentials
   const key = publicHalf(other)
   stage.brings(operatorOf(stage.world, { operatorKey: key }))
   stage.brings(configOf(stage, { secret: other, version: 7 }))
@@ -132,7 +132,7 @@ test('a restarted member loads the configuration from disk, and a new one fetche
   const config = configOf(stage)
   stage.brings(config)
   stage.pass(2000)
-  stage.starts([...stage.world.cluster.papers.admit(stage.node(3).id)])
+  stage.starts([...stage.world.cluster.credentials.admit(stage.node(3).id)])
   assert.equal(stage.bookOf(3).orders.config?.digest, config.digest)
   stage.world.start(stage.node(0))
   assert.equal(stage.bookOf(0).orders.config?.digest, config.digest)

@@ -2,13 +2,13 @@
 // with some valid key floods a node, and the node's stored state is counted.
 import assert from 'node:assert/strict'
 import {
-  EARLY_MOST,
-  MEMBERS_MOST,
-  PENDING_MOST,
-  SPREAD_MOST,
+  MAX_EARLY,
+  MAX_MEMBERS,
+  MAX_PENDING,
+  MAX_SPREAD,
 } from '../../../agent/src/cluster/gossip/state/config.ts'
-import { CERTIFICATES_OF_DELEGATION_MOST } from '../../../agent/src/cluster/identity/trust/certificates.ts'
-import { EXPECTED_MOST } from '../../../agent/src/cluster/identity/trust/receipts.ts'
+import { MAX_CERTIFICATES_PER_DELEGATION } from '../../../agent/src/cluster/identity/trust/certificates.ts'
+import { MAX_EXPECTED } from '../../../agent/src/cluster/identity/trust/receipts.ts'
 import { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { encodeMessages } from '../../../agent/src/cluster/protocol/message.ts'
@@ -55,8 +55,8 @@ test('hellos from 10,000 uncertified nodes leave 512 records and no session keys
     stage.world.inject(node.address, to, mouth.say(node, own, to, ping))
   }
   const { members, pending, sessions, rumours } = heldBy(stage)
-  assert.deepEqual([members, pending, rumours], [3, PENDING_MOST, 0])
-  assert.ok(sessions <= PENDING_MOST + 3, `${sessions} sessions`)
+  assert.deepEqual([members, pending, rumours], [3, MAX_PENDING, 0])
+  assert.ok(sessions <= MAX_PENDING + 3, `${sessions} sessions`)
 })
 
 test('beacons from ten thousand nodes leave no state', () => {
@@ -150,12 +150,12 @@ for (const [what, flood] of FLOODS) {
     }
     const { members, pending, statements, noted, sessions, rumours, timers } = heldBy(stage)
     assert.equal(members, 3)
-    assert.ok(noted <= before.noted + EXPECTED_MOST, `${noted} nodes are noted`)
-    assert.ok(pending <= PENDING_MOST)
+    assert.ok(noted <= before.noted + MAX_EXPECTED, `${noted} nodes are noted`)
+    assert.ok(pending <= MAX_PENDING)
     assert.ok(statements <= before.statements + 4, `${statements} statements`)
-    assert.ok(sessions <= before.sessions + PENDING_MOST, `${sessions} sessions`)
+    assert.ok(sessions <= before.sessions + MAX_PENDING, `${sessions} sessions`)
     assert.ok(rumours <= 8, `${rumours} rumours`)
-    assert.ok(timers <= before.timers + 2 * PENDING_MOST, `${timers} timers`)
+    assert.ok(timers <= before.timers + 2 * MAX_PENDING, `${timers} timers`)
   })
 }
 
@@ -166,23 +166,23 @@ test('only a thousand of 10,000 receipts from unknown acceptors are buffered', (
   for (let index = 0; index < COUNT; index++) {
     tell([receiptOf(stage.world, secretOf(`nobody ${index}`), certificate)])
   }
-  assert.equal(heldBy(stage).early, EARLY_MOST)
+  assert.equal(heldBy(stage).early, MAX_EARLY)
 })
 
 test('a flood of certificates from one seed leaves bounded state and broadcasts', () => {
   const stage = new Stage()
-  const ids = Array.from({ length: 2 * SPREAD_MOST }, (_, index) => identity(stage, index).id)
+  const ids = Array.from({ length: 2 * MAX_SPREAD }, (_, index) => identity(stage, index).id)
   stage.brings(...ids.map((id) => certificateOf(stage.world, id)))
   const { members, statements, rumours } = heldBy(stage)
   assert.equal(members, 3)
-  assert.ok(statements >= ids.length && CERTIFICATES_OF_DELEGATION_MOST <= MEMBERS_MOST)
-  assert.equal(rumours, SPREAD_MOST)
+  assert.ok(statements >= ids.length && MAX_CERTIFICATES_PER_DELEGATION <= MAX_MEMBERS)
+  assert.equal(rumours, MAX_SPREAD)
 })
 
 /** A bare trust store, because large floods run faster without the network. */
 function bookOf({ world }: Stage): TrustStore {
   const { clusterId } = world.cluster
-  const { operator, delegation } = world.cluster.papers
+  const { operator, delegation } = world.cluster.credentials
   const held = [operator, delegation]
   return new TrustStore({
     clusterId,
@@ -198,10 +198,10 @@ test('one seed certifies as many nodes as a cluster has at most, and others stil
   const book = bookOf(stage)
   const spare = delegationOf(stage.world, { name: 'spare' })
   book.add(spare)
-  const kinds = Array.from({ length: CERTIFICATES_OF_DELEGATION_MOST + 10 }, (_, index) => {
+  const kinds = Array.from({ length: MAX_CERTIFICATES_PER_DELEGATION + 10 }, (_, index) => {
     return book.add(certificateOf(stage.world, identity(stage, index).id)).kind
   })
-  assert.equal(kinds.indexOf('refused'), CERTIFICATES_OF_DELEGATION_MOST)
+  assert.equal(kinds.indexOf('refused'), MAX_CERTIFICATES_PER_DELEGATION)
   const honest = certificateOf(stage.world, stage.node(0).id, spare)
   assert.equal(book.add(honest).kind, 'new')
 })
@@ -226,7 +226,7 @@ test.campaign(
       ids.slice(0, 2),
     )
     // A certificate and a receipt per node, plus the cluster's own statements.
-    assert.ok([...book.statements()].length < 2 * CERTIFICATES_OF_DELEGATION_MOST + 10)
+    assert.ok([...book.statements()].length < 2 * MAX_CERTIFICATES_PER_DELEGATION + 10)
   },
 )
 
@@ -237,7 +237,7 @@ test('a seed at its certificate limit locks out neither members nor newcomers', 
   const acceptor = certificateOf(stage.world, stage.node(0).id, spare)
   for (const statement of [spare, acceptor]) book.add(statement)
   assert.ok(book.judge(stage.node(0).id, START_S))
-  for (let index = 0; index < CERTIFICATES_OF_DELEGATION_MOST; index++) {
+  for (let index = 0; index < MAX_CERTIFICATES_PER_DELEGATION; index++) {
     book.add(certificateOf(stage.world, identity(stage, index).id))
   }
   const held = [...book.statements()].length
@@ -277,7 +277,7 @@ test('an operator key at its seed limit does not lock out a node with another se
 test('a stolen operator key that fills the revocation list can still be revoked', () => {
   const stage = new Stage()
   const book = bookOf(stage)
-  const { root, operatorSecret } = stage.world.cluster.papers
+  const { root, operatorSecret } = stage.world.cluster.credentials
   const taking = (secret: Uint8Array, index: number) =>
     revocationOf(stage.world, secret, { kind: 'admission', key: publicHalf(secretOf(`${index}`)) })
   const kinds = Array.from({ length: 16_400 }, (_, index) => {

@@ -55,9 +55,9 @@ export interface OperatorForgery extends Partial<OperatorBody> {
 
 export function operatorOf(world: World, forgery: OperatorForgery = {}): OperatorStatement {
   const { root, clusterId, ...body } = forgery
-  const { papers } = world.cluster
-  const signer = signerOf(world, root ?? papers.root, clusterId)
-  return makeStatement('operator', { ...papers.operator.body, ...body }, signer, simSuite)
+  const { credentials } = world.cluster
+  const signer = signerOf(world, root ?? credentials.root, clusterId)
+  return makeStatement('operator', { ...credentials.operator.body, ...body }, signer, simSuite)
 }
 
 export interface DelegationForgery extends Partial<DelegationBody> {
@@ -69,19 +69,19 @@ export interface DelegationForgery extends Partial<DelegationBody> {
 /** A delegation, by default with the cluster's own operator and admission key. */
 export function delegationOf(world: World, forgery: DelegationForgery = {}): DelegationStatement {
   const { by, operatorSecret, clusterId, ...body } = forgery
-  const { papers } = world.cluster
-  const operator = (by ?? papers.operator).digest
-  const whole = { ...papers.delegation.body, operator, ...body }
-  const signer = signerOf(world, operatorSecret ?? papers.operatorSecret, clusterId)
+  const { credentials } = world.cluster
+  const operator = (by ?? credentials.operator).digest
+  const whole = { ...credentials.delegation.body, operator, ...body }
+  const signer = signerOf(world, operatorSecret ?? credentials.operatorSecret, clusterId)
   return makeStatement('delegation', whole, signer, simSuite)
 }
 
 export function certificateOf(
   world: World,
   nodeId: NodeId,
-  delegation = world.cluster.papers.delegation,
+  delegation = world.cluster.credentials.delegation,
   mayCoordinate = delegation.body.mayCoordinate,
-  secret = world.cluster.papers.admissionSecret,
+  secret = world.cluster.credentials.admissionSecret,
 ): CertificateStatement {
   const body = { nodeId, delegation: delegation.digest, mayCoordinate }
   return makeStatement('certificate', body, signerOf(world, secret), simSuite)

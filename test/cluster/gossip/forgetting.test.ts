@@ -100,7 +100,7 @@ function withQuarantined(): Stage {
   const one = delegationOf(stage.world, { mostJoins: 1, name: 'one' })
   for (const node of stage.world.nodes.slice(-2)) {
     const certificate = certificateOf(stage.world, node.id, one)
-    node.machine.disk.statements = [cluster.papers.operator, one, certificate]
+    node.machine.disk.statements = [cluster.credentials.operator, one, certificate]
     stage.world.start(node)
     stage.pass(3000)
   }
@@ -133,7 +133,7 @@ test('gossip about a node that left more than a day ago is ignored', () => {
   const stage = stageOf(4)
   const { dateS } = stage.world
   const past = { status: 'left', leftAt: dateS - DAY_S } as const
-  stage.brings(...stage.world.cluster.papers.admit(stage.node(4).id))
+  stage.brings(...stage.world.cluster.credentials.admit(stage.node(4).id))
   stage.pass(1000)
   stage.brings(recordOf(stage.world, stage.node(4), past))
   assert.deepEqual(holders(stage, 4), [])

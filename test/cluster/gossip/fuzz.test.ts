@@ -3,7 +3,7 @@
 // and mutated datagrams are fed to a whole node, and its state is counted. SEED selects them, and
 // COUNT says how many (100000, or 1000000 in a campaign).
 import assert from 'node:assert/strict'
-import { PENDING_MOST } from '../../../agent/src/cluster/gossip/state/config.ts'
+import { MAX_PENDING } from '../../../agent/src/cluster/gossip/state/config.ts'
 import { encodeMessages, type Message } from '../../../agent/src/cluster/protocol/message.ts'
 import { tagKey } from '../../../agent/src/cluster/protocol/session-keys.ts'
 import { suite } from '../../harness.ts'
@@ -63,9 +63,9 @@ function send(
 function assertBounded(stage: Stage, before: NonNullable<ReturnType<typeof heldBy>>): void {
   const { members, pending, statements, sessions, rumours, timers } = heldBy(stage)
   assert.ok(members <= before.members + 1, `${members} members`)
-  assert.ok(pending <= PENDING_MOST, `${pending} pending`)
+  assert.ok(pending <= MAX_PENDING, `${pending} pending`)
   assert.ok(statements <= before.statements + 16, `${statements} statements`)
-  assert.ok(sessions <= before.sessions + PENDING_MOST, `${sessions} sessions`)
+  assert.ok(sessions <= before.sessions + MAX_PENDING, `${sessions} sessions`)
   assert.ok(rumours <= before.rumours + 16, `${rumours} rumours`)
   assert.ok(timers <= before.timers + 200, `${timers} timers`)
 }
@@ -118,7 +118,7 @@ test('fuzzed discovery datagrams admit nobody and leave bounded state', () => {
     isAnswer: false,
     sentTo: to.address,
     echo: new Uint8Array(16),
-    statements: [own, stage.world.cluster.papers.delegation],
+    statements: [own, stage.world.cluster.credentials.delegation],
   })
   const { id, address } = node
   const beacon: Message = {

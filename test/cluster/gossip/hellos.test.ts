@@ -27,7 +27,7 @@ interface Hello {
 
 const own = (stage: Stage) => recordOf(stage.world, stage.node(3))
 const salt = (stage: Stage) => own(stage).body.salt
-const withPapers = (stage: Stage) => [own(stage), certificateOf(stage.world, stage.node(3).id)]
+const withCredentials = (stage: Stage) => [own(stage), certificateOf(stage.world, stage.node(3).id)]
 
 const HELLOS: readonly [what: string, hello: (stage: Stage) => Hello][] = [
   ['that was sent to another', (stage) => ({ message: { sentTo: stage.node(1).address } })],
@@ -42,14 +42,14 @@ const HELLOS: readonly [what: string, hello: (stage: Stage) => Hello][] = [
   [
     'that answers what nobody asked',
     (stage) => ({
-      statements: withPapers(stage),
+      statements: withCredentials(stage),
       message: { wantsAnswer: false, isAnswer: true, echo: salt(stage) },
     }),
   ],
   [
     'that answers another process',
     (stage) => ({
-      statements: withPapers(stage),
+      statements: withCredentials(stage),
       message: { wantsAnswer: false, isAnswer: true, echo: secretOf('x').slice(0, 16) },
     }),
   ],
@@ -80,7 +80,7 @@ const HELLOS: readonly [what: string, hello: (stage: Stage) => Hello][] = [
   [
     'with a void statement behind its record',
     (stage) => {
-      const { admissionSecret } = stage.world.cluster.papers
+      const { admissionSecret } = stage.world.cluster.credentials
       const good = certificateOf(stage.world, stage.node(3).id)
       return {
         statements: [
@@ -136,7 +136,7 @@ test('one hello sent twice is answered once', () => {
 test('a hello from a revoked node gets no reply', () => {
   const stage = new Stage()
   const target = { kind: 'node', key: keyOf(stage.node(3).id) } as const
-  stage.brings(revocationOf(stage.world, stage.world.cluster.papers.operatorSecret, target))
+  stage.brings(revocationOf(stage.world, stage.world.cluster.credentials.operatorSecret, target))
   assert.equal(stage.saysHello([own(stage)], salt(stage)), 0)
 })
 
@@ -144,9 +144,9 @@ test('a hello from a revoked node gets no reply', () => {
 
 test('a hello from a known boot is answered only at an address in its record', () => {
   const stage = new Stage()
-  const papers = [own(stage), certificateOf(stage.world, stage.node(3).id)]
-  assert.ok(stage.saysHello(papers, salt(stage)) > 0)
-  assert.equal(stage.saysHello(papers, salt(stage), {}, STRANGER), 0)
+  const credentials = [own(stage), certificateOf(stage.world, stage.node(3).id)]
+  assert.ok(stage.saysHello(credentials, salt(stage)) > 0)
+  assert.equal(stage.saysHello(credentials, salt(stage), {}, STRANGER), 0)
 })
 
 test("a hello from a member's earlier boot gets no reply", () => {
@@ -193,7 +193,7 @@ test('a beacon from a revoked node gets no reply', () => {
   const stage = new Stage()
   const { id, address } = stage.node(3)
   const target = { kind: 'node', key: keyOf(id) } as const
-  stage.brings(revocationOf(stage.world, stage.world.cluster.papers.operatorSecret, target))
+  stage.brings(revocationOf(stage.world, stage.world.cluster.credentials.operatorSecret, target))
   const message = {
     type: 'beacon',
     asksAnswer: true,

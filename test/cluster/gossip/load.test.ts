@@ -31,7 +31,7 @@ function assertAllKnowAll({ nodes }: World): void {
 test('members whose replies get ever slower are not declared dead', () => {
   const stage = new Stage(4)
   for (const delayMs of [150, 300, 450, 600, 800, 1000]) {
-    stage.world.network.options = { ...stage.world.network.options, delayLeastMs: delayMs }
+    stage.world.network.options = { ...stage.world.network.options, minDelayMs: delayMs }
     stage.pass(20_000)
   }
   assert.equal(deathsIn(stage.world), 0)
@@ -39,7 +39,7 @@ test('members whose replies get ever slower are not declared dead', () => {
 
 test('answers that are slow all the time make nobody suspect', () => {
   const stage = new Stage(4)
-  stage.world.network.options = { ...stage.world.network.options, delayLeastMs: 1000 }
+  stage.world.network.options = { ...stage.world.network.options, minDelayMs: 1000 }
   stage.pass(60_000)
   stage.world.observed.length = 0
   stage.pass(60_000)
@@ -48,9 +48,9 @@ test('answers that are slow all the time make nobody suspect', () => {
 
 test('a dead member is still detected once replies are fast again', () => {
   const stage = new Stage(4)
-  stage.world.network.options = { ...stage.world.network.options, delayLeastMs: 600 }
+  stage.world.network.options = { ...stage.world.network.options, minDelayMs: 600 }
   stage.pass(30_000)
-  stage.world.network.options = { ...stage.world.network.options, delayLeastMs: 0.1 }
+  stage.world.network.options = { ...stage.world.network.options, minDelayMs: 0.1 }
   stage.pass(60_000)
   stage.world.kill(stage.node(3))
   stage.pass(6000)

@@ -22,7 +22,7 @@ const test = suite('cluster/gossip/members')
 
 function revoke(stage: Stage, index: number): void {
   const target = { kind: 'node', key: keyOf(stage.node(index).id) } as const
-  stage.brings(revocationOf(stage.world, stage.world.cluster.papers.operatorSecret, target))
+  stage.brings(revocationOf(stage.world, stage.world.cluster.credentials.operatorSecret, target))
 }
 
 test('a revoked node is out everywhere, is not answered, and does not come back', () => {
@@ -79,7 +79,7 @@ test('a node revoked during a probe is no longer probed or accused', () => {
 
 test('a revoked node cannot revoke, and an admission key revokes nothing', () => {
   const stage = new Stage(4)
-  const { admissionSecret } = stage.world.cluster.papers
+  const { admissionSecret } = stage.world.cluster.credentials
   for (const secret of [stage.node(2).machine.seed, admissionSecret]) {
     const target = { kind: 'node', key: keyOf(stage.node(1).id) } as const
     stage.brings(revocationOf(stage.world, secret, target, START_S, true))

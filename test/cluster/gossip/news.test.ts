@@ -105,9 +105,9 @@ test('in a burst updates are batched, but a refutation is not', () => {
 test('in a burst a revocation is sent at once and relayed', () => {
   const bench = new RumourBench()
   bench.storm()
-  const { papers } = bench.world.cluster
+  const { credentials } = bench.world.cluster
   const target = { kind: 'node', key: keyOf(bench.member(1).id) } as const
-  const revocation = revocationOf(bench.world, papers.operatorSecret, target)
+  const revocation = revocationOf(bench.world, credentials.operatorSecret, target)
   bench.rumours.add(revocation, bench.member(2).id)
   bench.pass(20)
   assert.ok(
@@ -125,7 +125,7 @@ test('a revocation reaches all members at once during a mass start', () => {
   const lost = others.pop()
   assert.ok(first && lost)
   const target = { kind: 'node', key: keyOf(lost.id) } as const
-  const revocation = revocationOf(world, world.cluster.papers.operatorSecret, target)
+  const revocation = revocationOf(world, world.cluster.credentials.operatorSecret, target)
   world.input(first, { kind: 'statements', statements: [revocation] })
   world.run(1650)
   const isOut = ({ gossip }: SimNode): boolean => gossip?.roster.get(lost.id) === undefined

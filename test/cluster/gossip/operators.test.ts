@@ -29,7 +29,7 @@ const nextRoot = secretOf('next root')
 const key = publicHalf(other)
 
 /** Credentials for the spare node, issued under another operator. */
-function papersBy({ world }: Stage, forgery: OperatorForgery): Statement[] {
+function credentialsBy({ world }: Stage, forgery: OperatorForgery): Statement[] {
   const operator = operatorOf(world, { operatorKey: key, ...forgery })
   return [operator, ...below(world, operator)]
 }
@@ -41,7 +41,7 @@ function below(world: World, operator: ReturnType<typeof operatorOf>): Statement
 
 /** Credentials whose operator has an invalid name. The name is the last field of the body. */
 function named(stage: Stage, name: Uint8Array | string): Statement[] {
-  const { root } = stage.world.cluster.papers
+  const { root } = stage.world.cluster.credentials
   const good = operatorOf(stage.world, { operatorKey: key, name: '-' })
   const bytes = Buffer.from(name)
   const operator = rewritten(stage.world, good, root, (body) =>
@@ -52,7 +52,7 @@ function named(stage: Stage, name: Uint8Array | string): Statement[] {
 
 /** Swaps the operator's two dates, which follow the key and have six bytes each. */
 function backwards(stage: Stage): Statement[] {
-  const { root } = stage.world.cluster.papers
+  const { root } = stage.world.cluster.credentials
   const good = operatorOf(stage.world, { operatorKey: key, notAfter: START_S + WEEK_S })
   const operator = rewritten(stage.world, good, root, (body) =>
     Buffer.concat([
@@ -65,46 +65,56 @@ function backwards(stage: Stage): Statement[] {
   return [operator, ...below(stage.world, operator)]
 }
 
-const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][] = [
-  ['that has expired', (stage) => papersBy(stage, EXPIRED)],
-  ['that is not one yet', (stage) => papersBy(stage, { notBefore: START_S + WEEK_S })],
+const FORGERIES: readonly [what: string, credentials: (stage: Stage) => Statement[]][] = [
+  ['that has expired', (stage) => credentialsBy(stage, EXPIRED)],
+  ['that is not one yet', (stage) => credentialsBy(stage, { notBefore: START_S + WEEK_S })],
   [
     'of another cluster',
-    (stage) => papersBy(stage, { root: new World({ seed: 77, nodes: 1 }).cluster.papers.root }),
+    (stage) =>
+      credentialsBy(stage, { root: new World({ seed: 77, nodes: 1 }).cluster.credentials.root }),
   ],
   [
     'that the root has made for another cluster',
-    (stage) => papersBy(stage, { clusterId: publicHalf(secretOf('another cluster')) }),
+    (stage) => credentialsBy(stage, { clusterId: publicHalf(secretOf('another cluster')) }),
   ],
   [
     'that an operator has signed',
-    (stage) => papersBy(stage, { root: stage.world.cluster.papers.operatorSecret }),
+    (stage) => credentialsBy(stage, { root: stage.world.cluster.credentials.operatorSecret }),
   ],
   [
     'that a seed has signed',
-    (stage) => papersBy(stage, { root: stage.world.cluster.papers.admissionSecret }),
+    (stage) => credentialsBy(stage, { root: stage.world.cluster.credentials.admissionSecret }),
   ],
-  ['that a member has signed', (stage) => papersBy(stage, { root: stage.node(1).machine.seed })],
-  ['that has signed itself', (stage) => papersBy(stage, { root: other })],
+  [
+    'that a member has signed',
+    (stage) => credentialsBy(stage, { root: stage.node(1).machine.seed }),
+  ],
+  ['that has signed itself', (stage) => credentialsBy(stage, { root: other })],
   [
     'by the name of a good one and another key',
-    (stage) => papersBy(stage, { root: other, name: 'operator' }),
+    (stage) => credentialsBy(stage, { root: other, name: 'operator' }),
   ],
-  ['by a root key that no rotation names', (stage) => papersBy(stage, { root: nextRoot })],
+  ['by a root key that no rotation names', (stage) => credentialsBy(stage, { root: nextRoot })],
   [
     'by a next root key that the root did not name',
-    (stage) => [rotationOf(stage.world, other, nextRoot), ...papersBy(stage, { root: nextRoot })],
+    (stage) => [
+      rotationOf(stage.world, other, nextRoot),
+      ...credentialsBy(stage, { root: nextRoot }),
+    ],
   ],
   [
     'by a next root key that did not agree',
     ({ world, ...stage }) => [
-      rotationOf(world, world.cluster.papers.root, nextRoot, 1, other),
-      ...papersBy({ world, ...stage } as Stage, { root: nextRoot }),
+      rotationOf(world, world.cluster.credentials.root, nextRoot, 1, other),
+      ...credentialsBy({ world, ...stage } as Stage, { root: nextRoot }),
     ],
   ],
   [
     'by a second root key without the first',
-    (stage) => [rotationOf(stage.world, nextRoot, other, 2), ...papersBy(stage, { root: other })],
+    (stage) => [
+      rotationOf(stage.world, nextRoot, other, 2),
+      ...credentialsBy(stage, { root: other }),
+    ],
   ],
   [
     'whose certificate another operator has cited',
@@ -122,18 +132,18 @@ const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][
   ['whose name is over the bound', (stage) => named(stage, 'a'.repeat(33))],
 ]
 
-for (const [what, papers] of FORGERIES) {
+for (const [what, credentials] of FORGERIES) {
   test(`no node is admitted by an operator ${what}`, () => {
     const stage = new Stage()
-    assert.equal(stage.offers(papers(stage)), 0)
-    assert.equal(stage.starts(papers(stage)), 0)
+    assert.equal(stage.offers(credentials(stage)), 0)
+    assert.equal(stage.starts(credentials(stage)), 0)
   })
 }
 
 test('a certified operator admits the same machine, whichever software it runs', () => {
   const [offered, started] = [new Stage(), new Stage()]
-  assert.equal(offered.offers(papersBy(offered, {})), 3)
-  assert.equal(started.starts(papersBy(started, {})), 3)
+  assert.equal(offered.offers(credentialsBy(offered, {})), 3)
+  assert.equal(started.starts(credentialsBy(started, {})), 3)
 })
 
 test('operators of the old and the new root admit nodes, and no others do', () => {
@@ -143,19 +153,19 @@ test('operators of the old and the new root admit nodes, and no others do', () =
     [other, 0],
   ] as const) {
     const stage = new Stage()
-    stage.brings(rotationOf(stage.world, stage.world.cluster.papers.root, nextRoot))
+    stage.brings(rotationOf(stage.world, stage.world.cluster.credentials.root, nextRoot))
     stage.pass(1000)
-    assert.equal(stage.offers(papersBy(stage, root === undefined ? {} : { root })), members)
+    assert.equal(stage.offers(credentialsBy(stage, root === undefined ? {} : { root })), members)
   }
 })
 
 test('a second, later successor of a root cannot certify operators', () => {
   const stage = new Stage()
-  const { root } = stage.world.cluster.papers
+  const { root } = stage.world.cluster.credentials
   stage.brings(rotationOf(stage.world, root, nextRoot))
   stage.pass(1000)
   const rival = rotationOf(stage.world, root, other)
-  assert.equal(stage.offers([rival, ...papersBy(stage, { root: other })]), 0)
+  assert.equal(stage.offers([rival, ...credentialsBy(stage, { root: other })]), 0)
 })
 
 // Revoked operators.
@@ -163,7 +173,7 @@ test('a second, later successor of a root cannot certify operators', () => {
 const onOperator = (stage: Stage, operator: Uint8Array, date: number, takes = false) =>
   revocationOf(
     stage.world,
-    stage.world.cluster.papers.root,
+    stage.world.cluster.credentials.root,
     { kind: 'operator', key: publicHalf(operator) },
     date,
     takes,
@@ -173,13 +183,13 @@ test("a revoked operator's new seed admits nobody", () => {
   const stage = new Stage()
   stage.brings(onOperator(stage, other, START_S))
   stage.pass(1000)
-  assert.equal(stage.offers(papersBy(stage, {})), 0)
-  assert.equal(stage.starts(papersBy(stage, {})), 0)
+  assert.equal(stage.offers(credentialsBy(stage, {})), 0)
+  assert.equal(stage.starts(credentialsBy(stage, {})), 0)
 })
 
 test("an operator's seed admits nobody if the revocation arrives after the seed", () => {
   const stage = new Stage()
-  const [operator, delegation, certificate] = papersBy(stage, {})
+  const [operator, delegation, certificate] = credentialsBy(stage, {})
   stage.brings(operator as Statement, delegation as Statement)
   stage.pass(1000)
   stage.brings(onOperator(stage, other, START_S))
@@ -191,12 +201,15 @@ test('a new certificate for a revoked operator key does not restore it', () => {
   const stage = new Stage()
   stage.brings(onOperator(stage, other, START_S))
   stage.pass(1000)
-  assert.equal(stage.offers(papersBy(stage, { name: 'again', notAfter: START_S + 9 * WEEK_S })), 0)
+  assert.equal(
+    stage.offers(credentialsBy(stage, { name: 'again', notAfter: START_S + 9 * WEEK_S })),
+    0,
+  )
 })
 
 test('revoking an operator with its admitted nodes removes them all', () => {
   const stage = new Stage()
-  assert.equal(stage.starts(papersBy(stage, {})), 3)
+  assert.equal(stage.starts(credentialsBy(stage, {})), 3)
   stage.brings(onOperator(stage, other, START_S, true))
   stage.pass(2000)
   for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3)
@@ -235,7 +248,10 @@ const WORDS: readonly [what: string, words: (stage: Stage) => Statement[]][] = [
   [
     'of the operator by another operator, with what it admitted',
     (stage) => {
-      const target = { kind: 'operator', key: stage.world.cluster.papers.operator.body.operatorKey }
+      const target = {
+        kind: 'operator',
+        key: stage.world.cluster.credentials.operator.body.operatorKey,
+      }
       return [
         operatorOf(stage.world, { operatorKey: key }),
         revocationOf(stage.world, other, target as never, START_S, true),
@@ -243,11 +259,11 @@ const WORDS: readonly [what: string, words: (stage: Stage) => Statement[]][] = [
     },
   ],
   ['by the node beside it', (stage) => [onVictim(stage, stage.node(2).machine.seed)]],
-  ['by its seed', (stage) => [onVictim(stage, stage.world.cluster.papers.admissionSecret)]],
+  ['by its seed', (stage) => [onVictim(stage, stage.world.cluster.credentials.admissionSecret)]],
   [
     'in the name of the root',
     (stage) => {
-      const { root, operatorSecret } = stage.world.cluster.papers
+      const { root, operatorSecret } = stage.world.cluster.credentials
       const good = onVictim(stage, root)
       return [rewritten(stage.world, good, operatorSecret, (body) => body)]
     },
@@ -255,7 +271,7 @@ const WORDS: readonly [what: string, words: (stage: Stage) => Statement[]][] = [
   [
     'made that of another node',
     (stage) => {
-      const { operatorSecret } = stage.world.cluster.papers
+      const { operatorSecret } = stage.world.cluster.credentials
       const spare = { kind: 'node', key: keyOf(stage.node(3).id) } as const
       const good = revocationOf(stage.world, operatorSecret, spare)
       const bytes = new Uint8Array(good.bytes)
@@ -274,7 +290,7 @@ for (const [what, words] of WORDS) {
 
 test('a node is removed when its operator revokes it', () => {
   const stage = new Stage()
-  assert.ok(!keeps(stage, onVictim(stage, stage.world.cluster.papers.operatorSecret)))
+  assert.ok(!keeps(stage, onVictim(stage, stage.world.cluster.credentials.operatorSecret)))
 })
 
 test.run()

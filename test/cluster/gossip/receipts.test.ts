@@ -25,7 +25,7 @@ import { Stage } from './stage.ts'
 const test = suite('cluster/gossip/receipts')
 
 interface Late {
-  readonly papers: readonly [Statement, Statement, CertificateStatement]
+  readonly credentials: readonly [Statement, Statement, CertificateStatement]
   readonly certificate: CertificateStatement
 }
 
@@ -33,7 +33,7 @@ interface Late {
 function late({ world }: Stage, index = 3): Late {
   const delegation = delegationOf(world, EXPIRED)
   const certificate = certificateOf(world, world.node(index).id, delegation)
-  return { papers: [world.cluster.papers.operator, delegation, certificate], certificate }
+  return { credentials: [world.cluster.credentials.operator, delegation, certificate], certificate }
 }
 
 /** A date on which that seed was valid, so that a receipt is not refused just for its date. */
@@ -153,25 +153,28 @@ for (const [what, date] of [
 ] as const) {
   test(`a node with an expired seed is not admitted by a receipt dated ${what}`, () => {
     const stage = new Stage()
-    const { papers, certificate } = late(stage)
+    const { credentials, certificate } = late(stage)
     const receipt = receiptOf(stage.world, seedOf(stage, 1), certificate, date)
-    assert.equal(stage.offers([...papers, receipt]), 0)
+    assert.equal(stage.offers([...credentials, receipt]), 0)
   })
 }
 
 for (const [what, receipts] of FORGERIES) {
   test(`a node with an expired seed is not admitted by ${what}`, () => {
     const stage = new Stage(3, { nodes: 5 })
-    const { papers, certificate } = late(stage)
-    assert.equal(stage.offers([...papers, ...receipts(stage, certificate)]), 0)
+    const { credentials, certificate } = late(stage)
+    assert.equal(stage.offers([...credentials, ...receipts(stage, certificate)]), 0)
   })
 }
 
 test("a member's receipt from before the expiry admits the same machine", () => {
   const stage = new Stage()
-  const { papers, certificate } = late(stage)
+  const { credentials, certificate } = late(stage)
   assert.equal(
-    stage.offers([...papers, receiptOf(stage.world, seedOf(stage, 1), certificate, IN_TIME_S)]),
+    stage.offers([
+      ...credentials,
+      receiptOf(stage.world, seedOf(stage, 1), certificate, IN_TIME_S),
+    ]),
     3,
   )
 })
@@ -212,7 +215,7 @@ test('a node that restarts after all seeds have expired knows all members', () =
 const revoked = (stage: Stage, index: number, date: number) =>
   revocationOf(
     stage.world,
-    stage.world.cluster.papers.operatorSecret,
+    stage.world.cluster.credentials.operatorSecret,
     { kind: 'node', key: keyOf(stage.node(index).id) },
     date,
   )
@@ -228,17 +231,17 @@ for (const [what, dates] of [
     stage.world.kill(stage.node(2))
     stage.brings(revoked(stage, 2, IN_TIME_S + takenBack))
     stage.pass(2000)
-    const { papers, certificate } = late(stage)
+    const { credentials, certificate } = late(stage)
     const receipt = receiptOf(stage.world, seedOf(stage, 2), certificate, IN_TIME_S + given)
-    assert.equal(stage.offers([...papers, receipt]), 0)
+    assert.equal(stage.offers([...credentials, receipt]), 0)
   })
 }
 
 test('nodes that a member accepted after its revocation date are removed with it', () => {
   const stage = new Stage()
-  const { papers, certificate } = late(stage)
+  const { credentials, certificate } = late(stage)
   const receipt = receiptOf(stage.world, seedOf(stage, 2), certificate, IN_TIME_S)
-  assert.equal(stage.offers([...papers, receipt]), 3)
+  assert.equal(stage.offers([...credentials, receipt]), 3)
   stage.brings(revoked(stage, 2, IN_TIME_S - 50))
   stage.pass(2000)
   const listed = [0, 1].map((index) => stage.node(index).gossip?.roster.get(stage.node(3).id))
@@ -252,10 +255,13 @@ for (const [what, date] of [
 ] as const) {
   test(`one member that dates a receipt ${what} locks nobody out`, () => {
     const stage = new Stage(3, { nodes: 5 })
-    const { papers, certificate } = late(stage, 4)
-    stage.brings(...papers, receiptOf(stage.world, seedOf(stage, 2), certificate, date))
+    const { credentials, certificate } = late(stage, 4)
+    stage.brings(...credentials, receiptOf(stage.world, seedOf(stage, 2), certificate, date))
     stage.pass(1000)
-    assert.equal(stage.starts(stage.world.cluster.papers.admit(stage.node(3).id) as Statement[]), 3)
+    assert.equal(
+      stage.starts(stage.world.cluster.credentials.admit(stage.node(3).id) as Statement[]),
+      3,
+    )
   })
 }
 
@@ -285,7 +291,7 @@ function olds(stage: Stage) {
   for (let tried = 0; tried < 1000; tried++) {
     const old = delegationOf(stage.world, {
       ...seniorOf(stage).body,
-      by: stage.world.cluster.papers.operator,
+      by: stage.world.cluster.credentials.operator,
       name: `old ${tried}`,
     })
     if (certificateOf(stage.world, stage.node(3).id, old).digest < mine) return [old]

@@ -105,8 +105,8 @@ function changed(stage: Stage, change: Change): RecordStatement {
 for (const [what, change] of VOID) {
   test(`no node is admitted with a record with ${what}`, () => {
     const stage = new Stage()
-    const papers = [certificateOf(stage.world, stage.node(3).id)]
-    assert.equal(stage.offers(papers, changed(stage, change)), 0)
+    const credentials = [certificateOf(stage.world, stage.node(3).id)]
+    assert.equal(stage.offers(credentials, changed(stage, change)), 0)
   })
 }
 
@@ -122,8 +122,8 @@ for (const [what, change] of [
 ] as readonly [string, Change][]) {
   test(`the same machine is admitted with a record ${what}`, () => {
     const stage = new Stage()
-    const papers = [certificateOf(stage.world, stage.node(3).id)]
-    assert.equal(stage.offers(papers, changed(stage, change)), 3)
+    const credentials = [certificateOf(stage.world, stage.node(3).id)]
+    assert.equal(stage.offers(credentials, changed(stage, change)), 3)
   })
 }
 
@@ -137,9 +137,9 @@ test('a node leaves a multicast address out of its record', () => {
 
 test('no node is admitted with a record signed by another key', () => {
   const stage = new Stage()
-  const papers = [certificateOf(stage.world, stage.node(3).id)]
+  const credentials = [certificateOf(stage.world, stage.node(3).id)]
   const record = recordOf(stage.world, stage.node(3), {}, secretOf('another'))
-  assert.equal(stage.offers(papers, record), 0)
+  assert.equal(stage.offers(credentials, record), 0)
   assert.equal(stage.ignored(0, 'signature'), 2)
 })
 

@@ -31,7 +31,7 @@ const test = suite('cluster/gossip/seeds')
 const throwaway = secretOf('throw-away')
 
 /** A machine's credentials from a seed with its own admission key. */
-function papersBy(
+function credentialsBy(
   { world }: Stage,
   forgery: DelegationForgery = {},
   index = 3,
@@ -39,28 +39,28 @@ function papersBy(
   const delegation = delegationOf(world, { admissionKey: publicHalf(throwaway), ...forgery })
   const { id } = world.node(index)
   const certificate = certificateOf(world, id, delegation, delegation.body.mayCoordinate, throwaway)
-  return [world.cluster.papers.operator, delegation, certificate]
+  return [world.cluster.credentials.operator, delegation, certificate]
 }
 
 const onSeed = (stage: Stage, takes: boolean, key = publicHalf(throwaway)) =>
   revocationOf(
     stage.world,
-    stage.world.cluster.papers.operatorSecret,
+    stage.world.cluster.credentials.operatorSecret,
     { kind: 'admission', key },
     START_S,
     takes,
   )
 
-const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][] = [
-  ['that has expired', (stage) => papersBy(stage, EXPIRED)],
-  ['that is not good yet', (stage) => papersBy(stage, { notBefore: START_S + WEEK_S })],
+const FORGERIES: readonly [what: string, credentials: (stage: Stage) => Statement[]][] = [
+  ['that has expired', (stage) => credentialsBy(stage, EXPIRED)],
+  ['that is not good yet', (stage) => credentialsBy(stage, { notBefore: START_S + WEEK_S })],
   [
     'of another cluster',
     (stage) => {
       const other = new World({ seed: 77, nodes: 4 })
       const delegation = delegationOf(other)
       return [
-        other.cluster.papers.operator,
+        other.cluster.credentials.operator,
         delegation,
         certificateOf(other, stage.node(3).id, delegation),
       ]
@@ -68,28 +68,28 @@ const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][
   ],
   [
     'that the operator has made for another cluster',
-    (stage) => papersBy(stage, { clusterId: publicHalf(secretOf('another cluster')) }),
+    (stage) => credentialsBy(stage, { clusterId: publicHalf(secretOf('another cluster')) }),
   ],
   [
     'whose admission key is another',
     ({ world }) => {
-      const { delegation } = world.cluster.papers
+      const { delegation } = world.cluster.credentials
       return [delegation, certificateOf(world, world.node(3).id, delegation, true, throwaway)]
     },
   ],
   [
     'that a member has made',
-    (stage) => papersBy(stage, { operatorSecret: stage.node(1).machine.seed }),
+    (stage) => credentialsBy(stage, { operatorSecret: stage.node(1).machine.seed }),
   ],
   [
     'that the root has made',
-    (stage) => papersBy(stage, { operatorSecret: stage.world.cluster.papers.root }),
+    (stage) => credentialsBy(stage, { operatorSecret: stage.world.cluster.credentials.root }),
   ],
-  ['that it has made itself', (stage) => papersBy(stage, { operatorSecret: throwaway })],
+  ['that it has made itself', (stage) => credentialsBy(stage, { operatorSecret: throwaway })],
   [
     'that lengthens its own time',
     (stage) => {
-      const [operator, delegation, certificate] = papersBy(stage, EXPIRED) as Statement[]
+      const [operator, delegation, certificate] = credentialsBy(stage, EXPIRED) as Statement[]
       const longer = delegationOf(stage.world, { admissionKey: publicHalf(throwaway) })
       const signature = (delegation as Statement).bytes.slice(-64)
       const bytes = new Uint8Array([...longer.bytes.slice(0, -64), ...signature])
@@ -116,31 +116,31 @@ const FORGERIES: readonly [what: string, papers: (stage: Stage) => Statement[]][
   [
     'whose certificate names rights that do not exist',
     ({ world }) => {
-      const { delegation, admissionSecret } = world.cluster.papers
+      const { delegation, admissionSecret } = world.cluster.credentials
       const good = certificateOf(world, world.node(3).id)
       return [delegation, rewritten(world, good, admissionSecret, (body) => body.with(64, 2))]
     },
   ],
 ]
 
-for (const [what, papers] of FORGERIES) {
+for (const [what, credentials] of FORGERIES) {
   test(`no node is admitted by a seed ${what}`, () => {
     const stage = new Stage()
-    assert.equal(stage.offers(papers(stage)), 0)
-    assert.equal(stage.starts(papers(stage) as AdmissionStatement[]), 0)
+    assert.equal(stage.offers(credentials(stage)), 0)
+    assert.equal(stage.starts(credentials(stage) as AdmissionStatement[]), 0)
   })
 }
 
 test('a valid seed admits the same machine, whichever software it runs', () => {
   const [offered, started] = [new Stage(), new Stage()]
-  assert.equal(offered.offers(papersBy(offered)), 3)
-  assert.equal(started.starts(papersBy(started)), 3)
+  assert.equal(offered.offers(credentialsBy(offered)), 3)
+  assert.equal(started.starts(credentialsBy(started)), 3)
 })
 
 test('a seed admits nobody once revoked, whichever statement arrives first', () => {
   for (const isHeardBefore of [true, false]) {
     const stage = new Stage()
-    const [operator, delegation, certificate] = papersBy(stage)
+    const [operator, delegation, certificate] = credentialsBy(stage)
     if (!isHeardBefore) stage.brings(operator as Statement, delegation as Statement)
     stage.brings(onSeed(stage, false))
     stage.pass(1000)
@@ -150,7 +150,7 @@ test('a seed admits nobody once revoked, whichever statement arrives first', () 
 
 test('revoking a seed with its admitted nodes removes them everywhere', () => {
   const stage = new Stage()
-  assert.equal(stage.starts(papersBy(stage)), 3)
+  assert.equal(stage.starts(credentialsBy(stage)), 3)
   stage.brings(onSeed(stage, true))
   stage.pass(2000)
   for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3)
@@ -161,13 +161,16 @@ test('a new delegation of a revoked admission key admits nobody', () => {
   stage.brings(onSeed(stage, false))
   stage.pass(1000)
   // A newer seed with the same admission key, but other dates and another name.
-  assert.equal(stage.offers(papersBy(stage, { name: 'again', notAfter: START_S + WEEK_S / 2 })), 0)
+  assert.equal(
+    stage.offers(credentialsBy(stage, { name: 'again', notAfter: START_S + WEEK_S / 2 })),
+    0,
+  )
 })
 
 // A revoked node has no way back.
 
 const onNode = (stage: Stage, index: number) =>
-  revocationOf(stage.world, stage.world.cluster.papers.operatorSecret, {
+  revocationOf(stage.world, stage.world.cluster.credentials.operatorSecret, {
     kind: 'node',
     key: keyOf(stage.node(index).id),
   })
@@ -176,21 +179,21 @@ test('a revoked node cannot return with a new seed', () => {
   const stage = new Stage()
   stage.brings(onNode(stage, 3))
   stage.pass(1000)
-  assert.equal(stage.offers(papersBy(stage)), 0)
-  assert.equal(stage.starts(papersBy(stage)), 0)
+  assert.equal(stage.offers(credentialsBy(stage)), 0)
+  assert.equal(stage.starts(credentialsBy(stage)), 0)
 })
 
 test('a revoked node cannot return with a receipt from an uninformed member', () => {
   const stage = new Stage()
-  const papers = papersBy(stage)
+  const credentials = credentialsBy(stage)
   stage.brings(onNode(stage, 3))
   stage.pass(1000)
   const receipt = receiptOf(
     stage.world,
     stage.node(1).machine.seed,
-    papers[2] as CertificateStatement,
+    credentials[2] as CertificateStatement,
   )
-  assert.equal(stage.offers([...papers, receipt]), 0)
+  assert.equal(stage.offers([...credentials, receipt]), 0)
 })
 
 test('a node revoked while it was away is rejected when it returns after 30 days', () => {
@@ -216,7 +219,7 @@ function joins(forgery: DelegationForgery, count: number): Stage {
   const stage = new Stage(3, { nodes: 3 + count })
   for (let index = 3; index < 3 + count; index++) {
     const node = stage.node(index)
-    node.machine.disk.statements = papersBy(stage, forgery, index)
+    node.machine.disk.statements = credentialsBy(stage, forgery, index)
     stage.world.start(node)
     stage.pass(3000)
   }
@@ -286,7 +289,7 @@ for (const [who, mostJoins] of [
 test('a node that an older receipt pushes past the limit is quarantined everywhere', () => {
   const stage = joins({ mostJoins: 1 }, 2)
   assert.equal(stage.node(0).gossip?.roster.get(stage.node(3).id)?.agreed, 'good')
-  const [, , certificate] = papersBy(stage, { mostJoins: 1 }, 4)
+  const [, , certificate] = credentialsBy(stage, { mostJoins: 1 }, 4)
   const older = receiptOf(
     stage.world,
     stage.node(2).machine.seed,
@@ -344,13 +347,13 @@ test('only two of a thousand identities from a two-join seed get rights, everywh
 test('a certificate from a used-up seed cannot get a member quarantined', () => {
   const stage = joins({ mostJoins: 1 }, 1)
   const victim = stage.node(1)
-  const delegation = papersBy(stage, { mostJoins: 1 }, 3)[1] as ReturnType<typeof delegationOf>
+  const delegation = credentialsBy(stage, { mostJoins: 1 }, 3)[1] as ReturnType<typeof delegationOf>
   const own = stage.bookOf(0).certificateOf(victim.id)?.digest ?? ''
   // The seed's holder can keep signing until a digest is lower.
   const forged = Array.from({ length: 64 }, (_, index) => {
     const dated = delegationOf(stage.world, {
       ...delegation.body,
-      by: stage.world.cluster.papers.operator,
+      by: stage.world.cluster.credentials.operator,
       name: `seed ${index}`,
     })
     return [dated, certificateOf(stage.world, victim.id, dated, true, throwaway)] as const

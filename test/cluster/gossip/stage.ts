@@ -24,7 +24,7 @@ export interface Captured {
 export const STRANGER: Address = addressOf(9999)
 
 /** Too small for any statement. */
-const PROBE_MOST_BYTES = 100
+const MAX_PROBE_BYTES = 100
 /** Too small for a hello with a record. */
 const BEACON_LESS_BYTES = 200
 
@@ -108,7 +108,7 @@ export class Stage {
     const { network } = this.world
     const ways = network.ways.bind(network)
     network.ways = (from, to, bytes) =>
-      from === index && bytes.length > PROBE_MOST_BYTES ? [] : ways(from, to, bytes)
+      from === index && bytes.length > MAX_PROBE_BYTES ? [] : ways(from, to, bytes)
   }
 
   /** Submits statements locally on the first node. */
@@ -120,12 +120,12 @@ export class Stage {
    * Sends forged hellos with these credentials from the spare node to every member, twice because
    * statements depend on each other. Returns how many members then list it.
    */
-  offers(papers: readonly Statement[], record?: RecordStatement): number {
+  offers(credentials: readonly Statement[], record?: RecordStatement): number {
     const attacker = this.#beside()
     const own = record ?? recordOf(this.world, attacker)
     const mouth = this.#mouthOf(own.body.salt)
     for (const node of [...this.#members(), ...this.#members()]) {
-      const statements = [own, ...papers]
+      const statements = [own, ...credentials]
       const bytes = mouth.hello({ sentTo: node.address, statements })
       this.world.inject(attacker.address, node, bytes)
       this.pass(20)
@@ -148,9 +148,9 @@ export class Stage {
   }
 
   /** Starts the real agent code on the spare node. Returns how many members then list it. */
-  starts(papers: Statement[], ms = 10_000): number {
+  starts(credentials: Statement[], ms = 10_000): number {
     const attacker = this.#beside()
-    attacker.machine.disk.statements = papers as typeof attacker.machine.disk.statements
+    attacker.machine.disk.statements = credentials as typeof attacker.machine.disk.statements
     this.world.start(attacker)
     this.pass(ms)
     return this.#holding(attacker)

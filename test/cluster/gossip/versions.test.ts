@@ -15,7 +15,7 @@ function cameWith(lowest: number, highest: number) {
   const stage = new Stage(3)
   const beside = stage.node(3)
   const record = recordOf(stage.world, beside, { protocol: { lowest, highest }, hostname: 'new' })
-  assert.equal(stage.offers(stage.world.cluster.papers.admit(beside.id), record), 3)
+  assert.equal(stage.offers(stage.world.cluster.credentials.admit(beside.id), record), 3)
   stage.captured.length = 0
   stage.pass(60_000)
   const place = addressKey(beside.address)

@@ -33,7 +33,7 @@ class World {
   readonly moves: string[] = []
   readonly kept: number[] = []
   isOff = false
-  mostAtOnce = 0
+  maxAtOnce = 0
   startTimeoutMs: number | undefined
   #holder: Node | undefined
   #term = 0
@@ -65,7 +65,7 @@ class World {
     let cancel = this.clock.after(firstMs - this.clock.now(), end)
     node.isRunning = true
     this.starts.push(node.id)
-    this.mostAtOnce = Math.max(this.mostAtOnce, this.nodes.filter((each) => each.isRunning).length)
+    this.maxAtOnce = Math.max(this.maxAtOnce, this.nodes.filter((each) => each.isRunning).length)
     const extend = (deadlineMs: number): void => {
       cancel()
       cancel = this.clock.after(deadlineMs - this.clock.now(), end)
@@ -190,7 +190,7 @@ test('after a silent leader the next one waits, and after an orderly stop it doe
   await b.leadership.stepDown(c.id)
   world.elect(c)
   await world.clock.pass(600)
-  assert.deepEqual([world.starts, world.moves, world.mostAtOnce], [['a', 'b', 'c'], ['b>c'], 1])
+  assert.deepEqual([world.starts, world.moves, world.maxAtOnce], [['a', 'b', 'c'], ['b>c'], 1])
 })
 
 test('a leader whose service stays unready gives the role to the next candidate', async () => {
@@ -229,7 +229,7 @@ test('under leases that move at random, with wrong views of who is up, one node 
       world.elect(world.nodes[dice.below(3)])
       await world.clock.pass(dice.below(1.5 * FAILOVER_MS))
     }
-    assert.equal(world.mostAtOnce, 1, `seed ${seed}`)
+    assert.equal(world.maxAtOnce, 1, `seed ${seed}`)
     starts += world.starts.length
   }
   assert.ok(starts > 100, `${starts} starts`)

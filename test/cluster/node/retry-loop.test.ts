@@ -9,7 +9,7 @@ const test = suite('cluster/node/retry-loop')
 
 const TOGETHER_MS = 10
 const AGAIN_MS = 100
-const AGAIN_MOST_MS = 400
+const MAX_RETRY_MS = 400
 
 function bench(answer: () => boolean | Promise<boolean> = () => true) {
   const clock = handClock()
@@ -26,7 +26,7 @@ function bench(answer: () => boolean | Promise<boolean> = () => true) {
     onFailure: () => void failures.push(clock.now()),
     togetherMs: TOGETHER_MS,
     againMs: AGAIN_MS,
-    againMostMs: AGAIN_MOST_MS,
+    maxRetryMs: MAX_RETRY_MS,
   })
   const want = (wanted: string | undefined): void => {
     said.wanted = wanted

@@ -142,7 +142,7 @@ const CHANGES: readonly (readonly [why: string, change: (datagram: Uint8Array) =
   ['form 3', (datagram) => datagram.with(9, 3)],
   ['a bit of the tag', (datagram) => flipped(datagram, 8)],
   ['a bit of the header', (datagram) => flipped(datagram, 12)],
-  ['a bit of the header, tagged anew', (datagram) => retagged(flipped(datagram, 12))],
+  ['a bit of the header, tagged again', (datagram) => retagged(flipped(datagram, 12))],
   ['the last bit, which the tag does not cover', (datagram) => flipped(datagram, -1)],
   ['a byte left over', (datagram) => new Uint8Array([...datagram, 0])],
 ]

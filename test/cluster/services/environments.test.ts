@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
-import { VALUES_MOST_BYTES } from '../../../agent/src/cluster/node/parse-details.ts'
+import { MAX_VALUES_BYTES } from '../../../agent/src/cluster/node/parse-details.ts'
 import { type Fields, versionStates } from '../../../tasks/environments/commands/state.ts'
 import { suite } from '../../harness.ts'
 
@@ -55,7 +55,7 @@ test('twelve environments and those of roles stay in the values, where earlier r
 test('the values stay within their limit with any number of environments', () => {
   for (const count of [16, 17, 18, 19, 256]) {
     const { values, report, images } = published(count)
-    assert.ok(JSON.stringify({ ...values, report: IMAGE }).length <= VALUES_MOST_BYTES)
+    assert.ok(JSON.stringify({ ...values, report: IMAGE }).length <= MAX_VALUES_BYTES)
     const nodes = [{ name: 'node', values, report }]
     const [first] = versionStates('environment-0', [entry('1')], nodes)
     const [own] = versionStates('a/x', [entry('1')], nodes)

@@ -1,6 +1,6 @@
 // The safety and liveness checks of the gossip simulator. A violation is described with its time
 // and nodes. Each checker is tested with a planted bug (planted.ts).
-import { SPREAD_MOST } from '../../../agent/src/cluster/gossip/state/config.ts'
+import { MAX_SPREAD } from '../../../agent/src/cluster/gossip/state/config.ts'
 import {
   compareRecords,
   isHere,
@@ -139,9 +139,9 @@ function completeness(): Checker {
 }
 
 /** The limit on a node's bytes per second over WINDOW_MS, after SETTLED_MS without faults. */
-const CALM_BYTES_MOST = 1000
+const MAX_CALM_BYTES = 1000
 /** The limit at any time, even during joins, repairs and partitions bridged by one member. */
-const BYTES_MOST = 12_000
+const MAX_BYTES = 12_000
 const WINDOW_MS = 10_000
 const SETTLED_MS = 30_000
 
@@ -154,14 +154,14 @@ function bounds(): Checker {
     tick(world) {
       for (const node of world.nodes) {
         const waiting = node.gossip?.held.rumours ?? 0
-        if (waiting > Math.min(SPREAD_MOST, 40 * world.nodes.length)) {
+        if (waiting > Math.min(MAX_SPREAD, 40 * world.nodes.length)) {
           return `node ${node.index} has ${waiting} news waiting`
         }
       }
       if (world.nowMs - sinceMs < WINDOW_MS) return undefined
       const lastMs = Math.max(world.faultMs, ...world.nodes.map(({ upSinceMs }) => upSinceMs))
       const isCalm = world.faults === 0 && sinceMs - lastMs > SETTLED_MS
-      const most = isCalm ? CALM_BYTES_MOST : BYTES_MOST
+      const most = isCalm ? MAX_CALM_BYTES : MAX_BYTES
       for (const node of world.nodes) {
         const rate = (node.sentBytes - (before.get(node) ?? 0)) / (WINDOW_MS / 1000)
         before.set(node, node.sentBytes)

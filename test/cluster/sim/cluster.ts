@@ -64,7 +64,7 @@ export interface Cluster {
   readonly clusterId: Uint8Array
   readonly discoverySecret: Uint8Array
   /** Exposed for tests that forge credentials. */
-  readonly papers: Papers
+  readonly credentials: Credentials
   /** The trust store of a machine's latest process. */
   bookOf(machine: Machine): TrustStore | undefined
   /** The peer cache of that process. */
@@ -85,15 +85,17 @@ export function makeCluster(
   const root = bytes(dice, 32)
   const clusterId = publicHalf(root)
   const discoverySecret = bytes(dice, 32)
-  const papers = papersOf(dice, root, clusterId, suite, dateS)
-  const machines = Array.from({ length: nodes }, () => machineOf(dice, papers, suite, unsynced))
+  const credentials = credentialsOf(dice, root, clusterId, suite, dateS)
+  const machines = Array.from({ length: nodes }, () =>
+    machineOf(dice, credentials, suite, unsynced),
+  )
   const books = new Map<NodeId, TrustStore>()
   const memories = new Map<Machine, PeerCache>()
   return {
     machines,
     clusterId,
     discoverySecret,
-    papers,
+    credentials,
     bookOf: ({ id }) => books.get(id),
     memoryOf: (machine) => memories.get(machine),
     start(machine, { hints, dice: chance, moment, keepsSalt, deadRememberedMs, clock }) {
@@ -150,7 +152,7 @@ function fail(line: string): never {
 
 type Admit = (id: NodeId) => AdmissionStatement[]
 
-export interface Papers {
+export interface Credentials {
   readonly admit: Admit
   readonly root: Uint8Array
   readonly operatorSecret: Uint8Array
@@ -160,13 +162,13 @@ export interface Papers {
 }
 
 /** Creates an operator, and a seed valid for a week that certifies the nodes. */
-function papersOf(
+function credentialsOf(
   dice: Prng,
   root: Uint8Array,
   clusterId: Uint8Array,
   suite: Suite,
   dateS: number,
-): Papers {
+): Credentials {
   const [operatorSecret, admissionSecret] = [bytes(dice, 32), bytes(dice, 32)]
   const signer = (secret: Uint8Array) => ({
     clusterId,
@@ -203,7 +205,7 @@ function papersOf(
   return { admit, root, operatorSecret, admissionSecret, operator, delegation }
 }
 
-function machineOf(dice: Prng, { admit }: Papers, suite: Suite, unsynced?: Unsynced): Machine {
+function machineOf(dice: Prng, { admit }: Credentials, suite: Suite, unsynced?: Unsynced): Machine {
   const seed = bytes(dice, 32)
   const gossipSecret = bytes(dice, 32)
   const id = nodeIdOf(publicHalf(seed))

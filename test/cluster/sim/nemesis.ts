@@ -33,7 +33,7 @@ export const CALM_MS = 60_000
 const HOUR_MS = 3_600_000
 /** The length of a run in which a machine is suspended for an hour, among other faults. */
 export const HOUR_TICKS = (HOUR_MS + 2 * CALM_MS) / 100
-const SLEEP_MOST_MS = 300_000
+const MAX_SLEEP_MS = 300_000
 
 /**
  * The time for all nodes to get receipts. A node without one is locked out when its seed expires.
@@ -50,7 +50,7 @@ export function planOf(seed: number, ticks: number): Plan {
   const calmMs = endMs - CALM_MS
   const network: NetworkOptions = {
     loss: oneOf(dice, LOSSES),
-    delayLeastMs: 0.1,
+    minDelayMs: 0.1,
     delayMeanMs: oneOf(dice, DELAYS_MS),
     duplicates: dice.fraction() < 0.3 ? 0.2 : 0,
     corruption: dice.fraction() < 0.3 ? 0.02 : 0,
@@ -71,7 +71,7 @@ export function planOf(seed: number, ticks: number): Plan {
   const hasNoBeacons = dice.fraction() < 0.3
   for (let count = dice.fraction() < 0.4 ? 1 + dice.below(3) : 0; count > 0; count--) {
     const atMs = (overMs ?? 8000) + dice.below(calmMs - (overMs ?? 8000) - 5000)
-    const lastsMs = Math.min(5000 + dice.below(SLEEP_MOST_MS), calmMs - atMs)
+    const lastsMs = Math.min(5000 + dice.below(MAX_SLEEP_MS), calmMs - atMs)
     faults.push({ atMs, lastsMs, ...suspend(dice, nodes, gone) })
   }
   if (ticks >= HOUR_TICKS) {

@@ -5,7 +5,7 @@ import type { Prng } from '../../../agent/src/cluster/gossip/state/prng.ts'
 export interface NetworkOptions {
   /** The share of datagrams lost in each direction. */
   readonly loss: number
-  readonly delayLeastMs: number
+  readonly minDelayMs: number
   /** The delay above the minimum is exponential, which reorders datagrams sent close together. */
   readonly delayMeanMs: number
   /** Share of datagrams that arrive twice. */
@@ -16,14 +16,14 @@ export interface NetworkOptions {
 
 export const QUIET: NetworkOptions = {
   loss: 0,
-  delayLeastMs: 0.1,
+  minDelayMs: 0.1,
   delayMeanMs: 0.2,
   duplicates: 0,
   corruption: 0,
 }
 
 /** The cap on a datagram's delay. */
-const DELAY_MOST_MS = 3000
+const MAX_DELAY_MS = 3000
 
 export class Network {
   options: NetworkOptions
@@ -80,8 +80,8 @@ export class Network {
   }
 
   #delayMs(): number {
-    const { delayLeastMs, delayMeanMs } = this.options
+    const { minDelayMs, delayMeanMs } = this.options
     const drawn = -Math.log(1 - this.#dice.fraction()) * delayMeanMs
-    return Math.min(delayLeastMs + drawn, DELAY_MOST_MS)
+    return Math.min(minDelayMs + drawn, MAX_DELAY_MS)
   }
 }

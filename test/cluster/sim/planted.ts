@@ -130,7 +130,7 @@ export const PLANTED: readonly Planted[] = [
     plant: () => nothing,
   },
   {
-    name: 'papers are not synced',
+    name: 'credentials are not synced',
     found: 'convergence',
     options: { unsynced: { name: 'papers' } },
     plant: () => nothing,

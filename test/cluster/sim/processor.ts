@@ -26,7 +26,7 @@ interface Line {
 /** The time slice. */
 const TURN_MS = 3
 /** The capacity of a socket's receive queue, in datagrams. */
-const WAITING_MOST = 2000
+const MAX_WAITING = 2000
 
 export class Processor {
   readonly #after: (delayMs: number, action: () => void) => void
@@ -46,7 +46,7 @@ export class Processor {
 
   /** Whether the process's queue is full, so that a datagram for it is dropped. */
   isFull(process: object): boolean {
-    return (this.#lines.get(process)?.waiting.length ?? 0) >= WAITING_MOST
+    return (this.#lines.get(process)?.waiting.length ?? 0) >= MAX_WAITING
   }
 
   /** Runs an action once the process has had `costMs` of CPU time for it. */

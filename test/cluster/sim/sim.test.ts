@@ -85,19 +85,19 @@ test('a machine starts from the disk that was rolled back, also if it ran again 
   assert.equal(node.gossip?.record.body.boot, 5)
 })
 
-const SEEDS_MOST = 60
+const MAX_SEEDS = 60
 
 for (const { name, found, options, plant } of PLANTED) {
   test(`the simulator finds a bug: ${name}`, () => {
     const undo = plant()
     try {
-      for (let at = 0; at < SEEDS_MOST; at++) {
+      for (let at = 0; at < MAX_SEEDS; at++) {
         if (runSeed(SEED + at, 1500, options, found).violations.length > 0) return
       }
     } finally {
       undo()
     }
-    assert.fail(`${found} saw nothing in ${SEEDS_MOST} seeds`)
+    assert.fail(`${found} saw nothing in ${MAX_SEEDS} seeds`)
   })
 }
 

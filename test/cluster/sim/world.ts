@@ -42,7 +42,7 @@ export interface Observed {
 /** UDP and IPv4. */
 export const HEADERS_BYTES = 28
 /** About as many small datagrams as the default receive buffer of Linux holds. */
-const INBOX_MOST = 256
+const MAX_INBOX = 256
 export const START_S = 1_800_000_000
 
 export class World {
@@ -327,7 +327,7 @@ export class World {
   #read(node: SimNode, life: number, from: Address, bytes: Uint8Array): void {
     if (node.gossip === undefined || node.life !== life) return
     if (node.isFrozen) {
-      if (node.inbox.length < INBOX_MOST) node.inbox.push({ from, bytes })
+      if (node.inbox.length < MAX_INBOX) node.inbox.push({ from, bytes })
       return
     }
     this.#handle(node, { kind: 'datagram', from, bytes })

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, watch } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { LeaseWish } from '../../../agent/src/engine/connection/host-lock.ts'
+import type { HostLockRequest } from '../../../agent/src/engine/connection/host-lock.ts'
 import { localTransport } from '../../../agent/src/engine/connection/local.ts'
 import type { Transport } from '../../../agent/src/engine/connection/transport.ts'
 import { RealHost } from '../../../agent/src/engine/host/remote-host.ts'
@@ -29,7 +29,12 @@ function onNone(): void {
   unheld += 1
 }
 
-function wishOf(name: string, run: string, process: string, waitSeconds: number): LeaseWish {
+function requestOf(
+  name: string,
+  run: string,
+  process: string,
+  waitSeconds: number,
+): HostLockRequest {
   const since = '2024-01-02T03:04:05Z'
   const turn = Number(process.slice(1))
   return { run, process, turn, who: 'alice@laptop', since, waitSeconds, folder: join(folder, name) }
@@ -37,12 +42,12 @@ function wishOf(name: string, run: string, process: string, waitSeconds: number)
 
 /** A shell whose lock is in the test's folder, whichever user runs the test. */
 function shell(name: string, run: string, process: string, waitSeconds = 0) {
-  const wish = wishOf(name, run, process, waitSeconds)
+  const request = requestOf(name, run, process, waitSeconds)
   const local = localTransport('here')
   const home = `HOME=${join(folder, name)}; export HOME; mkdir -p "$HOME"; `
   const transport = { ...local, openShell: (command: string) => local.openShell(home + command) }
   transports.push(transport)
-  const session = new Session(transport, undefined, { wish, onNone })
+  const session = new Session(transport, undefined, { request, onNone })
   const host = new RealHost(session, 'here')
   return { session, host, ask: () => host.ask('echo here') }
 }
@@ -108,7 +113,7 @@ test('a connection that is reset keeps the lease until the next one has it', asy
     ssh: {},
     become: undefined,
   }
-  const links = new Links({ lease: wishOf(name, 'one', 'p1', 0) })
+  const links = new Links({ lease: requestOf(name, 'one', 'p1', 0) })
   await (await links.real(reach)).ask(':')
   await links.reset('here')
   await assert.rejects(ask(), isLease)

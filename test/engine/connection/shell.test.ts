@@ -150,7 +150,7 @@ test('environment variables reach the programs of a change', async () => {
 test('a write that is refused by its check leaves the old file and no temporary one', async () => {
   const identity = await host.identity()
   const path = join(folder, 'checked')
-  const wish = {
+  const request = {
     path,
     mode: 0o600,
     identity,
@@ -159,10 +159,15 @@ test('a write that is refused by its check leaves the old file and no temporary 
     owner: identity.user,
     group: identity.group,
   }
-  await host.apply(writeFile({ ...wish, content: Buffer.from('good\n'), before: null }))
+  await host.apply(writeFile({ ...request, content: Buffer.from('good\n'), before: null }))
   await assert.rejects(
     host.apply(
-      writeFile({ ...wish, content: Buffer.from('bad\n'), before: null, validate: 'grep good %s' }),
+      writeFile({
+        ...request,
+        content: Buffer.from('bad\n'),
+        before: null,
+        validate: 'grep good %s',
+      }),
     ),
     /validation failed/,
   )

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { ExecutorWish } from '../../../agent/src/engine/executor/launch.ts'
+import type { ExecutorRequest } from '../../../agent/src/engine/executor/launch.ts'
 import { localZone, offsetText, pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { callCli } from '../../cli/call.ts'
 import { suite } from '../../harness.ts'
@@ -27,7 +27,7 @@ interface Tried {
   /** Hosts that were worked with from here after all. */
   readonly left: string[]
   /** Runs the play; returns the task names and results for each host. */
-  readonly run: (executor?: ExecutorWish) => Promise<{ code?: number; said: string[] }>
+  readonly run: (executor?: ExecutorRequest) => Promise<{ code?: number; said: string[] }>
 }
 
 async function within(trial: Trial, use: (tried: Tried) => Promise<void>): Promise<void> {

@@ -142,7 +142,7 @@ function withUnits(unit: UnitState): Host {
   })
 }
 
-test('a command that names a planned unit makes it unknown until it is planned anew', async () => {
+test('a command that names a planned unit makes it unknown until it is planned again', async () => {
   const state = { name: 'x', load: 'loaded', active: 'active', sub: 'running', enabled: 'enabled' }
   const host = new OverlayHost(withUnits(state))
   const reason = new Unknown('systemctl stop x was not run', 'here')

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
   resolveSshOptions,
-  type SshWishes,
+  type SshRequest,
 } from '../../../agent/src/engine/connection/ssh-options.ts'
 import { suite } from '../../harness.ts'
 
@@ -51,9 +51,9 @@ writeFileSync(
 writeFileSync(join(folder, 'more/a.conf'), 'Host included\n  HostName 10.0.0.9\n')
 test.after(() => rmSync(folder, { recursive: true }))
 
-function resolve(name: string, wishes: Partial<SshWishes> = {}) {
-  const args = `-F ${config} ${wishes.arguments ?? ''}`
-  return resolveSshOptions(name, { ...wishes, arguments: args })
+function resolve(name: string, request: Partial<SshRequest> = {}) {
+  const args = `-F ${config} ${request.arguments ?? ''}`
+  return resolveSshOptions(name, { ...request, arguments: args })
 }
 
 test('ssh_config gives address, port, user, keys and time', () => {
@@ -111,15 +111,15 @@ test('a port that is none is refused', () => {
   assert.throws(() => resolve('node1', { arguments: '-o Port=ssh' }), /"ssh" is not a valid port/)
 })
 
-const TIMES: readonly (readonly [string, Partial<SshWishes>, number])[] = [
+const TIMES: readonly (readonly [string, Partial<SshRequest>, number])[] = [
   ['ssh_args before all', { firstArguments: '-o ConnectTimeout=1', connectLimitMs: 2_000 }, 1],
   ['what is said before other arguments', { connectLimitMs: 2_000 }, 2],
   ['other arguments', {}, 3],
 ]
 
-for (const [what, wishes, seconds] of TIMES) {
+for (const [what, request, seconds] of TIMES) {
   test(`of several times that connecting may take there counts ${what}`, () => {
-    const options = resolve('node1', { arguments: '-o ConnectTimeout=3', ...wishes })
+    const options = resolve('node1', { arguments: '-o ConnectTimeout=3', ...request })
     assert.equal(options.connectLimitMs, seconds * 1000)
   })
 }
@@ -195,10 +195,10 @@ test('of an option that is given twice the first counts, as for ssh', () => {
 
 test('ssh_args come before the port and user of the inventory, other arguments behind them', () => {
   const words = '-o Port=1 -o User=eve -o StrictHostKeyChecking=yes'
-  const wishes = { port: 2, user: 'ada', isHostKeyChecked: false }
-  const first = resolve('h', { ...wishes, firstArguments: words })
+  const request = { port: 2, user: 'ada', isHostKeyChecked: false }
+  const first = resolve('h', { ...request, firstArguments: words })
   assert.deepEqual([first.port, first.user, first.hostKeyChecking], [1, 'eve', 'yes'])
-  const more = resolve('h', { ...wishes, arguments: words })
+  const more = resolve('h', { ...request, arguments: words })
   assert.deepEqual([more.port, more.user, more.hostKeyChecking], [2, 'ada', 'no'])
 })
 

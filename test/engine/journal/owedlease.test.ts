@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { runOptions, sourceOptionsOf } from '../../../agent/src/engine/api/run-flags.ts'
-import type { LeaseWish } from '../../../agent/src/engine/connection/host-lock.ts'
+import type { HostLockRequest } from '../../../agent/src/engine/connection/host-lock.ts'
 import { loadInventory } from '../../../agent/src/engine/inventory/inventory.ts'
 import { Owed } from '../../../agent/src/engine/journal/pending-handlers.ts'
 import { makePaint } from '../../../agent/src/engine/output/color.ts'
@@ -53,8 +53,8 @@ async function run(tried: Place, name: string, waitSeconds: number): Promise<Run
   const inventory = await loadInventory([join(tried.folder, 'hosts.yml')], keyring)
   const folder = join(tried.folder, 'lease')
   const since = '2024-01-02T03:04:05Z'
-  const wish = { run: name, process: name, turn: 1, who: 'a@b', since, waitSeconds }
-  const lease: LeaseWish = { ...wish, folder }
+  const request = { run: name, process: name, turn: 1, who: 'a@b', since, waitSeconds }
+  const lease: HostLockRequest = { ...request, folder }
   const owed = new Owed(tried.state, playbook.file)
   const events: RunEvent[] = []
   const report = (event: RunEvent): void => void events.push(event)

@@ -5,7 +5,7 @@ import { suite } from '../../harness.ts'
 
 const test = suite('engine/modules/docs')
 
-test('no page of a module is stale; make docs writes them anew', () => {
+test('no page of a module is stale; make docs regenerates them', () => {
   assert.ok(pages().length > 0)
   assert.deepEqual(stalePages(), [])
 })

@@ -136,32 +136,38 @@ async function compare(trial: Trial, expected: Expectation): Promise<void> {
   }
 }
 
-function matchText(text: string, wish: string): void {
-  const pattern = /^\/(.*)\/$/s.exec(wish)?.[1]
-  if (pattern === undefined) assert.equal(text, wish)
+function matchText(text: string, expected: string): void {
+  const pattern = /^\/(.*)\/$/s.exec(expected)?.[1]
+  if (pattern === undefined) assert.equal(text, expected)
   else assert.match(text, new RegExp(pattern))
 }
 
 /** All that is expected is there; what else is there does not matter. */
-function subset(actual: Plain | undefined, wish: Plain, place: string): void {
-  if (typeof wish === 'string' && wish.startsWith('<unknown') && typeof actual === 'string') {
-    assert.ok(actual.startsWith(wish), `${place}: ${actual}`)
+function subset(actual: Plain | undefined, expected: Plain, place: string): void {
+  if (
+    typeof expected === 'string' &&
+    expected.startsWith('<unknown') &&
+    typeof actual === 'string'
+  ) {
+    assert.ok(actual.startsWith(expected), `${place}: ${actual}`)
     return
   }
-  if (typeof wish === 'string' && /^\/.*\/$/.test(wish) && typeof actual === 'string') {
-    if (actual !== wish) matchText(actual, wish)
+  if (typeof expected === 'string' && /^\/.*\/$/.test(expected) && typeof actual === 'string') {
+    if (actual !== expected) matchText(actual, expected)
     return
   }
-  if (wish === null || typeof wish !== 'object' || Array.isArray(wish)) {
-    if (Array.isArray(wish) && Array.isArray(actual) && wish.length === actual.length) {
-      for (const [index, item] of wish.entries()) subset(actual[index], item, `${place}.${index}`)
+  if (expected === null || typeof expected !== 'object' || Array.isArray(expected)) {
+    if (Array.isArray(expected) && Array.isArray(actual) && expected.length === actual.length) {
+      for (const [index, item] of expected.entries())
+        subset(actual[index], item, `${place}.${index}`)
       return
     }
-    assert.deepEqual(actual, wish, place)
+    assert.deepEqual(actual, expected, place)
     return
   }
   assert.ok(actual !== null && typeof actual === 'object' && !Array.isArray(actual), place)
-  for (const [name, item] of Object.entries(wish)) subset(actual[name], item, `${place}.${name}`)
+  for (const [name, item] of Object.entries(expected))
+    subset(actual[name], item, `${place}.${name}`)
 }
 
 test.run()

@@ -33,7 +33,7 @@ const KINDS = ['values', 'texts', 'files'] as const
 
 /** The share of probes that must have ansible-core's answer. */
 const EQUAL_SHARE = 0.99
-const PROBES_LEAST = 1000
+const MIN_PROBES = 1000
 
 function read(path: string): Dict {
   const [node] = parseYaml(readFileSync(path, 'utf8'), path)
@@ -143,7 +143,7 @@ test('the list of differences holds nothing that is equal', () => {
 })
 
 test('at least 99 % of at least 1,000 probes have the value of ansible-core, where it has one', () => {
-  assert.ok(result.total >= PROBES_LEAST, `${result.total} probes`)
+  assert.ok(result.total >= MIN_PROBES, `${result.total} probes`)
   const other = result.different.filter(({ theirs }) => !failed(JSON.parse(theirs)))
   const share = 1 - other.length / result.total
   assert.ok(share >= EQUAL_SHARE, `${other.length} of ${result.total} differ`)

@@ -16,15 +16,15 @@ import type { Work } from '../../../agent/src/cluster/reconciler/assignment.ts'
 import { askUnix } from '../../../agent/src/shared/net/unix.ts'
 import { systemClock } from '../../../agent/src/shared/sys/clock.ts'
 
-const MOST_BYTES = 2 ** 32
+const MAX_BYTES = 2 ** 32
 const [self = '', verb = '', id = '', what = ''] = process.argv.slice(2)
 const clock = systemClock
 const peers = new Peers({ clock, self, folder: GATE_FOLDER, account: GATE_ACCOUNT })
 const blobs = new Blobs({
   folder: join(tmpdir(), 'ask-blobs'),
   clock,
-  mostBytes: MOST_BYTES,
-  mostBytesEach: MOST_BYTES,
+  maxBytes: MAX_BYTES,
+  maxBytesEach: MAX_BYTES,
   isNeeded: () => false,
 })
 const ours = { self, peers, blobs, clock }

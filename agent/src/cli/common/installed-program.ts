@@ -2,7 +2,7 @@
 // it there.
 import { dirname, join } from 'node:path'
 import { SHARED_FOLDER } from '../../cluster/services/builtin-roles.ts'
-import type { ExecutorWish } from '../../engine/executor/launch.ts'
+import type { ExecutorRequest } from '../../engine/executor/launch.ts'
 import { fileKind, readTextIfThere } from '../../shared/sys/files.ts'
 
 /** The file beside the programs that holds their digest, so that nobody has to sum them up. */
@@ -28,7 +28,7 @@ export function digestBeside(program: string): string | undefined {
 }
 
 /** How a program that comes from a package, or is built as one, asks hosts for the same. */
-export function packagedExecutor(program: string): ExecutorWish | undefined {
+export function packagedExecutor(program: string): ExecutorRequest | undefined {
   const digest = digestBeside(program)
   if (digest === undefined) return undefined
   return { program: (isNear) => startScript(digest, isNear) }

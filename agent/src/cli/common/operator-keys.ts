@@ -158,12 +158,12 @@ export function stateOf(
 /** Writes a statement to a file. On a member, also submits it to the agent, which gossips it. */
 export async function handOut(
   file: string,
-  paper: Statement,
+  statement: Statement,
   flags: OperatingFlags,
   context: CommandContext,
 ): Promise<void> {
-  putPrivate(file, paper.bytes)
-  await tellHandOut(file, paper, flags, context)
+  putPrivate(file, statement.bytes)
+  await tellHandOut(file, statement, flags, context)
 }
 
 /** The same with one that is written already. */

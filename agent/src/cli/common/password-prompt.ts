@@ -8,8 +8,8 @@ import { fileKind, fileMode, readFile } from '../../shared/sys/files.ts'
 import { fileBytes } from '../../shared/sys/large-files.ts'
 import { decodeText, hasRawBytes } from '../../shared/text/encoding.ts'
 
-const PASSWORD_LEAST = 8
-const PASSWORD_MOST_BYTES = 1024
+const MIN_PASSWORD_LENGTH = 8
+const MAX_PASSWORD_BYTES = 1024
 
 /**
  * Asks for the password of a key, or reads it from the file, and returns what `open` makes of it.
@@ -48,8 +48,8 @@ export async function newPasswordOf(
 ): Promise<string> {
   const given = file === undefined ? undefined : secretLine(file)
   const password = given ?? (await ask(`New password of the ${what}: `, what, flag, context))
-  if (password.length < PASSWORD_LEAST) {
-    const message = `the password of the ${what} is shorter than ${PASSWORD_LEAST} characters`
+  if (password.length < MIN_PASSWORD_LENGTH) {
+    const message = `the password of the ${what} is shorter than ${MIN_PASSWORD_LENGTH} characters`
     throw new ClusterError('ADMISSION', message, {
       hint: 'a phrase of several words is easy to remember',
     })
@@ -91,7 +91,7 @@ function readSecretFile(file: string): Buffer {
       hint: `chmod 600 ${file}`,
     })
   }
-  const isUnfit = kind === 'folder' || (kind === 'file' && fileBytes(file) > PASSWORD_MOST_BYTES)
+  const isUnfit = kind === 'folder' || (kind === 'file' && fileBytes(file) > MAX_PASSWORD_BYTES)
   return isUnfit ? Buffer.alloc(0) : readFile(file)
 }
 
@@ -104,6 +104,6 @@ function lineOf(bytes: Buffer, file: string): string {
   }
   if (line !== '' && !/[\r\n\0]/.test(line)) return line
   throw new ClusterError('ADMISSION', `${file} is not one line with a password`, {
-    hint: `a password is one line of at most ${PASSWORD_MOST_BYTES} bytes`,
+    hint: `a password is one line of at most ${MAX_PASSWORD_BYTES} bytes`,
   })
 }

@@ -15,7 +15,7 @@ import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { askMembers } from '../node/members.ts'
 
 /** How many other members are asked for a bundle. Each costs a connection. */
-const ASKED_MOST = 16
+const MAX_ASKED = 16
 const ASK_LIMIT_MS = 10_000
 
 export async function refuseLosses(
@@ -34,7 +34,7 @@ export async function refuseLosses(
   const { self, folder } = view.gate
   const members = await askMembers(flags, context)
   const others = members.filter(({ isSelf, state }) => !isSelf && state === 'alive')
-  const asked = others.slice(0, ASKED_MOST).map(({ id }) => id)
+  const asked = others.slice(0, MAX_ASKED).map(({ id }) => id)
   const peers = peersOf(self, folder)
   try {
     for (const { name, bundle = '' } of roles.filter(isNew)) {

@@ -3,7 +3,7 @@
 import { addAbortSignal } from 'node:stream'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
 import { brief } from '../../cluster/node/published.ts'
-import { LINE_MOST } from '../../cluster/reconciler/coordinator/request-apply.ts'
+import { MAX_LINE } from '../../cluster/reconciler/coordinator/request-apply.ts'
 import { readApplyEvent } from '../../cluster/reconciler/reports/parse.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine, escapeText } from '../../engine/output/escape.ts'
@@ -35,7 +35,7 @@ export async function previewNodes(
       errors.on('data', (chunk: Buffer) => (stderr = `${stderr}${String(chunk)}`.slice(-500)))
       output.end(document)
       const lines: string[] = []
-      for await (const line of linesOf(addAbortSignal(context.signal, input), LINE_MOST))
+      for await (const line of linesOf(addAbortSignal(context.signal, input), MAX_LINE))
         lines.push(line)
       if ((await ended) === 0) return lines
       throw new Error(brief(stderr) || 'the check ended early')

@@ -14,7 +14,7 @@ import { systemClock } from '../../shared/sys/clock.ts'
 import { readTold, type Told } from './format-report.ts'
 
 /** So many members are asked: each round lies with three. */
-const ASKED_MOST = 20
+const MAX_ASKED = 20
 /** Of members that are well. */
 const CLOCKS_APART_MS = 3_600_000
 
@@ -71,7 +71,7 @@ export async function openRounds(flags: AskFlags, context: CommandContext): Prom
   for await (const { id, state } of ask<MemberView>({ ask: 'members' }, flags, context)) {
     if (state === 'alive' && id !== self) living.push(id)
   }
-  return new Rounds(peers, [self, ...living].slice(0, ASKED_MOST))
+  return new Rounds(peers, [self, ...living].slice(0, MAX_ASKED))
 }
 
 /** In the order of their times; one that is still to come is nobody's word, and comes first. */

@@ -23,7 +23,7 @@ const FIRST_MESH_MS = 60_000
 /** A tunnel that works has a new key after two minutes, and none is used for more than three. */
 const RECENT_S = 180
 const LIMIT_MS = 10_000
-const NAMES_MOST = 5
+const MAX_NAMES = 5
 
 const FLAGS = '/sys/class/net/cos0/flags'
 /** Among them; netdevice(7). */
@@ -95,10 +95,10 @@ export function silentAmong(
     })
     .map(({ hostname, id }) => hostname || id)
   if (names.length === 0) return []
-  const more = names.length > NAMES_MOST ? ` and ${names.length - NAMES_MOST} others` : ''
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} others` : ''
   return [
     {
-      what: `members are alive, and no tunnel reaches them: ${names.slice(0, NAMES_MOST).join(', ')}${more}`,
+      what: `members are alive, and no tunnel reaches them: ${names.slice(0, MAX_NAMES).join(', ')}${more}`,
       mend:
         `is UDP port ${port} open both ways between them and this machine? WireGuard needs it besides ` +
         'the port of the agents. If it is open, see journalctl -u cluster-os-mesh on those nodes',

@@ -51,31 +51,31 @@ export async function memberCommand(
 }
 
 /**
- * Finds a member by hostname, id, or an id prefix of at least `leastDigits` digits. Throws USAGE
- * unless the match is unique. Of several matches the live one is chosen, unless `leastDigits` is
+ * Finds a member by hostname, id, or an id prefix of at least `minDigits` digits. Throws USAGE
+ * unless the match is unique. Of several matches the live one is chosen, unless `minDigits` is
  * above 1, as it is for irreversible commands.
  */
 export async function memberNamed(
   name: string,
   flags: AskFlags,
   context: CommandContext,
-  leastDigits = 1,
+  minDigits = 1,
 ): Promise<MemberView> {
   const members = await askMembers(flags, context)
   // Names such as db1 are digits of an id too.
   const called = members.filter(({ hostname }) => hostname === name)
   // A node name is unique; but where a mistake is final, one that is a shared hostname is refused.
   const named = members.filter((member) => member.name === name)
-  if (named[0] !== undefined && (called.length === 0 || (leastDigits === 1 && isPresent(named[0]))))
+  if (named[0] !== undefined && (called.length === 0 || (minDigits === 1 && isPresent(named[0]))))
     return named[0]
-  const all = called.length > 0 ? called : members.filter(beginsWith(name, leastDigits))
-  const present = leastDigits > 1 ? [] : all.filter(isPresent)
+  const all = called.length > 0 ? called : members.filter(beginsWith(name, minDigits))
+  const present = minDigits > 1 ? [] : all.filter(isPresent)
   const found = present.length > 0 ? present : all
   const [member, other] = found
   if (member === undefined) {
     const digits =
-      leastDigits > 1
-        ? `; an id needs at least ${leastDigits} digits here, and all of them for a revoked node`
+      minDigits > 1
+        ? `; an id needs at least ${minDigits} digits here, and all of them for a revoked node`
         : ''
     throw new ClusterError('USAGE', `there is no member ${name}`, {
       hint: `list names and ids: cluster-os members${digits}`,
@@ -128,9 +128,9 @@ function shortened(id: string): string {
   return id.slice(0, 20)
 }
 
-function beginsWith(name: string, leastDigits: number): (member: MemberView) => boolean {
+function beginsWith(name: string, minDigits: number): (member: MemberView) => boolean {
   const digits = name.replace(/^ed25519:/, '')
-  return ({ id }) => digits.length >= leastDigits && id.startsWith(`ed25519:${digits}`)
+  return ({ id }) => digits.length >= minDigits && id.startsWith(`ed25519:${digits}`)
 }
 
 function memberRows(members: readonly MemberView[]): string[][] {

@@ -25,10 +25,10 @@ export async function statementCommand(
     })
   }
   // All are read before the agent has one of them.
-  const papers = files.map((file) => ({ file, bytes: readFile(file) }))
+  const encoded = files.map((file) => ({ file, bytes: readFile(file) }))
   let isGood = true
-  for (let at = 0; at < papers.length; at += AT_ONCE) {
-    const some = papers.slice(at, at + AT_ONCE)
+  for (let at = 0; at < encoded.length; at += AT_ONCE) {
+    const some = encoded.slice(at, at + AT_ONCE)
     const words = await addAll(
       some.map(({ bytes }) => bytes),
       flags,
@@ -45,18 +45,18 @@ export async function statementCommand(
 
 /** Of each what became of it; what is too long for a statement is not handed over at all. */
 async function addAll(
-  papers: readonly Buffer[],
+  encoded: readonly Buffer[],
   flags: AskFlags,
   context: CommandContext,
 ): Promise<string[]> {
-  const short = papers.filter(isShort)
+  const short = encoded.filter(isShort)
   const statements = short.map((bytes) => bytes.toString('base64'))
   const { taken } =
     short.length === 0
       ? { taken: [] }
       : await askOnce<{ taken: readonly string[] }>({ ask: 'add', statements }, flags, context)
   const words = taken.values()
-  return papers.map((bytes) => {
+  return encoded.map((bytes) => {
     if (isShort(bytes)) return words.next().value ?? 'the agent gave no answer for it'
     return `refused: not a statement: it is longer than ${STATEMENT_MAX_BYTES} bytes`
   })

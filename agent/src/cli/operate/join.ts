@@ -4,7 +4,7 @@ import type { Status } from '../../cluster/agent/control/server.ts'
 import { withContact } from '../../cluster/client/contact.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { OperatorFolder } from '../../cluster/identity/files/operator-store.ts'
-import { HINTS_MOST } from '../../cluster/identity/files/seed-file.ts'
+import { MAX_HINTS } from '../../cluster/identity/files/seed-file.ts'
 import { isPresent, isUpgrading, type MemberView } from '../../cluster/node/member-view.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -82,14 +82,14 @@ function isFit(machine: Machine, keys: OperatorFolder, context: CommandContext):
   const isRevoked = keys
     .revocations()
     .some(({ body: { target } }) => target.kind === 'node' && nodeIdOf(target.key) === node)
-  const anew = 'to join it as a new node, first run there: apt purge cluster-os'
+  const rejoinSteps = 'to join it as a new node, first run there: apt purge cluster-os'
   const refusals: [boolean, string][] = [
     [architecture === undefined, 'it is not a Debian or Ubuntu machine with systemd'],
     [!/^(?:amd64|arm64)$/.test(architecture ?? ''), `there is no package for ${architecture}`],
-    [isRevoked, `it was removed from this cluster; ${anew}`],
+    [isRevoked, `it was removed from this cluster; ${rejoinSteps}`],
     [
       !isNew(machine) && cluster !== nodeIdOf(keys.cluster().clusterId),
-      `it is a member of another cluster; ${anew}`,
+      `it is a member of another cluster; ${rejoinSteps}`,
     ],
   ]
   const [, refusal] = refusals.find(([applies]) => applies) ?? []
@@ -148,15 +148,20 @@ async function writeSeed(
     ...known.filter(isPresent).map((member) => hostOf(member.addresses[0] ?? '')),
     ...machines.map(({ system }) => system['address'] ?? ''),
   ]
-  const hint = [...new Set(addresses)].filter((each) => /^[\d.]+$/.test(each)).slice(0, HINTS_MOST)
+  const hint = [...new Set(addresses)].filter((each) => /^[\d.]+$/.test(each)).slice(0, MAX_HINTS)
   // A lone first member is accepted by the second, so its seed must still be valid then.
   const wantedS = known.length === 0 ? 365 * DAY_S : DAY_S
   const leftS = keys.cluster().operator.body.notAfter - nowS() - 60
   const { force: _, ...own } = flags
-  const wishes = { out, hint, mostJoins: String(machines.filter(isNew).length) }
+  const seedFlags = { out, hint, mostJoins: String(machines.filter(isNew).length) }
   const expires = `${Math.max(Math.min(wantedS, leftS), 60)}s`
   const name = `join-${systemClock.wall().toFixed(0)}`
-  await seedCommand('create', name, { ...own, ...wishes, expires }, { ...context, write: () => 0 })
+  await seedCommand(
+    'create',
+    name,
+    { ...own, ...seedFlags, expires },
+    { ...context, write: () => 0 },
+  )
 }
 
 async function awaitJoined(joined: readonly Machine[], joining: Joining): Promise<number> {

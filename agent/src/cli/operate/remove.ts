@@ -11,7 +11,7 @@ import { type OperatingFlags, operatorFolder, operatorHand } from '../common/ope
 import { memberName } from '../node/health.ts'
 import { askMembers, memberNamed } from '../node/members.ts'
 import { awaitConverged } from '../node/services.ts'
-import { DIGITS_LEAST, revokeNode } from '../operator/revoke.ts'
+import { MIN_DIGITS, revokeNode } from '../operator/revoke.ts'
 import { explainRevocation } from '../operator/revoke-explain.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 
@@ -37,7 +37,7 @@ export async function removeCommand(
   if (word === undefined) {
     throw new ClusterError('USAGE', 'remove needs a node', { hint: 'list them: cluster-os nodes' })
   }
-  const member = await memberNamed(word, flags, context, DIGITS_LEAST)
+  const member = await memberNamed(word, flags, context, MIN_DIGITS)
   const name = escapeLine(memberName(member))
   await askAnother(member, flags, context)
   const steps = isPresent(member)

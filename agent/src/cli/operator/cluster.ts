@@ -82,7 +82,7 @@ export async function clusterCommand(
   return 0
 }
 
-interface Wishes {
+interface ClusterRequest {
   readonly name: string
   readonly folder: OperatorFolder
   readonly rootFile: string
@@ -93,7 +93,7 @@ interface Wishes {
 }
 
 /** All that can be wrong is found here, before anything is asked or made. */
-function wishesOf(flags: ClusterFlags, context: CommandContext): Wishes {
+function requestOf(flags: ClusterFlags, context: CommandContext): ClusterRequest {
   const name = flags.name ?? 'cluster'
   if (!isName(name)) {
     throw new ClusterError('USAGE', `${name} is not a valid cluster name`, {
@@ -153,7 +153,7 @@ function freshStore(folder: string): Store {
 }
 
 async function init(flags: ClusterFlags, context: CommandContext): Promise<void> {
-  const { name, folder, rootFile, ipv4, lastsS, store } = wishesOf(flags, context)
+  const { name, folder, rootFile, ipv4, lastsS, store } = requestOf(flags, context)
   const services = [...servicesOf(flags), ...distributionOf(flags)]
   // Without services, seeds keep the form that the first release reads.
   if (services.length > 0) services.push(RELEASED.newDefaults.marker)

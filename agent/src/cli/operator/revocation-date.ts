@@ -8,7 +8,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { CLOCK_SLACK_S, nowS, type OperatingFlags } from '../common/operator-keys.ts'
 
 /** The root is used some times a year; beyond this a person compares the date with a calendar. */
-const ROOT_MOST_S = 30 * 86_400
+const MAX_ROOT_S = 30 * 86_400
 
 /** The current time. Throws ADMISSION if the folder's statements show that the clock is wrong. */
 export function revocationDate(
@@ -25,7 +25,7 @@ export function revocationDate(
   if (by === 'operator' && now > notAfter) {
     throw wrong(now, `the operator key expires on ${utcText(notAfter)}`)
   }
-  if (by === 'root' && now > newest + ROOT_MOST_S) {
+  if (by === 'root' && now > newest + MAX_ROOT_S) {
     throw wrong(now, `the newest statement in this folder is dated ${utcText(newest)}`)
   }
   return now
@@ -33,8 +33,8 @@ export function revocationDate(
 
 /** When the newest statement in the folder was signed. */
 function newestOf(folder: OperatorFolder, { operator }: Cluster): number {
-  const papers = [operator, ...folder.operators(), ...folder.seeds()]
-  const made = papers.map(({ body }) => body.notBefore + CLOCK_SLACK_S)
+  const statements = [operator, ...folder.operators(), ...folder.seeds()]
+  const made = statements.map(({ body }) => body.notBefore + CLOCK_SLACK_S)
   return Math.max(...made, ...folder.revocations().map(({ body }) => body.date))
 }
 

@@ -83,7 +83,7 @@ export async function revokeNode(
 }
 
 /** What is signed is for good: a mistyped name, or that of a node that is gone, begins no id. */
-export const DIGITS_LEAST = 8
+export const MIN_DIGITS = 8
 
 /** A name, or the beginning of an id, is one that the agent of this machine knows. */
 async function nodeOf(
@@ -109,7 +109,7 @@ async function memberOf(
   context: CommandContext,
 ): Promise<MemberView> {
   try {
-    return await memberNamed(text, flags, context, DIGITS_LEAST)
+    return await memberNamed(text, flags, context, MIN_DIGITS)
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== 'AGENT') throw error
     throw new ClusterError(

@@ -8,12 +8,12 @@ import {
   refuseOverwrite,
 } from '../../cluster/identity/files/operator-store.ts'
 import {
-  EXPECT_MOST,
-  HINTS_MOST,
   isPassphrase,
   isSshKey,
   isSsid,
-  SSH_KEYS_MOST,
+  MAX_EXPECT,
+  MAX_HINTS,
+  MAX_SSH_KEYS,
   seedText,
   type Wifi,
 } from '../../cluster/identity/files/seed-file.ts'
@@ -22,7 +22,7 @@ import { publicKeyOf } from '../../cluster/identity/keys.ts'
 import { PORT } from '../../cluster/node/settings.ts'
 import type { DelegationBody } from '../../cluster/protocol/admission.ts'
 import { type Address, makeAddress, parseAddress } from '../../cluster/protocol/encoding/address.ts'
-import { ROLES_MOST } from '../../cluster/protocol/encoding/codec.ts'
+import { MAX_ROLES } from '../../cluster/protocol/encoding/codec.ts'
 import { isRole } from '../../cluster/protocol/encoding/text.ts'
 import type { DelegationStatement } from '../../cluster/protocol/statement.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -64,9 +64,9 @@ export interface SeedFlags extends OperatingFlags {
 }
 
 /** A seed that was copied admits no more than a lab without anybody having thought of it. */
-const MOST_JOINS = '256'
+const MAX_JOINS = '256'
 /** With their lengths they fit into a delegation beside all else that it says. */
-const ROLES_MOST_CHARACTERS = 400
+const MAX_ROLES_CHARACTERS = 400
 
 /** Answers the exit code. */
 export async function seedCommand(
@@ -187,7 +187,7 @@ function boundsOf(flags: SeedFlags, { operator }: Cluster): Bounds {
     notBefore: now - CLOCK_SLACK_S,
     notAfter,
     mayCoordinate: flags.coordinate !== false,
-    mostJoins: numberOf('--most-joins', flags.mostJoins ?? MOST_JOINS),
+    mostJoins: numberOf('--most-joins', flags.mostJoins ?? MAX_JOINS),
     mostCoordinators: numberOf('--most-coordinators', flags.mostCoordinators ?? '0'),
     expectedMembers: numberOf('--expect', flags.expect ?? '0'),
     roles: rolesOf(flags.roles),
@@ -196,9 +196,9 @@ function boundsOf(flags: SeedFlags, { operator }: Cluster): Bounds {
 
 function numberOf(flag: string, text: string): number {
   const number = /^(?:0|[1-9][0-9]{0,5})$/.test(text) ? Number(text) : Number.NaN
-  if (number <= EXPECT_MOST) return number
+  if (number <= MAX_EXPECT) return number
   throw new ClusterError('USAGE', `${flag} ${text} is not a valid number of machines`, {
-    hint: `from 1 to ${EXPECT_MOST}; 0 for no limit`,
+    hint: `from 1 to ${MAX_EXPECT}; 0 for no limit`,
   })
 }
 
@@ -206,18 +206,18 @@ function rolesOf(text: string | undefined): string[] {
   if (text === undefined) return []
   const roles = [...new Set(text.split(','))].toSorted()
   const bad = roles.find((role) => !isRole(role))
-  const isShort = roles.length <= ROLES_MOST && roles.join('').length <= ROLES_MOST_CHARACTERS
+  const isShort = roles.length <= MAX_ROLES && roles.join('').length <= MAX_ROLES_CHARACTERS
   if (bad === undefined && isShort) return roles
   throw new ClusterError('USAGE', `--roles ${text} is not a valid list of roles`, {
     hint:
-      `at most ${ROLES_MOST} names of lowercase letters, digits and dashes, with ` +
-      `${ROLES_MOST_CHARACTERS} characters together: a,b`,
+      `at most ${MAX_ROLES} names of lowercase letters, digits and dashes, with ` +
+      `${MAX_ROLES_CHARACTERS} characters together: a,b`,
   })
 }
 
 function hintsOf({ hint = [] }: SeedFlags): Address[] {
-  if (hint.length > HINTS_MOST) {
-    throw new ClusterError('USAGE', `there are more than ${HINTS_MOST} hints`, {
+  if (hint.length > MAX_HINTS) {
+    throw new ClusterError('USAGE', `there are more than ${MAX_HINTS} hints`, {
       hint: 'name a few members that are always on',
     })
   }
@@ -233,8 +233,8 @@ function hintsOf({ hint = [] }: SeedFlags): Address[] {
 function sshKeysOf({ sshKey: file }: SeedFlags): string[] {
   if (file === undefined) return []
   const keys = keysIn(file)
-  if (keys.length > 0 && keys.length <= SSH_KEYS_MOST && keys.every(isSshKey)) return keys
-  throw new ClusterError('USAGE', `${file} does not hold 1 to ${SSH_KEYS_MOST} public SSH keys`, {
+  if (keys.length > 0 && keys.length <= MAX_SSH_KEYS && keys.every(isSshKey)) return keys
+  throw new ClusterError('USAGE', `${file} does not hold 1 to ${MAX_SSH_KEYS} public SSH keys`, {
     hint: 'one key a line, as in id_ed25519.pub',
   })
 }

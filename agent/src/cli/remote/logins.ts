@@ -31,7 +31,7 @@ const LOGIN = z.object({
 export type Login = Readonly<z.infer<typeof LOGIN>>
 
 /** More would only lengthen the wait for a cluster that is off. */
-const LEARNT_MOST = 16
+const MAX_LEARNT = 16
 
 /** `[USER@]HOST[:PORT]`; an IPv6 address with a port goes in brackets. */
 export function parseLogin(word: string, options?: string): Login {
@@ -119,7 +119,7 @@ export function nextLogins(
       const address = addresses.map(hostOf).find((host) => !/^fe[89ab].:/.test(host))
       return address === undefined ? [] : [{ ...first, id, host: name ?? hostname, address }]
     })
-  return [...logins, ...learnt.slice(0, LEARNT_MOST)]
+  return [...logins, ...learnt.slice(0, MAX_LEARNT)]
 }
 
 export const hostOf = (address: string): string => address.replaceAll(/^\[|\]?:\d+$/g, '')
@@ -130,10 +130,10 @@ export const hostOf = (address: string): string => address.replaceAll(/^\[|\]?:\
  */
 export function sshOptionsOf(login: Login, password?: string): SshOptions {
   const { host, address, options: given, ...rest } = login
-  const wishes = { ...rest, arguments: given, password }
-  const byName = resolveSshOptions(host, wishes)
+  const request = { ...rest, arguments: given, password }
+  const byName = resolveSshOptions(host, request)
   if (address === undefined || byName.address !== host) return byName
-  if (keysOf(byName).length === 0) return resolveSshOptions(host, { ...wishes, address })
+  if (keysOf(byName).length === 0) return resolveSshOptions(host, { ...request, address })
   return { ...byName, address, hostKeyAlias: byName.hostKeyAlias ?? keyName(byName) }
 }
 

@@ -49,7 +49,7 @@ interface Link {
 
 /** A machine that is off answers nothing, so the next is tried beside it after this. */
 const HEAD_START_MS = 3000
-const EVENT_MOST_BYTES = 1024 * 1024
+const MAX_EVENT_BYTES = 1024 * 1024
 /** These are about the member itself: another must not get them. */
 const OF_ONE_MEMBER: readonly string[] = ['leave', 'reload', 'move']
 
@@ -84,7 +84,7 @@ export class SshContact implements Contact {
     const { input, output } = await (await this.shell()).connect(this.#options.socket)
     this.#context.signal.addEventListener('abort', () => output.end(), { once: true })
     output.write(`${line}\n`)
-    yield* linesOf(input, EVENT_MOST_BYTES)
+    yield* linesOf(input, MAX_EVENT_BYTES)
   }
 
   async gate(): Promise<GateMachine> {

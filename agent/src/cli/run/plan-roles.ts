@@ -6,7 +6,7 @@ import { peersHere } from '../../cluster/client/gate-client.ts'
 import type { Peers } from '../../cluster/gate/client.ts'
 import { GateRefusal } from '../../cluster/gate/stream.ts'
 import type { RoleView } from '../../cluster/node/role-view.ts'
-import { LINE_MOST } from '../../cluster/reconciler/coordinator/request-apply.ts'
+import { MAX_LINE } from '../../cluster/reconciler/coordinator/request-apply.ts'
 import { readLine } from '../../cluster/reconciler/reports/parse.ts'
 import type { ReportEvent } from '../../cluster/reconciler/reports/round-report.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -73,7 +73,7 @@ async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promis
       // Leave the stream open: the dry run stops when its caller disconnects.
       const { lane } = await peers.ask(coordinator.id, { kind: 'plan', role })
       let isWhole = false
-      for await (const text of linesOf(lane, LINE_MOST)) {
+      for await (const text of linesOf(lane, MAX_LINE)) {
         const line = readLine(text)
         if (line?.kind === 'event') {
           const { atMs: _, kind: __, host, ...event } = line

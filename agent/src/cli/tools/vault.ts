@@ -100,13 +100,13 @@ export async function vaultCommand(
   if (flags.output !== undefined && files.length > 1) {
     throw new ClusterError('USAGE', '--output takes one file', { hint: 'name one file at a time' })
   }
-  const wishes = { ids: flags.vaultId ?? [], files: flags.vaultPasswordFile ?? [] }
-  const isGiven = wishes.ids.length + wishes.files.length > 0
+  const sources = { ids: flags.vaultId ?? [], files: flags.vaultPasswordFile ?? [] }
+  const isGiven = sources.ids.length + sources.files.length > 0
   const isAsked = flags.askVaultPass === true || !isGiven
   const isNew = ['create', 'encrypt', 'encrypt-string'].includes(name)
   const ask = isNew ? twice(context.askSecret) : context.askSecret
   // Not registered for redaction: `view` and `decrypt` must show the plaintext.
-  const keyring = new Keyring(await readPasswords({ ...wishes, isAsked }, ask))
+  const keyring = new Keyring(await readPasswords({ ...sources, isAsked }, ask))
   await ACTIONS[name](
     files.map((path) => resolve(path)),
     { flags, context, keyring },

@@ -3,7 +3,7 @@ import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { type Desired, parseDesired, withServices } from '../../cluster/config/document.ts'
 import { withEntries, withoutKey, withValue } from '../../cluster/config/edit.ts'
 import { isDay, type User } from '../../cluster/config/users.ts'
-import { DOCUMENT_MOST_BYTES } from '../../cluster/protocol/config.ts'
+import { MAX_DOCUMENT_BYTES } from '../../cluster/protocol/config.ts'
 import { RELEASED } from '../../cluster/services/released.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import type { ConfigFlags } from '../config/config-apply.ts'
@@ -82,10 +82,10 @@ export function withUsers(view: ConfigView, entries: readonly Entry[]): string {
   const text = withRole(view)
   const lines = new Map(entries.map((entry) => [entry.name, lineOf(entry)]))
   const changed = withEntries(text, 'users', lines)
-  if (Buffer.byteLength(changed) > DOCUMENT_MOST_BYTES) {
+  if (Buffer.byteLength(changed) > MAX_DOCUMENT_BYTES) {
     throw new ClusterError(
       'DESIRED',
-      `the configuration would be over ${DOCUMENT_MOST_BYTES / 1024} KiB`,
+      `the configuration would be over ${MAX_DOCUMENT_BYTES / 1024} KiB`,
       {
         hint: 'it holds about 1,300 invited users; remove those of past terms: cluster-os user remove NAME..., then user purge',
       },

@@ -60,7 +60,7 @@ const VITALS_EVERY_LOOKS = 5
 const CONVERGED_MS = 2000
 /** Time to send the leave announcement before the process exits. */
 const GOODBYE_MS = 300
-const LISTENERS_MOST = 256
+const MAX_LISTENERS = 256
 
 /** Runs until the signal aborts or the node leaves the cluster. */
 export async function runAgent(port: AgentPort): Promise<'stopped' | 'left'> {
@@ -144,7 +144,7 @@ class Agent implements ControlPort {
       clock: this.#clock,
       settings,
       network: this.#network,
-      papers: made.papers,
+      blobSource: made.blobSource,
       desired: this.#desired,
       gate: this.#gate,
       elections: () => this.#elections,
@@ -210,10 +210,10 @@ class Agent implements ControlPort {
         this.#links.lookIfDue()
       },
       keepBoot: (boot) => this.#store.keepBoot(boot),
-      keep: (papers) => {
+      keep: (statements) => {
         this.#memory.changed()
         this.#gate.membersChanged()
-        this.#reconciling.papersChanged(papers)
+        this.#reconciling.trustStoreChanged(statements)
       },
       event: (event) => this.#event(event),
       elections: (input) => this.#elections?.input(input),
@@ -310,7 +310,7 @@ class Agent implements ControlPort {
   }
 
   onEvent(listener: (event: TimedEvent) => void): (() => void) | undefined {
-    if (this.#listeners.size >= LISTENERS_MOST) return undefined
+    if (this.#listeners.size >= MAX_LISTENERS) return undefined
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }

@@ -24,7 +24,7 @@ export interface BlobSource {
   /** Reads a local blob; undefined if it is missing. */
   readonly read: (digest: string) => Promise<Uint8Array | undefined>
   /** Copies a member's blob into the local store; rejects if the member lacks it. */
-  readonly fetchFrom: (from: NodeId, digest: string, mostBytes: number) => Promise<void>
+  readonly fetchFrom: (from: NodeId, digest: string, maxBytes: number) => Promise<void>
   readonly keep: (digest: string, bytes: Uint8Array) => Promise<void>
 }
 
@@ -38,7 +38,7 @@ export function blobSourceOf(gossip: Gossip, peers: Peers, blobs: Blobs): BlobSo
       return [...ids.slice(first), ...ids.slice(0, first)]
     },
     read: (digest) => readBlob(blobs, digest),
-    fetchFrom: (from, digest, mostBytes) => fetchBlob(ours, from, digest, mostBytes),
+    fetchFrom: (from, digest, maxBytes) => fetchBlob(ours, from, digest, maxBytes),
     keep: (digest, bytes) => keepBlob(blobs, self, digest, Buffer.from(bytes)),
   }
 }
@@ -46,11 +46,11 @@ export function blobSourceOf(gossip: Gossip, peers: Peers, blobs: Blobs): BlobSo
 export function makeDesired(
   settings: Pick<AgentSettings, 'state' | 'gate'>,
   { gossip, book, network }: Network,
-  papers: BlobSource,
+  blobSource: BlobSource,
   log: (line: string) => void,
 ): DesiredState {
   return new DesiredState({
-    ...papers,
+    ...blobSource,
     clock: systemClock,
     folder: settings.state,
     gate: { self: gossip.record.body.nodeId, folder: settings.gate },
@@ -66,24 +66,24 @@ export function makeDesired(
 export function makeRoleBundles(
   settings: Pick<AgentSettings, 'state'>,
   { book, network }: Network,
-  papers: BlobSource,
+  blobSource: BlobSource,
   desired: DesiredState,
   port: Pick<RoleBundlesPort, 'log' | 'onReady'>,
 ): RoleBundles {
   return new RoleBundles({
-    ...papers,
+    ...blobSource,
     ...port,
     clock: systemClock,
     folder: join(settings.state, 'roles'),
     desired: () => desired.effective.desired,
     isSigned: (bundle) =>
       isSignedFor(bundle, network.clusterId, (key, dateS) => isOperator(key, book, dateS)),
-    fetchFrom: (from, digest) => papers.fetchFrom(from, digest, BUNDLE_MOST_BYTES),
+    fetchFrom: (from, digest) => blobSource.fetchFrom(from, digest, MAX_BUNDLE_BYTES),
   })
 }
 
 /** Size limit of a packed bundle; it matches the limit for building one. */
-const BUNDLE_MOST_BYTES = 64 * 2 ** 20
+const MAX_BUNDLE_BYTES = 64 * 2 ** 20
 
 function operatorName(book: TrustStore, key: Uint8Array): string {
   for (const { kind, body } of book.statements()) {

@@ -72,7 +72,7 @@ export function makeGate(
   { gossip, book, network }: Network,
   log: (line: string) => void,
   elections: () => Elections | undefined,
-): { readonly gate: Gate; readonly papers: BlobSource; readonly desired: DesiredState } {
+): { readonly gate: Gate; readonly blobSource: BlobSource; readonly desired: DesiredState } {
   const clock = systemClock
   const id = gossip.record.body.nodeId
   const isOperator = (call: Call): boolean =>
@@ -95,20 +95,20 @@ export function makeGate(
   })
   const command = sshdFor(settings.gate)
   answerLogins(gate.calls, { clock, log, command, isByOperator: isOperator })
-  const mostBytes = settings.blobsMib * 2 ** 20
+  const maxBytes = settings.blobsMib * 2 ** 20
   const blobs = new Blobs({
     folder: settings.blobs,
     clock,
-    mostBytes,
-    mostBytesEach: mostBytes / MEMBERS_SHARE,
+    maxBytes,
+    maxBytesEach: maxBytes / MEMBERS_SHARE,
     isNeeded: (digest) => desired.isNeeded(digest),
   })
   answerBlobs(gate.calls, blobs, clock)
   const files = new ReportFiles(join(settings.state, 'reports'), clock)
   answerReports(gate.calls, { files, clock })
-  const papers = blobSourceOf(gossip, gate.peers, blobs)
-  const desired = makeDesired(settings, { gossip, book, network }, papers, log)
-  return { gate, papers, desired }
+  const blobSource = blobSourceOf(gossip, gate.peers, blobs)
+  const desired = makeDesired(settings, { gossip, book, network }, blobSource, log)
+  return { gate, blobSource, desired }
 }
 
 /** This node's mesh addresses; empty until the mesh is up. */

@@ -3,9 +3,9 @@
 // replies, and are soon evicted.
 
 /** Limit on unauthenticated sources. They are needed briefly: a beacon is answered within 60 ms. */
-export const HEARD_MOST = 256
+export const MAX_UNVERIFIED = 256
 /** Limit on authenticated sources. Those that no member uses are evicted first. */
-export const PROVEN_MOST = 1024
+export const MAX_VERIFIED = 1024
 
 export class Scopes {
   readonly #isInUse: (host: string) => boolean
@@ -26,18 +26,18 @@ export class Scopes {
 
   heard(host: string, scope: string): void {
     putLast(this.#heard, host, scope)
-    if (this.#heard.size > HEARD_MOST) dropFirst(this.#heard)
+    if (this.#heard.size > MAX_UNVERIFIED) dropFirst(this.#heard)
   }
 
   /** Records that a member's authenticated datagram came from this address and interface. */
   prove(host: string, scope: string): void {
     this.#heard.delete(host)
     putLast(this.#proven, host, scope)
-    if (this.#proven.size <= PROVEN_MOST) return
+    if (this.#proven.size <= MAX_VERIFIED) return
     for (const other of this.#proven.keys()) {
       if (!this.#isInUse(other)) this.#proven.delete(other)
     }
-    if (this.#proven.size > PROVEN_MOST) dropFirst(this.#proven)
+    if (this.#proven.size > MAX_VERIFIED) dropFirst(this.#proven)
   }
 }
 

@@ -61,7 +61,7 @@ export interface ReconcilerPort extends Omit<RoundSchedulerPort, Own> {
   readonly clock: Clock
   readonly settings: AgentSettings
   readonly network: Network
-  readonly papers: BlobSource
+  readonly blobSource: BlobSource
   readonly desired: DesiredState
   readonly publish: (published: Published | undefined) => void
 }
@@ -81,10 +81,10 @@ export class Reconciler {
   #isClosed = false
 
   constructor(port: ReconcilerPort) {
-    const { clock, settings, network, papers, desired, log } = port
+    const { clock, settings, network, blobSource, desired, log } = port
     const { gossip, book } = network
     this.#desired = desired
-    this.bundles = makeRoleBundles(settings, network, papers, desired, {
+    this.bundles = makeRoleBundles(settings, network, blobSource, desired, {
       log,
       onReady: () => this.#rolesChanged(),
     })
@@ -207,7 +207,7 @@ export class Reconciler {
       this.bundles.look()
       this.#mesh.look()
     })
-    this.papersChanged()
+    this.trustStoreChanged()
     this.bundles.look()
   }
 
@@ -215,8 +215,8 @@ export class Reconciler {
    * Call when the trust store changes: a new configuration, a revocation, or an admission date,
    * which decides who gets a mesh address.
    */
-  papersChanged(papers: readonly AdmissionStatement[] = []): void {
-    if (papers.some(({ kind }) => kind === 'revocation')) this.#cutOff.look()
+  trustStoreChanged(statements: readonly AdmissionStatement[] = []): void {
+    if (statements.some(({ kind }) => kind === 'revocation')) this.#cutOff.look()
     this.#desired.look()
     this.services.changed()
     this.#mesh.look()

@@ -7,11 +7,11 @@ import { GateRefusal } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { chunkMap, Download, type DownloadPort, writeAt } from './download.ts'
 import {
-  ARTIFACT_MOST_BYTES,
   ArtifactStore,
   CHUNK_BYTES,
   chunkCount,
   DiskError,
+  MAX_ARTIFACT_BYTES,
   SHA256,
   type StoreOptions,
   sizeText,
@@ -38,15 +38,15 @@ export interface Pending {
 export const briefOfArtifact = (sha256: string): string => sha256.slice(0, 16)
 
 const AGAIN_MS = 1000
-const AGAIN_MOST_MS = 30_000
+const MAX_RETRY_MS = 30_000
 const COLLECT_MS = 5 * 60_000
 const STILL_MS = 60_000
 /** Progress is gossiped, so it is reported in coarse steps. */
 const STEP_PERCENT = 10
 const PIECE_BYTES = 256 * 1024
 /** Limit on the artifacts listed in the node's details, which hold 16 KiB. */
-const LISTED_MOST = 128
-const FETCHING_LISTED_MOST = 32
+const MAX_LISTED = 128
+const MAX_FETCHING_LISTED = 32
 
 /** A background artifact above this size, such as a data set, does not hold up the others. */
 const LARGE_BYTES = 2 ** 30
@@ -107,8 +107,8 @@ export class Artifacts {
     const all = [
       ...new Set([...this.#needed.filter((each) => this.has(each)), ...this.#held.keys()]),
     ]
-    const held = all.slice(0, LISTED_MOST).toSorted().map(briefOfArtifact)
-    const fetching = this.#missing().slice(0, FETCHING_LISTED_MOST).map(briefOfArtifact)
+    const held = all.slice(0, MAX_LISTED).toSorted().map(briefOfArtifact)
+    const fetching = this.#missing().slice(0, MAX_FETCHING_LISTED).map(briefOfArtifact)
     return {
       ...(held.length === 0 ? {} : { artifacts: held }),
       ...(all.length > held.length ? { hasMoreArtifacts: true } : {}),
@@ -179,7 +179,7 @@ export class Artifacts {
     this.#isFetching = false
     if (this.#missing().length === 0) return
     this.#cancel = this.#port.clock.after(this.#delayMs, () => void this.#fetchAll())
-    this.#delayMs = Math.min(1.5 * this.#delayMs, AGAIN_MOST_MS)
+    this.#delayMs = Math.min(1.5 * this.#delayMs, MAX_RETRY_MS)
   }
 
   /** `next` starts the next download while this one goes on. */
@@ -250,8 +250,8 @@ export class Artifacts {
   async #answerAdd({ from, ask, lane }: Call): Promise<void> {
     const [sha256, bytes] = [nameIn(ask), Number(ask['bytes'])]
     if (from !== this.#port.self) throw new GateRefusal({ refused: 'rights' })
-    if (!(Number.isSafeInteger(bytes) && bytes >= 0 && bytes <= ARTIFACT_MOST_BYTES)) {
-      const message = `an artifact has at most ${sizeText(ARTIFACT_MOST_BYTES)}`
+    if (!(Number.isSafeInteger(bytes) && bytes >= 0 && bytes <= MAX_ARTIFACT_BYTES)) {
+      const message = `an artifact has at most ${sizeText(MAX_ARTIFACT_BYTES)}`
       throw new GateRefusal({ refused: 'size', message })
     }
     if (this.has(sha256)) return lane.begin({ isHere: true })

@@ -7,7 +7,6 @@ import type { Peers } from '../gate/client.ts'
 import type { Head } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import {
-  ARTIFACT_MOST_BYTES,
   type ArtifactStore,
   CHUNK_BYTES,
   chunkCount,
@@ -15,6 +14,7 @@ import {
   DIGEST_BYTES,
   DiskError,
   digestOf,
+  MAX_ARTIFACT_BYTES,
   type OpenFile,
   readChunk,
 } from './store.ts'
@@ -45,7 +45,7 @@ export interface Part {
 
 const LANES = 2
 /** Each source costs an SSH connection. */
-const SOURCES_MOST = 6
+const MAX_SOURCES = 6
 /** Timeout for one answer: enough for a chunk at about 0.5 Mbit/s. */
 const ANSWER_MS = 60_000
 const MAP_MS = 5000
@@ -106,7 +106,7 @@ export class Download {
       all
         .filter((each) => each.isWhole === isWhole)
         .toSorted((a, b) => rank(a) - rank(b))
-        .slice(0, SOURCES_MOST / 2)
+        .slice(0, MAX_SOURCES / 2)
     return [...some(true), ...some(false)]
   }
 
@@ -119,7 +119,7 @@ export class Download {
   async #describe(): Promise<Part> {
     for (let [source] = this.#sources(); source !== undefined; [source] = this.#sources()) {
       try {
-        const room = Buffer.allocUnsafe(chunkCount(ARTIFACT_MOST_BYTES) * DIGEST_BYTES)
+        const room = Buffer.allocUnsafe(chunkCount(MAX_ARTIFACT_BYTES) * DIGEST_BYTES)
         const { head, body } = await this.#ask(source, { kind: 'artifact-list' }, room)
         const bytes = Number(head['bytes'])
         const isSize = Number.isSafeInteger(bytes) && bytes >= 0

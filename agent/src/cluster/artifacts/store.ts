@@ -9,7 +9,7 @@ import * as files from '../../shared/sys/large-files.ts'
 export const SHA256 = /^[0-9a-f]{64}$/
 export const CHUNK_BYTES = 4 * 2 ** 20
 /** Its chunk map must fit into the head of an answer. */
-export const ARTIFACT_MOST_BYTES = 128 * 2 ** 30
+export const MAX_ARTIFACT_BYTES = 128 * 2 ** 30
 export const DIGEST_BYTES = 32
 /** Left free for the agent's state and the journal. */
 const RESERVE_BYTES = 256 * 2 ** 20

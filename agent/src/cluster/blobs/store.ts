@@ -22,8 +22,8 @@ export interface BlobsOptions {
   readonly folder: string
   readonly clock: Clock
   /** The total quota, and the quota for each member. */
-  readonly mostBytes: number
-  readonly mostBytesEach: number
+  readonly maxBytes: number
+  readonly maxBytesEach: number
   /** Whether the blob is in use, and so must not be evicted. */
   readonly isNeeded: (digest: string) => boolean
 }
@@ -55,7 +55,7 @@ type FileHandle = Awaited<ReturnType<typeof openToRead>>
 const PART = '.part'
 const DIGEST = /^[0-9a-f]{64}$/
 /** Disk space left free for the rest of the machine. */
-const FREE_LEAST_BYTES = 256 * 1024 * 1024
+const MIN_FREE_BYTES = 256 * 1024 * 1024
 const PIECE_BYTES = 256 * 1024
 
 /** Validates the digest in a request. It becomes a file name, so only hex digits are allowed. */
@@ -194,13 +194,13 @@ export class Blobs {
 
   /** Evicts the owner's blobs to meet its quota, then anyone's to meet the total quota. */
   #makeRoom(owner: string, bytes: number): void {
-    const { mostBytes, mostBytesEach, folder } = this.#options
+    const { maxBytes, maxBytesEach, folder } = this.#options
     const isOwn = (held: Held): boolean => held.owner === owner
     const fits =
-      this.#shrink(isOwn, this.#sum(isOwn) + bytes - mostBytesEach) &&
-      this.#shrink(isAny, this.#sum(isAny) + bytes - mostBytes)
+      this.#shrink(isOwn, this.#sum(isOwn) + bytes - maxBytesEach) &&
+      this.#shrink(isAny, this.#sum(isAny) + bytes - maxBytes)
     if (!fits) throw new GateRefusal({ refused: 'quota', message: 'there is no room for it' })
-    if (!this.#shrink(isAny, bytes + FREE_LEAST_BYTES - freeBytes(folder))) {
+    if (!this.#shrink(isAny, bytes + MIN_FREE_BYTES - freeBytes(folder))) {
       throw new GateRefusal({ refused: 'full', message: 'the disk is full' })
     }
   }

@@ -43,7 +43,7 @@ export async function fetchBlob(
   { peers, blobs, clock, self }: Ours,
   id: NodeId,
   digest: string,
-  mostBytes = Number.POSITIVE_INFINITY,
+  maxBytes = Number.POSITIVE_INFINITY,
 ): Promise<void> {
   if (blobs.has(digest)) return
   const from = blobs.begun(self, digest)
@@ -51,7 +51,7 @@ export async function fetchBlob(
   lane.end()
   try {
     const bytes = sizeIn(head['bytes'])
-    if (bytes > mostBytes) throw new GateRefusal({ refused: 'size', message: 'it is too long' })
+    if (bytes > maxBytes) throw new GateRefusal({ refused: 'size', message: 'it is too long' })
     const draft = await blobs.draft(self, digest, bytes)
     if (draft.from === from) return await receive(lane, draft, clock)
     await draft.leave()

@@ -6,11 +6,11 @@ import { ClusterError } from '../../shared/errors.ts'
 import type { TreeFile } from '../../shared/sys/directory-tree.ts'
 
 /** A role has a few dozen text files. Large files belong in a separate blob or a package. */
-const FILES_MOST = 4096
-const UNPACKED_MOST_BYTES = 64 * 1024 * 1024
-const PATH_MOST = 200
+const MAX_FILES = 4096
+const MAX_UNPACKED_BYTES = 64 * 1024 * 1024
+const MAX_PATH = 200
 /** Each file's entry has at most its path and 24 characters more. */
-const INDEX_MOST_BYTES = FILES_MOST * (PATH_MOST + 24)
+const MAX_INDEX_BYTES = MAX_FILES * (MAX_PATH + 24)
 
 /** Only characters that are safe in a shell or a template; no component is `.` or `..`. */
 const PATH = /^(?!\.{1,2}(?:\/|$))[\w.@+-]+(?:\/(?!\.{1,2}(?:\/|$))[\w.@+-]+)*$/
@@ -32,7 +32,7 @@ export function packFiles(files: readonly TreeFile[]): Buffer {
 /** Throws BUNDLE for any input that packFiles could not have produced. */
 export function unpackFiles(packed: Uint8Array): TreeFile[] {
   const all = inflated(packed)
-  const end = all.subarray(0, INDEX_MOST_BYTES).indexOf(10)
+  const end = all.subarray(0, MAX_INDEX_BYTES).indexOf(10)
   const index = entriesOf(all.toString('utf8', 0, Math.max(end, 0)))
   checkPaths(index.map(([path]) => path))
   let at = end + 1
@@ -48,7 +48,7 @@ export function unpackFiles(packed: Uint8Array): TreeFile[] {
 function inflated(packed: Uint8Array): Buffer {
   try {
     // Stops at the limit, instead of first inflating everything into memory.
-    return gunzipSync(packed, { maxOutputLength: UNPACKED_MOST_BYTES + INDEX_MOST_BYTES })
+    return gunzipSync(packed, { maxOutputLength: MAX_UNPACKED_BYTES + MAX_INDEX_BYTES })
   } catch (cause) {
     if ((cause as { code?: string }).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge()
     throw broken('it cannot be unpacked', cause)
@@ -90,24 +90,24 @@ function checkPaths(paths: readonly string[]): void {
 }
 
 export function isPath(path: string): boolean {
-  return path.length <= PATH_MOST && PATH.test(path)
+  return path.length <= MAX_PATH && PATH.test(path)
 }
 
 /** Throws if a bundle has too many files or bytes. */
 export function checkBounds(files: number, bytes: number): void {
-  if (files > FILES_MOST || bytes > UNPACKED_MOST_BYTES) throw tooLarge()
+  if (files > MAX_FILES || bytes > MAX_UNPACKED_BYTES) throw tooLarge()
 }
 
 function tooLarge(): ClusterError {
-  const mib = UNPACKED_MOST_BYTES / 2 ** 20
-  return new ClusterError('BUNDLE', `a bundle has at most ${FILES_MOST} files and ${mib} MiB`, {
+  const mib = MAX_UNPACKED_BYTES / 2 ** 20
+  return new ClusterError('BUNDLE', `a bundle has at most ${MAX_FILES} files and ${mib} MiB`, {
     hint: 'let the role download large files: get_url with a checksum, or a package',
   })
 }
 
 function badPath(path: string): ClusterError {
   return new ClusterError('BUNDLE', `a bundle cannot have a file ${JSON.stringify(path)}`, {
-    hint: `names have letters, digits and . _ @ + -, paths at most ${PATH_MOST} characters`,
+    hint: `names have letters, digits and . _ @ + -, paths at most ${MAX_PATH} characters`,
   })
 }
 

@@ -25,13 +25,13 @@ export interface BundleSignature {
 }
 
 /** The longest valid header has about 450 bytes. */
-export const HEADER_MOST_BYTES = 1024
+export const MAX_HEADER_BYTES = 1024
 /** Domain separation: nothing else that an operator signs has this prefix. */
 const DOMAIN = 'cluster-os/1 bundle\0'
 
 /** Returns the header and the offset of the archive. Throws BUNDLE if there is no valid header. */
 export function readHeader(bytes: Buffer): { header: Header; end: number } {
-  const end = Math.max(bytes.subarray(0, HEADER_MOST_BYTES).indexOf(10), 0)
+  const end = Math.max(bytes.subarray(0, MAX_HEADER_BYTES).indexOf(10), 0)
   return { header: headerOf(bytes.toString('utf8', 0, end)), end: end + 1 }
 }
 

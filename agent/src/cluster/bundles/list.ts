@@ -6,7 +6,7 @@ import { filesBelow, openToRead } from '../../shared/sys/large-files.ts'
 import { isOperator } from '../gate/operator-auth.ts'
 import type { Membership, Store } from '../identity/files/node-store.ts'
 import { compareVersions } from './bundle.ts'
-import { HEADER_MOST_BYTES, type Header, isHeaderSigned, readHeader } from './header.ts'
+import { type Header, isHeaderSigned, MAX_HEADER_BYTES, readHeader } from './header.ts'
 
 export interface HeldBundle {
   readonly name: string
@@ -51,7 +51,7 @@ function signerOf({ signature }: Header, store: Store): string | undefined {
 async function headerAt(path: string): Promise<Header | undefined> {
   const file = await openToRead(path)
   try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(HEADER_MOST_BYTES), { position: 0 })
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(MAX_HEADER_BYTES), { position: 0 })
     return readHeader(buffer.subarray(0, bytesRead)).header
   } catch (error) {
     if (error instanceof ClusterError) return undefined

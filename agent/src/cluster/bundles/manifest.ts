@@ -27,7 +27,7 @@ export interface RoleFile {
 
 export const ROLE_FILE = 'role.yml'
 
-const MOST_CHARACTERS = 16_384
+const MAX_CHARACTERS = 16_384
 
 const KIND: FileKind = {
   code: 'BUNDLE',
@@ -68,8 +68,8 @@ export function parseRoleFile(text: string, file: string): RoleFile {
 function documentsOf(text: string, file: string): YamlNode[] {
   const top = { file, line: 1, column: 1 }
   const { code, hint } = KIND
-  if (text.length > MOST_CHARACTERS) {
-    const message = `a role file has at most ${MOST_CHARACTERS} characters`
+  if (text.length > MAX_CHARACTERS) {
+    const message = `a role file has at most ${MAX_CHARACTERS} characters`
     throw new ClusterError(code, message, { where: top, hint })
   }
   try {

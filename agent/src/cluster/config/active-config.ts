@@ -72,7 +72,7 @@ const ASKED_AT_ONCE = 3
 const FETCH_MS = 5000
 const isSlow = (): Error => new Error('slow')
 const AGAIN_MS = 1000
-const AGAIN_MOST_MS = 30_000
+const MAX_RETRY_MS = 30_000
 
 export class DesiredState {
   readonly #port: DesiredPort
@@ -181,7 +181,7 @@ export class DesiredState {
     if (this.#isClosed || this.#sought !== signed.digest) return
     if (bytes !== undefined && this.#take(signed, bytes)) return
     this.#cancel = this.#port.clock.after(this.#againMs, () => void this.#seek(signed))
-    this.#againMs = Math.min(2 * this.#againMs, AGAIN_MOST_MS)
+    this.#againMs = Math.min(2 * this.#againMs, MAX_RETRY_MS)
   }
 
   /** Undefined if none of the members that were asked has the document. */

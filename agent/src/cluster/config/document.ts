@@ -4,8 +4,8 @@ import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
 import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
-import { DOCUMENT_MOST_BYTES } from '../protocol/config.ts'
-import { LEADER_LEASES_MOST } from '../protocol/election.ts'
+import { MAX_DOCUMENT_BYTES } from '../protocol/config.ts'
+import { MAX_LEADER_LEASES } from '../protocol/election.ts'
 import { BUILT_IN, SERVICES } from '../services/builtin-roles.ts'
 import { RELEASED } from '../services/released.ts'
 import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
@@ -49,7 +49,7 @@ export interface Desired {
 }
 
 /** One node must be able to coordinate all roles, and the voters' role needs one of its leases. */
-const ROLES_MOST = LEADER_LEASES_MOST - 1
+const MAX_ROLES = MAX_LEADER_LEASES - 1
 
 const builtIn = new Map(BUILT_IN.map(({ name }) => [name, makeRole(name, {})]))
 
@@ -64,9 +64,9 @@ export function makeRole(name: string, said: Partial<DesiredRole>): DesiredRole 
 /** Throws YAML_SYNTAX or DESIRED with the location of a mistake. */
 export function parseDesired(text: string, file: string): Desired {
   const start = { file, line: 1, column: 1 }
-  if (Buffer.byteLength(text) > DOCUMENT_MOST_BYTES) {
+  if (Buffer.byteLength(text) > MAX_DOCUMENT_BYTES) {
     const hint = 'put large data into the bundle of its role'
-    throw bad(start, `the document has more than ${DOCUMENT_MOST_BYTES / 1024} KiB`, hint)
+    throw bad(start, `the document has more than ${MAX_DOCUMENT_BYTES / 1024} KiB`, hint)
   }
   const [root, second] = parseYaml(text, file)
   if (second !== undefined) throw bad(second.at, 'the configuration must be one YAML document')
@@ -92,7 +92,7 @@ export function withServices(written: Desired, services: readonly string[]): Des
   for (const { marker, vars } of [RELEASED.distribution, RELEASED.newDefaults]) {
     if (services.includes(marker)) desired = { ...desired, vars: { ...vars, ...desired.vars } }
   }
-  const room = ROLES_MOST - [...desired.roles.values()].filter(({ isOff }) => !isOff).length
+  const room = MAX_ROLES - [...desired.roles.values()].filter(({ isOff }) => !isOff).length
   const added = services.filter((name) => SERVICES.includes(name) && !desired.roles.has(name))
   const roles = added.slice(0, room).map((name) => [name, makeRole(name, {})] as const)
   const initialRoles = services.filter((name) => SERVICES.includes(name))
@@ -107,9 +107,9 @@ function readRoles(node: YamlNode, groups: Groups): [string, DesiredRole][] {
   const said = new Map(roles.map((role) => [role.name, role]))
   let count = [...builtIn.keys()].filter((name) => !said.has(name)).length
   for (const [at, { isOff }] of roles.entries()) {
-    if (!isOff && ++count > ROLES_MOST) {
+    if (!isOff && ++count > MAX_ROLES) {
       const place = entries[at]?.key.at ?? node.at
-      throw bad(place, `at most ${ROLES_MOST} roles can be on`, 'a role may have many plays')
+      throw bad(place, `at most ${MAX_ROLES} roles can be on`, 'a role may have many plays')
     }
   }
   return [...said]

@@ -17,7 +17,7 @@ export interface Group {
 export type Groups = Readonly<Record<string, Group>>
 
 /** The choices by count are gossiped, and have to fit beside a node's other details. */
-const COUNTED_MOST = 128
+const MAX_COUNTED = 128
 const REPLACE_AFTER_MS = 600_000
 /** Groups that the live inventory makes itself. */
 const RESERVED = /^(?:all|ungrouped|gpu|this_node|localhost|default|label_.*|.*_leader)$/
@@ -36,7 +36,7 @@ const readGroup: Reader<Group> = (node, name) => {
       matching(/^[a-z][a-z0-9_]{0,62}$/, 'the name of a label'),
       matching(/^[A-Za-z0-9_.-]{1,63}$/, 'letters, digits, dots, dashes and underscores'),
     ),
-    count: between(1, COUNTED_MOST),
+    count: between(1, MAX_COUNTED),
     replace_after: readDuration,
   })
   if (Object.keys(said).length === 0) {
@@ -57,8 +57,8 @@ function readDuration(node: YamlNode, name: string): number {
 export const readGroups: Reader<Groups> = (node, name) => {
   const groups = namesOf(readName, readGroup)(node, name)
   const counted = Object.values(groups).reduce((sum, { count = 0 }) => sum + count, 0)
-  if (counted <= COUNTED_MOST) return groups
-  throw bad(node.at, `groups choose at most ${COUNTED_MOST} nodes by count`, 'use labels for more')
+  if (counted <= MAX_COUNTED) return groups
+  throw bad(node.at, `groups choose at most ${MAX_COUNTED} nodes by count`, 'use labels for more')
 }
 
 /** The name of a group that the document defines, or that every live inventory has. */

@@ -23,7 +23,7 @@ interface Written {
   readonly documents: readonly StoredDocument[]
 }
 
-const DOCUMENTS_MOST = 20
+const MAX_DOCUMENTS = 20
 
 const fileIn = (folder: string): string => join(folder, 'desired')
 
@@ -33,7 +33,7 @@ export function storeDocuments(
   cluster: string,
   documents: readonly StoredDocument[],
 ): readonly StoredDocument[] {
-  const last = documents.slice(-DOCUMENTS_MOST)
+  const last = documents.slice(-MAX_DOCUMENTS)
   const written: Written = { cluster, documents: last }
   makePrivateFolder(folder)
   writeDurable(fileIn(folder), Buffer.from(`${JSON.stringify(written)}\n`), 0o600)

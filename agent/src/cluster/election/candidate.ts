@@ -5,12 +5,12 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
 import {
   AGAIN_AFTER_MS,
-  BACK_OFF_MOST_MS,
   HOPELESS_CHECKS,
   hopelessAfterChecks,
+  MAX_BACKOFF_MS,
+  MAX_TERM_LEAP,
   ROUND_MS,
   STAND_STEP_MS,
-  TERM_LEAP_MOST,
   VACANCY_CHECK_MS,
 } from './config.ts'
 import { VOTERS } from './reconfiguration.ts'
@@ -89,7 +89,7 @@ export class Campaign {
     const voters = this.#port.electorate.current?.voters ?? []
     const told = voters.map((id) => this.#told.get(id) ?? 0).toSorted((a, b) => a - b)
     const most = Math.max(this.#known, told[Math.floor(told.length / 2)] ?? 0)
-    return Math.max(most, ...told.filter((term) => term <= most + TERM_LEAP_MOST))
+    return Math.max(most, ...told.filter((term) => term <= most + MAX_TERM_LEAP))
   }
 
   /** Called whenever roles, members or voters have changed. */
@@ -129,7 +129,7 @@ export class Campaign {
     this.#callUpon(candidates, moment.nowMs - sinceMs)
     const place = candidates.indexOf(self)
     if (place < 0 || this.#round !== undefined || agenda.has(this.#standing)) return
-    const backOffMs = Math.min(BACK_OFF_MOST_MS, STAND_STEP_MS * (2 ** this.#failures - 1))
+    const backOffMs = Math.min(MAX_BACKOFF_MS, STAND_STEP_MS * (2 ** this.#failures - 1))
     const delayMs = STAND_STEP_MS * place + dice.below(1 + backOffMs)
     agenda.set(this.#standing, moment.nowMs + delayMs, () => this.standVacant())
   }
@@ -169,7 +169,7 @@ export class Campaign {
     const { agenda, dice, moment, self } = this.#runtime
     const isEarly = afterMs < VACANCY_CHECK_MS * hopelessAfterChecks(this.#candidates().length)
     if (isEarly || this.#port.electorate.isVoter(self)) return
-    const atMs = moment.nowMs + dice.below(BACK_OFF_MOST_MS)
+    const atMs = moment.nowMs + dice.below(MAX_BACKOFF_MS)
     agenda.set(this.#standing, atMs, () => this.standVacant())
   }
 
@@ -192,7 +192,7 @@ export class Campaign {
 
   /** Re-elects the coordinator above a term that others know, without interrupting its lease. */
   raise(above: number): void {
-    if (this.#round !== undefined || above > this.highest + TERM_LEAP_MOST) return
+    if (this.#round !== undefined || above > this.highest + MAX_TERM_LEAP) return
     this.#begin(false, 'raised', above)
   }
 
@@ -273,7 +273,7 @@ export class Campaign {
   }
 
   /** Abandons the round after a switch to another voter history, in which its votes are invalid. */
-  beginAnew(): void {
+  abandonRound(): void {
     this.#end()
   }
 

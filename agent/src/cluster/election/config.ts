@@ -9,7 +9,7 @@ export const LEASE_MS = 3000
  * While members answer slowly, a voter extends LEASE_MS by up to this factor. That is always safe,
  * because the holder's own HOLD_MS stays the same.
  */
-export const LEASE_SLOWNESS_MOST = 4
+export const MAX_LEASE_SLOWNESS = 4
 /**
  * How long the holder relies on its lease, counted from sending the request. It tolerates clock
  * rates that are off by 10 % each way: 2,400 / 0.9 is still less than 3,000 / 1.1.
@@ -25,7 +25,7 @@ export const ROUND_MS = 600
 /** The delay between candidates, which stand in order of rank. */
 export const STAND_STEP_MS = 150
 /** The cap on the random backoff after a failed round, which breaks repeated split votes. */
-export const BACK_OFF_MOST_MS = 2000
+export const MAX_BACKOFF_MS = 2000
 /** How often a vacant role is checked. */
 export const VACANCY_CHECK_MS = 1000
 /** By then every candidate was prompted twice, so probably no node has the role's files. */
@@ -41,9 +41,9 @@ export const UPTIME_STEPS_MS: readonly number[] = [60_000, 600_000]
 /** A candidate must outrank the coordinator for this long before the role is handed to it. */
 export const BETTER_FOR_MS = 60_000
 /** A coordinator holds its role for at least this long before it yields to a better candidate. */
-export const LEADERSHIP_LEAST_MS = 600_000
+export const MIN_LEADERSHIP_MS = 600_000
 /** A coordinator hands over a role that it cannot run for this long. New bundles arrive sooner. */
-export const UNABLE_MOST_MS = 10_000
+export const MAX_UNABLE_MS = 10_000
 /** How long voters reserve a role for the successor that its coordinator named. */
 export const SUCCESSOR_MS = 1000
 
@@ -66,7 +66,7 @@ export const LEAVE_LATEST_MS = 30_000
  * all those elections would keep them from merging.
  */
 export const QUIET_MS = 3000
-export const QUIET_SLOWNESS_MOST = 10
+export const MAX_QUIET_SLOWNESS = 10
 /** How long the first voter set waits for the number of members that the seed expects. */
 export const GENESIS_LATEST_MS = 30_000
 /** After consenting to a first voter set, a node consents to no other for this long. */
@@ -76,7 +76,7 @@ export const GENESIS_PATIENCE_MS = 5000
  * Limits term jumps. A voter accepts twice this much above the highest term it knows, plus this
  * much per second since its last vote. Even under attack, 2^48 terms last a hundred years.
  */
-export const TERM_LEAP_MOST = 2 ** 16
+export const MAX_TERM_LEAP = 2 ** 16
 /** After a vote, the candidate has this long to take its lease before another can get a vote. */
 export const TAKE_MS = 300
 /** A candidate that got a vote but took no lease gets no vote in another term for this long. */

@@ -260,7 +260,7 @@ export class Election {
   #votersChanged(isOtherHistory: boolean): void {
     if (isOtherHistory) {
       for (const role of this.#tenures.roles()) this.#tenures.end(role, 'lost')
-      for (const campaign of this.#campaigns.values()) campaign.beginAnew()
+      for (const campaign of this.#campaigns.values()) campaign.abandonRound()
     }
     this.mandates.takeWaiting()
     this.#reform.look()

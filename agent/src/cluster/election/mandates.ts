@@ -8,7 +8,7 @@ import type { Runtime } from './runtime.ts'
 import { byShort, type VoterSets } from './voter-set.ts'
 
 /** The limit on certificates that wait for an unknown voter set, one per role and coordinator. */
-const WAITING_MOST = 64
+const MAX_WAITING = 64
 
 export class QuorumCertificates {
   readonly #runtime: Runtime
@@ -38,7 +38,7 @@ export class QuorumCertificates {
     if (before !== undefined && !this.#isNewer(mandate, before)) return false
     if (!this.isGood(mandate)) {
       const name = `${role} ${coordinator}`
-      if (this.#waiting.size < WAITING_MOST || this.#waiting.has(name)) {
+      if (this.#waiting.size < MAX_WAITING || this.#waiting.has(name)) {
         this.#waiting.set(name, mandate)
       }
       return false

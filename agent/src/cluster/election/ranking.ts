@@ -7,7 +7,7 @@ import { UPTIME_STEPS_MS } from './config.ts'
 import type { Peer, Role } from './types.ts'
 
 /** Enough for sixteen roles and a thousand members. */
-const HASHES_MOST = 16_384
+const MAX_HASHES = 16_384
 
 export class Peers {
   readonly #suite: Suite
@@ -86,7 +86,7 @@ export class Peers {
     if (hash === undefined) {
       const bytes = Buffer.concat([Buffer.from(`${role}\0`), keyOf(id)])
       hash = Buffer.from(this.#suite.digest(bytes)).toString('hex')
-      if (this.#hashes.size >= HASHES_MOST) this.#hashes.clear()
+      if (this.#hashes.size >= MAX_HASHES) this.#hashes.clear()
       this.#hashes.set(name, hash)
     }
     return hash

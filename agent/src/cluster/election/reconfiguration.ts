@@ -9,8 +9,8 @@ import { makeStatement, type VotersStatement } from '../protocol/statement.ts'
 import {
   GENESIS_LATEST_MS,
   GENESIS_PATIENCE_MS,
+  MAX_QUIET_SLOWNESS,
   QUIET_MS,
-  QUIET_SLOWNESS_MOST,
   REPLACE_AFTER_MS,
   SETTLE_MS,
   VACANCY_CHECK_MS,
@@ -144,8 +144,8 @@ export class Reconfiguration {
   /** Whether membership has been stable for the quiet period plus `longerMs`. */
   #isQuiet(longerMs = 0): boolean {
     const { nowMs, slowness } = this.#runtime.moment
-    const leastMs = QUIET_MS * Math.min(slowness, QUIET_SLOWNESS_MOST)
-    return nowMs - this.#changedMs >= leastMs + longerMs
+    const minMs = QUIET_MS * Math.min(slowness, MAX_QUIET_SLOWNESS)
+    return nowMs - this.#changedMs >= minMs + longerMs
   }
 
   #propose(set: VoterSet, before: KnownSet | undefined, term: number): void {

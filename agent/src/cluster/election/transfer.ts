@@ -4,7 +4,7 @@
 import type { ResignMessage } from '../protocol/election.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
-import { BETTER_FOR_MS, LEADERSHIP_LEAST_MS, UNABLE_MOST_MS, VACANCY_CHECK_MS } from './config.ts'
+import { BETTER_FOR_MS, MAX_UNABLE_MS, MIN_LEADERSHIP_MS, VACANCY_CHECK_MS } from './config.ts'
 import type { LeaderLeases } from './leases.ts'
 import { VOTERS } from './reconfiguration.ts'
 import type { Runtime } from './runtime.ts'
@@ -51,7 +51,7 @@ export class Handover {
     const { agenda, moment, peers, self } = this.#runtime
     // A stateful role moves only when it must, because its state has to move too.
     if (this.#port.role(role)?.isStateful !== false) return
-    agenda.set(`better ${role}`, moment.nowMs + LEADERSHIP_LEAST_MS, () => {
+    agenda.set(`better ${role}`, moment.nowMs + MIN_LEADERSHIP_MS, () => {
       if (!this.#port.tenures.has(role)) return
       const { nowMs } = this.#runtime.moment
       const [best] = peers.candidates(role, nowMs)
@@ -82,7 +82,7 @@ export class Handover {
       const name = `unable ${role}`
       if (this.#isAble(role)) agenda.cancel(name)
       else if (!agenda.has(name)) {
-        agenda.set(name, moment.nowMs + UNABLE_MOST_MS, () => this.#lookAtUnable(role))
+        agenda.set(name, moment.nowMs + MAX_UNABLE_MS, () => this.#lookAtUnable(role))
       }
     }
   }

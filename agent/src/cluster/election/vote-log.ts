@@ -5,7 +5,7 @@ import type { ResetStatement, VotersStatement } from '../protocol/statement.ts'
 import type { Ballot, Effect, PersistedVotes } from './types.ts'
 
 /** How many earlier sets are stored. A node further behind relies on its last known voters. */
-const LINKS_MOST = 32
+const MAX_LINKS = 32
 
 export class VoteLog {
   #promises: PersistedVotes
@@ -88,7 +88,7 @@ export class VoteLog {
   adopt(voters: VotersStatement, isOtherHistory: boolean): void {
     const { successor: _, voters: before, links, ...rest } = this.#promises
     const kept = isOtherHistory || before === undefined ? [] : [...links, before]
-    this.#keep({ ...rest, voters, links: kept.slice(-LINKS_MOST) })
+    this.#keep({ ...rest, voters, links: kept.slice(-MAX_LINKS) })
   }
 
   /** Swaps in another statement of the same set. */

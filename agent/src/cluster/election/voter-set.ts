@@ -18,7 +18,7 @@ import type { VoteLog } from './vote-log.ts'
 /** Once most of our voters have been absent this long, a newer set is accepted without them. */
 const DEFUNCT_AFTER_MS = 60_000
 /** The limit on sets per reply to a peer that is catching up. */
-const GIVEN_MOST = 8
+const MAX_GIVEN = 8
 
 export interface VoterSetsPort {
   changed(isOtherHistory: boolean): void
@@ -252,7 +252,7 @@ export class VoterSets {
     const sinceMs = moment.nowMs - (this.#givenMs.get(to) ?? Number.NEGATIVE_INFINITY)
     if (sinceMs < VACANCY_CHECK_MS / 2) return
     this.#givenMs.set(to, moment.nowMs)
-    for (const statement of this.#ledger.after(version).slice(0, GIVEN_MOST)) {
+    for (const statement of this.#ledger.after(version).slice(0, MAX_GIVEN)) {
       this.#runtime.emit({ kind: 'give', to, statement })
     }
   }

@@ -10,11 +10,11 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { voteBytes } from '../protocol/mandate.ts'
 import {
   LEASE_MS,
-  LEASE_SLOWNESS_MOST,
   LOSER_BACKOFF_MS,
+  MAX_LEASE_SLOWNESS,
+  MAX_TERM_LEAP,
   SUCCESSOR_MS,
   TAKE_MS,
-  TERM_LEAP_MOST,
   VOTE_AGAIN_MS,
 } from './config.ts'
 import type { QuorumCertificates } from './mandates.ts'
@@ -116,7 +116,7 @@ export class Voter {
     const votedMs = this.#votedMs.get(role)
     const leaps = 2 + (moment.nowMs - (votedMs ?? this.#startMs)) / 1000
     const least = this.highest(role, from)
-    const most = Math.max(least, knownTerm) + leaps * TERM_LEAP_MOST
+    const most = Math.max(least, knownTerm) + leaps * MAX_TERM_LEAP
     if (term <= least || term > most) return 'term'
     if (moment.nowMs < this.#silentUntilMs) return 'waiting'
     const lease = this.leaseOf(role)
@@ -142,7 +142,7 @@ export class Voter {
    */
   renew(from: NodeId, message: Pick<RenewMessage, 'tenures' | 'set' | 'version'>): LeaderLease[] {
     const { nowMs, slowness } = this.#runtime.moment
-    const untilMs = nowMs + LEASE_MS * Math.min(slowness, LEASE_SLOWNESS_MOST)
+    const untilMs = nowMs + LEASE_MS * Math.min(slowness, MAX_LEASE_SLOWNESS)
     const isBehind = this.#electorate.isBehind(message)
     const refused: LeaderLease[] = []
     for (const { role, term } of message.tenures) {

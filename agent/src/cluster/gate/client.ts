@@ -9,7 +9,7 @@ import { readTextIfThere } from '../../shared/sys/files.ts'
 import { streamProgram } from '../../shared/sys/pipe.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { type Endpoint, endpointsOf } from './key-lists.ts'
-import { Mux, STREAMS_MOST, type Wire } from './mux.ts'
+import { MAX_STREAMS, Mux, type Wire } from './mux.ts'
 import { KNOWN_HOSTS, SOCKET, USER_KEY } from './sshd-config.ts'
 import { GateRefusal, type GateStream, type Head } from './stream.ts'
 
@@ -76,7 +76,7 @@ export class Peers {
   async ask(id: NodeId, ask: Head): Promise<{ readonly head: Head; readonly lane: GateStream }> {
     if (this.#isClosed) throw new GateRefusal({ refused: 'gone' })
     const link = await this.#link(id)
-    while (link.mux.size >= STREAMS_MOST) await link.mux.lessLanes()
+    while (link.mux.size >= MAX_STREAMS) await link.mux.lessLanes()
     link.cancelIdle()
     const lane = link.mux.open(ask)
     lane.once('close', () => this.#rest(id, link))

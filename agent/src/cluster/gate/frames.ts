@@ -14,19 +14,19 @@ export interface Frame {
 /** `kind u8, length u24, stream u32`. */
 export const HEADER_BYTES = 8
 /** Small enough that no stream holds up another for long: 5 ms at 100 Mbit/s. */
-export const PAYLOAD_MOST = 64 * 1024
+export const MAX_PAYLOAD = 64 * 1024
 /** The payload limit of `open`, `head` and `reset`. */
-export const HEAD_MOST = 16 * 1024
+export const MAX_HEAD = 16 * 1024
 
 const KINDS: readonly FrameKind[] = ['open', 'head', 'data', 'end', 'reset', 'credit']
 
 /** Minimum and maximum payload sizes. An empty `data` frame would escape flow control. */
 const BOUNDS: Readonly<Record<FrameKind, readonly [number, number]>> = {
-  open: [2, HEAD_MOST],
-  head: [2, HEAD_MOST],
-  data: [1, PAYLOAD_MOST],
+  open: [2, MAX_HEAD],
+  head: [2, MAX_HEAD],
+  data: [1, MAX_PAYLOAD],
   end: [0, 0],
-  reset: [2, HEAD_MOST],
+  reset: [2, MAX_HEAD],
   credit: [4, 4],
 }
 

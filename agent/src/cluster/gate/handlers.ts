@@ -149,7 +149,7 @@ function endAnswer(lane: GateStream): void {
   lane.end(() => lane.destroy())
 }
 
-const CERTIFICATE_MOST_CHARACTERS = 12_000
+const MAX_CERTIFICATE_CHARACTERS = 12_000
 
 function parseToken(value: unknown): Token | undefined {
   const { role, term, coordinator, certificate } = (value ?? {}) as Record<string, unknown>
@@ -157,7 +157,7 @@ function parseToken(value: unknown): Token | undefined {
   if (!Number.isSafeInteger(term) || (term as number) < 1) return undefined
   const id = typeof coordinator === 'string' ? parseNodeId(coordinator) : undefined
   if (id === undefined || typeof certificate !== 'string') return undefined
-  if (certificate.length > CERTIFICATE_MOST_CHARACTERS) return undefined
+  if (certificate.length > MAX_CERTIFICATE_CHARACTERS) return undefined
   const bytes = new Uint8Array(Buffer.from(certificate, 'base64'))
   return { role, term: term as number, coordinator: id, certificate: bytes }
 }

@@ -20,9 +20,9 @@ import {
 } from './stream.ts'
 
 /** Concurrent streams per connection. */
-export const STREAMS_MOST = 16
+export const MAX_STREAMS = 16
 /** The limit on data that may still be in transit for closed streams. */
-const STRAY_MOST_BYTES = 2 * STREAMS_MOST * WINDOW_BYTES
+const MAX_STRAY_BYTES = 2 * MAX_STREAMS * WINDOW_BYTES
 /** Beyond this request rate, reading from the peer pauses. */
 const OPENS_A_SECOND = 200
 
@@ -155,7 +155,7 @@ export class Mux {
     const lane = this.#lane(stream)
     // A stream that was just destroyed stays in the map until its `close` event.
     const living = [...this.#lanes.values()].filter(({ destroyed }) => !destroyed)
-    if (living.length > STREAMS_MOST) lane.refuse({ refused: 'busy' })
+    if (living.length > MAX_STREAMS) lane.refuse({ refused: 'busy' })
     else this.#options.onOpen(ask, lane)
     return undefined
   }
@@ -178,7 +178,7 @@ export class Mux {
       this.#lanes.delete(stream)
       this.#lessLanes.shift()?.()
       const strayBytes = this.#strayBytes + lane.leftOver + WINDOW_BYTES
-      this.#strayBytes = Math.min(strayBytes, STRAY_MOST_BYTES)
+      this.#strayBytes = Math.min(strayBytes, MAX_STRAY_BYTES)
       if (this.#wire.input.readableEnded && this.#lanes.size === 0) this.#wire.output.end()
     })
     return lane

@@ -5,7 +5,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { Peers } from './client.ts'
 
 /** The largest response is a round's report, of at most 4 MiB. All normally arrive quickly. */
-const SAID_MOST_BYTES = 5 * 1024 * 1024
+const MAX_REPLY_BYTES = 5 * 1024 * 1024
 const SAID_LIMIT_MS = 10_000
 
 /** Returns an empty string if the response is too large, and rejects on timeout. */
@@ -16,7 +16,7 @@ export async function askText(peers: Peers, node: NodeId, question: object): Pro
     let bytes = 0
     for await (const piece of lane as AsyncIterable<Buffer>) {
       bytes += piece.length
-      if (bytes > SAID_MOST_BYTES) return ''
+      if (bytes > MAX_REPLY_BYTES) return ''
       pieces.push(piece)
     }
     return Buffer.concat(pieces).toString('utf8')

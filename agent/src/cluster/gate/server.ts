@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import { serveBytes, type UnixServer } from '../../shared/net/unix.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
-import { LEADER_LEASES_MOST } from '../protocol/election.ts'
+import { MAX_LEADER_LEASES } from '../protocol/election.ts'
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
 import type { Call } from './handlers.ts'
 import { Mux } from './mux.ts'
@@ -21,13 +21,13 @@ export interface ServerPort {
  * Connections per member. It needs one, plus one per role that it coordinates, since each round is
  * a separate process. The limit is doubled for stale connections and users' commands.
  */
-export const WIRES_MOST = 2 * LEADER_LEASES_MOST
+export const MAX_CONNECTIONS = 2 * MAX_LEADER_LEASES
 /** The limit on all connections, including those that have not yet identified their member. */
-const WIRES_MOST_IN_ALL = 1024
+const MAX_TOTAL_CONNECTIONS = 1024
 /** The relay writes its line before anything else. */
 const GREETING_MS = 5000
 const GREETING = /^gate 1 (ed25519:[0-9a-f]{64})\n/
-const GREETING_MOST_BYTES = 80
+const MAX_GREETING_BYTES = 80
 
 export class GateServer {
   readonly #port: ServerPort
@@ -57,16 +57,15 @@ export class GateServer {
   }
 
   #greet(socket: Duplex): void {
-    if (++this.#count > WIRES_MOST_IN_ALL) socket.destroy()
+    if (++this.#count > MAX_TOTAL_CONNECTIONS) socket.destroy()
     socket.once('close', () => this.#count--)
     const cancel = this.#port.clock.after(GREETING_MS, () => socket.destroy())
     socket.once('close', cancel)
     let bytes: Buffer = Buffer.alloc(0)
     const take = (chunk: Buffer): void => {
       bytes = Buffer.concat([bytes, chunk])
-      const [line, text = ''] =
-        GREETING.exec(bytes.toString('latin1', 0, GREETING_MOST_BYTES)) ?? []
-      if (line === undefined && bytes.length < GREETING_MOST_BYTES) return
+      const [line, text = ''] = GREETING.exec(bytes.toString('latin1', 0, MAX_GREETING_BYTES)) ?? []
+      if (line === undefined && bytes.length < MAX_GREETING_BYTES) return
       cancel()
       socket.off('data', take)
       const id = parseNodeId(text)
@@ -77,13 +76,13 @@ export class GateServer {
     }
     socket.on('data', take)
     socket.once('end', () => {
-      if (bytes.length < GREETING_MOST_BYTES) socket.destroy()
+      if (bytes.length < MAX_GREETING_BYTES) socket.destroy()
     })
   }
 
   #welcome(id: NodeId, socket: Duplex): void {
     const wires = this.#wires.get(id) ?? new Set()
-    if (!this.#port.isMember(id) || wires.size >= WIRES_MOST) return void socket.destroy()
+    if (!this.#port.isMember(id) || wires.size >= MAX_CONNECTIONS) return void socket.destroy()
     const nonce = randomToken(16)
     const mux: Mux = new Mux(
       { input: socket, output: socket },

@@ -1,6 +1,6 @@
 // The complete configuration of the gate's own sshd, which ignores the system's. It is run by
 // agent/package/cluster-os-gate.service.
-import { LEADER_LEASES_MOST } from '../protocol/election.ts'
+import { MAX_LEADER_LEASES } from '../protocol/election.ts'
 
 export interface SshdOptions {
   /** The folder in which the agent writes sshd's files. */
@@ -67,8 +67,8 @@ const FIXED = [
   'UnusedConnectionTimeout 10',
   // Unauthenticated connections. One source may open enough to start rounds of all roles at once.
   // Above twice that in total some are dropped, and above 100 all are.
-  `MaxStartups ${2 * LEADER_LEASES_MOST}:30:100`,
-  `PerSourceMaxStartups ${LEADER_LEASES_MOST}`,
+  `MaxStartups ${2 * MAX_LEADER_LEASES}:30:100`,
+  `PerSourceMaxStartups ${MAX_LEADER_LEASES}`,
   'ClientAliveInterval 15',
   'ClientAliveCountMax 3',
   'UseDNS no',

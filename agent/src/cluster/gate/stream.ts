@@ -1,12 +1,12 @@
 // One multiplexed stream: a Node Duplex with credit-based flow control in each direction, so that a
 // slow reader neither blocks other streams nor causes unbounded buffering.
 import { Duplex } from 'node:stream'
-import { PAYLOAD_MOST } from './frames.ts'
+import { MAX_PAYLOAD } from './frames.ts'
 
 /** The flow-control window: 20 ms of data at 100 Mbit/s. */
 export const WINDOW_BYTES = 256 * 1024
 /** Credit is returned in batches, to save frames. */
-const CREDIT_LEAST = WINDOW_BYTES / 4
+const MIN_CREDIT = WINDOW_BYTES / 4
 
 export type Head = Readonly<Record<string, unknown>>
 
@@ -69,7 +69,7 @@ export class GateStream extends Duplex {
   #hasReceivedEnd = false
 
   constructor(port: GateStreamPort) {
-    super({ readableHighWaterMark: PAYLOAD_MOST, writableHighWaterMark: PAYLOAD_MOST })
+    super({ readableHighWaterMark: MAX_PAYLOAD, writableHighWaterMark: MAX_PAYLOAD })
     this.#port = port
     const { promise, resolve, reject } = Promise.withResolvers<Head>()
     this.answer = promise
@@ -186,7 +186,7 @@ export class GateStream extends Duplex {
   }
 
   #giveCredit(): void {
-    if (this.#taken < CREDIT_LEAST || this.#hasReceivedEnd || this.destroyed) return
+    if (this.#taken < MIN_CREDIT || this.#hasReceivedEnd || this.destroyed) return
     this.#canReceive += this.#taken
     this.#port.credit(this.#taken)
     this.#taken = 0
@@ -196,7 +196,7 @@ export class GateStream extends Duplex {
   #pump(): void {
     while (this.#pending !== undefined && this.#canSend > 0 && !this.#isBlocked) {
       const { bytes, done } = this.#pending
-      const piece = bytes.subarray(0, Math.min(this.#canSend, PAYLOAD_MOST))
+      const piece = bytes.subarray(0, Math.min(this.#canSend, MAX_PAYLOAD))
       this.#canSend -= piece.length
       const rest = bytes.subarray(piece.length)
       this.#isBlocked = !this.#port.data(piece)

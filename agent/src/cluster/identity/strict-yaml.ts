@@ -29,7 +29,7 @@ export type FieldReader<T> = (node: YamlNode, fail: Fail) => T
 export type Fail = (message: string, hint?: string, at?: Position) => ClusterError
 
 /** 64 rotations of 640 bytes in base64 are 55 KB, and nothing else is long. */
-const FILE_MOST_BYTES = 96 * 1024
+const MAX_FILE_BYTES = 96 * 1024
 
 export class Fields {
   readonly #kind: FileKind
@@ -90,8 +90,8 @@ export function parseFields(text: string, file: string, kind: FileKind): Fields 
   const top = { file, line: 1, column: 1 }
   const fail = (message: string, where: Position, hint = kind.hint) =>
     new ClusterError(kind.code, message, { where, hint })
-  if (text.length > FILE_MOST_BYTES) {
-    throw fail(`a ${kind.what} has at most ${FILE_MOST_BYTES} characters`, top)
+  if (text.length > MAX_FILE_BYTES) {
+    throw fail(`a ${kind.what} has at most ${MAX_FILE_BYTES} characters`, top)
   }
   let roots: YamlNode[]
   try {
@@ -114,7 +114,7 @@ export function parseFields(text: string, file: string, kind: FileKind): Fields 
 
 /** Reads and parses a file, which must be a regular file within the size limit. */
 export function fieldsOf(file: string, kind: FileKind): Fields {
-  const text = readShortText(file, FILE_MOST_BYTES)
+  const text = readShortText(file, MAX_FILE_BYTES)
   if (text !== undefined) return parseFields(text, file, kind)
   throw new ClusterError(
     kind.code,

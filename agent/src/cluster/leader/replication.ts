@@ -10,7 +10,7 @@ import type { Head } from '../gate/stream.ts'
 import { brief, briefOf, type Protection, type Warning } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ServiceState } from './leadership.ts'
-import { compare, nameOf, SNAPSHOT_MOST_BYTES, type Snapshot, snapshotNamed } from './snapshots.ts'
+import { compare, MAX_SNAPSHOT_BYTES, nameOf, type Snapshot, snapshotNamed } from './snapshots.ts'
 import { type Holders, readHolders, type Standby, send } from './standby.ts'
 
 export interface ReplicationPort {
@@ -230,7 +230,7 @@ export class Replication implements ServiceState {
       const steady = brief(what.replace(/\w+\.part/, ''))
       warnings.push({ what: steady, fix: 'check the free space in /var on the nodes' })
     }
-    if (2 * newestBytes > SNAPSHOT_MOST_BYTES) {
+    if (2 * newestBytes > MAX_SNAPSHOT_BYTES) {
       const what = 'its state has over 128 MiB, and above 256 MiB it is not copied'
       warnings.push({ what, fix: 'delete what the service no longer needs' })
     }

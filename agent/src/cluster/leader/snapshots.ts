@@ -25,7 +25,7 @@ export interface Snapshot extends Position {
 }
 
 /** State is copied whole at each change, so it is meant to be small. */
-export const SNAPSHOT_MOST_BYTES = 256 * 2 ** 20
+export const MAX_SNAPSHOT_BYTES = 256 * 2 ** 20
 const NAME = /^(\d{1,15})-(\d{1,15})-([0-9a-f]{12})-([0-9a-f]{64})\.tar\.gz$/
 
 export const nameOf = ({ term, sequence, maker, sha256 }: Snapshot): string =>
@@ -115,7 +115,7 @@ export class Snapshots {
       let bytes = 0
       for await (const piece of content) {
         bytes += piece.length
-        if (bytes > SNAPSHOT_MOST_BYTES) throw new Error('the snapshot is larger than 256 MiB')
+        if (bytes > MAX_SNAPSHOT_BYTES) throw new Error('the snapshot is larger than 256 MiB')
         hash.update(piece)
         await file.appendFile(piece)
       }

@@ -1,8 +1,8 @@
 // Builds a node's published details (hardware and labels) and its health flags. The flags have
 // hysteresis, so that a value near a threshold does not cause repeated broadcasts.
 
-import { DETAILS_MOST_BYTES, type Health } from '../protocol/record.ts'
-import { ENTRIES_MOST } from './parse-details.ts'
+import { type Health, MAX_DETAILS_BYTES } from '../protocol/record.ts'
+import { MAX_ENTRIES } from './parse-details.ts'
 import type { Published } from './published.ts'
 
 export interface Measured {
@@ -61,12 +61,12 @@ export interface Machine {
  * Lists are truncated if the result would be too large.
  */
 export function detailsOf(machine: Machine): Buffer {
-  let most = ENTRIES_MOST
+  let most = MAX_ENTRIES
   let bytes = spelled(machine, most)
-  for (; bytes.length > DETAILS_MOST_BYTES && most > 0; bytes = spelled(machine, most)) {
+  for (; bytes.length > MAX_DETAILS_BYTES && most > 0; bytes = spelled(machine, most)) {
     most = Math.floor(most / 2)
   }
-  if (bytes.length <= DETAILS_MOST_BYTES || machine.cluster === undefined) return bytes
+  if (bytes.length <= MAX_DETAILS_BYTES || machine.cluster === undefined) return bytes
   // The largest labels leave no room for the messages and target lists of many roles.
   const without = (...keys: string[]): Buffer => {
     const terse = JSON.stringify(machine.cluster, (key, value: unknown) =>
@@ -75,7 +75,7 @@ export function detailsOf(machine: Machine): Buffer {
     return spelled({ ...machine, cluster: JSON.parse(terse) as Published }, 0)
   }
   const terse = without('message', 'status', 'targets')
-  return terse.length <= DETAILS_MOST_BYTES
+  return terse.length <= MAX_DETAILS_BYTES
     ? terse
     : without('message', 'status', 'targets', 'values', 'artifacts', 'warnings')
 }

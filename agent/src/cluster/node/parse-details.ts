@@ -27,10 +27,10 @@ export interface Details {
 }
 
 /** Limits on string length and list size, beyond any real machine's needs. */
-const TEXT_MOST = 256
-export const ENTRIES_MOST = 256
+const MAX_TEXT = 256
+export const MAX_ENTRIES = 256
 /** The size limit of one role's published values. */
-export const VALUES_MOST_BYTES = 8192
+export const MAX_VALUES_BYTES = 8192
 
 type Raw = Readonly<Record<string, unknown>>
 type Take<T> = (value: unknown) => T | undefined
@@ -56,7 +56,7 @@ function parse(bytes: Uint8Array): Details | undefined {
 }
 
 const text: Take<string> = (value) =>
-  typeof value === 'string' && value.length <= TEXT_MOST ? value : undefined
+  typeof value === 'string' && value.length <= MAX_TEXT ? value : undefined
 const number: Take<number> = (value) =>
   typeof value === 'number' && Number.isFinite(value) ? value : undefined
 
@@ -74,7 +74,7 @@ function fields<T extends object>(takes: { [K in keyof T]-?: Take<NonNullable<T[
 
 function listOf<T>(take: Take<T>): Take<readonly T[]> {
   return (value) => {
-    if (!Array.isArray(value) || value.length > ENTRIES_MOST) return undefined
+    if (!Array.isArray(value) || value.length > MAX_ENTRIES) return undefined
     return value.flatMap((each) => take(each) ?? [])
   }
 }
@@ -84,8 +84,8 @@ function namesOf<T>(take: Take<T>): Take<Readonly<Record<string, T>>> {
   return (value) => {
     if (!isObject(value)) return undefined
     const names: Record<string, T> = Object.create(null) as Record<string, T>
-    for (const [name, each] of Object.entries(value).slice(0, ENTRIES_MOST)) {
-      const taken = name.length <= TEXT_MOST ? take(each) : undefined
+    for (const [name, each] of Object.entries(value).slice(0, MAX_ENTRIES)) {
+      const taken = name.length <= MAX_TEXT ? take(each) : undefined
       if (taken !== undefined) names[name] = taken
     }
     return names
@@ -139,7 +139,7 @@ const ROLE_REPORT = fields<RoleReport>({
   code: oneOf('waiting-for-role'),
   hasState: flag,
   values: (value) =>
-    typeof value === 'string' && value.length <= VALUES_MOST_BYTES ? value : undefined,
+    typeof value === 'string' && value.length <= MAX_VALUES_BYTES ? value : undefined,
   status: text,
   nodeRoles: listOf(text),
   inputs: text,

@@ -18,7 +18,7 @@ const DELAY_MS = 500
 /** The minimum interval between delayed writes. */
 const APART_MS = 5000
 /** Enough addresses to find the cluster again, even if some have changed. */
-const REMEMBERED_MOST = 64
+const MAX_REMEMBERED = 64
 
 export class PeerCache {
   readonly #clock: Pick<Clock, 'now' | 'after'>
@@ -92,12 +92,12 @@ export function storedPeerAddresses(folder: string, kind: Places): Address[] {
 }
 
 export function encodePeerAddresses(places: readonly Address[]): Buffer {
-  const lines = [...new Set(places.map(addressKey))].slice(0, REMEMBERED_MOST)
+  const lines = [...new Set(places.map(addressKey))].slice(0, MAX_REMEMBERED)
   return Buffer.from(`${lines.join('\n')}\n`)
 }
 
 export function decodePeerAddresses(bytes: Uint8Array = new Uint8Array()): Address[] {
-  const lines = Buffer.from(bytes).toString('utf8').split('\n').slice(0, REMEMBERED_MOST)
+  const lines = Buffer.from(bytes).toString('utf8').split('\n').slice(0, MAX_REMEMBERED)
   return lines.flatMap((line) => parseAddress(line) ?? [])
 }
 

@@ -11,20 +11,20 @@ export interface RetryLoopPort {
   /** Called once for each series of consecutive failures. */
   readonly onFailure: () => void
   readonly togetherMs: number
-  /** The first retry delay. It doubles with each failure, up to `againMostMs`. */
+  /** The first retry delay. It doubles with each failure, up to `maxRetryMs`. */
   readonly againMs: number
-  readonly againMostMs: number
+  readonly maxRetryMs: number
 }
 
 /** Further changes stop postponing a run after this many debounce delays. */
-const TOGETHER_MOST = 4
+const MAX_DEBOUNCES = 4
 /**
  * The debounce delay grows under constant change: it doubles for every RESTLESS_RUNS runs, and each
  * REST_MS of idle time cancels one run.
  */
 const RESTLESS_RUNS = 8
 const REST_MS = 10_000
-const RESTLESS_MOST = 6 * RESTLESS_RUNS
+const MAX_RECENT_RUNS = 6 * RESTLESS_RUNS
 
 export class RetryLoop {
   readonly #port: RetryLoopPort
@@ -70,7 +70,7 @@ export class RetryLoop {
     const isPause = this.#cancel !== undefined && this.#failed !== undefined
     if (isPause && this.#failed === wanted()) return
     if (this.#cancel === undefined || isPause) this.#sinceMs = clock.now()
-    else if (clock.now() - this.#sinceMs > TOGETHER_MOST * togetherMs) return
+    else if (clock.now() - this.#sinceMs > MAX_DEBOUNCES * togetherMs) return
     this.#failed = undefined
     this.#in(togetherMs)
   }
@@ -110,18 +110,18 @@ export class RetryLoop {
   }
 
   async #run(): Promise<void> {
-    const { clock, wanted, run, onFailure, againMs, againMostMs } = this.#port
+    const { clock, wanted, run, onFailure, againMs, maxRetryMs } = this.#port
     const what = wanted()
     if (what === undefined || what === this.#done) return
     this.#isRunning = true
-    this.#restless = Math.min(this.#restlessNow + 1, RESTLESS_MOST)
+    this.#restless = Math.min(this.#restlessNow + 1, MAX_RECENT_RUNS)
     this.#done = what
     const end = await run().catch(() => false)
     const isGood = end === true
     const isAskedAgain = this.#done === undefined
     this.#isRunning = false
     this.#endedMs = clock.now()
-    const delayMs = Math.min(againMs * 2 ** this.#failures, againMostMs)
+    const delayMs = Math.min(againMs * 2 ** this.#failures, maxRetryMs)
     this.#failures = isGood ? 0 : this.#failures + 1
     this.#failed = isGood ? undefined : what
     if (!isGood) this.#done = undefined

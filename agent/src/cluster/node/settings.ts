@@ -10,8 +10,8 @@ import { parseYaml } from '../../shared/yaml/parse.ts'
 import { GATE_FOLDER } from '../gate/sshd-config.ts'
 import { IDENTITY_FOLDER, STATE_FOLDER } from '../identity/files/node-store.ts'
 import { type Address, isUnicast, makeAddress, parseAddress } from '../protocol/encoding/address.ts'
-import { ROLES_MOST } from '../protocol/encoding/codec.ts'
-import { isRole, ROLE_MOST_BYTES } from '../protocol/encoding/text.ts'
+import { MAX_ROLES } from '../protocol/encoding/codec.ts'
+import { isRole, MAX_ROLE_BYTES } from '../protocol/encoding/text.ts'
 import { AGENT_SOCKET } from './live-inventory.ts'
 
 /** It exists from `cluster-os maintenance NODE` until `--end`. */
@@ -91,12 +91,12 @@ const port: Reader<number> = (node, name) => {
   throw bad(node.at, `${name} must be a number from 1 to 65535`)
 }
 
-const BLOBS_MOST_MIB = 2 ** 24
+const MAX_BLOBS_MIB = 2 ** 24
 
 const mebibytes: Reader<number> = (node, name) => {
   const value = Number(text(node, name))
-  if (Number.isInteger(value) && value >= 1 && value <= BLOBS_MOST_MIB) return value
-  throw bad(node.at, `${name} must be a number of MiB from 1 to ${BLOBS_MOST_MIB}`)
+  if (Number.isInteger(value) && value >= 1 && value <= MAX_BLOBS_MIB) return value
+  throw bad(node.at, `${name} must be a number of MiB from 1 to ${MAX_BLOBS_MIB}`)
 }
 
 function yesOrNo(node: YamlNode, name: string): boolean {
@@ -125,20 +125,20 @@ const role: Reader<string> = (node, name) => {
   if (isRole(value)) return value
   throw bad(
     node.at,
-    `${name} must be lowercase letters, digits and dashes, at most ${ROLE_MOST_BYTES}`,
+    `${name} must be lowercase letters, digits and dashes, at most ${MAX_ROLE_BYTES}`,
   )
 }
 
 /** With length prefixes, the names fit in a 255-byte field and leave room in the record. */
-const ROLES_MOST_CHARACTERS = 200
+const MAX_ROLES_CHARACTERS = 200
 
 const roles: Reader<string[]> = (node, name) => {
   const named = listOf(role)(node, name)
   const different = [...new Set(named)]
-  if (different.length > ROLES_MOST)
-    throw bad(node.at, `${name} may have at most ${ROLES_MOST} entries`)
-  if (different.join('').length <= ROLES_MOST_CHARACTERS) return different
-  throw bad(node.at, `${name} have at most ${ROLES_MOST_CHARACTERS} characters together`)
+  if (different.length > MAX_ROLES)
+    throw bad(node.at, `${name} may have at most ${MAX_ROLES} entries`)
+  if (different.join('').length <= MAX_ROLES_CHARACTERS) return different
+  throw bad(node.at, `${name} have at most ${MAX_ROLES_CHARACTERS} characters together`)
 }
 
 /** Does not check that the machine has the address, because its interface may not be up yet. */
@@ -148,28 +148,28 @@ const listening: Reader<string> = (node, name) => {
   throw bad(node.at, `${name} must be an address of this machine without a port, such as 10.0.0.1`)
 }
 
-const LABELS_MOST = 64
+const MAX_LABELS = 64
 /** Other nodes drop longer values (parse-details.ts). */
-const LABEL_MOST_CHARACTERS = 256
+const MAX_LABEL_CHARACTERS = 256
 /** Half the size limit of the details. The other half is for the machine's own data. */
-const LABELS_MOST_BYTES = 8192
+const MAX_LABELS_BYTES = 8192
 
 const labels: Reader<Record<string, string>> = (node, name) => {
   if (node.kind === 'scalar' && node.value === null) return {}
   if (node.kind !== 'mapping') throw bad(node.at, `${name} must be a mapping`)
-  if (node.entries.length > LABELS_MOST)
-    throw bad(node.at, `${name} may have at most ${LABELS_MOST} entries`)
+  if (node.entries.length > MAX_LABELS)
+    throw bad(node.at, `${name} may have at most ${MAX_LABELS} entries`)
   const entries = node.entries.map(({ key, value }): [string, string] => {
     if (!/^[a-z][a-z0-9_]{0,62}$/.test(key.text)) {
       throw bad(key.at, 'the name of a label is lowercase letters, digits and underscores')
     }
     const words = text(value, `label ${key.text}`)
-    if (words.length <= LABEL_MOST_CHARACTERS) return [key.text, words]
-    throw bad(value.at, `label ${key.text} has more than ${LABEL_MOST_CHARACTERS} characters`)
+    if (words.length <= MAX_LABEL_CHARACTERS) return [key.text, words]
+    throw bad(value.at, `label ${key.text} has more than ${MAX_LABEL_CHARACTERS} characters`)
   })
   const read = Object.fromEntries(entries)
-  if (Buffer.byteLength(JSON.stringify(read)) <= LABELS_MOST_BYTES) return read
-  throw bad(node.at, `${name} have more than ${LABELS_MOST_BYTES} bytes together`)
+  if (Buffer.byteLength(JSON.stringify(read)) <= MAX_LABELS_BYTES) return read
+  throw bad(node.at, `${name} have more than ${MAX_LABELS_BYTES} bytes together`)
 }
 
 const READERS: { [K in keyof AgentSettings]: Reader<AgentSettings[K]> } = {

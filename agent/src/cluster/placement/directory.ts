@@ -36,7 +36,7 @@ export interface Chooser {
 }
 
 /** Limit on remembered former members; the oldest are forgotten first. */
-const GONE_MOST = 1000
+const MAX_GONE = 1000
 
 const choicesOf = ({ details }: PlacedMember): Choices | undefined => details?.cluster?.choices
 
@@ -76,7 +76,7 @@ export class Directory {
     const gone = [...before.values()]
       .filter(({ name }) => !names.has(name))
       .map((node): KnownNode => ({ ...node, state: node.state === 'up' ? 'down' : node.state }))
-    return [...current, ...gone.slice(0, GONE_MOST)].map((each) => {
+    return [...current, ...gone.slice(0, MAX_GONE)].map((each) => {
       const { asleep: _, ...node } = each
       if (this.#port.isRevoked(node.id)) return { ...node, state: 'revoked' }
       return this.#port.isAsleep?.(node.id) ? { ...node, asleep: true } : node

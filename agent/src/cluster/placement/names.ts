@@ -4,7 +4,7 @@ import { LOCAL } from '../node/live-inventory.ts'
 import type { MemberView } from '../node/member-view.ts'
 import { briefOf } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import { HOSTNAME_MOST_BYTES, isHostname } from '../protocol/encoding/text.ts'
+import { isHostname, MAX_HOSTNAME_BYTES } from '../protocol/encoding/text.ts'
 
 export type Named = Pick<MemberView, 'id' | 'hostname' | 'details'>
 
@@ -44,6 +44,6 @@ export function assignNames(
 
 function withSuffix(hostname: string, id: NodeId): string {
   const [first = ''] = hostname.split('.')
-  const stem = first.slice(0, HOSTNAME_MOST_BYTES - SUFFIX_DIGITS - 1)
+  const stem = first.slice(0, MAX_HOSTNAME_BYTES - SUFFIX_DIGITS - 1)
   return `${stem}-${briefOf(id).slice(0, SUFFIX_DIGITS)}`
 }

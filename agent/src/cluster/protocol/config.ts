@@ -4,7 +4,7 @@ import { type Codec, checked, date, digest, struct, varint } from './encoding/co
 import { edwardsKey } from './encoding/node-id.ts'
 
 /** Bounded because every member stores several documents and reads each into memory. */
-export const DOCUMENT_MOST_BYTES = 256 * 1024
+export const MAX_DOCUMENT_BYTES = 256 * 1024
 
 /** Signed by the operator. */
 export interface ConfigBody {
@@ -22,6 +22,6 @@ export const config: Codec<ConfigBody> = struct<ConfigBody>({
   version: checked(varint, (value) => value > 0, 'bound'),
   date,
   document: digest,
-  bytes: checked(varint, (value) => value <= DOCUMENT_MOST_BYTES, 'bound'),
+  bytes: checked(varint, (value) => value <= MAX_DOCUMENT_BYTES, 'bound'),
   signer: edwardsKey,
 })

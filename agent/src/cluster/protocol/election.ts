@@ -22,7 +22,7 @@ import { statement, type VotersStatement } from './statement.ts'
  * roles can be enabled (cluster/config/document.ts) and how many connections a member accepts from
  * one peer (gate/).
  */
-export const LEADER_LEASES_MOST = 16
+export const MAX_LEADER_LEASES = 16
 
 export interface LeaderLease {
   readonly role: string
@@ -163,7 +163,7 @@ export const ELECTION_MESSAGES: {
       sequence: u16,
       set,
       version: varint,
-      tenures: list(LEADER_LEASES_MOST, struct<LeaderLease>(tenure)),
+      tenures: list(MAX_LEADER_LEASES, struct<LeaderLease>(tenure)),
     }),
   ],
   renewed: [
@@ -171,7 +171,7 @@ export const ELECTION_MESSAGES: {
     struct<RenewedMessage>({
       type: constant('renewed'),
       sequence: u16,
-      refused: list(LEADER_LEASES_MOST, struct<LeaderLease>(tenure)),
+      refused: list(MAX_LEADER_LEASES, struct<LeaderLease>(tenure)),
       successor,
     }),
   ],

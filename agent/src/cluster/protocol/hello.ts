@@ -16,7 +16,7 @@ export interface HandshakeMessage {
   readonly sentTo: Address
   /** 16 bytes: the requester's salt in an answer, otherwise zeros. */
   readonly echo: Uint8Array
-  /** The sender's record first; at most HANDSHAKE_STATEMENTS_MOST. */
+  /** The sender's record first; at most MAX_HANDSHAKE_STATEMENTS. */
   readonly statements: readonly Statement[]
 }
 
@@ -25,13 +25,13 @@ interface Flags {
   readonly isAnswer: boolean
 }
 
-export const HANDSHAKE_STATEMENTS_MOST = 8
+export const MAX_HANDSHAKE_STATEMENTS = 8
 /** Space for statements after type u8, flags u8, family u8, 16 bytes, port u16, echo, count u8. */
 export const HANDSHAKE_ROOM_BYTES = PLAIN_MAX_BYTES.discovery - (1 + 1 + 1 + 16 + 2 + 16 + 1)
 
 const FLAGS = flags<Flags>(['wantsAnswer', 'isAnswer'])
 const ECHO = raw(16)
-const STATEMENTS = list(HANDSHAKE_STATEMENTS_MOST, statement)
+const STATEMENTS = list(MAX_HANDSHAKE_STATEMENTS, statement)
 
 /** Only an answer has an echo. It must not request an answer, or the exchange would never end. */
 function isEchoed({

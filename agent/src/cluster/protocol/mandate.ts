@@ -17,9 +17,9 @@ import {
 import { edwardsKey, type NodeId, nodeId, type ShortId, shortId } from './encoding/node-id.ts'
 import { isRole } from './encoding/text.ts'
 
-export const VOTERS_MOST = 9
+export const MAX_VOTERS = 9
 /** Enough for a majority of a voter set plus a majority of its successor. */
-const SIGNATURES_MOST = 10
+const MAX_SIGNATURES = 10
 /** The nodes that may vote. Successive sets form a chain, called a history. */
 export interface VoterSet {
   /** Digest of the history's first set. Zeros in the first set itself. */
@@ -85,7 +85,7 @@ const isRising = (ids: readonly NodeId[]): boolean =>
   ids.every((id, index) => index === 0 || (ids[index - 1] ?? '') < id)
 
 const voterIds: Codec<readonly NodeId[]> = checked(
-  checked(list(VOTERS_MOST, nodeId), (ids) => ids.length % 2 === 1, 'bound'),
+  checked(list(MAX_VOTERS, nodeId), (ids) => ids.length % 2 === 1, 'bound'),
   isRising,
   'order',
 )
@@ -117,7 +117,7 @@ export const voters: Codec<VotersBody> = begins(
     ...SET,
     term: varint,
     proposer: nodeId,
-    consents: list(SIGNATURES_MOST, struct<Consent>({ voter: u8, signature })),
+    consents: list(MAX_SIGNATURES, struct<Consent>({ voter: u8, signature })),
   }),
 )
 
@@ -129,7 +129,7 @@ export const mandate: Codec<QuorumCertificateBody> = struct<QuorumCertificateBod
   version: fromOne,
   since: date,
   reason: choice(REASONS),
-  votes: list(SIGNATURES_MOST, struct<Vote>({ voter: shortId, signature })),
+  votes: list(MAX_SIGNATURES, struct<Vote>({ voter: shortId, signature })),
 })
 
 export const reset: Codec<ResetBody> = struct<ResetBody>({

@@ -61,7 +61,7 @@ export interface RelayedAckMessage extends Sequenced {
 
 export interface StatementsMessage {
   readonly type: 'statements'
-  /** At most STATEMENTS_MOST. */
+  /** At most MAX_STATEMENTS. */
   readonly statements: readonly Statement[]
   /** Set by the decoder, and only if it skipped statements: the reasons. Never sent. */
   readonly passedOver?: readonly RefusalReason[]
@@ -69,7 +69,7 @@ export interface StatementsMessage {
 
 export interface WantMessage {
   readonly type: 'want'
-  /** Digests of the requested statements, at most DIGESTS_MOST. */
+  /** Digests of the requested statements, at most MAX_DIGESTS. */
   readonly digests: readonly string[]
 }
 
@@ -85,13 +85,13 @@ export interface IdsMessage {
   /** This continues an earlier message for the bucket, whose last id is the first id here. */
   readonly hasBefore: boolean
   readonly hasMore: boolean
-  /** Sorted, at most IDS_MOST. `version` is the first 32 bits of the entry's version hash. */
+  /** Sorted, at most MAX_IDS. `version` is the first 32 bits of the entry's version hash. */
   readonly ids: readonly { readonly short: ShortId; readonly version: number }[]
 }
 
 export interface PullMessage {
   readonly type: 'pull'
-  /** At most IDS_MOST. */
+  /** At most MAX_IDS. */
   readonly ids: readonly ShortId[]
 }
 
@@ -106,7 +106,7 @@ export interface BlobPartMessage {
   readonly type: 'blob-part'
   readonly digest: string
   readonly offset: number
-  /** At most BLOB_PART_MOST_BYTES. */
+  /** At most MAX_BLOB_PART_BYTES. */
   readonly bytes: Uint8Array
 }
 
@@ -139,12 +139,12 @@ export type Message =
 
 export type MessageType = Message['type']
 
-export const STATEMENTS_MOST = 16
-export const DIGESTS_MOST = 32
+export const MAX_STATEMENTS = 16
+export const MAX_DIGESTS = 32
 export const BUCKETS = 16
 /** An id with its version takes 12 bytes: 64 of them fill two thirds of a datagram. */
-export const IDS_MOST = 64
-export const BLOB_PART_MOST_BYTES = 1024
+export const MAX_IDS = 64
+export const MAX_BLOB_PART_BYTES = 1024
 
 /** The space for list items in a datagram, after the message's type and count. */
 export const LIST_ROOM_BYTES = PLAIN_MAX_BYTES.pair - 2
@@ -154,7 +154,7 @@ export const VERSIONED_ID_BYTES = 12
 export const SHORT_ID_BYTES = 8
 
 const sequence = u16
-const STATEMENTS = list(STATEMENTS_MOST, statement)
+const STATEMENTS = list(MAX_STATEMENTS, statement)
 
 const statements: Codec<StatementsMessage> = {
   read: (reader) => {
@@ -173,11 +173,11 @@ const statements: Codec<StatementsMessage> = {
 const blobBytes: Codec<Uint8Array> = {
   read: (reader) => {
     const length = reader.u16()
-    if (length > BLOB_PART_MOST_BYTES) reader.refuse('bound')
+    if (length > MAX_BLOB_PART_BYTES) reader.refuse('bound')
     return reader.bytes(length)
   },
   write: (writer, value) => {
-    if (value.length > BLOB_PART_MOST_BYTES) throw new RangeError(`${value.length} bytes of a blob`)
+    if (value.length > MAX_BLOB_PART_BYTES) throw new RangeError(`${value.length} bytes of a blob`)
     writer.u16(value.length)
     writer.bytes(value)
   },
@@ -210,7 +210,7 @@ const TYPES: { [T in MessageType]: TypeEntry<Extract<Message, { type: T }>> } = 
   statements: pair(6, statements),
   want: pair(
     7,
-    struct<WantMessage>({ type: constant('want'), digests: list(DIGESTS_MOST, digest) }),
+    struct<WantMessage>({ type: constant('want'), digests: list(MAX_DIGESTS, digest) }),
   ),
   buckets: pair(
     8,
@@ -223,10 +223,10 @@ const TYPES: { [T in MessageType]: TypeEntry<Extract<Message, { type: T }>> } = 
       bucket: checked(u8, (value) => value < BUCKETS, 'bound'),
       hasBefore: flag,
       hasMore: flag,
-      ids: checked(list(IDS_MOST, id), isRising, 'order'),
+      ids: checked(list(MAX_IDS, id), isRising, 'order'),
     }),
   ),
-  pull: pair(10, struct<PullMessage>({ type: constant('pull'), ids: list(IDS_MOST, shortId) })),
+  pull: pair(10, struct<PullMessage>({ type: constant('pull'), ids: list(MAX_IDS, shortId) })),
   'blob-get': pair(
     11,
     struct<BlobGetMessage>({ type: constant('blob-get'), digest: hex(16), offset: u32 }),

@@ -83,7 +83,7 @@ export interface RecordBody extends Head, Fields {
 }
 
 /** The size limit of the blob that `details` refers to. */
-export const DETAILS_MOST_BYTES = 16 * 1024
+export const MAX_DETAILS_BYTES = 16 * 1024
 const MAX_FIELDS = 32
 const FIRST_OPTIONAL_NUMBER = 128
 
@@ -127,7 +127,7 @@ const FIELDS: {
     8,
     struct<BlobName>({
       digest: hex(16),
-      size: checked(u32, (bytes) => bytes <= DETAILS_MOST_BYTES, 'bound'),
+      size: checked(u32, (bytes) => bytes <= MAX_DETAILS_BYTES, 'bound'),
     }),
   ],
   hostname: [9, hostname],

@@ -101,7 +101,7 @@ const BODY_MAX_BYTES = STATEMENT_MAX_BYTES - FRAME_BYTES - SIGNATURE_BYTES
 /** The limit for all kinds but `mandate` and `voters`, which must share datagrams and hellos. */
 export const CERTIFICATE_MAX_BYTES = 640
 
-function bodyMost(kind: StatementKind): number {
+function maxBody(kind: StatementKind): number {
   const isLarge = kind === 'mandate' || kind === 'voters'
   return isLarge ? BODY_MAX_BYTES : CERTIFICATE_MAX_BYTES - FRAME_BYTES - SIGNATURE_BYTES
 }
@@ -145,7 +145,7 @@ export const statement: Codec<Statement | Refused> = {
     reader.skip(length + SIGNATURE_BYTES)
     const kind = BY_CODE.get(code)
     if (kind === undefined) return refuse('kind')
-    if (length > bodyMost(kind)) return refuse('bound')
+    if (length > maxBody(kind)) return refuse('bound')
     const { suite } = reader
     if (suite === undefined) throw new Error('a reader of statements has no suite')
     const bytes = reader.since(start)
@@ -166,7 +166,7 @@ export const statement: Codec<Statement | Refused> = {
  * Size of the FIFO cache of decoded statements, keyed by their bytes. A statement arrives from
  * several members in quick succession, and a lookup is cheaper than decoding.
  */
-const RECALLED_MOST = 1024
+const MAX_CACHED = 1024
 const read = new WeakMap<Suite, Map<string, Statement>>()
 
 function recalled(
@@ -181,7 +181,7 @@ function recalled(
   if (known !== undefined) return known
   const decoded = decode()
   if (isRefused(decoded)) return decoded
-  if (byBytes.size >= RECALLED_MOST) byBytes.delete(byBytes.keys().next().value ?? '')
+  if (byBytes.size >= MAX_CACHED) byBytes.delete(byBytes.keys().next().value ?? '')
   byBytes.set(name, decoded)
   return decoded
 }
@@ -220,7 +220,7 @@ export function signedBytes(
 
 /** Whether the body is within the size limit of its kind. The body must be encodable. */
 export function isRoomFor<K extends StatementKind>(kind: K, body: Bodies[K]): boolean {
-  return frame(kind, body).length - FRAME_BYTES <= bodyMost(kind)
+  return frame(kind, body).length - FRAME_BYTES <= maxBody(kind)
 }
 
 export function isSignedBy(

@@ -21,7 +21,7 @@ export interface Failing {
 
 /** The initial backoff, doubled with each failure. */
 const FIRST_MS = 10_000
-const MOST_MS = 3_600_000
+const MAX_BACKOFF_MS = 3_600_000
 const QUARANTINE_COUNT = 5
 
 const FILE = 'tried.json'
@@ -56,7 +56,7 @@ export function activeBackoff(
   const found = failing[play]
   // Ignore a backoff beyond the maximum: the clock was ahead when the play failed.
   const restMs = found === undefined ? 0 : found.untilMs - nowMs
-  const isResting = found?.basis === basis && restMs > 0 && restMs <= MOST_MS
+  const isResting = found?.basis === basis && restMs > 0 && restMs <= MAX_BACKOFF_MS
   return isResting ? found : undefined
 }
 
@@ -80,7 +80,7 @@ export function afterRun({ good, failing }: RunHistory, play: string, end: End):
   // never be quarantined, nor raise it, or the play would be quarantined within seconds.
   const isEarly = before !== undefined && before.basis !== basis && atMs < before.untilMs
   const count = before?.ownBasis === ownBasis ? before.count + (isEarly ? 0 : 1) : 1
-  const untilMs = atMs + Math.min(MOST_MS, FIRST_MS * 2 ** (count - 1))
+  const untilMs = atMs + Math.min(MAX_BACKOFF_MS, FIRST_MS * 2 ** (count - 1))
   const now = { basis, ownBasis, count, untilMs, reason: failure }
   return { good, failing: { ...others, [play]: now } }
 }

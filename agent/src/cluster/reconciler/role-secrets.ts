@@ -41,7 +41,7 @@ interface Kept {
 }
 
 const DIGEST = /^[0-9a-f]{64}$/
-const EARLIER_MOST = 1000
+const MAX_EARLIER = 1000
 
 /** Replaces the revocation digest for a named secret with `rotate: never`. */
 export const NEVER_ROTATED = '0'.repeat(64)
@@ -138,7 +138,7 @@ export class RoleSecrets {
 
 function followed({ secret: before, earlier }: Kept, secret: RoleSecret): Kept {
   if (before === undefined || before.value === secret.value) return { secret, earlier }
-  return { secret, earlier: [before.value, ...earlier].slice(0, EARLIER_MOST) }
+  return { secret, earlier: [before.value, ...earlier].slice(0, MAX_EARLIER) }
 }
 
 /** Lets a role's coordinator read the secret that this node stores, if any. */

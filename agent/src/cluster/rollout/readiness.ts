@@ -13,7 +13,7 @@ type Answer = string | { readonly reason: string; readonly isFault: boolean } | 
 export type RunProbe = (role: string, program: string) => Promise<Answer>
 
 const FIRST_MS = 1000
-const FAILING_MOST_MS = 10_000
+const MAX_FAILING_MS = 10_000
 /** A service may take this long to start, or to follow a new leader. */
 export const OVERDUE_MS = 90_000
 /** Matches OUTAGE_S of tasks/lib/cluster_os/controller.py. */
@@ -84,7 +84,7 @@ export class Probe {
         : { isReady: false, message: brief(failure), ...marks }
     const again = (): void => void this.#probe(turn)
     const delayMs = this.#delayMs
-    this.#delayMs = failure === undefined ? FIRST_MS : Math.min(1.5 * delayMs, FAILING_MOST_MS)
+    this.#delayMs = failure === undefined ? FIRST_MS : Math.min(1.5 * delayMs, MAX_FAILING_MS)
     this.#cancel =
       failure === undefined ? this.#recheck.whenDue(again) : this.#clock.after(delayMs, again)
     this.#onChange()

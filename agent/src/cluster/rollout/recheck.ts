@@ -8,7 +8,7 @@ import type { RoleSpec } from '../reconciler/assignment.ts'
 export type Stamp = (work: Pick<RoleSpec, 'service'>) => string | undefined
 
 const LOOK_MS = 60_000
-const UNCHANGED_MOST_MS = 15 * 60_000
+const MAX_UNCHANGED_MS = 15 * 60_000
 
 /** systemd keeps this link while a service runs, and replaces it at each start. */
 const pathOf = (name: string): string =>
@@ -42,7 +42,7 @@ export class Recheck {
   /** Call it before the program starts, so that a change during its run counts. */
   begin(): void {
     this.#seen = this.#stamp()
-    this.#dueMs = this.#clock.now() + UNCHANGED_MOST_MS
+    this.#dueMs = this.#clock.now() + MAX_UNCHANGED_MS
   }
 
   /** The program has failed, so it is tried again without a change. */

@@ -48,7 +48,7 @@ export class Removals {
           onFailure: () => log(`${role}: removal failed; see: cluster-os runs`),
           togetherMs: 500,
           againMs: 10_000,
-          againMostMs: 600_000,
+          maxRetryMs: 600_000,
         })
       this.#loops.set(role, loop)
       loop.look()

@@ -2,7 +2,7 @@
 // the program, keeps the last good answer, and remembers the answers of nodes that are down.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { SHA256 } from '../artifacts/store.ts'
-import { readProtection, VALUES_MOST_BYTES } from '../node/parse-details.ts'
+import { MAX_VALUES_BYTES, readProtection } from '../node/parse-details.ts'
 import { brief, type Protection, type RoleReport } from '../node/published.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { type PlacedMember, reportOf } from '../placement/placement.ts'
@@ -47,7 +47,7 @@ interface Extras {
 
 const MAX_WARNINGS = 4
 const CONVERGING_MS = 2000
-const CONVERGING_MOST_MS = 15_000
+const MAX_CONVERGING_MS = 15_000
 
 /** Undefined for anything but a JSON object. */
 export function parseValues(text: string | undefined): Values | undefined {
@@ -118,7 +118,7 @@ export class PublishedValues {
     reader.isRunning = false
     if (this.#readers.get(role) !== reader) return
     const isNew = seen() !== before
-    reader.delayMs = isNew ? CONVERGING_MS : Math.min(1.5 * reader.delayMs, CONVERGING_MOST_MS)
+    reader.delayMs = isNew ? CONVERGING_MS : Math.min(1.5 * reader.delayMs, MAX_CONVERGING_MS)
     const again = (): void => this.refresh(role)
     const isSettled = !reader.isDue && !isConverging(role)
     reader.cancel = isSettled
@@ -237,8 +237,8 @@ function checked(printed: string): Extras & { text: string } {
   const keys = Object.keys(parseValues(JSON.stringify(protection)) ?? {})
   const isReport = keys.includes('warnings') || keys.includes('last_good')
   const text = JSON.stringify(isReport ? values : rest)
-  if (Buffer.byteLength(text) > VALUES_MOST_BYTES) {
-    throw new Error(`the program printed more than ${VALUES_MOST_BYTES} bytes`)
+  if (Buffer.byteLength(text) > MAX_VALUES_BYTES) {
+    throw new Error(`the program printed more than ${MAX_VALUES_BYTES} bytes`)
   }
   const background = Array.isArray(listed) ? listed.filter(isSha256) : []
   const [local = {}, names = {}] = [local_values, artifact_names].map((each) =>

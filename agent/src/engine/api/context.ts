@@ -1,6 +1,6 @@
 // What every command gets: the streams it writes to and the signal that ends it.
 
-import type { ExecutorWish } from '../executor/launch.ts'
+import type { ExecutorRequest } from '../executor/launch.ts'
 import type { Draft } from '../inventory/builder.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import { makePaint, type Paint } from '../output/color.ts'
@@ -24,7 +24,7 @@ export interface CommandContext {
   /** What came out of vaults; it is taken out of all that is written. */
   readonly secrets: Secrets
   /** How to start runners on hosts; undefined in agentless mode. */
-  readonly executor?: ExecutorWish | undefined
+  readonly executor?: ExecutorRequest | undefined
   /** Adds the hosts of `-i cluster` to an inventory. The engine itself knows no cluster. */
   readonly readMembers?: (draft: Draft) => Promise<void>
   /** Logs in for `--operator`, and returns the connection to each host that is a member. */

@@ -4,7 +4,7 @@
 import { systemClock } from '../../shared/sys/clock.ts'
 import { hostName, userName } from '../../shared/sys/env.ts'
 import { randomToken } from '../../shared/sys/random.ts'
-import type { LeaseWish } from '../connection/host-lock.ts'
+import type { HostLockRequest } from '../connection/host-lock.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { CommandContext } from './context.ts'
 import { type Flags, wholeNumber } from './run-flags.ts'
@@ -14,7 +14,7 @@ export function leaseOf(
   flags: Flags,
   context: CommandContext,
   journal: Pick<Journal, 'run' | 'stamps'> | undefined,
-): LeaseWish | undefined {
+): HostLockRequest | undefined {
   if (context.stateFolder === undefined || flags.lease === false) return undefined
   return {
     run: journal?.run ?? `${systemClock.wall()}`,

@@ -102,12 +102,12 @@ export async function keyringOf(
   context: CommandContext,
   isShown = false,
 ): Promise<Keyring> {
-  const wishes = {
+  const sources = {
     ids: flags.vaultId ?? [],
     files: flags.vaultPasswordFile ?? [],
     isAsked: flags.askVaultPass === true,
   }
-  const passwords = await readPasswords(wishes, context.askSecret)
+  const passwords = await readPasswords(sources, context.askSecret)
   return isShown
     ? new Keyring(passwords)
     : new Keyring(passwords, (text) => context.secrets.add(text))

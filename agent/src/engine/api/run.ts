@@ -83,11 +83,11 @@ export async function runCommand(
   }
   const inventory = await inventoryOf(flags, context, keyring)
   const limit = flags.retry === true ? retryLimit(files, flags, inventory, context) : flags.limit
-  const wishes = limit === undefined ? flags : { ...flags, limit }
+  const runFlags = limit === undefined ? flags : { ...flags, limit }
   const isListing = flags.listTasks === true || flags.listHosts === true || flags.listTags === true
   // Listing needs no operator key.
   const settled = await runOptions(
-    isListing ? { ...wishes, operator: false } : wishes,
+    isListing ? { ...runFlags, operator: false } : runFlags,
     context,
     inventory,
     keyring,

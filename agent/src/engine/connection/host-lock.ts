@@ -15,7 +15,7 @@ export const LEASE_CLOSED = '9>&-'
  */
 const LEAVE_SECONDS = 2
 
-export interface LeaseWish {
+export interface HostLockRequest {
   /** The run, and the process that runs it. */
   readonly run: string
   readonly process: string
@@ -34,8 +34,8 @@ export interface LeaseWish {
 }
 
 /** How long taking a lease may last, beyond what a question takes. */
-export function leaseLimitMs(wish: LeaseWish): number {
-  return (LEAVE_SECONDS + wish.waitSeconds) * 1000
+export function leaseLimitMs(request: HostLockRequest): number {
+  return (LEAVE_SECONDS + request.waitSeconds) * 1000
 }
 
 /**
@@ -51,11 +51,11 @@ function follow(holder: string, words: string): string {
  * Answers `held`, `none` where the host cannot lock, or `busy` and who holds it. /run/lock would
  * not do for root: on many systems anybody may write there, and could hold the host for ever.
  */
-export function leaseScript(wish: LeaseWish, isFollowing = true): string {
-  const holder = `${wish.run}.${wish.turn}-${wish.process}`
-  const folder = quoteWord(wish.folder ?? '/run/cluster-os')
-  const words = quoteWord(`${wish.who} since ${wish.since}`)
-  const tries = Math.ceil(leaseLimitMs(wish) / 100)
+export function leaseScript(request: HostLockRequest, isFollowing = true): string {
+  const holder = `${request.run}.${request.turn}-${request.process}`
+  const folder = quoteWord(request.folder ?? '/run/cluster-os')
+  const words = quoteWord(`${request.who} since ${request.since}`)
+  const tries = Math.ceil(leaseLimitMs(request) / 100)
   return [
     `cos_lease="$HOME/.cluster-os.lease"`,
     // The owner of both is root, which spares starting `id`.
@@ -67,7 +67,7 @@ export function leaseScript(wish: LeaseWish, isFollowing = true): string {
     `if flock -n 9; then echo ${holder} $cos_i ${words} >"$cos_lease"; echo held; break; fi`,
     `cos_h=; read -r cos_h cos_s cos_w <"$cos_lease"; case $cos_h in`,
     `${holder}) ${isFollowing ? follow(holder, words) : ':'}; echo held; break;;`,
-    `${wish.run}.*) cos_t=\${cos_h##*.}; if [ "\${cos_t%%-*}" -lt ${wish.turn} ] 2>&-; then`,
+    `${request.run}.*) cos_t=\${cos_h##*.}; if [ "\${cos_t%%-*}" -lt ${request.turn} ] 2>&-; then`,
     `case $cos_s in ''|*[!0-9]*) ;; *) ${endSession('$cos_s', 1)};; esac; else cos_n=${tries}; fi;; esac`,
     `if [ $cos_n -ge ${tries} ]; then echo "busy $cos_h $cos_w"; break; fi`,
     'cos_n=$((cos_n+1)); sleep 0.1; done; fi',

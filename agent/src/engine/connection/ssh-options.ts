@@ -46,7 +46,7 @@ export interface SshOptions {
 }
 
 /** What inventory and command line say about one host. */
-export interface SshWishes {
+export interface SshRequest {
   readonly address?: string | undefined
   readonly port?: number | undefined
   readonly user?: string | undefined
@@ -65,19 +65,19 @@ export interface SshWishes {
 const JUMPS_MAX = 8
 
 /** By a way that is given: no file of the person's has a say. */
-export function optionsBy(way: SshWay, name: string, wishes: SshWishes): SshOptions {
+export function optionsBy(way: SshWay, name: string, request: SshRequest): SshOptions {
   return {
     name,
     address: name,
     port: 22,
-    user: wishes.user ?? 'root',
+    user: request.user ?? 'root',
     keyFiles: [],
     areKeysRequired: false,
     agent: undefined,
     password: undefined,
     knownHostsFiles: [],
     hostKeyChecking: 'no',
-    connectLimitMs: wishes.connectLimitMs ?? CONNECT_LIMIT_MS,
+    connectLimitMs: request.connectLimitMs ?? CONNECT_LIMIT_MS,
     jump: undefined,
     proxyCommand: undefined,
     way,
@@ -85,22 +85,22 @@ export function optionsBy(way: SshWay, name: string, wishes: SshWishes): SshOpti
   }
 }
 
-export function resolveSshOptions(name: string, wishes: SshWishes, depth = 0): SshOptions {
+export function resolveSshOptions(name: string, request: SshRequest, depth = 0): SshOptions {
   if (depth > JUMPS_MAX) {
     throw new ClusterError('INVENTORY', `${name}: ProxyJump forms a loop`, {
       hint: 'check the ProxyJump lines of ssh_config',
     })
   }
-  const first = parseSshArguments(name, wishes.firstArguments ?? '')
-  const more = parseSshArguments(name, wishes.arguments ?? '')
+  const first = parseSshArguments(name, request.firstArguments ?? '')
+  const more = parseSshArguments(name, request.arguments ?? '')
   const given = joinGiven(first.given, more.given)
-  const alias = wishes.address ?? name
+  const alias = request.address ?? name
   const computed = preferGiven(given, computeConfig(readConfig(given['configfile']), alias))
-  const keyFiles = wishes.keyFile ?? computed['identityfile']
+  const keyFiles = request.keyFile ?? computed['identityfile']
   const jump = computed['proxyjump']
   const address = computed['hostname']?.replaceAll('%h', alias) ?? alias
-  const port = portOf(name, first.given['port'] ?? wishes.port ?? computed['port'] ?? 22)
-  const user = first.given['user'] ?? wishes.user ?? computed['user'] ?? userName()
+  const port = portOf(name, first.given['port'] ?? request.port ?? computed['port'] ?? 22)
+  const user = first.given['user'] ?? request.user ?? computed['user'] ?? userName()
   const hostKeyAlias = computed['hostkeyalias']
   for (const host of [alias, address, hostKeyAlias]) refuseStrange(name, 'address', host, NO_HOST)
   refuseStrange(name, 'user', user, NO_USER)
@@ -110,9 +110,9 @@ export function resolveSshOptions(name: string, wishes: SshWishes, depth = 0): S
     port,
     user,
     keyFiles: keyFiles === undefined ? defaultKeys() : keyFiles.split('\n').map(expandHome),
-    areKeysRequired: wishes.keyFile !== undefined,
+    areKeysRequired: request.keyFile !== undefined,
     agent: agentSocket(computed),
-    password: wishes.password,
+    password: request.password,
     knownHostsFiles: (computed['userknownhostsfile'] ?? '~/.ssh/known_hosts')
       .split(/\s+/)
       .concat(computed['globalknownhostsfile']?.split(/\s+/) ?? ['/etc/ssh/ssh_known_hosts'])
@@ -120,16 +120,16 @@ export function resolveSshOptions(name: string, wishes: SshWishes, depth = 0): S
     hostKeyAlias,
     hostKeyChecking: hostKeyChecking(
       first.given['stricthostkeychecking'] ??
-        (wishes.isHostKeyChecked === false ? 'no' : computed['stricthostkeychecking']),
+        (request.isHostKeyChecked === false ? 'no' : computed['stricthostkeychecking']),
     ),
-    isMember: wishes.isMember,
+    isMember: request.isMember,
     connectLimitMs: connectLimit(name, [
       timeOf(first.given['connecttimeout']),
-      wishes.connectLimitMs,
+      request.connectLimitMs,
       timeOf(computed['connecttimeout']),
     ]),
     jump:
-      jump === undefined || jump === 'none' ? undefined : jumpOptions(jump, wishes, given, depth),
+      jump === undefined || jump === 'none' ? undefined : jumpOptions(jump, request, given, depth),
     proxyCommand: proxyCommand(computed['proxycommand'], {
       '%': '%',
       h: address,
@@ -237,7 +237,7 @@ function proxyCommand(
 /** The last of a list of jumps is next to the host; those before it are its own jumps. */
 function jumpOptions(
   jump: string,
-  wishes: SshWishes,
+  request: SshRequest,
   given: Readonly<Record<string, string>>,
   depth: number,
 ): SshOptions {
@@ -263,10 +263,10 @@ function jumpOptions(
     {
       user,
       port: port === undefined ? undefined : Number(port),
-      keyFile: wishes.keyFile,
+      keyFile: request.keyFile,
       arguments: kept.join(' '),
-      isHostKeyChecked: wishes.isHostKeyChecked,
-      connectLimitMs: wishes.connectLimitMs,
+      isHostKeyChecked: request.isHostKeyChecked,
+      connectLimitMs: request.connectLimitMs,
     },
     depth + 1,
   )

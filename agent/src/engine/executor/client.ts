@@ -21,7 +21,7 @@ export interface LeaderOptions {
   readonly onLeft: (reason: string) => void
 }
 
-type Wish = { readonly wants: string; readonly index: number }
+type ExecutorQuery = { readonly wants: string; readonly index: number }
 
 /** The place of a task as both sides write it. */
 export function wordOf(task: Task): string {
@@ -30,7 +30,7 @@ export function wordOf(task: Task): string {
 
 export class Leader implements Partner {
   readonly #options: LeaderOptions
-  readonly #queue: (Told | Wish)[] = []
+  readonly #queue: (Told | ExecutorQuery)[] = []
   readonly #finished = new Map<string, () => Finished>()
   /** The task that the host has left to us, and waits for. */
   #yours: string | undefined
@@ -149,7 +149,7 @@ export class Leader implements Partner {
   }
 
   /** Takes what comes next of the try; undefined where nothing will come. */
-  async #first({ task, index }: Try): Promise<Told | Wish | undefined> {
+  async #first({ task, index }: Try): Promise<Told | ExecutorQuery | undefined> {
     const word = wordOf(task)
     for (;;) {
       const first = this.#queue.shift()

@@ -22,7 +22,7 @@ import {
 } from './play-payload.ts'
 import { toGraph } from './serialize.ts'
 
-export interface ExecutorWish {
+export interface ExecutorRequest {
   /**
    * Lines for /bin/sh that say `$mark ready` and become the program, if it is the same as this one.
    * A host is near when its start would take longer than the play does without it.
@@ -52,12 +52,12 @@ interface Walker {
 }
 
 /** A factory, because each run has its own connections. */
-export function executorsOf(wish: ExecutorWish): () => Executors {
-  return () => new HostExecutors(wish)
+export function executorsOf(request: ExecutorRequest): () => Executors {
+  return () => new HostExecutors(request)
 }
 
 class HostExecutors implements Executors {
-  readonly #wish: ExecutorWish
+  readonly #request: ExecutorRequest
   readonly #walkers = new Map<string, Promise<Walker | undefined>>()
   readonly #open = new Set<Walker>()
   /** As many hosts are reached at a time as have tasks under way. */
@@ -65,8 +65,8 @@ class HostExecutors implements Executors {
   #batches = 0
   #isOver = false
 
-  constructor(wish: ExecutorWish) {
-    this.#wish = wish
+  constructor(request: ExecutorRequest) {
+    this.#request = request
   }
 
   begin(start: BatchStart): Walkers {
@@ -87,7 +87,7 @@ class HostExecutors implements Executors {
         if (reach !== undefined) leaders.set(host, this.#lead(start, batch, reach, playOf))
       } catch {
         // Some values cannot be sent or evaluated yet. The host's first task reports any error.
-        this.#wish.onAgentless?.(host, 'its play cannot be handed over')
+        this.#request.onAgentless?.(host, 'its play cannot be handed over')
       }
     }
     return walkersOf(leaders, () => {
@@ -97,7 +97,7 @@ class HostExecutors implements Executors {
 
   #reach(start: BatchStart, host: string): Reach | undefined {
     const reach = reachOfHost(start, host)
-    const isWanted = reach?.connection === 'ssh' || this.#wish.isForLocal === true
+    const isWanted = reach?.connection === 'ssh' || this.#request.isForLocal === true
     return isWanted ? reach : undefined
   }
 
@@ -111,7 +111,7 @@ class HostExecutors implements Executors {
       visit: () => world.turns.visit(machineOf(reach)),
       onUnheld: () => world.options.report({ kind: 'unheld', host }),
       onLeft: (reason) => {
-        if (reason !== '') this.#wish.onAgentless?.(host, reason)
+        if (reason !== '') this.#request.onAgentless?.(host, reason)
       },
     })
     // Before anything of the batch is done: afterwards the variables are others.
@@ -157,7 +157,7 @@ class HostExecutors implements Executors {
     const mark = `cos-${randomToken(12)}`
     const streams = await world.links.channel(reach, (roundTripMs = COLD_START_MS) => {
       const isNear = roundTripMs * tasksAtHost(start) < COLD_START_MS
-      const script = `mark=${mark}; ${this.#wish.program(isNear)}\necho "$mark none"`
+      const script = `mark=${mark}; ${this.#request.program(isNear)}\necho "$mark none"`
       return `exec /bin/sh -c ${quoteWord(script)}`
     })
     const walker: Walker = { streams, leader: undefined, loss: undefined }

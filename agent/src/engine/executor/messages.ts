@@ -9,8 +9,8 @@ import {
   Unknown,
   type Value,
 } from '../../shared/value/value.ts'
-import type { LeaseWish } from '../connection/host-lock.ts'
-import type { SshWishes } from '../connection/ssh-options.ts'
+import type { HostLockRequest } from '../connection/host-lock.ts'
+import type { SshRequest } from '../connection/ssh-options.ts'
 import type { GroupEntry, VarLayer } from '../inventory/inventory.ts'
 import type { Diff } from '../modules/common/module.ts'
 import type { Item, Placed, Play, StaticLayer } from '../playbook/model.ts'
@@ -108,9 +108,9 @@ export interface OwnPart {
   readonly authored: ReadonlyMap<string, boolean>
   readonly included: ReadonlyMap<string, Value>
   readonly owed: readonly string[]
-  readonly lease: LeaseWish | undefined
+  readonly lease: HostLockRequest | undefined
   readonly connection: 'ssh' | 'local'
-  readonly ssh: SshWishes
+  readonly ssh: SshRequest
   readonly nowMs: number
 }
 
@@ -128,16 +128,16 @@ export interface Told {
 const STATUSES = ['ok', 'changed', 'skipped', 'failed'] as const
 
 /** Deeper than any fact. Whatever works with values calls itself for each level. */
-const DEPTH_MOST = 200
+const MAX_DEPTH = 200
 /** Of all values of a message, with what stands in several places counted at each. */
-const SIZE_MOST = 64 * 1024 * 1024
+const MAX_SIZE = 64 * 1024 * 1024
 /** What a value costs beside its text. */
 const VALUE_SIZE = 16
 
 /** Throws for what a runner of ours would not say. */
 export function readTold(value: unknown): Told {
   const { task, index, what, attempt, error, tookMs, facts } = fieldsOf(value)
-  const room = { left: SIZE_MOST }
+  const room = { left: MAX_SIZE }
   if (attempt !== undefined) checkValue(fieldsOf(attempt).fields, room)
   for (const each of listOf(facts)) checkValue(fieldsOf(each).values, room)
   return {
@@ -157,7 +157,7 @@ export function readTold(value: unknown): Told {
 /** Throws for what is no value, and for one that holds itself, however it does so. */
 function checkValue(value: unknown, room: { left: number }, depth = 0): void {
   room.left -= VALUE_SIZE + (typeof value === 'string' ? value.length : 0)
-  if (room.left < 0 || depth > DEPTH_MOST) throw new Error('a value without end')
+  if (room.left < 0 || depth > MAX_DEPTH) throw new Error('a value without end')
   if (value === null || ['boolean', 'number', 'bigint', 'string'].includes(typeof value)) return
   if (Array.isArray(value)) {
     for (const item of value) checkValue(item, room, depth + 1)

@@ -39,7 +39,7 @@ export interface HostContent {
 
 export type Content = Buffer | LargeFile | HostContent | Unknown
 
-export interface FileWish extends Ownership {
+export interface DesiredFile extends Ownership {
   readonly path: string
   readonly content: Content
   readonly mode: number
@@ -55,9 +55,9 @@ export interface FileWish extends Ownership {
 }
 
 /** Writes a file whole, or not at all. */
-export function writeFile(wish: FileWish): Change {
-  const { path, content } = wish
-  const mayWriteInPlace = wish.mayWriteInPlace === true && wish.before?.type === 'file'
+export function writeFile(desired: DesiredFile): Change {
+  const { path, content } = desired
+  const mayWriteInPlace = desired.mayWriteInPlace === true && desired.before?.type === 'file'
   const temporary = `${dirname(path)}/.${basename(path)}.cos-`
   const lines = [
     `t=${quoteWord(temporary)}$$; umask 077`,
@@ -67,41 +67,43 @@ export function writeFile(wish: FileWish): Change {
     `trap 'rm -f -- "$t"' EXIT; trap 'exit 143' HUP INT TERM`,
     ...(mayWriteInPlace ? ['set +C'] : []),
     ...contentLines(content),
-    ...ownershipLines('"$t"', wish, wish.identity),
-    `chmod ${wish.mode.toString(8).padStart(5, '0')} "$t" || exit 1`,
+    ...ownershipLines('"$t"', desired, desired.identity),
+    `chmod ${desired.mode.toString(8).padStart(5, '0')} "$t" || exit 1`,
   ]
-  if (wish.validate !== undefined) lines.push(validateLine(wish.validate))
-  if (wish.hasBackup === true && wish.before !== null) lines.push(backupLine(path))
+  if (desired.validate !== undefined) lines.push(validateLine(desired.validate))
+  if (desired.hasBackup === true && desired.before !== null) lines.push(backupLine(path))
   const rename = `mv -f -- "$t" ${pathWord(path)}`
   if (mayWriteInPlace) {
     lines.push(
       `if [ -n "$elsewhere" ] || ! ${rename} 2>/dev/null; then`,
-      ...inPlaceLines(wish),
+      ...inPlaceLines(desired),
       'fi',
     )
   } else lines.push(`${rename} || exit 1`)
   lines.push('trap - EXIT')
   if (isHostContent(content) && content.isKept !== true)
     lines.push(`rm -f -- ${pathWord(content.path)}`)
-  const state = newState('file', wish, sizeOf(content))
+  const state = newState('file', desired, sizeOf(content))
   return {
     summary: `write ${path}`,
     script: lines.join('\n'),
     ...(isUploaded(content) ? { upload: content } : {}),
     effects: [{ kind: 'file', path, state, content: believed(path, content) }],
-    ...(wish.validate === undefined ? {} : { trial: validation(path, content, wish.validate) }),
+    ...(desired.validate === undefined
+      ? {}
+      : { trial: validation(path, content, desired.validate) }),
   }
 }
 
 /** Overwrites the file through its inode, which is all that a bind mount permits. */
-function inPlaceLines(wish: FileWish): string[] {
-  const word = pathWord(wish.path)
-  const isSameOwner = wish.uid === wish.before?.uid && wish.gid === wish.before.gid
-  const isSameMode = isSameOwner && wish.mode === wish.before?.mode
+function inPlaceLines(desired: DesiredFile): string[] {
+  const word = pathWord(desired.path)
+  const isSameOwner = desired.uid === desired.before?.uid && desired.gid === desired.before.gid
+  const isSameMode = isSameOwner && desired.mode === desired.before?.mode
   return [
     // Owner and mode come first, so that a new secret is never readable under the old ones.
-    ...(isSameOwner ? [] : [`chown ${ownerWord(wish)} ${word} || exit 1`]),
-    ...(isSameMode ? [] : [`chmod ${wish.mode.toString(8).padStart(5, '0')} ${word} || exit 1`]),
+    ...(isSameOwner ? [] : [`chown ${ownerWord(desired)} ${word} || exit 1`]),
+    ...(isSameMode ? [] : [`chmod ${desired.mode.toString(8).padStart(5, '0')} ${word} || exit 1`]),
     `cat < "$t" > ${word} || exit 1`,
     'rm -f -- "$t"',
   ]
@@ -139,15 +141,15 @@ function contentLines(content: Content): string[] {
   return [`base64 -d > "$t" <<'COS_END' || exit 1\n${content.toString('base64')}\nCOS_END`]
 }
 
-export function ownershipLines(word: string, wish: Ownership, identity: Identity): string[] {
-  if (wish.uid === identity.uid && wish.gid === identity.gid) return []
-  return [`chown -h ${ownerWord(wish)} ${word} || exit 1`]
+export function ownershipLines(word: string, desired: Ownership, identity: Identity): string[] {
+  if (desired.uid === identity.uid && desired.gid === identity.gid) return []
+  return [`chown -h ${ownerWord(desired)} ${word} || exit 1`]
 }
 
 /** Numbers where they are known, else names, which the host knows by the time of the change. */
-function ownerWord(wish: Ownership): string {
-  const user = wish.uid instanceof Unknown ? wish.owner : wish.uid
-  const group = wish.gid instanceof Unknown ? wish.group : wish.gid
+function ownerWord(desired: Ownership): string {
+  const user = desired.uid instanceof Unknown ? desired.owner : desired.uid
+  const group = desired.gid instanceof Unknown ? desired.group : desired.gid
   return quoteWord(
     `${user instanceof Unknown ? '' : user}:${group instanceof Unknown ? '' : group}`,
   )
@@ -164,7 +166,7 @@ function validateWords(validate: string): string {
 }
 
 /** The command on a copy of the new content, which is what check mode may do. */
-function validation(path: string, content: FileWish['content'], validate: string): Trial {
+function validation(path: string, content: DesiredFile['content'], validate: string): Trial {
   const program = splitWords(validate)[0] ?? validate
   const doubt = `whether ${program} accepts the new ${path}`
   const isAtHand = Buffer.isBuffer(content) && content.length <= INLINE_BYTES_MAX
@@ -180,7 +182,7 @@ function backupLine(path: string): string {
   )
 }
 
-export interface FolderWish extends Ownership {
+export interface DesiredFolder extends Ownership {
   readonly path: string
   readonly mode: number
   readonly identity: Identity
@@ -189,33 +191,33 @@ export interface FolderWish extends Ownership {
 }
 
 /** What another makes at the same moment is as good; a link there is not, it may lead anywhere. */
-export function makeFolder(wish: FolderWish): Change {
-  const word = pathWord(wish.path)
+export function makeFolder(desired: DesiredFolder): Change {
+  const word = pathWord(desired.path)
   const make = `mkdir -m 0700 -- ${word}`
   const orThere = `{ [ -d ${word} ] && [ ! -L ${word} ]; } || ${make} || exit 1`
   const attributes = [
-    ...ownershipLines(word, wish, wish.identity),
-    `chmod ${wish.mode.toString(8).padStart(5, '0')} -- ${word} || exit 1`,
+    ...ownershipLines(word, desired, desired.identity),
+    `chmod ${desired.mode.toString(8).padStart(5, '0')} -- ${word} || exit 1`,
   ]
   const lines =
-    wish.isAsMade === true
+    desired.isAsMade === true
       ? [`if ${make} 2>/dev/null; then`, ...attributes, `else ${orThere}; fi`]
       : [`${make} 2>/dev/null || ${orThere}`, ...attributes]
   return {
-    summary: `create directory ${wish.path}`,
+    summary: `create directory ${desired.path}`,
     script: lines.join('\n'),
     effects: [
       {
         kind: 'file',
-        path: wish.path,
-        state: newState('directory', wish, 4096),
+        path: desired.path,
+        state: newState('directory', desired, 4096),
         content: undefined,
       },
     ],
   }
 }
 
-export interface AttributeWish {
+export interface DesiredAttributes {
   readonly path: string
   readonly before: FileState
   readonly mode: number | undefined
@@ -225,29 +227,29 @@ export interface AttributeWish {
 }
 
 /** Sets owner and mode of what is there; owner first, because chown clears set-id bits. */
-export function setAttributes(wish: AttributeWish): Change {
-  const word = pathWord(wish.path)
+export function setAttributes(desired: DesiredAttributes): Change {
+  const word = pathWord(desired.path)
   const lines: string[] = []
-  if (wish.ownership !== undefined) {
-    const flag = wish.isFollowed ? '' : '-h '
-    lines.push(`chown ${flag}${ownerWord(wish.ownership)} -- ${word} || exit 1`)
+  if (desired.ownership !== undefined) {
+    const flag = desired.isFollowed ? '' : '-h '
+    lines.push(`chown ${flag}${ownerWord(desired.ownership)} -- ${word} || exit 1`)
   }
-  if (wish.mode !== undefined && (wish.isFollowed || wish.before.type !== 'link')) {
-    lines.push(`chmod ${wish.mode.toString(8).padStart(5, '0')} -- ${word} || exit 1`)
+  if (desired.mode !== undefined && (desired.isFollowed || desired.before.type !== 'link')) {
+    lines.push(`chmod ${desired.mode.toString(8).padStart(5, '0')} -- ${word} || exit 1`)
   }
   const state = {
-    ...wish.before,
-    ...wish.ownership,
-    mode: wish.mode ?? wish.before.mode,
+    ...desired.before,
+    ...desired.ownership,
+    mode: desired.mode ?? desired.before.mode,
   }
   return {
-    summary: `set attributes of ${wish.path}`,
+    summary: `set attributes of ${desired.path}`,
     script: lines.join('\n') || ':',
-    effects: [{ kind: 'file', path: wish.path, state, content: undefined }],
+    effects: [{ kind: 'file', path: desired.path, state, content: undefined }],
   }
 }
 
-export interface LinkWish extends Ownership {
+export interface DesiredLink extends Ownership {
   readonly path: string
   readonly target: string
   readonly isHard: boolean
@@ -255,17 +257,17 @@ export interface LinkWish extends Ownership {
 }
 
 /** Makes a link beside the path and moves it into place. */
-export function makeLink(wish: LinkWish): Change {
-  const temporary = `${dirname(wish.path)}/.${basename(wish.path)}.cos-`
-  const flag = wish.isHard ? '' : '-s '
-  const words = `${flag}-- ${quoteWord(wish.target)} "$t"`
-  const path = pathWord(wish.path)
+export function makeLink(desired: DesiredLink): Change {
+  const temporary = `${dirname(desired.path)}/.${basename(desired.path)}.cos-`
+  const flag = desired.isHard ? '' : '-s '
+  const words = `${flag}-- ${quoteWord(desired.target)} "$t"`
+  const path = pathWord(desired.path)
   return {
-    summary: `link ${wish.path} to ${wish.target}`,
+    summary: `link ${desired.path} to ${desired.target}`,
     script: [
       `t=${quoteWord(temporary)}$$`,
       `ln ${words} || exit 1`,
-      ...ownershipLines('"$t"', wish, wish.identity),
+      ...ownershipLines('"$t"', desired, desired.identity),
       // The mv of uutils 0.0.30 takes a link to a folder for a folder, and refuses to replace it.
       `mv -f -T -- "$t" ${path} || { { test -d "$t" || test -d ${path}; } &&`,
       `  rm -f -- ${path} && mv -f -T -- "$t" ${path}; } || { rm -f -- "$t"; exit 1; }`,
@@ -273,10 +275,14 @@ export function makeLink(wish: LinkWish): Change {
     effects: [
       {
         kind: 'file',
-        path: wish.path,
+        path: desired.path,
         state: {
-          ...newState(wish.isHard ? 'file' : 'link', { ...wish, mode: 0o777 }, wish.target.length),
-          target: wish.isHard ? undefined : wish.target,
+          ...newState(
+            desired.isHard ? 'file' : 'link',
+            { ...desired, mode: 0o777 },
+            desired.target.length,
+          ),
+          target: desired.isHard ? undefined : desired.target,
         },
         content: undefined,
       },
@@ -294,17 +300,17 @@ export function removePath(path: string, isFolder: boolean): Change {
 
 function newState(
   type: FileState['type'],
-  wish: Ownership & { mode: number },
+  desired: Ownership & { mode: number },
   sizeBytes: number | Unknown,
 ): FileState {
   const later = new Unknown('set when the change is made', 'the host')
   return {
     type,
-    mode: wish.mode,
-    uid: wish.uid,
-    gid: wish.gid,
-    owner: wish.owner,
-    group: wish.group,
+    mode: desired.mode,
+    uid: desired.uid,
+    gid: desired.gid,
+    owner: desired.owner,
+    group: desired.group,
     sizeBytes,
     accessTime: later,
     modifyTime: later,

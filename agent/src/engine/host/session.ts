@@ -4,7 +4,12 @@
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
-import { judgeLease, type LeaseWish, leaseLimitMs, leaseScript } from '../connection/host-lock.ts'
+import {
+  type HostLockRequest,
+  judgeLease,
+  leaseLimitMs,
+  leaseScript,
+} from '../connection/host-lock.ts'
 import { quoteWord } from '../connection/quote.ts'
 import { Shell, type ShellAnswer, type ShellStreams } from '../connection/shell.ts'
 import { endSession } from '../connection/shell-preamble.ts'
@@ -20,7 +25,7 @@ const SHELL_START_LIMIT_MS = 30_000
 const END_GRACE_SECONDS = 1
 
 export interface SessionLease {
-  readonly wish: LeaseWish
+  readonly request: HostLockRequest
   /** Called when the host cannot be held: it has no flock, or no place for the file. */
   readonly onNone: () => void
   /** Called when the host is held by this session, whatever held it before. */
@@ -167,8 +172,8 @@ async function hold(
   isFollowing: boolean,
 ): Promise<void> {
   if (lease === undefined) return
-  const limitMs = SHELL_START_LIMIT_MS + leaseLimitMs(lease.wish)
-  const script = leaseScript(lease.wish, isFollowing)
+  const limitMs = SHELL_START_LIMIT_MS + leaseLimitMs(lease.request)
+  const script = leaseScript(lease.request, isFollowing)
   if (judgeLease(await shell.run(script, limitMs))) lease.onHeld?.()
   else lease.onNone()
 }

@@ -39,13 +39,13 @@ export class Keeper implements Watch {
         // A retry comes with the very same item.
         if (!items.some(({ of }) => of === item)) items.push({ of: item, key })
         const place = items.filter((each) => each.key === key).findIndex(({ of }) => of === item)
-        const wish = planned?.intents.filter((intent) => intent.item === key)[place]
+        const expected = planned?.intents.filter((intent) => intent.item === key)[place]
         const why =
           planned === undefined && this.#isOpen(host)
             ? undefined
             : planned?.status === 'unknown'
               ? undefined
-              : this.#deviation(wish, planned, outcome, cover)
+              : this.#deviation(expected, planned, outcome, cover)
         if (refusal !== undefined && isDoing(outcome)) throw refusal
         if (why !== undefined) throw this.#refuse(host, info, why)
       },
@@ -74,14 +74,14 @@ export class Keeper implements Watch {
   }
 
   #deviation(
-    wish: Intent | undefined,
+    expected: Intent | undefined,
     planned: Step | undefined,
     outcome: Outcome,
     cover: Cover,
   ): string | undefined {
     if (planned?.status === 'skipped' && isDoing(outcome))
       return 'planned: skipped; now: to be done'
-    return deviation(wish, outcome, cover)
+    return deviation(expected, outcome, cover)
   }
 
   #refuse(host: string, info: TaskInfo, why: string): ClusterError {

@@ -166,8 +166,8 @@ export function deviation(
     return 'planned: nothing; now: a change'
   }
   for (const [index, change] of changes.entries()) {
-    const wish = before[index]
-    const field = wish === undefined ? 'all of it' : changeDeviation(wish, change, cover)
+    const expected = before[index]
+    const field = expected === undefined ? 'all of it' : changeDeviation(expected, change, cover)
     if (field !== undefined) return `${now[index]?.summary}: ${field} is not as planned`
   }
   return undefined
@@ -180,10 +180,10 @@ function changeDeviation(planned: PlannedChange, change: Change, cover: Cover): 
   }
   if (planned.effects.length !== change.effects.length) return 'what it leaves behind'
   for (const [index, effect] of change.effects.entries()) {
-    const wish = planned.effects[index]
-    if (wish === undefined || wish.kind !== effect.kind) return 'what it leaves behind'
-    const now = effectData(effect, cover, wish.open)
-    if (now.digest !== wish.digest) return fieldMoved(wish, now)
+    const expected = planned.effects[index]
+    if (expected === undefined || expected.kind !== effect.kind) return 'what it leaves behind'
+    const now = effectData(effect, cover, expected.open)
+    if (now.digest !== expected.digest) return fieldMoved(expected, now)
   }
   return undefined
 }

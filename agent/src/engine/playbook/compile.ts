@@ -266,11 +266,11 @@ function importRole(
     const placed = node.args.named.get(name)
     return placed && sources.staticText(placed, `import_role: ${name}`, layers)
   }
-  const wish = roleWish(text)
+  const request = roleRequest(text)
   const placed = node.args.named.get('name') ?? node.args.named.get('role')
-  const role = { value: wish.name, at: placed?.at ?? node.at }
+  const role = { value: request.name, at: placed?.at ?? node.at }
   if ((inherited.role?.parents.length ?? 0) - inherited.includeDepth > DEPTH_MAX) {
-    throw new ClusterError('PLAYBOOK_SHAPE', `the role ${wish.name} is imported within itself`, {
+    throw new ClusterError('PLAYBOOK_SHAPE', `the role ${request.name} is imported within itself`, {
       where: node.at,
       hint: 'use include_role with a condition that ends it',
     })
@@ -284,7 +284,7 @@ function importRole(
   const roles = expandRole({ at: node.at, role, keywords, params: new Map() }, inherited, sources, {
     folder: inherited.searchFolders.at(-1) ?? sources.playFolder,
     isPublic: flag('public'),
-    parts: wish.parts,
+    parts: request.parts,
     isRepeatable: flag('allow_duplicates') !== false,
     isIncluded: true,
     isValidated: flag('rolespec_validate') !== false,
@@ -295,7 +295,7 @@ function importRole(
 }
 
 /** What include_role and import_role name; `text` gives an argument's text. */
-export function roleWish(text: (name: string) => string | undefined): {
+export function roleRequest(text: (name: string) => string | undefined): {
   readonly name: string
   readonly parts: RoleParts
 } {

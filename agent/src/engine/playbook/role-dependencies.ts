@@ -12,7 +12,7 @@ import type { Sources } from './sources.ts'
 /** A role that depends on itself by way of others would never end. */
 const DEPTH_MAX = 40
 
-interface RoleWish {
+interface RoleRequest {
   /** Of the playbook. */
   readonly folder: string
   /** Roles that depend on this one. */
@@ -35,11 +35,11 @@ export function expandRole(
   mention: RoleNode,
   base: Inherited,
   sources: Sources,
-  wish: RoleWish,
+  request: RoleRequest,
 ): BroughtRole[] {
-  const { folder, dependents = [], isRepeatable = false } = wish
+  const { folder, dependents = [], isRepeatable = false } = request
   const { value, at } = mention.role
-  const named = { value: wish.isIncluded === true ? value : authored(value, at), at }
+  const named = { value: request.isIncluded === true ? value : authored(value, at), at }
   const name = sources.staticText(named, 'roles', () => sources.layersAt(base, mention.keywords))
   const keywords = sources.withTags(mention.keywords, base)
   const node = { ...mention, role: { value: name, at }, keywords }
@@ -55,21 +55,21 @@ export function expandRole(
   const parents = parentsOf(base.role, isDependency)
   const outer = base.role === undefined ? [] : [...base.role.outer, base.role]
   const search = { folders: [folder, ...around], parents, isDependency, outer }
-  const read = loadRole(node, sources, search, wish.parts)
+  const read = loadRole(node, sources, search, request.parts)
   const inherited = inherit({ ...base, role: read.role }, node.keywords, 'the role')
   const searchFolders = [read.role.folder, ...base.searchFolders]
   const needs = read.dependencies.flatMap((dependency) =>
     expandRole(dependency, { ...inherited, searchFolders }, sources, {
       folder,
       dependents: [...dependents, node.role.value],
-      isPublic: wish.isPublic,
+      isPublic: request.isPublic,
     }),
   )
-  const isPrivate = !(wish.isPublic ?? sources.options.hasPrivateRoleVars !== true)
+  const isPrivate = !(request.isPublic ?? sources.options.hasPrivateRoleVars !== true)
   const role: RoleSource = {
     ...read,
     role: { ...read.role, needed: needs.map((each) => each.role.role), isPrivate },
-    argumentSpec: wish.isValidated === false ? undefined : read.argumentSpec,
+    argumentSpec: request.isValidated === false ? undefined : read.argumentSpec,
   }
   const own: Inherited = {
     ...inherited,
@@ -77,10 +77,10 @@ export function expandRole(
     searchFolders,
     folder: join(role.role.folder, 'tasks'),
   }
-  const origin = wish.isIncluded === true ? 'included' : 'listed'
+  const origin = request.isIncluded === true ? 'included' : 'listed'
   const mayRepeat = role.allowsDuplicates || isRepeatable
-  const parts = Object.entries(wish.parts ?? {}).filter(([, name]) => name !== undefined)
-  const loop = written(new Map<Value, Value>(wish.loop))
+  const parts = Object.entries(request.parts ?? {}).filter(([, name]) => name !== undefined)
+  const loop = written(new Map<Value, Value>(request.loop))
   const identity = [origin, JSON.stringify(parts), loop, identityOf(node, role)].join('\n')
   return [...needs, { role, inherited: own, once: mayRepeat ? undefined : identity, identity }]
 }

@@ -153,18 +153,20 @@ export function collectionPlaybook(
 function partFile(
   folder: string,
   part: string,
-  wish: string | undefined,
+  requested: string | undefined,
   role: string,
   at: Position,
 ): string | undefined {
-  if (wish === undefined) return mainFile(folder, part)
-  const tried = ['', '.yml', '.yaml', '.json'].map((end) => join(folder, part, `${wish}${end}`))
+  if (requested === undefined) return mainFile(folder, part)
+  const tried = ['', '.yml', '.yaml', '.json'].map((end) =>
+    join(folder, part, `${requested}${end}`),
+  )
   const isVars = part === 'vars' || part === 'defaults'
   const found =
     tried.find((path) => fileKind(path) === 'file') ??
     tried.find((path) => isVars && fileKind(path) === 'folder')
   if (found !== undefined) return found
-  throw new ClusterError('PLAYBOOK_SHAPE', `the role ${role} has no ${part}/${wish}`, {
+  throw new ClusterError('PLAYBOOK_SHAPE', `the role ${role} has no ${part}/${requested}`, {
     where: at,
     hint: `looked for ${tried.join(', ')}`,
   })

@@ -8,7 +8,7 @@ import type { Host } from '../host/host.ts'
 import { changeScript, execScript } from '../host/remote-host.ts'
 import type { Completion, JobReport, Outcome } from '../modules/common/module.ts'
 
-export interface BackgroundWish {
+export interface BackgroundRequest {
   readonly limitSeconds: number
   /** The polling interval; 0 leaves the job to async_status. */
   readonly pollSeconds: number
@@ -33,12 +33,12 @@ export class Jobs {
     host: Host,
     outcome: Outcome,
     environment: Readonly<Record<string, string>>,
-    wish: BackgroundWish,
+    request: BackgroundRequest,
   ): Promise<JobReport> {
     const id = `j${randomToken(8)}`
     const steps = (outcome.changes ?? []).map((change) => changeScript(change, environment))
     if (outcome.run !== undefined) steps.push(execScript(outcome.run))
-    const started = await host.ask(startJob(id, steps, wish.limitSeconds))
+    const started = await host.ask(startJob(id, steps, request.limitSeconds))
     const folder = started.stdout.toString('utf8')
     const job = { id, folder, outcome, stepCount: steps.length }
     this.#jobs.set(id, job)
@@ -46,9 +46,9 @@ export class Jobs {
       const said = started.stderr.toString('utf8').trim()
       return { ...reportOf(job), isFinished: true, failure: `the job cannot be started: ${said}` }
     }
-    if (wish.pollSeconds === 0) return { ...reportOf(job), isChanged: true }
+    if (request.pollSeconds === 0) return { ...reportOf(job), isChanged: true }
     for (;;) {
-      await pause(systemClock, wish.pollSeconds * 1000)
+      await pause(systemClock, request.pollSeconds * 1000)
       const report = await this.look(host, id)
       if (!report.isFinished) continue
       await host.ask(forgetJob(id))

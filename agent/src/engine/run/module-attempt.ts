@@ -11,7 +11,7 @@ import { environmentOf } from '../vars/environment.ts'
 import { isHidden, keywordNumber, keywordTruth } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
 import { argumentInfluence } from '../vars/untrusted.ts'
-import { type BackgroundWish, type Jobs, SILENCE } from './async.ts'
+import { type BackgroundRequest, type Jobs, SILENCE } from './async.ts'
 import type { TaskWatch } from './events/observer.ts'
 import { type Attempt, type ModuleRun, runModule } from './module-run.ts'
 import { lookOf } from './read-only-commands.ts'
@@ -115,7 +115,7 @@ function controllerOf(world: World, task: Task, scope: VariableScope): Controlle
   })
 }
 
-function backgroundOf(task: Task, scope: VariableScope): BackgroundWish | undefined {
+function backgroundOf(task: Task, scope: VariableScope): BackgroundRequest | undefined {
   const limitSeconds = keywordNumber(task, 'async', scope) ?? 0
   if (limitSeconds <= 0) return undefined
   const pollSeconds = keywordNumber(task, 'poll', scope) ?? POLL_DEFAULT_SECONDS

@@ -22,7 +22,7 @@ import type { Status } from '../playbook/steps.ts'
 import { render } from '../template/template.ts'
 import { asVariables } from '../vars/precedence.ts'
 import type { VariableScope } from '../vars/scope.ts'
-import type { BackgroundWish, Jobs } from './async.ts'
+import type { BackgroundRequest, Jobs } from './async.ts'
 import { dictOf } from './events/result.ts'
 import { expandPaths } from './expand-paths.ts'
 import { isUnchanging, type Look } from './read-only-commands.ts'
@@ -60,7 +60,7 @@ export interface ModuleRun {
   /** Runs a read-only command in check mode; undefined if that is not allowed. */
   readonly look: Look | undefined
   /** Set for a task with `async` that is not only predicted. */
-  readonly background: BackgroundWish | undefined
+  readonly background: BackgroundRequest | undefined
   readonly jobs: Jobs
 }
 
@@ -196,11 +196,11 @@ function isForBackground({ changes = [], run }: Outcome): boolean {
 
 async function leaveToHost(
   run: ModuleRun,
-  wish: BackgroundWish,
+  request: BackgroundRequest,
   outcome: Outcome,
   environment: ModuleContext['environment'],
 ): Promise<Attempt> {
-  const report = await run.jobs.start(run.host, outcome, environment, wish)
+  const report = await run.jobs.start(run.host, outcome, environment, request)
   const { result, isChanged } = report
   if (report.failure !== undefined) {
     return failure(report.failure, { ...result, changed: isChanged }, outcome.diffs ?? [])

@@ -1,5 +1,5 @@
 // The options of a run, parsed from the command line.
-import type { LeaseWish } from '../connection/host-lock.ts'
+import type { HostLockRequest } from '../connection/host-lock.ts'
 import type { SshWay } from '../connection/ssh-options.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import type { Journal } from '../journal/journal.ts'
@@ -53,7 +53,7 @@ export interface RunOptions {
   /** Handlers that earlier runs of the playbook left. */
   readonly owed?: Owed | undefined
   /** Hosts are held while the run lasts; undefined where they are not. */
-  readonly lease?: LeaseWish | undefined
+  readonly lease?: HostLockRequest | undefined
   /** Which of several playbooks of the command it is, from 0. */
   readonly playbookIndex?: number
   /** Asks the person at the terminal; undefined where there is none. */

@@ -45,8 +45,8 @@ function strategyOf(play: Play, word: string): Strategy {
 /** The hosts of a play, sorted by its `order` keyword. */
 export function ordered(play: Play, hosts: readonly string[], scope: VariableScope): string[] {
   const placed = play.keywords.get('order')
-  const wish = keywordText(placed, scope) ?? 'inventory'
-  switch (ORDERS.find((name) => name === wish)) {
+  const requested = keywordText(placed, scope) ?? 'inventory'
+  switch (ORDERS.find((name) => name === requested)) {
     case 'inventory':
       return [...hosts]
     case 'reverse_inventory':
@@ -61,7 +61,7 @@ export function ordered(play: Play, hosts: readonly string[], scope: VariableSco
         .toSorted((a, b) => a.at - b.at)
         .map(({ host }) => host)
     case undefined:
-      throw new ClusterError('PLAYBOOK_SHAPE', `order cannot be ${JSON.stringify(wish)}`, {
+      throw new ClusterError('PLAYBOOK_SHAPE', `order cannot be ${JSON.stringify(requested)}`, {
         where: placed?.at ?? play.at,
         hint: `one of ${ORDERS.join(', ')}`,
       })

@@ -79,11 +79,11 @@ function dropOldest(): void {
   }
 }
 
-function parse(source: string, kind: Kind, wishes: FileOptions): Node {
+function parse(source: string, kind: Kind, fileOptions: FileOptions): Node {
   const unix = source.replace(/\r\n?/g, '\n')
-  const mayHave = kind !== 'expression' && wishes.hasHeader !== false
+  const mayHave = kind !== 'expression' && fileOptions.hasHeader !== false
   const header = mayHave ? readHeader(unix) : undefined
-  const options = { ...wishes, ...header?.options }
+  const options = { ...fileOptions, ...header?.options }
   const kept = (header?.text ?? unix).replace(/\n$/, '')
   const lexer = new JinjaLexer(kept, {
     trimBlocks: options.trimBlocks ?? true,

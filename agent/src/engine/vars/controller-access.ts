@@ -69,7 +69,7 @@ export function makeController(options: ControllerOptions): Controller {
       const root = resolve(playFolder(task), folder)
       return streamBelow(root, relative(root, outputPath(folder, name, options)), fill)
     },
-    renderFile: (path, wishes) => renderTemplateFile(path, wishes, options),
+    renderFile: (path, templateOptions) => renderTemplateFile(path, templateOptions, options),
     truth: (condition) => truth(condition, scope),
     render: (value) => render(value, scope.context),
     variable: (name) => scope.lookup(name),
@@ -155,18 +155,20 @@ function listTree(root: string, name: string, isFollowed: boolean): TreeEntry[] 
 
 function renderTemplateFile(
   path: string,
-  wishes: TemplateOptions,
+  templateOptions: TemplateOptions,
   { scope, sources, managed }: ControllerOptions,
 ): string | Unknown {
-  const file = { name: wishes.name, path, dest: wishes.dest }
+  const file = { name: templateOptions.name, path, dest: templateOptions.dest }
   const names = templateNames(file, managed, scope, sources.files)
   const rendered = renderFile(sources.readTemplateText(path), path, scope.with(names).context, {
-    ...(wishes.trimBlocks === undefined ? {} : { trimBlocks: wishes.trimBlocks }),
-    ...(wishes.lstripBlocks === undefined ? {} : { lstripBlocks: wishes.lstripBlocks }),
-    ...wishes.marks,
+    ...(templateOptions.trimBlocks === undefined ? {} : { trimBlocks: templateOptions.trimBlocks }),
+    ...(templateOptions.lstripBlocks === undefined
+      ? {}
+      : { lstripBlocks: templateOptions.lstripBlocks }),
+    ...templateOptions.marks,
   })
   if (typeof rendered !== 'string') return rendered
-  const { newline = '\n' } = wishes
+  const { newline = '\n' } = templateOptions
   return newline === '\n' ? rendered : rendered.replaceAll('\n', newline)
 }
 

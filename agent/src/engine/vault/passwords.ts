@@ -11,7 +11,7 @@ import { isVault } from './envelope.ts'
 import { Keyring, type VaultPassword } from './keyring.ts'
 
 /** What the command line and the settings say, in the order in which passwords are tried. */
-export interface VaultWishes {
+export interface PasswordSources {
   /** `LABEL@SOURCE` or `SOURCE`. */
   readonly ids: readonly string[]
   readonly files: readonly string[]
@@ -32,10 +32,10 @@ const SHEBANG_BYTES = 256
 const CLIENT = /-client(?:\.[^.]*)?$/
 
 /** Reads every password once, before anything else is read. Throws VAULT, naming the source. */
-export async function readPasswords(wishes: VaultWishes, ask: Ask): Promise<VaultPassword[]> {
+export async function readPasswords(request: PasswordSources, ask: Ask): Promise<VaultPassword[]> {
   const passwords: VaultPassword[] = []
-  const sources = [...wishes.ids.map(splitId), ...wishes.files.map(fileSource)]
-  if (wishes.isAsked) sources.push({ id: 'default', source: 'prompt' })
+  const sources = [...request.ids.map(splitId), ...request.files.map(fileSource)]
+  if (request.isAsked) sources.push({ id: 'default', source: 'prompt' })
   for (const { id, source } of sources) {
     const [password, ...others] = await readPassword(id, source, ask, passwords)
     const fallbacks = others.filter((other) => other.length > 0 && !other.equals(password))

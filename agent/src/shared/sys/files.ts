@@ -50,9 +50,9 @@ export function readTextIfThere(path: string): string | undefined {
 /**
  * The text of a file; undefined for what is no file or longer than that, and then nothing is read.
  */
-export function readShortText(path: string, mostBytes: number): string | undefined {
+export function readShortText(path: string, maxBytes: number): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false })
-  if (stats !== undefined && (!stats.isFile() || stats.size > mostBytes)) return undefined
+  if (stats !== undefined && (!stats.isFile() || stats.size > maxBytes)) return undefined
   return readText(path)
 }
 

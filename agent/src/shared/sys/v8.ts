@@ -7,7 +7,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 /** The threads are usually asleep already, and the first check shows that without a pause. */
 const LOOK_MS = 1
 /** A second and more: threads that never come to rest are not to hold up an exit for ever. */
-const LOOKS_MOST = 1000
+const MAX_CHECKS = 1000
 
 /**
  * The optimising compiler stays, for floods and long computations. By itself V8 calls it after
@@ -44,7 +44,7 @@ export function guardExit(): void {
     set(['--no-concurrent-sparkplug', '--no-maglev'])
     const never = new Int32Array(new SharedArrayBuffer(4))
     let before = engineThreads()
-    for (let looks = 0; looks < LOOKS_MOST; looks++) {
+    for (let looks = 0; looks < MAX_CHECKS; looks++) {
       Atomics.wait(never, 0, 0, looks === 0 ? 0 : LOOK_MS)
       // A sleeping thread may be waiting for garbage collection; the next poll then shows a change.
       const now = engineThreads()

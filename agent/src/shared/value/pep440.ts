@@ -53,18 +53,18 @@ function pairs(a: readonly number[], b: readonly number[]): (readonly [number, n
 }
 
 /** Whether a version is one of `>=1.2,<2`; undefined where the words cannot be read. */
-export function fits(version: string, wishes: string): boolean | undefined {
-  const answers = wishes
+export function fits(version: string, specifiers: string): boolean | undefined {
+  const answers = specifiers
     .split(',')
-    .map((wish) => wish.trim())
-    .filter((wish) => wish !== '')
-    .map((wish) => fitsOne(version, wish))
+    .map((specifier) => specifier.trim())
+    .filter((specifier) => specifier !== '')
+    .map((specifier) => fitsOne(version, specifier))
   if (answers.includes(undefined)) return undefined
   return answers.every((answer) => answer === true)
 }
 
-function fitsOne(version: string, wish: string): boolean | undefined {
-  const [, operator, wanted = ''] = /^(===|==|!=|~=|>=|<=|>|<)\s*(\S+)$/.exec(wish) ?? []
+function fitsOne(version: string, specifier: string): boolean | undefined {
+  const [, operator, wanted = ''] = /^(===|==|!=|~=|>=|<=|>|<)\s*(\S+)$/.exec(specifier) ?? []
   const order = compareVersions(version, wanted)
   switch (operator) {
     case '===':
@@ -100,7 +100,7 @@ function isEqual(version: string, wanted: string): boolean {
 export interface Requirement {
   /** The name as PEP 503 spells it. */
   readonly name: string
-  readonly wishes: string
+  readonly specifiers: string
 }
 
 /** `Name[extra] >= 1.2`; undefined for URLs, paths, markers and options. */
@@ -109,7 +109,7 @@ export function parseRequirement(text: string): Requirement | undefined {
     text.trim(),
   )
   if (match === null || match[2]?.includes(';') === true) return undefined
-  return { name: normalName(match[1] ?? ''), wishes: (match[2] ?? '').trim() }
+  return { name: normalName(match[1] ?? ''), specifiers: (match[2] ?? '').trim() }
 }
 
 export function normalName(name: string): string {

@@ -52,7 +52,7 @@ function choosing(...interfaces: string[]): Pick<Symptoms, 'settings'> {
   return { settings: { ...HEALTHY.settings, interfaces } }
 }
 
-const NO_PAPERS = { validFrom: undefined, validTo: undefined }
+const NO_CREDENTIALS = { validFrom: undefined, validTo: undefined }
 
 const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
   ['whose others have died', { others: 0, dead: ['b2'] }, /are dead: b2; since then/],
@@ -86,7 +86,7 @@ const CASES: readonly [string, Partial<Symptoms>, RegExp][] = [
   ['whose seed is not yet good', { receipts: 0, validFrom: 1_500_000 }, /valid from/],
   [
     'taken out with its seed',
-    { standing: 'revoked', isTakenBack: true, receipts: 0, ...NO_PAPERS },
+    { standing: 'revoked', isTakenBack: true, receipts: 0, ...NO_CREDENTIALS },
     /seed of this node was revoked, and with it/,
   ],
   [
@@ -143,7 +143,7 @@ for (const [name, symptoms, what] of CASES) {
   })
 }
 
-const ANEW: readonly Partial<Symptoms>[] = [
+const NEEDS_REJOIN: readonly Partial<Symptoms>[] = [
   { standing: 'revoked' },
   { standing: 'quarantined' },
   { isConflict: true },
@@ -156,7 +156,7 @@ const ANEW: readonly Partial<Symptoms>[] = [
 
 test('who needs another seed is told all that has to go, and where the seed is looked for', () => {
   const words = /stop the agent, remove \/ids, put a seed at \/stick\/s\.yml, start/
-  for (const symptoms of ANEW) {
+  for (const symptoms of NEEDS_REJOIN) {
     const [found] = diagnose({ ...HEALTHY, ...symptoms })
     assert.match(found?.mend ?? '', words, JSON.stringify(symptoms))
   }
@@ -194,7 +194,7 @@ test('a node that is alone is told the port that it was given', () => {
   assert.match(found?.mend ?? '', /UDP port 5000 open/)
 })
 
-test('a node without papers has no dates of a seed, and one with them has', () => {
+test('a node without credentials has no dates of a seed, and one with them has', () => {
   const { id, certificate } = member('a')
   const bare = certificateSymptoms(bookOf('a'), id)
   assert.deepEqual([bare.validFrom, bare.validTo, bare.isTakenBack], [undefined, undefined, false])
@@ -205,8 +205,8 @@ test('a node without papers has no dates of a seed, and one with them has', () =
 test('a node whose seed was revoked knows it, whether it goes with its seed or not', () => {
   const { id, certificate } = member('a')
   for (const takesAdmitted of [false, true]) {
-    const papers = [operator, delegation, certificate, revocationBy(takesAdmitted)]
-    const found = certificateSymptoms(bookOf('a', papers), id)
+    const credentials = [operator, delegation, certificate, revocationBy(takesAdmitted)]
+    const found = certificateSymptoms(bookOf('a', credentials), id)
     assert.equal(found.isTakenBack, true)
     assert.equal(found.standing, takesAdmitted ? 'revoked' : 'admitted')
   }

@@ -80,7 +80,7 @@ test('a member with only later protocol versions counts as absent in elections',
   const stage = new Stage(3)
   const later = stage.node(3)
   const record = recordOf(stage.world, later, { protocol: { lowest: 2, highest: 3 } })
-  stage.offers(stage.world.cluster.papers.admit(later.id), record)
+  stage.offers(stage.world.cluster.credentials.admit(later.id), record)
   stage.pass(1000)
   const { elections } = electionsOn(stage, join(place, 'versions'))
   elections.start()

@@ -33,7 +33,7 @@ test.before.each(() => {
 test.after.each(() => rmSync(join(folder, '..'), { recursive: true, force: true }))
 
 const MEMBERSHIP = { clusterId: CLUSTER_ID, discoverySecret: secret('discovery'), ipv4: 77 }
-const PAPERS = [operator, delegation, member('a').certificate]
+const CREDENTIALS = [operator, delegation, member('a').certificate]
 
 class Killed extends Error {}
 
@@ -134,25 +134,26 @@ test('unchanged credentials are written again only if their file is missing', ()
   }
   const store = new Store(folder, { ...disk, open })
   store.seed()
-  for (const papers of [PAPERS.slice(0, 1), PAPERS, PAPERS]) store.keepStatements(papers)
+  for (const credentials of [CREDENTIALS.slice(0, 1), CREDENTIALS, CREDENTIALS])
+    store.keepStatements(credentials)
   assert.equal(written.length, 1 + 2)
   rmSync(join(folder, 'papers'))
-  store.keepStatements(PAPERS)
-  assert.deepEqual(store.statements(), PAPERS)
+  store.keepStatements(CREDENTIALS)
+  assert.deepEqual(store.statements(), CREDENTIALS)
 })
 
 test('credentials are replaced atomically', () => {
   const steps = killedAtEach(
     (store) => {
       store.seed()
-      store.keepStatements(PAPERS.slice(0, 1))
+      store.keepStatements(CREDENTIALS.slice(0, 1))
     },
-    (store) => store.keepStatements(PAPERS),
+    (store) => store.keepStatements(CREDENTIALS),
     (store, isDone) => {
       const { length } = store.statements()
       assert.ok(length === 3 || (!isDone && length === 1))
-      store.keepStatements(PAPERS)
-      assert.deepEqual(store.statements(), PAPERS)
+      store.keepStatements(CREDENTIALS)
+      assert.deepEqual(store.statements(), CREDENTIALS)
     },
   )
   assert.equal(steps, 6)
@@ -161,13 +162,13 @@ test('credentials are replaced atomically', () => {
 test('the cluster file never exists without the credentials', () => {
   const steps = killedAtEach(
     (store) => void store.seed(),
-    (store) => store.keepMembership(MEMBERSHIP, PAPERS),
+    (store) => store.keepMembership(MEMBERSHIP, CREDENTIALS),
     (store, isDone) => {
       const membership = store.membership()
       assert.ok(membership !== undefined || !isDone)
       if (membership === undefined) return
       assert.deepEqual(membership, MEMBERSHIP)
-      assert.deepEqual(store.statements(), PAPERS)
+      assert.deepEqual(store.statements(), CREDENTIALS)
     },
   )
   assert.equal(steps, 12)

@@ -144,8 +144,8 @@ test('a joining node adopts the certificate that its acceptor has for it', () =>
 
 test('a stored certificate is restored even if one with a lower digest precedes it', () => {
   const receipts = [receiptBy(a, member('me')), receiptBy(a, highNode)]
-  const papers = [low, high, ...receipts, member('me').certificate, a.certificate]
-  const book = bookOf('me', [...papers, ...base.toReversed()])
+  const credentials = [low, high, ...receipts, member('me').certificate, a.certificate]
+  const book = bookOf('me', [...credentials, ...base.toReversed()])
   assert.equal(book.standing(node.id), 'admitted')
   assert.equal(book.certificateOf(node.id)?.digest, high.digest)
 })

@@ -69,14 +69,14 @@ test("setting the clock back behind an operator's signed date revives no seed", 
 })
 
 test("an operator's dates are capped at its certificate's expiry, in any order", () => {
-  const [wrong, shortPaper, longPaper] = [
+  const [wrong, shortCertificate, longCertificate] = [
     onNode(b, NOW + 3650 * DAY),
     operatorBy({ notAfter: NOW + 5 * DAY, name: 'short' }),
     operatorBy({ notAfter: NOW + 6 * DAY, name: 'long' }),
   ]
   for (const order of [
-    [shortPaper, wrong, longPaper],
-    [longPaper, shortPaper, wrong],
+    [shortCertificate, wrong, longCertificate],
+    [longCertificate, shortCertificate, wrong],
   ]) {
     assert.equal(bookOf('me', order).newestDate(), NOW + 6 * DAY)
   }
@@ -177,8 +177,8 @@ function refused(reason: string) {
 }
 
 test('a joining node trusts its acceptor and the nodes that it accepted', () => {
-  const papers = [...base, me.certificate, a.certificate, b.certificate]
-  const book = bookOf('me', papers)
+  const credentials = [...base, me.certificate, a.certificate, b.certificate]
+  const book = bookOf('me', credentials)
   assert.equal(book.add(receiptBy(a, me)).kind, 'new')
   assert.equal(book.standing(a.id), 'admitted')
   assert.equal(book.add(receiptBy(a, b)).kind, 'new')
@@ -289,9 +289,9 @@ test('a node with certificates from two seeds counts against the accepted one', 
   const delegation = delegations.find(isLower) ?? one
   const second = member('x', delegation).certificate
   const receipts = [receiptBy(a, x, NOW), receiptBy(a, y, NOW + 1)]
-  const papers = [x.certificate, y.certificate, second]
+  const credentials = [x.certificate, y.certificate, second]
   for (const order of [
-    [...papers, ...receipts],
+    [...credentials, ...receipts],
     [x.certificate, y.certificate, ...receipts, second],
   ]) {
     const book = bookWithA(one, delegation, ...order)

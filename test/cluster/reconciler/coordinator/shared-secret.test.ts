@@ -15,7 +15,7 @@ const secretOf = (letter: string, without = NOBODY): RoleSecret => ({
 })
 const OURS = secretOf('a')
 
-interface Wish {
+interface Scenario {
   /** Machines that do not answer. */
   readonly away?: readonly string[]
   readonly without?: string
@@ -26,14 +26,14 @@ interface Wish {
 /** What each machine says to hold. */
 type Held = Readonly<Record<string, unknown>>
 
-function agreed(held: Held, wish: Wish = {}): Promise<RoleSecret> {
-  const { away = [], without = NOBODY } = wish
+function agreed(held: Held, scenario: Scenario = {}): Promise<RoleSecret> {
+  const { away = [], without = NOBODY } = scenario
   return chooseSharedSecret({
-    clock: wish.clock ?? systemClock,
+    clock: scenario.clock ?? systemClock,
     role: 'db',
     machines: Object.keys(held),
     without,
-    signal: wish.signal ?? new AbortController().signal,
+    signal: scenario.signal ?? new AbortController().signal,
     ask: async (node) => {
       if (away.includes(node)) throw new Error('it is away')
       return held[node]
@@ -84,8 +84,8 @@ test('while others may have one there is no new one, but for ever nobody waits f
 })
 
 test('without any machine that answers there is none', async () => {
-  const wish = { away: ['one'], clock: hasty() }
-  await assert.rejects(agreed({ one: OURS }, wish), /no machine of db/)
+  const scenario = { away: ['one'], clock: hasty() }
+  await assert.rejects(agreed({ one: OURS }, scenario), /no machine of db/)
 })
 
 test('of a hundred machines all are asked before there is a new one', async () => {

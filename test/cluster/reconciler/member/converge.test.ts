@@ -92,7 +92,7 @@ const view = (context = surround({ environment }).context): Promise<View> =>
 /** Gives what it says, the last of it first. */
 async function settle(
   play: number,
-  wishes: ConvergeMode = {},
+  mode: ConvergeMode = {},
   context = surround({ environment }).context,
   onEvent?: (event: RunEvent) => void,
 ): Promise<ApplyEvent[]> {
@@ -100,7 +100,7 @@ async function settle(
   const say = (event: ApplyEvent): void => void events.unshift(event)
   const own = { ...(await view(context)), folder: join(folder, 'state'), context, watch: WATCH }
   reads = new Reads()
-  await new Convergence({ ...own, play, say, onEvent, reads }).settle(wishes)
+  await new Convergence({ ...own, play, say, onEvent, reads }).settle(mode)
   rmSync(unreportedFile(own.folder, play), { force: true })
   return events
 }

@@ -44,7 +44,7 @@ test.after.each(async () => {
 })
 
 /** The reported tasks, each with its status, whether it was restored, and the previous content. */
-async function settle(wishes: ConvergeMode = {}): Promise<string[]> {
+async function settle(mode: ConvergeMode = {}): Promise<string[]> {
   const environment = (name: string): string | undefined =>
     name === 'CLUSTER_OS_SOCKET' ? join(folder, 'agent.sock') : undefined
   const { context } = surround({ environment })
@@ -56,7 +56,7 @@ async function settle(wishes: ConvergeMode = {}): Promise<string[]> {
   }
   const view = await viewOf('web', {}, context)
   const own = { ...view, folder: join(folder, 'state'), play: 0, watch: 'true' }
-  await new Convergence({ ...own, say, context }).settle(wishes)
+  await new Convergence({ ...own, say, context }).settle(mode)
   return told
 }
 

@@ -46,7 +46,7 @@ test('of a role that is gone, or another version by now, nothing is watched any 
   assert.equal(left('web'), 'runs')
 })
 
-test('another word of the operator leaves it watched, as no round may follow that notes it anew', () => {
+test('a new operator statement keeps the watch, as no round may follow to record it again', () => {
   const watches = new Watches(folder)
   const works = [workOf('web'), workOf('db')]
   watches.keep(works)

@@ -7,7 +7,7 @@ import type { Input } from '../../../../agent/src/cluster/election/types.ts'
 import type { Peers } from '../../../../agent/src/cluster/gate/client.ts'
 import type { Gate } from '../../../../agent/src/cluster/gate/gate.ts'
 import type { Call, Handler } from '../../../../agent/src/cluster/gate/handlers.ts'
-import { STREAMS_MOST } from '../../../../agent/src/cluster/gate/mux.ts'
+import { MAX_STREAMS } from '../../../../agent/src/cluster/gate/mux.ts'
 import type { MemberView } from '../../../../agent/src/cluster/node/member-view.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { QuorumCertificateStatement } from '../../../../agent/src/cluster/protocol/statement.ts'
@@ -346,7 +346,7 @@ test('reports of drift do not use up the connection to the coordinator', async (
     gate.calls.add('drifted', { for: 'members', answer: async ({ lane }) => lane.begin({}) })
     bench.peers = gate.peers
     bench.coordinator = own.id
-    for (let count = 0; count < 3 * STREAMS_MOST; count++) {
+    for (let count = 0; count < 3 * MAX_STREAMS; count++) {
       assert.equal(await bench.coordinating.tell('drifted', 'web'), undefined)
     }
   } finally {

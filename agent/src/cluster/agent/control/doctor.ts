@@ -58,7 +58,7 @@ export interface Diagnosis {
   readonly isNote?: boolean
 }
 
-type PaperSymptoms = Pick<
+type CertificateSymptoms = Pick<
   Symptoms,
   | 'standing'
   | 'receipts'
@@ -71,7 +71,7 @@ type PaperSymptoms = Pick<
 >
 
 /** The symptoms that come from the trust store. */
-export function certificateSymptoms(book: TrustStore, id: NodeId): PaperSymptoms {
+export function certificateSymptoms(book: TrustStore, id: NodeId): CertificateSymptoms {
   const chain = book.chainOf(id)
   const bodies = chain === undefined ? [] : [chain.delegation.body, chain.operator.body]
   const isThere = bodies.length > 0
@@ -104,7 +104,7 @@ export function diagnose(symptoms: Symptoms): Diagnosis[] {
  * Instructions for rejoining with a new identity. The old identity's state is then set aside
  * (cluster/node/state-owner.ts).
  */
-function anew({ identity, seed }: Symptoms['settings']): string {
+function rejoinSteps({ identity, seed }: Symptoms['settings']): string {
   return `stop the agent, remove ${identity}, put a seed at ${seed}, start the agent`
 }
 
@@ -118,21 +118,21 @@ const RULES: readonly Rule[] = [
           what: isTakenBack
             ? 'the seed of this node was revoked, and with it the nodes that it admitted'
             : 'this node was revoked',
-          mend: `to rejoin as a new node: ${anew(settings)}`,
+          mend: `to rejoin as a new node: ${rejoinSteps(settings)}`,
         }
       : undefined,
   ({ standing, settings }) =>
     standing === 'quarantined'
       ? {
           what: 'more nodes were admitted by its seed than the seed allows, and this one was late',
-          mend: `rejoin as a new node with another seed: ${anew(settings)}`,
+          mend: `rejoin as a new node with another seed: ${rejoinSteps(settings)}`,
         }
       : undefined,
   ({ isConflict, settings }) =>
     isConflict
       ? {
           what: 'another machine uses the identity of this one: its disk was copied',
-          mend: `on one of the two ${anew(settings)}; then restart the agent of the other`,
+          mend: `on one of the two ${rejoinSteps(settings)}; then restart the agent of the other`,
         }
       : undefined,
   ({ stateFailure }) =>
@@ -146,7 +146,7 @@ const RULES: readonly Rule[] = [
     isTakenBack && receipts === 0 && standing !== 'revoked'
       ? {
           what: 'the seed of this node was revoked before anybody accepted it',
-          mend: `join with another seed: ${anew(settings)}`,
+          mend: `join with another seed: ${rejoinSteps(settings)}`,
         }
       : undefined,
   ({ roles, allowedRoles, settings }) => {
@@ -154,7 +154,7 @@ const RULES: readonly Rule[] = [
     if (more.length === 0) return undefined
     return {
       what: `agent.yml names roles that the seed of this node does not allow: ${more.join(', ')}`,
-      mend: `remove them there, then run: cluster-os reload; or, with a seed that allows them: ${anew(settings)}`,
+      mend: `remove them there, then run: cluster-os reload; or, with a seed that allows them: ${rejoinSteps(settings)}`,
     }
   },
   ({ hostname, rolesOfAll }) =>
@@ -169,7 +169,7 @@ const RULES: readonly Rule[] = [
       ? undefined
       : {
           what: `the seed at ${settings.seed} is not used: ${seedFailure}`,
-          mend: `remove it; or, to join as a new node: ${anew(settings)}`,
+          mend: `remove it; or, to join as a new node: ${rejoinSteps(settings)}`,
         },
   expired,
   clock,
@@ -232,7 +232,7 @@ function strangers(symptoms: Symptoms): Diagnosis | undefined {
   const rest = others === 0 ? ', and no member was found' : ''
   return {
     what: `${count} datagrams recently came from another cluster or from strangers${rest}`,
-    mend: `if they should be one cluster, rejoin the nodes of one with a seed of the other: ${anew(settings)}`,
+    mend: `if they should be one cluster, rejoin the nodes of one with a seed of the other: ${rejoinSteps(settings)}`,
     isNote: others > 0 || isFounding(symptoms),
   }
 }
@@ -243,7 +243,7 @@ function expired(symptoms: Symptoms): Diagnosis | undefined {
   if (validTo !== undefined && dateS > validTo) {
     return {
       what: `the seed of this node expired on ${utcText(validTo)}, before anybody accepted it`,
-      mend: `set the clock if it is wrong; otherwise join with a new seed: ${anew(settings)}`,
+      mend: `set the clock if it is wrong; otherwise join with a new seed: ${rejoinSteps(settings)}`,
     }
   }
   if (validFrom === undefined || dateS >= validFrom) return undefined

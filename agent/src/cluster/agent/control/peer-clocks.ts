@@ -6,7 +6,7 @@ import type { Peers } from '../../gate/client.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 
 /** Two correct clocks outvote a wrong one. */
-const ASKED_MOST = 3
+const MAX_ASKED = 3
 /** Short, because a user is waiting. */
 const LIMIT_MS = 3000
 
@@ -23,7 +23,7 @@ export async function peerClockTimes(
     return typeof date === 'number' && Number.isSafeInteger(date) ? [date] : []
   }
   const dates = members
-    .slice(0, ASKED_MOST)
+    .slice(0, MAX_ASKED)
     .map((id) =>
       withLimit(clock, dateAt(id), LIMIT_MS, () => new Error('it takes too long')).catch(() => []),
     )

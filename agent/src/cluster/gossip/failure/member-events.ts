@@ -20,7 +20,7 @@ interface Reported {
 /**
  * More simultaneous deaths than this number and this share are a partition, not a flapping node.
  */
-const ALONE_MOST = 1
+const MAX_ALONE = 1
 const SPLIT_SHARE = 0.25
 /** Deaths this close count as simultaneous, since a partition is detected one member at a time. */
 const AT_ONE_TIME_MS = 15_000
@@ -134,7 +134,7 @@ export class MemberEvents {
       if (deadSinceMs === undefined) continue
       if (Math.abs(deadSinceMs - reported.deadSinceMs) < AT_ONE_TIME_MS) together++
     }
-    return together <= Math.max(ALONE_MOST, SPLIT_SHARE * this.#roster.size)
+    return together <= Math.max(MAX_ALONE, SPLIT_SHARE * this.#roster.size)
   }
 
   #watch(member: Member, reported: Reported): void {

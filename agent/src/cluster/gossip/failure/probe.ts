@@ -53,8 +53,8 @@ const SEQUENCES = 65_536
  * Limits on outstanding ping-reqs, in total and per requester. A member that has lost contact with
  * a rack sends several at a time.
  */
-const HELPS_MOST = 512
-const HELPS_OF_ONE_MOST = 16
+const MAX_PING_REQS = 512
+const MAX_PING_REQS_PER_PEER = 16
 
 export interface ProbePort {
   /** Sends a hello, in case the member has restarted. */
@@ -155,7 +155,7 @@ export class Prober {
     if (target === undefined || target.isSelf) return
     const held = [...this.#helps.values()]
     const own = held.filter((help) => help.asker === asker)
-    if (held.length >= HELPS_MOST || own.length >= HELPS_OF_ONE_MOST) {
+    if (held.length >= MAX_PING_REQS || own.length >= MAX_PING_REQS_PER_PEER) {
       return this.#runtime.ignore('bound')
     }
     const sequence = this.#nextSequence()

@@ -8,8 +8,8 @@ import type { BurstMode } from '../state/burst-mode.ts'
 import {
   CONFIRMING_PROBERS,
   LONE_SUSPICION_MS,
+  MIN_SUSPECTERS,
   SECONDED_SHARE,
-  SUSPECTERS_LEAST,
   SUSPICION_FORGOTTEN_MS,
 } from '../state/config.ts'
 import type { LocalHealth } from '../state/local-health.ts'
@@ -38,7 +38,7 @@ export interface SuspicionPort {
 
 const RECHECK_MS = 1000
 const MET_LATELY_MS = 60_000
-const ACCUSERS_MOST = 2 * SUSPECTERS_LEAST
+const MAX_ACCUSERS = 2 * MIN_SUSPECTERS
 
 export class Suspicions {
   readonly #runtime: Runtime
@@ -100,7 +100,7 @@ export class Suspicions {
     }
     if (accuser !== this.#self && !this.#hasPlace(suspicion, accusation.body)) return false
     suspicion.accusations.set(accuser, accusation)
-    if (this.#accusers(suspicion) >= SUSPECTERS_LEAST) suspicion.secondedMs ??= nowMs
+    if (this.#accusers(suspicion) >= MIN_SUSPECTERS) suspicion.secondedMs ??= nowMs
     this.#schedule(member)
     return true
   }
@@ -113,15 +113,15 @@ export class Suspicions {
     const suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined || member.agreed !== 'dead') return false
     if (suspicion.accusations.has(this.#self)) return false
-    return this.#accusers(suspicion) < SUSPECTERS_LEAST
+    return this.#accusers(suspicion) < MIN_SUSPECTERS
   }
 
   /** Whether the accusation is redundant: enough others exist with dates that are no later. */
   isSpare(member: Member, { body }: SuspicionStatement): boolean {
     const suspicion = this.#suspicions.get(member.id)
-    if (suspicion === undefined || this.#accusers(suspicion) <= SUSPECTERS_LEAST) return false
+    if (suspicion === undefined || this.#accusers(suspicion) <= MIN_SUSPECTERS) return false
     const dates = [...suspicion.accusations.values()].map((one) => one.body.since)
-    return body.since >= (dates.toSorted((a, b) => a - b)[SUSPECTERS_LEAST] ?? 0)
+    return body.since >= (dates.toSorted((a, b) => a - b)[MIN_SUSPECTERS] ?? 0)
   }
 
   /** Our own accusation against the member. */
@@ -184,7 +184,7 @@ export class Suspicions {
       agenda.set(`suspicion ${member.id}`, this.#pace.tiltedUntilMs, () => this.#decide(member))
       return
     }
-    if (this.#accusers(suspicion) >= SUSPECTERS_LEAST) {
+    if (this.#accusers(suspicion) >= MIN_SUSPECTERS) {
       this.#roster.setAgreed(member, 'dead')
       this.#died(member)
       return
@@ -209,7 +209,7 @@ export class Suspicions {
    * different times would run anti-entropy in vain until all had.
    */
   #hasPlace({ accusations }: Suspicion, { accuser, since }: SuspicionBody): boolean {
-    if (accusations.size < ACCUSERS_MOST) return true
+    if (accusations.size < MAX_ACCUSERS) return true
     if (!this.#counts(accuser)) return false
     const byDate = [...accusations.values()].toSorted((a, b) => a.body.since - b.body.since)
     const idle = byDate.slice(2).find(({ body }) => !this.#counts(body.accuser))

@@ -13,7 +13,7 @@ import {
   type SuspicionStatement,
 } from '../../protocol/statement.ts'
 import { partWord } from '../state/checksums.ts'
-import { ASK_FORGOTTEN_MS, DEAD_REMEMBERED_MS, TOMBSTONES_MOST } from '../state/config.ts'
+import { ASK_FORGOTTEN_MS, DEAD_REMEMBERED_MS, MAX_TOMBSTONES } from '../state/config.ts'
 import { isHere, type Member } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { Suspicions } from './suspicion.ts'
@@ -101,7 +101,7 @@ export class Tombstones {
     const { nowMs } = this.#runtime.moment
     this.#drop(id)
     for (const [oldest, { endMs }] of this.#graves) {
-      if (endMs > nowMs && this.#graves.size < TOMBSTONES_MOST) break
+      if (endMs > nowMs && this.#graves.size < MAX_TOMBSTONES) break
       this.#drop(oldest)
     }
     const word = partWord(part)

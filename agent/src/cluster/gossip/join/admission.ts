@@ -2,7 +2,7 @@
 // that are not yet admitted, checks validity periods once, and signs receipts.
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
-import { DIGESTS_MOST } from '../../protocol/message.ts'
+import { MAX_DIGESTS } from '../../protocol/message.ts'
 import {
   type AdmissionStatement,
   makeStatement,
@@ -12,7 +12,7 @@ import {
   type Statement,
 } from '../../protocol/statement.ts'
 import type { BurstMode } from '../state/burst-mode.ts'
-import { PENDING_MOST } from '../state/config.ts'
+import { MAX_PENDING } from '../state/config.ts'
 import { type MemberTable, pointOf } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { StatementStore } from '../state/statement-store.ts'
@@ -38,7 +38,7 @@ const TWO_RECEIPTS_FROM = 4
 /** How long to wait for a receipt, which arrives with its node's credentials or just after. */
 const RECEIPT_AFTER_MS = 150
 /** Members take turns to sign a receipt, closest id first, so that usually only one signs. */
-const TURN_LEAST_MS = 4000
+const MIN_TURN_MS = 4000
 /**
  * Turns grow with the cluster, so that an earlier signer's receipt arrives first, even in a burst.
  */
@@ -50,13 +50,13 @@ const TURNS = 8
  */
 const QUIET_WAIT_MS = 5000
 /** The limit on that wait, because a cluster may never be quiet. */
-const QUIET_WAIT_MOST_MS = 60_000
+const MAX_QUIET_WAIT_MS = 60_000
 /**
  * Receipts for nodes that joined together are spread over `APART_PER_PAIR_MS * members^2`, at most
- * APART_MOST_MS, because every member has to process every receipt.
+ * MAX_INTERVAL_MS, because every member has to process every receipt.
  */
 const APART_PER_PAIR_MS = 8
-const APART_MOST_MS = 90_000
+const MAX_INTERVAL_MS = 90_000
 /** A node signs no receipts for this long after it starts, while it learns which ones exist. */
 const SETTLED_AFTER_MS = 4000
 
@@ -159,7 +159,7 @@ export class Admission {
     const { nodeId } = record.body
     const holder = this.#holder(from) ?? this.#pending.get(nodeId)?.holder
     this.#pending.delete(nodeId)
-    if (this.#pending.size >= PENDING_MOST) {
+    if (this.#pending.size >= MAX_PENDING) {
       const oldest = this.#pending.keys().next().value
       if (oldest !== undefined) {
         this.#pending.delete(oldest)
@@ -181,17 +181,17 @@ export class Admission {
   /** Asks `from` for the node's credentials after a delay, because they are usually in transit. */
   #askLater(from: RecordStatement, id: NodeId): void {
     const { agenda, moment } = this.#runtime
-    if (this.#toAsk.size < PENDING_MOST && !this.#toAsk.has(id)) this.#toAsk.set(id, from)
-    if (agenda.has('papers')) return
-    agenda.set('papers', moment.nowMs + RECEIPT_AFTER_MS, () => {
+    if (this.#toAsk.size < MAX_PENDING && !this.#toAsk.has(id)) this.#toAsk.set(id, from)
+    if (agenda.has('credentials')) return
+    agenda.set('credentials', moment.nowMs + RECEIPT_AFTER_MS, () => {
       for (const [one, knows] of this.#toAsk) {
-        if (this.#lacksPapers(one)) this.#ask(knows, [], shortOf(one))
+        if (this.#lacksCredentials(one)) this.#ask(knows, [], shortOf(one))
       }
       this.#toAsk.clear()
     })
   }
 
-  #lacksPapers(id: NodeId): boolean {
+  #lacksCredentials(id: NodeId): boolean {
     if (this.#pending.has(id) && this.#book.standing(id) === 'unknown') return true
     return this.#early.certificates(id).some((one) => this.#holdings.get(one) === undefined)
   }
@@ -350,7 +350,7 @@ export class Admission {
     const startMs = Math.max(moment.nowMs, this.#settledMs)
     const inTurn = (): void => {
       const { nowMs } = this.#runtime.moment
-      const quietMs = Math.min(this.#quietAtMs(id), startMs + QUIET_WAIT_MOST_MS)
+      const quietMs = Math.min(this.#quietAtMs(id), startMs + MAX_QUIET_WAIT_MS)
       const fromMs = quietMs > startMs ? quietMs + this.#apartMs(id) : startMs
       const atMs = fromMs + this.#turnMs(id)
       if (nowMs < atMs) agenda.set(name, atMs, inTurn)
@@ -360,7 +360,7 @@ export class Admission {
   }
 
   #oneTurnMs(): number {
-    return Math.max(TURN_LEAST_MS, TURN_PER_MEMBER_MS * this.#roster.count())
+    return Math.max(MIN_TURN_MS, TURN_PER_MEMBER_MS * this.#roster.count())
   }
 
   /**
@@ -377,7 +377,7 @@ export class Admission {
 
   /** The node's offset in the signing period. It comes from the id, so all members agree on it. */
   #apartMs(id: NodeId): number {
-    const wholeMs = Math.min(APART_PER_PAIR_MS * this.#roster.count() ** 2, APART_MOST_MS)
+    const wholeMs = Math.min(APART_PER_PAIR_MS * this.#roster.count() ** 2, MAX_INTERVAL_MS)
     return (wholeMs * pointOf(shortOf(id))) / 2 ** 32
   }
 
@@ -391,6 +391,6 @@ export class Admission {
     if (member === undefined) return this.#runtime.ignore('not admitted')
     if (short !== undefined) this.#runtime.tell(member, [{ type: 'pull', ids: [short] }])
     if (digests.length > 0)
-      this.#runtime.tell(member, [{ type: 'want', digests: digests.slice(0, DIGESTS_MOST) }])
+      this.#runtime.tell(member, [{ type: 'want', digests: digests.slice(0, MAX_DIGESTS) }])
   }
 }

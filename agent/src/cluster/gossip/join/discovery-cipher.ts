@@ -16,7 +16,7 @@ export interface DiscoverySecrets {
 }
 
 /** Size of the cache of keys and replay windows by salt. Filling it takes the discovery secret. */
-const SALTS_MOST = 4096
+const MAX_SALTS = 4096
 
 export class Discovery {
   readonly #secrets: DiscoverySecrets
@@ -53,7 +53,7 @@ export class Discovery {
   }
 
   #remember(name: string, key: Uint8Array): ReplayWindow {
-    if (this.#known.size >= SALTS_MOST) {
+    if (this.#known.size >= MAX_SALTS) {
       const oldest = this.#known.keys().next().value
       if (oldest !== undefined) this.#known.delete(oldest)
     }

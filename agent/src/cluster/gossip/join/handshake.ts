@@ -7,8 +7,8 @@ import { isRefused } from '../../protocol/encoding/decode-error.ts'
 import { keyOf, type NodeId } from '../../protocol/encoding/node-id.ts'
 import {
   HANDSHAKE_ROOM_BYTES,
-  HANDSHAKE_STATEMENTS_MOST,
   type HandshakeMessage,
+  MAX_HANDSHAKE_STATEMENTS,
 } from '../../protocol/hello.ts'
 import { type BeaconMessage, decodeMessages, encodeMessages } from '../../protocol/message.ts'
 import { isSignedBy, type RecordStatement, type Statement } from '../../protocol/statement.ts'
@@ -182,11 +182,17 @@ export class Handshake {
     const has = new Set(brought.map(({ digest }) => digest))
     const own = this.#port.ownStatements().filter(({ digest }) => !has.has(digest))
     const receipts = own.filter(({ kind }) => kind === 'receipt')
-    const papers = own.filter(({ kind }) => kind !== 'receipt')
+    const credentials = own.filter(({ kind }) => kind !== 'receipt')
     const statements: Statement[] = []
     let left = HANDSHAKE_ROOM_BYTES
-    for (const statement of [this.#self.record, ...besides, ...papers, ...another, ...receipts]) {
-      if (statement.bytes.length > left || statements.length === HANDSHAKE_STATEMENTS_MOST) continue
+    for (const statement of [
+      this.#self.record,
+      ...besides,
+      ...credentials,
+      ...another,
+      ...receipts,
+    ]) {
+      if (statement.bytes.length > left || statements.length === MAX_HANDSHAKE_STATEMENTS) continue
       statements.push(statement)
       left -= statement.bytes.length
     }

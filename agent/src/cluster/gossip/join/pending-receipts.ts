@@ -3,7 +3,7 @@
 // The receipts are unverified, so the buffer is bounded.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { ReceiptStatement, RecordStatement } from '../../protocol/statement.ts'
-import { EARLY_MOST } from '../state/config.ts'
+import { MAX_EARLY } from '../state/config.ts'
 
 /** A receipt and its sender. */
 export interface Early {
@@ -25,7 +25,7 @@ export class EarlyReceipts {
   add(receipt: ReceiptStatement, from: RecordStatement): void {
     const { digest } = receipt
     if (this.#early.has(digest)) return
-    if (this.#early.size >= EARLY_MOST) {
+    if (this.#early.size >= MAX_EARLY) {
       const [oldest] = this.#early.values()
       if (oldest !== undefined) this.#remove(oldest.receipt)
     }

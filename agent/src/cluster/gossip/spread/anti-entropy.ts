@@ -5,7 +5,7 @@ import type { NodeId, ShortId } from '../../protocol/encoding/node-id.ts'
 import {
   BUCKETS,
   IDS_HEAD_BYTES,
-  IDS_MOST,
+  MAX_IDS,
   type Message,
   SHORT_ID_BYTES,
   VERSIONED_ID_BYTES,
@@ -15,6 +15,8 @@ import type { Suspicions } from '../failure/suspicion.ts'
 import type { Tombstones } from '../failure/tombstones.ts'
 import type { BurstMode } from '../state/burst-mode.ts'
 import {
+  maxSyncBurstMs,
+  minSyncBurstMs,
   SYNC_AFTER_MS,
   SYNC_AGAIN_MS,
   SYNC_BURST_ANSWERS,
@@ -23,8 +25,6 @@ import {
   SYNC_INTERVAL_MS,
   SYNC_PATIENCE_MS,
   SYNC_QUIET_MS,
-  syncBurstLeastMs,
-  syncBurstMostMs,
   syncLatestMs,
 } from '../state/config.ts'
 import type { LocalHealth } from '../state/local-health.ts'
@@ -40,7 +40,7 @@ const LAST = 'ffffffffffffffff'
 /** The limit on ids per reply. A reply has whole buckets only, and at least one. */
 const IDS_AT_ONCE = 256
 /** The limit on `ids` messages handled per datagram, which has at most two for each bucket. */
-const LISTS_MOST = 2 * BUCKETS
+const MAX_LISTS = 2 * BUCKETS
 /** A node that lacks this many entries keeps syncing without backoff. */
 const MUCH = 16
 /** The time allowed for validating and merging received statements. */
@@ -136,8 +136,8 @@ export class Sync {
   gave(from: Member): void {
     if (this.#asked?.id !== from.id) return
     this.#asked.hasGiven = true
-    const leastMs = this.#isMuch || this.#parts.storm.isOn() ? TAKEN_MS : 0
-    this.#againAfter(Math.max(this.#againMs, leastMs))
+    const minMs = this.#isMuch || this.#parts.storm.isOn() ? TAKEN_MS : 0
+    this.#againAfter(Math.max(this.#againMs, minMs))
   }
 
   #ask(member: Member): void {
@@ -175,7 +175,7 @@ export class Sync {
    * far behind pushes nothing, because its first contact has already announced it.
    */
   ids(from: Member, lists: readonly Ids[]): void {
-    const differing = lists.slice(0, LISTS_MOST).map((list) => this.#differing(list))
+    const differing = lists.slice(0, MAX_LISTS).map((list) => this.#differing(list))
     const lacking = new Set(differing.flatMap((one) => one.wanted))
     const unknown = [...lacking].filter((short) => this.#parts.roster.byShort(short) === undefined)
     const isPartner = from.id === this.#partner
@@ -184,7 +184,7 @@ export class Sync {
       this.#answerMs = this.#parts.runtime.moment.nowMs - this.#askedMs
     }
     const isBehind = isPartner && !this.#hasCaughtUp() && unknown.length >= MUCH
-    const pulls = packedBy(isBehind ? unknown : lacking, () => SHORT_ID_BYTES, IDS_MOST)
+    const pulls = packedBy(isBehind ? unknown : lacking, () => SHORT_ID_BYTES, MAX_IDS)
     for (const ids of pulls) this.#parts.runtime.tell(from, [{ type: 'pull', ids }])
     const given = new Set(isBehind ? [] : differing.flatMap((one) => one.given))
     if (given.size > 0) this.#parts.answers.giveStatements(from, this.#statementsOf(given))
@@ -243,9 +243,9 @@ export class Sync {
     const { pace, roster, storm } = this.#parts
     const members = roster.count()
     if (!storm.isOn()) return syncLatestMs(members)
-    const wantedMs = Math.max(syncBurstLeastMs(members), SYNC_BURST_ANSWERS * this.#answerMs)
+    const wantedMs = Math.max(minSyncBurstMs(members), SYNC_BURST_ANSWERS * this.#answerMs)
     const slowness = Math.min(pace.seenSlowness, SYNC_BURST_SLOWNESS)
-    return Math.min(wantedMs, syncBurstMostMs(members)) * slowness
+    return Math.min(wantedMs, maxSyncBurstMs(members)) * slowness
   }
 
   #againAfter(delayMs: number): void {
@@ -291,9 +291,9 @@ export class Sync {
       .map(([short, version]) => ({ short, version }))
       .toSorted((a, b) => (a.short < b.short ? -1 : 1))
     const pieces: Ids[] = []
-    for (let at = 0; at === 0 || at < ids.length - 1; at += IDS_MOST - 1) {
-      const some = ids.slice(at, at + IDS_MOST)
-      const [hasBefore, hasMore] = [at > 0, at + IDS_MOST < ids.length]
+    for (let at = 0; at === 0 || at < ids.length - 1; at += MAX_IDS - 1) {
+      const some = ids.slice(at, at + MAX_IDS)
+      const [hasBefore, hasMore] = [at > 0, at + MAX_IDS < ids.length]
       pieces.push({ type: 'ids', bucket, hasBefore, hasMore, ids: some })
     }
     return pieces

@@ -9,9 +9,9 @@ import {
   BURST_FEW,
   FANOUT,
   KNOWN_FROM,
+  MAX_SPREAD,
   SPREAD_AT_MS,
   SPREAD_INTERVAL_MS,
-  SPREAD_MOST,
   STEP_MS,
   spreadLimit,
 } from '../state/config.ts'
@@ -46,7 +46,7 @@ const URGENT: ReadonlySet<Statement['kind']> = new Set([
 const QUIET: ReadonlySet<Statement['kind']> = new Set(['accusation', 'receipt'])
 
 /** Datagrams for one member in one round; the rest waits for the next. */
-const DATAGRAMS_MOST = 4
+const MAX_DATAGRAMS = 4
 
 export class Broadcasts {
   readonly #runtime: Runtime
@@ -69,7 +69,7 @@ export class Broadcasts {
     const slot = slotOf(statement)
     if (!QUIET.has(statement.kind)) this.#storm.note(slot)
     this.#rumours.delete(slot)
-    if (this.#rumours.size >= SPREAD_MOST) {
+    if (this.#rumours.size >= MAX_SPREAD) {
       const oldest = this.#rumours.keys().next().value
       if (oldest !== undefined) this.#rumours.delete(oldest)
     }
@@ -161,7 +161,7 @@ export class Broadcasts {
 
   #tell(target: Member, due: readonly Rumour[]): void {
     const news = due.filter(({ heardFrom }) => !heardFrom.has(target.id))
-    const batches = packed(news.map(({ statement }) => statement)).slice(0, DATAGRAMS_MOST)
+    const batches = packed(news.map(({ statement }) => statement)).slice(0, MAX_DATAGRAMS)
     const sent = new Set(batches.flat())
     for (const statements of batches) {
       this.#runtime.tell(target, [{ type: 'statements', statements }])

@@ -4,16 +4,16 @@
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import { BLOB_PART_MOST_BYTES, type BlobPartMessage } from '../../protocol/message.ts'
-import { type BlobName, DETAILS_MOST_BYTES } from '../../protocol/record.ts'
+import { type BlobPartMessage, MAX_BLOB_PART_BYTES } from '../../protocol/message.ts'
+import { type BlobName, MAX_DETAILS_BYTES } from '../../protocol/record.ts'
 import { isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { ReplyBudget } from './reply-budget.ts'
 
 const TRY_MS = 500
-const TRIES_MOST = 5
+const MAX_TRIES = 5
 /**
- * A blob's deadline allows TRIES_MOST attempts plus this many per chunk. At 25 % loss a chunk needs
+ * A blob's deadline allows MAX_TRIES attempts plus this many per chunk. At 25 % loss a chunk needs
  * 1.8. A deliberately slow member can block the queue for at most 18.5 s.
  */
 const TRIES_OF_PART = 2
@@ -54,7 +54,7 @@ export class DetailsFetcher {
 
   /** Stores our own details, and returns the reference to put in our record. */
   setOwn(self: NodeId, bytes: Uint8Array): BlobName {
-    if (bytes.length > DETAILS_MOST_BYTES) throw new Error(`a blob has ${bytes.length} bytes`)
+    if (bytes.length > MAX_DETAILS_BYTES) throw new Error(`a blob has ${bytes.length} bytes`)
     const digest = blobDigest(bytes, this.#runtime.suite)
     this.#held.set(self, { digest, bytes })
     return { digest, size: bytes.length }
@@ -99,7 +99,7 @@ export class DetailsFetcher {
   get(from: Member, digest: string, offset: number): void {
     for (const held of this.#held.values()) {
       if (held.digest !== digest || offset >= Math.max(held.bytes.length, 1)) continue
-      const bytes = held.bytes.subarray(offset, offset + BLOB_PART_MOST_BYTES)
+      const bytes = held.bytes.subarray(offset, offset + MAX_BLOB_PART_BYTES)
       this.#answers.give(from, () => [[{ type: 'blob-part', digest, offset, bytes }]])
       return
     }
@@ -110,7 +110,7 @@ export class DetailsFetcher {
     if (fetching?.member !== from || fetching.digest !== digest) return
     if (fetching.offset !== offset) return
     // Require full chunks, or a member could block the queue by sending one byte at a time.
-    const wanted = Math.min(BLOB_PART_MOST_BYTES, fetching.size - offset)
+    const wanted = Math.min(MAX_BLOB_PART_BYTES, fetching.size - offset)
     if (bytes.length !== wanted) return this.#runtime.ignore('malformed')
     fetching.parts.push(bytes)
     fetching.offset += bytes.length
@@ -127,8 +127,8 @@ export class DetailsFetcher {
       this.#wanted.delete(id)
       if (member === undefined || details === undefined || !isHere(member)) continue
       if (this.#takeFromOther(id, details.digest)) continue
-      const triesMost = TRIES_MOST + TRIES_OF_PART * Math.ceil(details.size / BLOB_PART_MOST_BYTES)
-      const untilMs = this.#runtime.moment.nowMs + triesMost * TRY_MS
+      const maxTries = MAX_TRIES + TRIES_OF_PART * Math.ceil(details.size / MAX_BLOB_PART_BYTES)
+      const untilMs = this.#runtime.moment.nowMs + maxTries * TRY_MS
       this.#fetching = { member, ...details, parts: [], untilMs, offset: 0, tries: 0 }
       this.#ask(this.#fetching)
       return
@@ -138,7 +138,7 @@ export class DetailsFetcher {
   #ask(fetching: Fetching): void {
     const { member, digest, offset, tries } = fetching
     const { agenda, moment } = this.#runtime
-    if (tries >= TRIES_MOST || moment.nowMs >= fetching.untilMs) {
+    if (tries >= MAX_TRIES || moment.nowMs >= fetching.untilMs) {
       this.#end(fetching)
       const atMs = moment.nowMs + AGAIN_MS
       agenda.set(`blob ${member.id}`, atMs, () => this.noticed(member))

@@ -3,7 +3,7 @@
 // at a third party.
 import type { Message } from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
-import { ANSWER_DATAGRAMS_MOST, ANSWERS_REFILL_MS, answersMost } from '../state/config.ts'
+import { ANSWERS_REFILL_MS, MAX_ANSWER_DATAGRAMS, maxAnswers } from '../state/config.ts'
 import type { Member, MemberTable } from '../state/member-table.ts'
 import { packed } from '../state/packing.ts'
 import type { Runtime } from '../state/runtime.ts'
@@ -35,18 +35,18 @@ export class ReplyBudget {
     )
   }
 
-  /** `make` returns the messages of each datagram, for at most `datagramsMost` datagrams. */
-  give(to: Member, make: (datagramsMost: number) => readonly (readonly Message[])[]): void {
+  /** `make` returns the messages of each datagram, for at most `maxDatagrams` datagrams. */
+  give(to: Member, make: (maxDatagrams: number) => readonly (readonly Message[])[]): void {
     const { nowMs } = this.#runtime.moment
     const left = this.#leftOf(to, nowMs)
     if (left < 1) return this.#runtime.ignore('asked too often')
-    const datagrams = make(Math.min(Math.floor(left), ANSWER_DATAGRAMS_MOST))
+    const datagrams = make(Math.min(Math.floor(left), MAX_ANSWER_DATAGRAMS))
     this.#budgets.set(to, { left: left - datagrams.length, atMs: nowMs })
     for (const messages of datagrams) this.#runtime.tell(to, messages)
   }
 
   #leftOf(member: Member, nowMs: number): number {
-    const most = answersMost(this.#roster.size + this.#holdings.size)
+    const most = maxAnswers(this.#roster.size + this.#holdings.size)
     const { left, atMs } = this.#budgets.get(member) ?? { left: most, atMs: nowMs }
     return Math.min(most, left + (most * (nowMs - atMs)) / ANSWERS_REFILL_MS)
   }

@@ -2,19 +2,19 @@
 // are batched, receipts are deferred and timeouts are longer.
 import {
   AFTER_BURST_MS,
-  BURST_FAST_MOST,
   BURST_GOES_ON_MS,
   BURST_MS,
   BURST_PERIODS,
   BURST_SLOWNESS,
   burstFrom,
+  MAX_BURST_FAST,
   REPORTED_BURST_MS,
 } from './config.ts'
 import type { MemberTable } from './member-table.ts'
 import type { Runtime } from './runtime.ts'
 
 /** More than twice the burst threshold of the largest cluster. */
-const NOTED_MOST = 2048
+const MAX_NOTED = 2048
 
 export class BurstMode {
   readonly #runtime: Runtime
@@ -64,7 +64,7 @@ export class BurstMode {
 
   /** Whether the cluster is large enough for a burst to slow down replies. */
   areMany(): boolean {
-    return this.#isTold() || this.#roster.count() > BURST_FAST_MOST
+    return this.#isTold() || this.#roster.count() > MAX_BURST_FAST
   }
 
   #isTold(): boolean {
@@ -101,9 +101,9 @@ export class BurstMode {
     if (nowMs - (this.#newestMs.at(-1) ?? this.#firstMs) > BURST_MS) this.#firstMs = nowMs
     this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs + (nowMs - this.#firstMs))
     this.#newestMs.push(nowMs)
-    if (this.#newestMs.length <= NOTED_MOST) return
-    this.#newestMs.splice(0, NOTED_MOST / 2)
-    for (const old of [...this.#notedMs.keys()].slice(0, NOTED_MOST / 2)) {
+    if (this.#newestMs.length <= MAX_NOTED) return
+    this.#newestMs.splice(0, MAX_NOTED / 2)
+    for (const old of [...this.#notedMs.keys()].slice(0, MAX_NOTED / 2)) {
       this.#notedMs.delete(old)
     }
   }

@@ -29,7 +29,7 @@ export const LATE_ANSWER_MS = 30_000
 export const HELP_TIMEOUT_MS = 350
 
 /** The accusers needed to declare a member dead. A single one may itself be cut off. */
-export const SUSPECTERS_LEAST = 2
+export const MIN_SUSPECTERS = 2
 /** The expected number of members, cluster-wide, that probe a suspect to confirm an accusation. */
 export const CONFIRMING_PROBERS = 6
 /**
@@ -37,11 +37,11 @@ export const CONFIRMING_PROBERS = 6
  * cross the cluster. With the two probes before it, that is 2.7 s of silence. A machine out of
  * memory stalls for 2 s, until Linux reclaims the killed process's memory (OOM_REAPER_DELAY).
  */
-export const SUSPICION_LEAST_MS = 1300
+export const MIN_SUSPICION_MS = 1300
 /**
  * The share of the suspicion timeout that a suspect still gets after the second accusation, since
  * the first may have been made across a partition. It is below `1 - PROBE_TIMEOUT_MS /
- * SUSPICION_LEAST_MS`, so it does not delay a promptly confirmed crash.
+ * MIN_SUSPICION_MS`, so it does not delay a promptly confirmed crash.
  */
 export const SECONDED_SHARE = 1 / 3
 /** After this long with no peer to confirm, an accuser declares the suspect dead locally. */
@@ -82,7 +82,7 @@ export const BURST_PERIODS = 3
  */
 export const BURST_SLOWNESS = 20
 /** Up to this many nodes that start together can cause a burst, but still reply at normal speed. */
-export const BURST_FAST_MOST = 12
+export const MAX_BURST_FAST = 12
 export const BURST_FANOUT = 3
 /**
  * A cluster of up to this size relays statements even in a burst, as any cluster does receipts. A
@@ -95,7 +95,7 @@ export const STEP_MS = 250
 /**
  * The limit on queued broadcasts. With one slot per subject and kind, cluster size bounds it too.
  */
-export const SPREAD_MOST = 4096
+export const MAX_SPREAD = 4096
 
 /** Our view counts as stable after this long without a change. */
 export const SYNC_AFTER_MS = 2000
@@ -117,14 +117,14 @@ export function syncLatestMs(members: number): number {
  */
 export const SYNC_BURST_ANSWERS = 30
 /** The minimum sync interval in a burst. */
-export function syncBurstLeastMs(members: number): number {
+export function minSyncBurstMs(members: number): number {
   return Math.max(300, 10 * members)
 }
 /**
  * The maximum sync interval in a burst. It is short in a small cluster, which has little to send.
  */
-export function syncBurstMostMs(members: number): number {
-  return members > BURST_FAST_MOST ? syncLatestMs(members) : 100 * members
+export function maxSyncBurstMs(members: number): number {
+  return members > MAX_BURST_FAST ? syncLatestMs(members) : 100 * members
 }
 /**
  * Caps the factor by which slow peers stretch the sync interval in a burst, since waiting delays
@@ -142,15 +142,15 @@ export const SYNC_AGAIN_MS = 100
 /** The timeout for requested statements. */
 export const SYNC_PATIENCE_MS = 2000
 /** The limit on datagrams per reply: half the default receive buffer of Linux (208 KiB). */
-export const ANSWER_DATAGRAMS_MOST = 64
+export const MAX_ANSWER_DATAGRAMS = 64
 /**
  * A member's reply budget in datagrams, given the number of stored statements. It covers the four
  * pulls that follow one id list (IDS_AT_ONCE), plus about three copies of all state, at three or
  * more statements per datagram. A newcomer with a single peer and heavy loss therefore never waits,
  * while a flood of requests costs `(256 + held) / 60` datagrams a second.
  */
-export function answersMost(held: number): number {
-  return 4 * ANSWER_DATAGRAMS_MOST + held
+export function maxAnswers(held: number): number {
+  return 4 * MAX_ANSWER_DATAGRAMS + held
 }
 /** The time in which an empty reply budget refills. */
 export const ANSWERS_REFILL_MS = 60_000
@@ -169,7 +169,7 @@ export const DEAD_REMEMBERED_MS = 24 * 3600 * 1000
 /**
  * Beyond this limit the oldest tombstone is dropped, and gossip about its node is accepted again.
  */
-export const TOMBSTONES_MOST = 4096
+export const MAX_TOMBSTONES = 4096
 /** The minimum interval between hellos to a forgotten node that a peer still lists. */
 export const ASK_FORGOTTEN_MS = 10_000
 
@@ -193,10 +193,10 @@ export const BEACON_INTERVAL_MS = 30_000
 export const BEACONS_ENOUGH = 3
 
 /** Nodes that are not admitted yet and may send statements. */
-export const PENDING_MOST = 512
+export const MAX_PENDING = 512
 /** The limit on receipts that wait for other statements. It is more than one reply can carry. */
-export const EARLY_MOST = 1024
-export const MEMBERS_MOST = 16_384
+export const MAX_EARLY = 1024
+export const MAX_MEMBERS = 16_384
 /** An epoch of a pair key ends after this time, or 2^32 - 1 datagrams. */
 export const EPOCH_MS = 24 * 3600 * 1000
 /** How long the previous epoch is accepted after the next has begun. */

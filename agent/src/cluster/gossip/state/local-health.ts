@@ -1,12 +1,12 @@
 // Estimates round-trip time, packet loss and this process's own delays, in order to scale the
 // failure detector's timeouts.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import { GAP_MS, PROBE_TIMEOUT_MS, SUSPICION_LEAST_MS, TILT_MS } from './config.ts'
+import { GAP_MS, MIN_SUSPICION_MS, PROBE_TIMEOUT_MS, TILT_MS } from './config.ts'
 
 /** Weight of the newest measurement; as TCP's estimate of round trips (RFC 6298). */
 const GAIN = 1 / 8
 const HOP_DELAY_MS = 10
-const SLOWNESS_MOST = 20
+const MAX_SLOWNESS = 20
 /** With fewer acks than this, the slowness is assumed to be at least SLOWNESS_UNKNOWN. */
 const ANSWERS_FEW = 8
 const SLOWNESS_UNKNOWN = 3
@@ -89,12 +89,12 @@ export class LocalHealth {
   /** The measured slowness, without the minimum that applies while there are few samples. */
   get seenSlowness(): number {
     const answersMs = 2 * (this.#roundTripMs + 4 * this.#deviationMs)
-    return Math.min(Math.max(answersMs / PROBE_TIMEOUT_MS, this.ownSlowness), SLOWNESS_MOST)
+    return Math.min(Math.max(answersMs / PROBE_TIMEOUT_MS, this.ownSlowness), MAX_SLOWNESS)
   }
 
   /** The factor by which this process should probe less often, because its timers run late. */
   get ownSlowness(): number {
-    return Math.min(Math.max((4 * this.#behindMs) / PROBE_TIMEOUT_MS, 1), SLOWNESS_MOST)
+    return Math.min(Math.max((4 * this.#behindMs) / PROBE_TIMEOUT_MS, 1), MAX_SLOWNESS)
   }
 
   /**
@@ -104,6 +104,6 @@ export class LocalHealth {
     const hops = Math.ceil(Math.log(Math.max(members, 2)) / Math.log(4)) + 2
     const hopMs = HOP_DELAY_MS + this.#roundTripMs / 2 + 2 * this.#deviationMs
     const roundsMs = this.#loss > LOSS_MATTERS ? ROUND_MS * 2 : 0
-    return Math.max(SUSPICION_LEAST_MS, 2 * (hops * hopMs + roundsMs))
+    return Math.max(MIN_SUSPICION_MS, 2 * (hops * hopMs + roundsMs))
   }
 }

@@ -2,7 +2,7 @@
 // boot counter is persisted before a record that uses it is sent.
 
 import type { Suite } from '../../protocol/crypto/suite.ts'
-import { ADDRESSES_MOST, type Address, isUnicast } from '../../protocol/encoding/address.ts'
+import { type Address, isUnicast, MAX_ADDRESSES } from '../../protocol/encoding/address.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { RecordBody } from '../../protocol/record.ts'
 import { isRoomFor, makeStatement, type RecordStatement } from '../../protocol/statement.ts'
@@ -26,7 +26,7 @@ export interface SelfOptions {
 export type Contradiction = 'none' | 'raised' | 'conflict'
 
 /** A stolen key can claim any boot counter, so half the range is reserved for later starts. */
-const BOOT_RAISED_MOST = 2 ** 47
+const MAX_BOOT_RAISED = 2 ** 47
 
 export class Self {
   readonly #options: SelfOptions
@@ -85,11 +85,8 @@ export class Self {
    */
   setAddresses(addresses: readonly Address[]): boolean {
     const places = addresses.filter(isUnicast)
-    const last = places.slice(ADDRESSES_MOST - 1).at(-1)
-    this.#addresses = [
-      ...places.slice(0, ADDRESSES_MOST - 1),
-      ...(last === undefined ? [] : [last]),
-    ]
+    const last = places.slice(MAX_ADDRESSES - 1).at(-1)
+    this.#addresses = [...places.slice(0, MAX_ADDRESSES - 1), ...(last === undefined ? [] : [last])]
     return this.#remake()
   }
 
@@ -126,7 +123,7 @@ export class Self {
     const name = Buffer.from(salt).toString('hex')
     // A conflict record with our starting boot counter predates this start, so it is stale.
     const isOver = boot === this.#options.boot && boot === this.#boot
-    const isSpent = boot >= BOOT_RAISED_MOST
+    const isSpent = boot >= MAX_BOOT_RAISED
     const isAgain = this.#overtaken.has(name) || (status === 'conflict' && !isOver) || isSpent
     this.#overtaken.add(name)
     if (!isSpent) {

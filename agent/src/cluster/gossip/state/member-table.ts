@@ -6,7 +6,7 @@ import { type Address, isAmong } from '../../protocol/encoding/address.ts'
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import type { RecordStatement } from '../../protocol/statement.ts'
 import { Checksums, type Part } from './checksums.ts'
-import { MEMBERS_MOST } from './config.ts'
+import { MAX_MEMBERS } from './config.ts'
 
 /** The state on which all members converge. Checksums encode `dead` as 1 and `quarantined` as 2. */
 type AgreedState = 'good' | 'dead' | 'quarantined'
@@ -116,7 +116,7 @@ export class MemberTable {
   #add(record: RecordStatement): { merge: Merge; member?: Member } {
     const id = record.body.nodeId
     const short = shortOf(id)
-    if (this.#members.size >= MEMBERS_MOST || this.#byShort.has(short)) return { merge: 'bound' }
+    if (this.#members.size >= MAX_MEMBERS || this.#byShort.has(short)) return { merge: 'bound' }
     const agreed = record.body.status === 'conflict' ? 'quarantined' : 'good'
     const part = this.#partOf(record, agreed)
     const member: Member = {

@@ -1,14 +1,14 @@
 // Packs lists of items into datagrams.
-import { LIST_ROOM_BYTES, STATEMENTS_MOST } from '../../protocol/message.ts'
+import { LIST_ROOM_BYTES, MAX_STATEMENTS } from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
 
-/** Stops reading `statements` at the first that does not fit in `datagramsMost` datagrams. */
-export function packed(statements: Iterable<Statement>, datagramsMost?: number): Statement[][] {
-  return packedBy(statements, ({ bytes }) => bytes.length, STATEMENTS_MOST, datagramsMost)
+/** Stops reading `statements` at the first that does not fit in `maxDatagrams` datagrams. */
+export function packed(statements: Iterable<Statement>, maxDatagrams?: number): Statement[][] {
+  return packedBy(statements, ({ bytes }) => bytes.length, MAX_STATEMENTS, maxDatagrams)
 }
 
 /** How many of the latest datagrams are searched for free space. */
-const OPEN_MOST = 8
+const MAX_OPEN = 8
 
 /**
  * First-fit packing, so that small items fill the gaps left by large ones. An item is never
@@ -19,16 +19,16 @@ export function packedBy<T>(
   items: Iterable<T>,
   bytesOf: (item: T) => number,
   most = Number.POSITIVE_INFINITY,
-  datagramsMost = Number.POSITIVE_INFINITY,
+  maxDatagrams = Number.POSITIVE_INFINITY,
 ): T[][] {
   const batches: { readonly items: T[]; bytes: number }[] = []
   for (const item of items) {
     const bytes = bytesOf(item)
     const open = batches
-      .slice(-OPEN_MOST)
+      .slice(-MAX_OPEN)
       .find((one) => one.bytes + bytes <= LIST_ROOM_BYTES && one.items.length < most)
     if (open === undefined) {
-      if (batches.length >= datagramsMost) break
+      if (batches.length >= maxDatagrams) break
       batches.push({ items: [item], bytes })
     } else {
       open.items.push(item)

@@ -9,7 +9,7 @@ interface Entry {
 }
 
 /** The heap is compacted when stale entries outnumber live ones by more than this. */
-const STALE_MOST = 64
+const MAX_STALE = 64
 
 /** A heap ordered by time and then by insertion, so that runs are deterministic. */
 export class Timers {
@@ -21,7 +21,7 @@ export class Timers {
     const entry = { atMs, order: this.#order++, name, action }
     this.#current.set(name, entry)
     this.#push(entry)
-    if (this.#heap.length > STALE_MOST + 2 * this.#current.size) this.#dropAllStale()
+    if (this.#heap.length > MAX_STALE + 2 * this.#current.size) this.#dropAllStale()
   }
 
   cancel(name: string): void {

@@ -17,7 +17,7 @@ import {
   plainText,
   statementOf,
 } from '../strict-yaml.ts'
-import { ROTATIONS_MOST } from '../trust/chains.ts'
+import { MAX_ROTATIONS } from '../trust/chains.ts'
 import { type CertificateChain, verifyChain } from '../trust/verify-chain.ts'
 
 export interface Cluster extends CertificateChain {
@@ -29,7 +29,7 @@ export interface Cluster extends CertificateChain {
   readonly services?: readonly string[]
 }
 
-const SERVICES_MOST = 16
+const MAX_SERVICES = 16
 
 const KIND: FileKind = {
   code: 'ADMISSION',
@@ -56,7 +56,7 @@ export function readCluster(file: string): Cluster {
     discoverySecret: fields.get('discovery', bytesOf(SEED_BYTES)),
     ipv4: fields.get('ipv4', prefix),
     operator: fields.get('operator', statementOf('operator')),
-    rotations: fields.maybe('rotations', listOf(ROTATIONS_MOST, statementOf('rotation'))) ?? [],
+    rotations: fields.maybe('rotations', listOf(MAX_ROTATIONS, statementOf('rotation'))) ?? [],
     ...servicesIn(fields),
   }
   verifyChain(fields, cluster)
@@ -70,7 +70,7 @@ const name: FieldReader<string> = (node, fail) => {
 }
 
 export function servicesIn(fields: Fields): Pick<Cluster, 'services'> {
-  const services = fields.maybe('services', listOf(SERVICES_MOST, name))
+  const services = fields.maybe('services', listOf(MAX_SERVICES, name))
   return services === undefined ? {} : { services }
 }
 

@@ -85,7 +85,7 @@ export class Store {
   readonly folder: string
   readonly #disk: Disk
   /** The credentials last written. Most calls pass the same ones, and then skip the write. */
-  #papers: Buffer | undefined
+  #credentials: Buffer | undefined
 
   constructor(folder = IDENTITY_FOLDER, on: Disk = disk) {
     this.folder = folder
@@ -172,10 +172,11 @@ export class Store {
   }
 
   keepStatements(statements: Iterable<AdmissionStatement>): void {
-    const papers = encodeCertificates(statements)
-    if (this.#papers?.equals(papers) === true && this.#entry('papers') !== undefined) return
-    this.#write('papers', papers)
-    this.#papers = papers
+    const credentials = encodeCertificates(statements)
+    if (this.#credentials?.equals(credentials) === true && this.#entry('papers') !== undefined)
+      return
+    this.#write('papers', credentials)
+    this.#credentials = credentials
   }
 
   #write(name: string, bytes: Uint8Array): void {

@@ -27,7 +27,7 @@ import { type Cluster, clusterText, readCluster } from './cluster-file.ts'
 const FILE_MODE = 0o600
 const ENDING = '.statement'
 const RESET_PREFIX = 'voters-'
-const KEY_FILE_MOST_BYTES = 4096
+const MAX_KEY_FILE_BYTES = 4096
 
 export class OperatorFolder {
   readonly path: string
@@ -94,7 +94,7 @@ export class OperatorFolder {
   }
 
   revocations(): RevocationStatement[] {
-    return this.revocationFiles().map((file) => readPaper(file, 'revocation'))
+    return this.revocationFiles().map((file) => readStatement(file, 'revocation'))
   }
 
   /** Without the resets of voters, which are stored in the same folder. */
@@ -120,7 +120,7 @@ export class OperatorFolder {
   }
 
   #all<K extends StatementKind>(folder: string, kind: K): Extract<Statement, { kind: K }>[] {
-    return this.#files(folder).map((file) => readPaper(file, kind))
+    return this.#files(folder).map((file) => readStatement(file, kind))
   }
 
   #files(folder: string): string[] {
@@ -130,7 +130,7 @@ export class OperatorFolder {
   }
 }
 
-function readPaper<K extends StatementKind>(
+function readStatement<K extends StatementKind>(
   file: string,
   kind: K,
 ): Extract<Statement, { kind: K }> {
@@ -145,7 +145,7 @@ function readPaper<K extends StatementKind>(
 
 /** Reads a key file and checks its kind and public key, without decrypting it. */
 export function readKeyFile(file: string, kind: SealedKind, publicKey: Uint8Array): string {
-  const text = entryAt(file) === undefined ? undefined : readShortText(file, KEY_FILE_MOST_BYTES)
+  const text = entryAt(file) === undefined ? undefined : readShortText(file, MAX_KEY_FILE_BYTES)
   if (text === undefined) {
     throw new ClusterError('ADMISSION', `there is no ${kind} key at ${file}`, {
       hint: kind === 'root' ? 'name its file: --root-key FILE' : 'restore it from a copy',

@@ -24,7 +24,7 @@ import {
   statementOf,
   wholeNumber,
 } from '../strict-yaml.ts'
-import { ROTATIONS_MOST } from '../trust/chains.ts'
+import { MAX_ROTATIONS } from '../trust/chains.ts'
 import { type CertificateChain, verifyChain } from '../trust/verify-chain.ts'
 import { prefix, servicesEntry, servicesIn } from './cluster-file.ts'
 import { howToLeaveCluster, type Store } from './node-store.ts'
@@ -51,10 +51,10 @@ export interface Seed extends CertificateChain {
   readonly services?: readonly string[]
 }
 
-export const HINTS_MOST = 16
-export const SSH_KEYS_MOST = 16
+export const MAX_HINTS = 16
+export const MAX_SSH_KEYS = 16
 /** Larger than any supported cluster. */
-export const EXPECT_MOST = 16_384
+export const MAX_EXPECT = 16_384
 
 const KIND: FileKind = {
   code: 'SEED',
@@ -86,15 +86,15 @@ export function parseSeed(text: string, file: string): Seed {
 }
 
 function seedOf(fields: Fields): Seed {
-  const sshKeys = fields.maybe('ssh_keys', listOf(SSH_KEYS_MOST, sshKey)) ?? []
+  const sshKeys = fields.maybe('ssh_keys', listOf(MAX_SSH_KEYS, sshKey)) ?? []
   const seed: Seed = {
     clusterId: fields.get('cluster', keyText),
     discoverySecret: fields.get('discovery', bytesOf(SEED_BYTES)),
     admissionSecret: fields.get('admission', bytesOf(SEED_BYTES)),
     operator: fields.get('operator', statementOf('operator')),
     delegation: fields.get('delegation', statementOf('delegation')),
-    rotations: fields.maybe('rotations', listOf(ROTATIONS_MOST, statementOf('rotation'))) ?? [],
-    hints: fields.maybe('hints', listOf(HINTS_MOST, address)) ?? [],
+    rotations: fields.maybe('rotations', listOf(MAX_ROTATIONS, statementOf('rotation'))) ?? [],
+    hints: fields.maybe('hints', listOf(MAX_HINTS, address)) ?? [],
     ipv4: fields.get('ipv4', prefix),
     wifi: fields.maybe('wifi', wifi),
     ...(sshKeys.length > 0 && { sshKeys }),
@@ -102,7 +102,7 @@ function seedOf(fields: Fields): Seed {
   }
   verifyChain(fields, seed, { delegation: seed.delegation })
   const { admissionKey, expectedMembers } = seed.delegation.body
-  const expect = fields.maybe('expect', wholeNumber(0, EXPECT_MOST)) ?? 0
+  const expect = fields.maybe('expect', wholeNumber(0, MAX_EXPECT)) ?? 0
   if (expect !== expectedMembers) {
     throw fields.fail('expect', 'expect is not what the delegation says')
   }
@@ -201,8 +201,8 @@ export function joinBy(store: Store, seed: Seed): NodeId {
   const { clusterId, discoverySecret, admissionSecret, ipv4, services = [] } = seed
   const { operator, delegation, rotations } = seed
   const certificate = makeCertificate({ clusterId, secret: admissionSecret }, delegation, nodeId)
-  const papers = [...rotations, operator, delegation, certificate]
-  store.keepMembership({ clusterId, discoverySecret, ipv4, services }, papers)
+  const credentials = [...rotations, operator, delegation, certificate]
+  store.keepMembership({ clusterId, discoverySecret, ipv4, services }, credentials)
   return nodeId
 }
 

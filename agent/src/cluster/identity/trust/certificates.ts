@@ -5,14 +5,14 @@ import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { CertificateStatement } from '../../protocol/statement.ts'
 
 /** Per node: the certificate from its own seed, and a few others until a receipt names one. */
-const CERTIFICATES_MOST = 4
+const MAX_CERTIFICATES = 4
 /**
  * Per delegation: the size of the largest cluster. This bounds the memory that a stolen seed, even
  * an expired one, can fill. At the limit, a certificate that a receipt names or that its own node
  * presents evicts the oldest one of an unadmitted node, so a flood locks no member out. If all the
  * nodes are members, the seed is used up.
  */
-export const CERTIFICATES_OF_DELEGATION_MOST = 16_384
+export const MAX_CERTIFICATES_PER_DELEGATION = 16_384
 
 export interface Preference {
   /** Whether a receipt names this certificate and is valid, or will be once it is stored. */
@@ -56,7 +56,7 @@ export class Certificates {
   mayKeep(statement: CertificateStatement, isBrought: boolean): boolean {
     const { nodeId, delegation } = statement.body
     const held = this.of(nodeId)
-    const isFull = this.#madeBy(delegation) >= CERTIFICATES_OF_DELEGATION_MOST
+    const isFull = this.#madeBy(delegation) >= MAX_CERTIFICATES_PER_DELEGATION
     if (isFull && held.every(({ body }) => body.delegation !== delegation)) {
       if (!isBrought && !this.#preference.isNamed(statement)) return false
       if (this.#oldestIdle(delegation) === undefined) return false
@@ -71,7 +71,7 @@ export class Certificates {
     this.#byNode.set(nodeId, held.set(statement.digest, statement))
     this.#made.set(delegation, this.#madeBy(delegation) + 1)
     const dropped = this.trim(nodeId)
-    if (this.#madeBy(delegation) <= CERTIFICATES_OF_DELEGATION_MOST) return dropped
+    if (this.#madeBy(delegation) <= MAX_CERTIFICATES_PER_DELEGATION) return dropped
     const idle = this.#oldestIdle(delegation, nodeId)
     if (idle === undefined) return dropped
     this.#drop(idle)
@@ -123,7 +123,7 @@ export class Certificates {
     const end = ({ body }: CertificateStatement): number => this.#preference.endOf(body.delegation)
     const others = [...lowest.values()].filter((one) => one !== undefined)
     const order = others.toSorted((a, b) => end(b) - end(a) || byDigest(a, b))
-    return [...named, ...order.slice(0, Math.max(0, CERTIFICATES_MOST - named.length))]
+    return [...named, ...order.slice(0, Math.max(0, MAX_CERTIFICATES - named.length))]
   }
 }
 

@@ -64,16 +64,16 @@ export type ChainStatement =
 
 const NEW: Verdict = { kind: 'new', dropped: [] }
 /** Needs no eviction: only the root key can fill this, and a stolen root key is fatal anyway. */
-const OPERATORS_MOST = 256
+const MAX_OPERATORS = 256
 /**
  * Per operator key, so that a stolen key leaves room for the others. At the limit, a delegation
  * needed for a certificate that a node presented evicts the oldest one that admitted no member. A
  * flood of bogus delegations therefore locks no legitimate node out.
  */
-const DELEGATIONS_MOST = 1024
+const MAX_DELEGATIONS = 1024
 /** Limit on missing delegations to track: more than the handshakes that wait for one at a time. */
-const LACKED_MOST = 64
-export const ROTATIONS_MOST = 64
+const MAX_MISSING = 64
+export const MAX_ROTATIONS = 64
 
 export class Chains {
   readonly #authority: Authority
@@ -184,7 +184,7 @@ export class Chains {
   }
 
   #addOperator(statement: OperatorStatement): Verdict {
-    if (this.#operators.size >= OPERATORS_MOST) return refused('bound')
+    if (this.#operators.size >= MAX_OPERATORS) return refused('bound')
     if (!this.#roots.some((root) => this.isBy(statement, root))) return refused('signature')
     if (!this.#authority.isKey(statement.body.operatorKey)) return refused('key')
     this.#operators.set(statement.digest, statement)
@@ -197,7 +197,7 @@ export class Chains {
     const operator = this.#operators.get(digest)
     if (operator === undefined) return missing(digest)
     const maker = Buffer.from(operator.body.operatorKey).toString('hex')
-    const isFull = this.#madeBy(maker) >= DELEGATIONS_MOST
+    const isFull = this.#madeBy(maker) >= MAX_DELEGATIONS
     const idle =
       isFull && this.#lacked.has(statement.digest) ? this.#oldestIdle(operator) : undefined
     if (isFull && idle === undefined) return refused('bound')
@@ -230,7 +230,7 @@ export class Chains {
   #lack(digest: string): void {
     this.#lacked.add(digest)
     const [oldest] = this.#lacked
-    if (this.#lacked.size > LACKED_MOST && oldest !== undefined) this.#lacked.delete(oldest)
+    if (this.#lacked.size > MAX_MISSING && oldest !== undefined) this.#lacked.delete(oldest)
   }
 
   #addCertificate(statement: CertificateStatement, isBrought: boolean): Verdict {
@@ -253,7 +253,7 @@ export class Chains {
   #addRotation(statement: RotationStatement): Verdict {
     const { rootKey, number } = statement.body
     const before = this.#roots[number - 1]
-    if (number > ROTATIONS_MOST || this.#roots[number] !== undefined) return refused('bound')
+    if (number > MAX_ROTATIONS || this.#roots[number] !== undefined) return refused('bound')
     if (before === undefined) return missing()
     const { clusterId, suite } = this.#authority
     if (!this.isBy(statement, before)) return refused('signature')

@@ -5,11 +5,11 @@ import type { ReceiptStatement } from '../../protocol/statement.ts'
 import { compareReceipts } from './seed-quota.ts'
 
 /** Per node. Two are wanted, and the third is a spare in case an acceptor is revoked. */
-const RECEIPTS_MOST = 3
+const MAX_RECEIPTS = 3
 /**
  * Limits the nodes with waiting receipts, because a member can sign receipts for invented nodes.
  */
-export const EXPECTED_MOST = 1024
+export const MAX_EXPECTED = 1024
 
 export class Receipts {
   /** Each node's earliest verified receipts whose certificate is missing. */
@@ -50,7 +50,7 @@ export class Receipts {
     if (this.isExpected(statement)) return
     this.#waiting.set(nodeId, earliest([...(this.#waiting.get(nodeId) ?? []), statement]))
     const [oldest] = this.#waiting.keys()
-    if (this.#waiting.size > EXPECTED_MOST && oldest !== undefined) this.#waiting.delete(oldest)
+    if (this.#waiting.size > MAX_EXPECTED && oldest !== undefined) this.#waiting.delete(oldest)
   }
 
   isExpected({ body, digest }: ReceiptStatement): boolean {
@@ -78,11 +78,11 @@ export class Receipts {
   }
 }
 
-/** The RECEIPTS_MOST earliest receipts, at most one per acceptor. */
+/** The MAX_RECEIPTS earliest receipts, at most one per acceptor. */
 function earliest(all: readonly ReceiptStatement[]): ReceiptStatement[] {
   const byAcceptor = new Map<NodeId, ReceiptStatement>()
   for (const receipt of all.toSorted(compareReceipts)) {
     if (!byAcceptor.has(receipt.body.acceptor)) byAcceptor.set(receipt.body.acceptor, receipt)
   }
-  return [...byAcceptor.values()].slice(0, RECEIPTS_MOST)
+  return [...byAcceptor.values()].slice(0, MAX_RECEIPTS)
 }

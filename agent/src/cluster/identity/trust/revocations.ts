@@ -13,7 +13,7 @@ type Kind = RevocationStatement['body']['target']['kind']
  * More keys than a large cluster has in its lifetime, at about 180 bytes each. The root's
  * revocations are exempt, so that a stolen operator key that fills the set can still be revoked.
  */
-const REVOCATIONS_MOST = 16_384
+const MAX_REVOCATIONS = 16_384
 
 /** The links of a chain above the node's certificate. */
 interface Admitting {
@@ -39,7 +39,7 @@ export class Revocations {
 
   /** False when there are too many. */
   add(statement: RevocationStatement, isByRoot: boolean): boolean {
-    if (!isByRoot && this.#byOperators >= REVOCATIONS_MOST) return false
+    if (!isByRoot && this.#byOperators >= MAX_REVOCATIONS) return false
     if (!isByRoot) this.#byOperators++
     this.#statements.push(statement)
     if (statement.body.target.kind === 'operator') this.#reckon()

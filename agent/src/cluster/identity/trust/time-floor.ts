@@ -9,7 +9,7 @@ import type { SeedQuota } from './seed-quota.ts'
  * How far the root may advance the bound beyond other signers' dates. The root key is rarely used
  * and cannot be revoked. With this cap, a wrong year only costs each seed one day.
  */
-const ROOT_MOST_S = 86_400
+const MAX_ROOT_S = 86_400
 
 /**
  * In seconds since 1970, the latest of:
@@ -26,7 +26,7 @@ export function newestDate(chains: Chains, revocations: Revocations, counting: S
     .filter(({ isRoot }) => !isRoot)
     .map(({ date, end }) => Math.min(date, end))
   const others = Math.max(counting.newestDate(), ...ofOperators)
-  const most = Math.max(others, chains.newestBeginning) + ROOT_MOST_S
+  const most = Math.max(others, chains.newestBeginning) + MAX_ROOT_S
   const ofRoot = signers.filter(({ isRoot }) => isRoot).map(({ date }) => Math.min(date, most))
   return Math.max(others, ...ofRoot)
 }

@@ -59,7 +59,7 @@ export class TrustStore {
   /** The nodes that each member has accepted. */
   readonly #acceptedBy = new Map<NodeId, Set<NodeId>>()
   readonly #revocations = new Revocations()
-  readonly #papers: NodeCredentials
+  readonly #credentials: NodeCredentials
   readonly #admitted = new Set<NodeId>()
   readonly #counting = new SeedQuota()
   /** Caches each node's status, which is looked up for every datagram. */
@@ -82,7 +82,12 @@ export class TrustStore {
       isTakenBack: (chain) => this.#revocations.isTakenBack(chain),
       isAdmitted: (id) => this.#admitted.has(id),
     })
-    this.#papers = new NodeCredentials(this.#self, this.#chains, this.#receipts, this.#revocations)
+    this.#credentials = new NodeCredentials(
+      this.#self,
+      this.#chains,
+      this.#receipts,
+      this.#revocations,
+    )
     this.orders = new OperatorStatements(this.#chains, this.#revocations)
     readHeld(options.held, {
       add: (statement) => this.add(statement).kind,
@@ -162,7 +167,7 @@ export class TrustStore {
    */
   judge(id: NodeId, dateS: number, isHere = true): boolean {
     if (this.standing(id) !== 'unjudged') return false
-    const chain = this.#papers.goodOn(id, Math.max(dateS, this.newestDate()))
+    const chain = this.#credentials.goodOn(id, Math.max(dateS, this.newestDate()))
     if (chain === undefined || (isHere && !this.hasKey(id))) return false
     return this.#admit(id, chain)
   }
@@ -179,7 +184,7 @@ export class TrustStore {
   }
 
   #admit(id: NodeId, chain: Chain | undefined, word?: Acceptance): boolean {
-    const isTrusted = this.#papers.trust(id, chain, word)
+    const isTrusted = this.#credentials.trust(id, chain, word)
     if (isTrusted) this.#spread(id)
     return isTrusted
   }
@@ -209,7 +214,7 @@ export class TrustStore {
 
   /** The node's effective, unrevoked chain. */
   chainOf(id: NodeId): Chain | undefined {
-    return this.#papers.of(id)
+    return this.#credentials.of(id)
   }
 
   /** A node's credentials: certificate, delegation, operator and receipts. */
@@ -225,7 +230,7 @@ export class TrustStore {
     if (verdict.kind !== 'new') return verdict
     if (statement.kind !== 'certificate') return this.#taken(statement, [], verdict.dropped)
     const { nodeId } = statement.body
-    if (nodeId === this.#self) this.#papers.trust(nodeId, this.chainOf(nodeId))
+    if (nodeId === this.#self) this.#credentials.trust(nodeId, this.chainOf(nodeId))
     const admitted = this.#spread(nodeId)
     const others = verdict.dropped.flatMap(({ body }) => ('nodeId' in body ? body.nodeId : []))
     // Recount, because the new certificate may replace the node's effective one.
@@ -237,7 +242,7 @@ export class TrustStore {
     const { nodeId, acceptor, certificate: digest } = statement.body
     const chain = this.#chains.chain(nodeId, digest)
     // Nobody vouches for itself.
-    if (acceptor === nodeId || this.#papers.isLate(statement.body)) return refused('rights')
+    if (acceptor === nodeId || this.#credentials.isLate(statement.body)) return refused('rights')
     if (chain !== undefined && this.#isForNothing(statement, chain)) return refused('rights')
     if (!this.#receipts.mayKeep(statement)) return refused('bound')
     const lacking = chain === undefined ? [digest] : []
@@ -293,7 +298,7 @@ export class TrustStore {
 
   #isRevoked(id: NodeId): boolean {
     if (this.#revocations.has('node', keyOf(id))) return true
-    return this.#chains.of(id).length > 0 && this.#papers.good(id).length === 0
+    return this.#chains.of(id).length > 0 && this.#credentials.good(id).length === 0
   }
 
   /**
@@ -316,7 +321,7 @@ export class TrustStore {
   /** True also for a node revoked since, so that the nodes it accepted earlier stay members. */
   #mayBe(id: NodeId): boolean {
     if (this.chainOf(id) === undefined) return false
-    if (this.#papers.isJudged(id)) return true
+    if (this.#credentials.isJudged(id)) return true
     const receipts = this.#receipts.of(id)
     // A node that accepted us is a member of the cluster that we joined.
     return receipts.some((receipt) => this.#counts(receipt)) || this.hasReceipt(this.#self, id)
@@ -325,7 +330,7 @@ export class TrustStore {
   /** A receipt is valid if a member signed it before being revoked, and its chain is valid. */
   #counts(receipt: ReceiptStatement): boolean {
     const { nodeId, acceptor, certificate: digest } = receipt.body
-    if (!this.#admitted.has(acceptor) || this.#papers.isLate(receipt.body)) return false
+    if (!this.#admitted.has(acceptor) || this.#credentials.isLate(receipt.body)) return false
     const chain = this.#chains.chain(nodeId, digest)
     return chain !== undefined && !this.#isForNothing(receipt, chain)
   }
@@ -355,7 +360,7 @@ export class TrustStore {
     for (let before = -1; dropped.length > before; ) {
       before = dropped.length
       this.#admitted.clear()
-      for (const id of this.#papers.judged()) this.#spread(id)
+      for (const id of this.#credentials.judged()) this.#spread(id)
       for (const id of this.#chains.nodes()) this.#spread(id)
       dropped.push(...this.#receipts.drop((receipt) => this.#counts(receipt)))
     }

@@ -71,9 +71,9 @@ export function isUnicast({ family, host }: Address): boolean {
 /** An address advertised in a record or beacon. Peers send to it, so it must be unicast. */
 const place: Codec<Address> = checked(address, isUnicast, 'address')
 
-export const ADDRESSES_MOST = 8
+export const MAX_ADDRESSES = 8
 /** A node's advertised addresses, in order of preference. */
-export const addressList: Codec<readonly Address[]> = list(ADDRESSES_MOST, place)
+export const addressList: Codec<readonly Address[]> = list(MAX_ADDRESSES, place)
 
 /** An IPv4 address without a port. */
 export const ipv4: Codec<string> = {

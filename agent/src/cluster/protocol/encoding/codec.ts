@@ -2,7 +2,7 @@
 // like its table in the specification. Each codec accepts exactly one encoding of a value.
 import type { Reader, Writer } from './bytes.ts'
 import type { RefusalReason } from './decode-error.ts'
-import { HOSTNAME_MOST_BYTES, isHostname, isRole, ROLE_MOST_BYTES } from './text.ts'
+import { isHostname, isRole, MAX_HOSTNAME_BYTES, MAX_ROLE_BYTES } from './text.ts'
 
 export interface Codec<T> {
   /** After a refusal the result has the right type but is meaningless. */
@@ -187,12 +187,12 @@ export function struct<T extends object>(fields: { [K in keyof T]-?: Codec<T[K]>
   }
 }
 
-export const ROLES_MOST = 16
+export const MAX_ROLES = 16
 /** Sorted role names. They are ASCII, so string order equals byte order. */
 export const roles: Codec<readonly string[]> = checked(
-  checked(list(ROLES_MOST, text(ROLE_MOST_BYTES)), (names) => names.every(isRole), 'text'),
+  checked(list(MAX_ROLES, text(MAX_ROLE_BYTES)), (names) => names.every(isRole), 'text'),
   (names) => names.every((name, index) => index === 0 || (names[index - 1] ?? '') < name),
   'order',
 )
 
-export const hostname = checked(text(HOSTNAME_MOST_BYTES), isHostname, 'text')
+export const hostname = checked(text(MAX_HOSTNAME_BYTES), isHostname, 'text')

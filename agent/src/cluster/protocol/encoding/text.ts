@@ -15,19 +15,19 @@ export function isPrintable(text: string): boolean {
   return text.isWellFormed() && !UNPRINTABLE.test(text)
 }
 
-export const ROLE_MOST_BYTES = 32
+export const MAX_ROLE_BYTES = 32
 
 export function isRole(text: string): boolean {
-  return ROLE.test(text) && text.length <= ROLE_MOST_BYTES
+  return ROLE.test(text) && text.length <= MAX_ROLE_BYTES
 }
 
 /** A name whose last label is a number is an address to most programs: `10.1`, `0x7f000001`. */
 const NUMBER_AT_END = /(?:^|\.)(?:[0-9]+|0[xX][0-9a-fA-F]*)$/
 
-export const HOSTNAME_MOST_BYTES = 63
+export const MAX_HOSTNAME_BYTES = 63
 
 export function isHostname(text: string): boolean {
-  return text.length <= HOSTNAME_MOST_BYTES && HOSTNAME.test(text) && !NUMBER_AT_END.test(text)
+  return text.length <= MAX_HOSTNAME_BYTES && HOSTNAME.test(text) && !NUMBER_AT_END.test(text)
 }
 
 /** Returns undefined for invalid UTF-8 or unprintable characters. */

@@ -69,7 +69,7 @@ const AGREE_LIMIT_MS = 15_000
 const AGAIN_MS = 500
 const PASSING = ['differs', 'busy', 'fenced', 'unproven', 'starting', 'paused']
 /** Lines with diffs are the longest; see cluster/reconciler/reports/member-report.ts. */
-export const LINE_MOST = 256 * 1024
+export const MAX_LINE = 256 * 1024
 
 /**
  * Throws if `view` does, for example when this node has lost the role. A member's refusal alone
@@ -124,7 +124,7 @@ async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
     }
     const question = { kind: 'act', token, basis, play, check, pressing, ...shared }
     lane = (await peers.ask(node, question)).lane
-    for await (const line of linesOf(lane, LINE_MOST)) {
+    for await (const line of linesOf(lane, MAX_LINE)) {
       const event = readApplyEvent(line)
       if (event?.event === 'settled') settled = event
       else if (event?.event === 'refused') refused = { ...event, refused: event.reason }

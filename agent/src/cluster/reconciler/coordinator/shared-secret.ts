@@ -34,7 +34,7 @@ export async function chooseSharedSecret(agreeing: SharedSecretInputs): Promise<
   const untilMs = clock.now() + LIMIT_MS
   for (;;) {
     const answers = await answersOf(agreeing)
-    const held = mostHeld(answers)?.secret
+    const held = maxHeld(answers)?.secret
     // Wait before generating a secret: a silent node may hold one, and services would have to
     // switch.
     const isLate = clock.now() > untilMs && answers.length > 0
@@ -61,7 +61,7 @@ const isSlow = (): Error => new Error('slow')
 /** Resolves early once a majority has reported the same secret. */
 function answersOf({ clock, without, machines, ask }: SharedSecretInputs): Promise<Answer[]> {
   const answers: Answer[] = []
-  const areAlike = (): boolean => 2 * (mostHeld(answers)?.count ?? 0) > machines.length
+  const areAlike = (): boolean => 2 * (maxHeld(answers)?.count ?? 0) > machines.length
   return new Promise((resolve) => {
     const askOne = async (id: NodeId): Promise<void> => {
       const said = await withLimit(clock, ask(id), ANSWER_MS, isSlow).catch(isSlow)
@@ -75,7 +75,7 @@ function answersOf({ clock, without, machines, ask }: SharedSecretInputs): Promi
   })
 }
 
-function mostHeld(
+function maxHeld(
   answers: readonly Answer[],
 ): { readonly secret: RoleSecret; readonly count: number } | undefined {
   const counts = new Map<string, { readonly secret: RoleSecret; count: number }>()

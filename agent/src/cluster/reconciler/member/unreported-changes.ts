@@ -3,7 +3,7 @@
 // a report at least once.
 import { appendPrivate, readTextIfThere } from '../../../shared/sys/files.ts'
 import { type ApplyEvent, WOULD_CHANGE } from '../reports/member-report.ts'
-import { CHARS_MOST_EACH } from '../reports/round-report.ts'
+import { MAX_CHARS_EACH } from '../reports/round-report.ts'
 
 type TaskEvent = Extract<ApplyEvent, { event: 'task' }>
 
@@ -37,7 +37,7 @@ export class UnreportedChanges {
   foresee(events: readonly ApplyEvent[]): void {
     for (const event of events) {
       if (event.event === 'task' && event.status === WOULD_CHANGE)
-        this.#keep(event, CHARS_MOST_EACH / 2)
+        this.#keep(event, MAX_CHARS_EACH / 2)
     }
   }
 
@@ -52,14 +52,14 @@ export class UnreportedChanges {
     const foreseen = isOld ? this.#before.findLast((each) => keyOf(each) === key) : undefined
     const change = hasDifference(event) ? event : { ...foreseen, ...event }
     // The journal replays a change only while its run is unfinished, so store it here too.
-    this.#keep(change, CHARS_MOST_EACH)
+    this.#keep(change, MAX_CHARS_EACH)
     this.#say(change)
   }
 
-  #keep(event: TaskEvent, charsMost: number): void {
+  #keep(event: TaskEvent, maxChars: number): void {
     // The newline comes first, so that a line truncated by a full disk cannot corrupt the next.
     const line = `\n${JSON.stringify(event)}`
-    if (this.#retold === undefined || this.#chars + line.length > charsMost) return
+    if (this.#retold === undefined || this.#chars + line.length > maxChars) return
     this.#chars += line.length
     try {
       appendPrivate(this.#path, line)

@@ -66,9 +66,9 @@ export const WOULD_CHANGE = 'would change'
 
 const TOLD = ['changed', 'failed', 'unreachable', 'unknown']
 /** Limit on a task's message. The member's journal has the full text. */
-const MESSAGE_MOST = 2000
+const MAX_MESSAGE = 2000
 const TAIL_LINES = 10
-const DIFF_MOST = 20_000
+const MAX_DIFF = 20_000
 
 /** The fields of a task's result that a report uses. */
 interface Result {
@@ -173,7 +173,7 @@ function messageOf(result: Result, isLost: boolean): string | undefined {
   const said = isLost ? failureOf(result) : (unknown ?? (diff === undefined ? stdout : undefined))
   if (said === undefined || said === '') return undefined
   const text = typeof said === 'string' ? said : JSON.stringify(said)
-  return withoutPrivate(text.slice(0, MESSAGE_MOST))
+  return withoutPrivate(text.slice(0, MAX_MESSAGE))
 }
 
 /**
@@ -183,7 +183,7 @@ function messageOf(result: Result, isLost: boolean): string | undefined {
 function failureOf(result: Result): unknown {
   const item = result.results?.find(({ failed }) => failed === true)
   const { msg, rc, stdout, stderr } = item ?? result
-  const message = typeof msg === 'string' ? withoutPrivate(msg).slice(0, MESSAGE_MOST / 4) : ''
+  const message = typeof msg === 'string' ? withoutPrivate(msg).slice(0, MAX_MESSAGE / 4) : ''
   const outputs = Object.entries({ stderr, stdout }).flatMap(([name, output]) => {
     const text = typeof output === 'string' ? withoutPrivate(output).trim() : ''
     if (text === '' || message.includes(text)) return []
@@ -192,7 +192,7 @@ function failureOf(result: Result): unknown {
         .split('\n')
         .slice(-TAIL_LINES)
         .join('\n')
-        .slice(-MESSAGE_MOST / 3)}`,
+        .slice(-MAX_MESSAGE / 3)}`,
     ]
   })
   const code = typeof rc === 'number' && rc !== 0 ? `exit code ${rc}` : ''
@@ -210,5 +210,5 @@ function withoutSecrets(diff: Plain): Plain {
 }
 
 function isShort(diff: Plain | undefined): diff is Plain {
-  return diff !== undefined && JSON.stringify(diff).length <= DIFF_MOST
+  return diff !== undefined && JSON.stringify(diff).length <= MAX_DIFF
 }

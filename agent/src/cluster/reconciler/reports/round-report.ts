@@ -37,10 +37,10 @@ export interface Report {
 const COPIES = 2
 const END_LIMIT_MS = 3000
 /** Limits for the whole report and for each host. Members accept reports of up to 4 MiB. */
-const CHARS_MOST = 3 * 1024 * 1024
-export const CHARS_MOST_EACH = 256 * 1024
+const MAX_CHARS = 3 * 1024 * 1024
+export const MAX_CHARS_EACH = 256 * 1024
 /** A visit's final event is exempt from those limits, up to this length. */
-const ENDING_CHARS_MOST = 4096
+const MAX_ENDING_CHARS = 4096
 
 /** `identity` is the signing node's identity folder. */
 export function openReport(
@@ -114,9 +114,9 @@ function roomForHosts(): (host: string, event: ReportEvent, held: number) => boo
   return (host, event, held) => {
     const chars = JSON.stringify(event).length
     const isEnding = ['settled', 'lost', 'working'].includes(event.event)
-    if (isEnding && chars <= ENDING_CHARS_MOST) return true
+    if (isEnding && chars <= MAX_ENDING_CHARS) return true
     const all = (said.get(host) ?? 0) + chars
-    if (all > CHARS_MOST_EACH || held + chars > CHARS_MOST) return false
+    if (all > MAX_CHARS_EACH || held + chars > MAX_CHARS) return false
     said.set(host, all)
     return true
   }

@@ -10,13 +10,13 @@ import { isRunName } from './run-id.ts'
 
 const ENDING = '.jsonl'
 /** Size limits for one report, and for all reports from one member. */
-const BYTES_MOST = 4 * 1024 * 1024
-const BYTES_MOST_EACH = 50 * 1000 * 1000
+const MAX_BYTES = 4 * 1024 * 1024
+const MAX_BYTES_EACH = 50 * 1000 * 1000
 /** The size limit for all members together. */
-const BYTES_MOST_ALL = 10 * BYTES_MOST_EACH
+const MAX_TOTAL_BYTES = 10 * MAX_BYTES_EACH
 /** Each file counts as at least this size. */
 const FILE_BYTES = 100 * 1000
-const AGE_MOST_MS = 30 * 24 * 3_600_000
+const MAX_AGE_MS = 30 * 24 * 3_600_000
 
 export interface StoredReport {
   readonly run: string
@@ -69,8 +69,8 @@ export class ReportFiles {
   async draft(owner: NodeId, run: string): Promise<ReportDraft> {
     const own = join(this.#folder, shortOf(owner))
     makePrivateFolder(own)
-    this.#makeRoom(BYTES_MOST_EACH, ({ owner: name }) => name === shortOf(owner))
-    this.#makeRoom(BYTES_MOST_ALL, () => true)
+    this.#makeRoom(MAX_BYTES_EACH, ({ owner: name }) => name === shortOf(owner))
+    this.#makeRoom(MAX_TOTAL_BYTES, () => true)
     const path = join(own, run + ENDING)
     const file = await openToAppend(path)
     const kept = this.#all().get(path) ?? { run, path, owner: shortOf(owner), bytes: 0, usedMs: 0 }
@@ -84,7 +84,7 @@ export class ReportFiles {
     return {
       from: kept.bytes,
       add: async (bytes) => {
-        if (kept.bytes + bytes.length > BYTES_MOST) {
+        if (kept.bytes + bytes.length > MAX_BYTES) {
           throw new GateRefusal({ refused: 'size', message: 'it is too long' })
         }
         await file.appendFile(bytes)
@@ -107,13 +107,13 @@ export class ReportFiles {
   }
 
   /** Removes expired reports, then the oldest ones until a new report fits. */
-  #makeRoom(mostBytes: number, isCounted: (one: StoredReport) => boolean): void {
+  #makeRoom(maxBytes: number, isCounted: (one: StoredReport) => boolean): void {
     const counted = [...this.#all().values()].filter(isCounted)
-    const oldestMs = this.#clock.wall() - AGE_MOST_MS
-    let total = counted.reduce((sum, one) => sum + sizeOf(one), BYTES_MOST)
-    if (total <= mostBytes && counted.every(({ usedMs }) => usedMs >= oldestMs)) return
+    const oldestMs = this.#clock.wall() - MAX_AGE_MS
+    let total = counted.reduce((sum, one) => sum + sizeOf(one), MAX_BYTES)
+    if (total <= maxBytes && counted.every(({ usedMs }) => usedMs >= oldestMs)) return
     for (const one of counted.toSorted((a, b) => a.usedMs - b.usedMs)) {
-      if (one.usedMs >= oldestMs && total <= mostBytes) return
+      if (one.usedMs >= oldestMs && total <= maxBytes) return
       removeFile(one.path)
       this.#all().delete(one.path)
       this.#list = undefined

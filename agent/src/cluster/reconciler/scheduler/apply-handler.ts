@@ -22,7 +22,7 @@ import { Refusals } from './refusals.ts'
 /** Time for a unit to stop its current task; see shared/sys/pipe.ts for child processes. */
 const STOP_MS = 30_000
 const BASIS = /^[0-9a-f]{64}$/
-const PLAY_MOST = 1000
+const MAX_PLAY = 1000
 /**
  * Timeout for output that the coordinator does not read. That blocks the play, which may hold the
  * host lock and so block all other roles.
@@ -100,7 +100,7 @@ export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void 
 async function act(call: CoordinatorCall, port: Parts): Promise<void> {
   const { ask, lane, token } = call
   const { play, basis } = ask
-  const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < PLAY_MOST
+  const isPlay = Number.isSafeInteger(play) && Number(play) >= 0 && Number(play) < MAX_PLAY
   const secret = readRoleSecret(ask['secret'])
   const isSecret = ask['secret'] === undefined || secret !== undefined
   const named = readNamedSecrets(ask['secrets'])

@@ -6,9 +6,9 @@ import type { NodeId } from '../../protocol/encoding/node-id.ts'
 
 /** A member that stays due after its visit gets another after this, doubled each time. */
 const AGAIN_MS = 4000
-const AGAIN_MOST_MS = 10 * 60_000
+const MAX_RETRY_MS = 10 * 60_000
 /** Caps the extra delay after a slow round, when members' results also spread slowly. */
-const REST_MOST_MS = 30_000
+const MAX_BACKOFF_MS = 30_000
 
 interface Visit {
   readonly stamp: string
@@ -68,9 +68,9 @@ export class DueMembers {
   }
 
   roundEnded(tookMs: number): void {
-    const restMs = Math.min(tookMs / 2, REST_MOST_MS)
+    const restMs = Math.min(tookMs / 2, MAX_BACKOFF_MS)
     for (const visit of this.#visits.values()) {
-      const delayMs = Math.min(AGAIN_MS * 2 ** visit.count, AGAIN_MOST_MS)
+      const delayMs = Math.min(AGAIN_MS * 2 ** visit.count, MAX_RETRY_MS)
       visit.againMs ??= this.#clock.now() + Math.max(delayMs, restMs)
     }
     this.#wake()

@@ -59,7 +59,7 @@ const HEARD_MS = 10_000
 /** How long to wait for a quorum before running a role without a coordinator. */
 const LONELY_MS = 15_000
 const AGAIN_MS = 2000
-const AGAIN_MOST_MS = 10 * 60_000
+const MAX_RETRY_MS = 10 * 60_000
 /** The interval of full checks, which catch drift that no watcher has noticed. */
 const AUDIT_MS = 15 * 60_000
 
@@ -188,7 +188,7 @@ export class RoundScheduler {
       onFailure: () => log(`${role}: this node has not converged; see: cluster-os runs`),
       togetherMs: LONELY_MS,
       againMs: AGAIN_MS,
-      againMostMs: AGAIN_MOST_MS,
+      maxRetryMs: MAX_RETRY_MS,
     })
   }
 
@@ -332,7 +332,7 @@ export class RoundScheduler {
       onFailure: () => log(`${role}: not all members have converged; see: cluster-os runs`),
       togetherMs: role === MESH ? MESH_TOGETHER_MS : TOGETHER_MS,
       againMs: AGAIN_MS,
-      againMostMs: AGAIN_MOST_MS,
+      maxRetryMs: MAX_RETRY_MS,
     })
     this.#rounds.set(role, round)
     this.#due.set(role, due)
@@ -392,10 +392,10 @@ export class RoundScheduler {
       return [id, isThere, hostname, addresses, wireguardKey, overlayIpv4, hasGpu, own]
     })
     // A new configuration version starts no round unless it changes this role.
-    const { config: _, ...wish } = work
+    const { config: _, ...spec } = work
     // A revoked node may be gone from the member list, and still know the secret.
-    const without = wish.hasSecret === true ? this.#port.secrecy(role).without : ''
-    const all = [wish, members, inputs, without, this.#drifts.get(role) ?? 0, this.#audits]
+    const without = spec.hasSecret === true ? this.#port.secrecy(role).without : ''
+    const all = [spec, members, inputs, without, this.#drifts.get(role) ?? 0, this.#audits]
     return createHash('sha256').update(JSON.stringify(all)).digest('hex')
   }
 

@@ -72,7 +72,7 @@ export function makeMesh(port: MeshPort): RetryLoop {
     onFailure: () => log('mesh: could not be set up; see journalctl -u cluster-os-mesh'),
     togetherMs: TOGETHER_MS,
     againMs: AGAIN_MS,
-    againMostMs: AGAIN_MS,
+    maxRetryMs: AGAIN_MS,
   })
 }
 

@@ -108,11 +108,11 @@ function edit(params: Params, before: string, wanted: readonly PublicKey[]): str
   const kept: string[] = []
   for (const line of lines) {
     const key = parseKey(line)
-    const at = left.findIndex((wish) => key !== undefined && has(key, [wish]))
-    const wish = left[at]
+    const at = left.findIndex((desired) => key !== undefined && has(key, [desired]))
+    const desired = left[at]
     if (key === undefined) kept.push(line)
-    else if (wish !== undefined) {
-      kept.push(isSame(key, wish) ? line : lineOf(wish))
+    else if (desired !== undefined) {
+      kept.push(isSame(key, desired) ? line : lineOf(desired))
       left.splice(at, 1)
     } else if (has(key, wanted)) continue
     else if (!params.exclusive) kept.push(line)
@@ -146,12 +146,12 @@ async function write(
     const identity = await host.identity()
     if (state === null) above.push(makeFolder({ ...ids, path: folder, mode: 0o700, identity }))
     else {
-      const wish = { ...owner, mode: '0700' }
-      const plan = await planAttributes(host, folder, state, wish, true)
-      if (plan.wish !== undefined) above.push(setAttributes(plan.wish))
+      const desired = { ...owner, mode: '0700' }
+      const plan = await planAttributes(host, folder, state, desired, true)
+      if (plan.desired !== undefined) above.push(setAttributes(plan.desired))
     }
   } else if (state === null) return { failure: `the folder ${folder} does not exist` }
-  const wish = {
+  const desired = {
     ...owner,
     mode: '0600',
     path: file,
@@ -162,7 +162,7 @@ async function write(
     isFollowed: params.follow,
     isForced: true,
   }
-  const plan = await planContent(await stage(context, above), wish)
+  const plan = await planContent(await stage(context, above), desired)
   if (plan.failure !== undefined) return { failure: plan.failure }
   const fields = attributeFields(plan.after)
   return {

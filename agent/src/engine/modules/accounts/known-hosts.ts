@@ -41,8 +41,8 @@ export const knownHosts = defineModule({
       params.state === 'absent' ? without(params, key, before) : put(params, key, before)
     const result = { ...params, path: file, key: params.key ?? null }
     if (state === null && after === before) return { result }
-    const wish = { path: file, state, content: Buffer.from(after, 'utf8'), hasBackup: false }
-    const { outcome, fields } = await planEdit(context, { ...wish, message: '' })
+    const desired = { path: file, state, content: Buffer.from(after, 'utf8'), hasBackup: false }
+    const { outcome, fields } = await planEdit(context, { ...desired, message: '' })
     return { ...outcome, result: { ...result, ...fields } }
   },
 })

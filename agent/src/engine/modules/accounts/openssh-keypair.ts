@@ -148,8 +148,8 @@ async function plan(
     return { failure: `${posix.dirname(params.path)} is not a directory` }
   }
   const comment = params.comment ?? ''
-  const wish = { ...params, size, comment }
-  const made = await makeKeys(host, wish, files, plannedKey(params, size, comment))
+  const desired = { ...params, size, comment }
+  const made = await makeKeys(host, desired, files, plannedKey(params, size, comment))
   return {
     changes: [made],
     result: { ...common(params, size), comment, ...(host.isOverlay ? notYet(host) : {}) },
@@ -191,8 +191,8 @@ async function keep(
   for (const [at, state] of states) {
     if (state === null) continue
     const plan = await planAttributes(context.host, at, state, params, true)
-    if (plan.wish === undefined) continue
-    changes.push(setAttributes(plan.wish))
+    if (plan.desired === undefined) continue
+    changes.push(setAttributes(plan.desired))
     diffs.push(attributeDiff(at, plan.before, plan.wanted))
   }
   const key = found.own === undefined ? notYet(context.host) : publicFields(found.own)

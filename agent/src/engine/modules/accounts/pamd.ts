@@ -56,8 +56,8 @@ export const pamd = defineModule({
     const { text: after, count } = edit(content.toString('utf8'), params)
     if (count === 0) return { result: { change_count: 0 } }
     const state = known(await context.host.stat(file, { follow: true }))
-    const wish = { path: file, state, content: Buffer.from(after, 'utf8'), message: '' }
-    const plan = await planEdit(context, { ...wish, hasBackup: params.backup })
+    const desired = { path: file, state, content: Buffer.from(after, 'utf8'), message: '' }
+    const plan = await planEdit(context, { ...desired, hasBackup: params.backup })
     return {
       ...plan.outcome,
       result: { change_count: count, ...backupField(plan, 'backupdest') },

@@ -16,7 +16,7 @@ export interface PairFiles {
   readonly pub: FileState | null
 }
 
-export interface KeyWish extends AttributeParams {
+export interface DesiredKey extends AttributeParams {
   readonly path: string
   readonly type: string
   readonly size: number
@@ -26,29 +26,32 @@ export interface KeyWish extends AttributeParams {
 /** Files that are there keep their owners and modes where the task names none. */
 export async function makeKeys(
   host: Host,
-  wish: KeyWish,
+  desired: DesiredKey,
   { key, pub }: PairFiles,
   effect: Effect,
 ): Promise<Change> {
   const identity = await host.identity()
   const place = async (path: string, state: FileState | null, fresh: number) => {
-    const ownership = await wantedOwnership(host, wish, state, identity)
+    const ownership = await wantedOwnership(host, desired, state, identity)
     const before = state?.mode ?? fresh
-    const mode = wish.mode === undefined ? before : parseMode(wish.mode, before, false)
+    const mode = desired.mode === undefined ? before : parseMode(desired.mode, before, false)
     const content = new Unknown('the key is not made yet', host.name)
     return { ...ownership, path, content, mode, before: state, identity }
   }
-  const files = [await place(wish.path, key, 0o600), await place(`${wish.path}.pub`, pub, 0o644)]
-  const bits = wish.type === 'ed25519' ? [] : ['-b', String(wish.size)]
-  const words = ['ssh-keygen', '-q', '-t', wish.type, ...bits, '-N', '', '-C', wish.comment]
+  const files = [
+    await place(desired.path, key, 0o600),
+    await place(`${desired.path}.pub`, pub, 0o644),
+  ]
+  const bits = desired.type === 'ed25519' ? [] : ['-b', String(desired.size)]
+  const words = ['ssh-keygen', '-q', '-t', desired.type, ...bits, '-N', '', '-C', desired.comment]
   const lines = (file: Ownership & { mode: number; path: string }, from: string) => [
     ...ownershipLines(from, file, identity),
     `chmod ${file.mode.toString(8).padStart(5, '0')} ${from} || exit 1`,
     `mv -f -- ${from} ${pathWord(file.path)} || exit 1`,
   ]
-  const folder = quoteWord(`${posix.dirname(wish.path)}/.cluster-os.XXXXXXXX`)
+  const folder = quoteWord(`${posix.dirname(desired.path)}/.cluster-os.XXXXXXXX`)
   return {
-    summary: `make an SSH key pair at ${wish.path}`,
+    summary: `make an SSH key pair at ${desired.path}`,
     script: [
       `d=$(mktemp -d ${folder}) || exit 1`,
       `trap 'rm -rf -- "$d"' EXIT; trap 'exit 143' HUP INT TERM`,

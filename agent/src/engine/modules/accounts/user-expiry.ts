@@ -23,8 +23,8 @@ export function planAging(
 ): Change[] {
   const now: Aging = before?.aging ?? {}
   const words: string[] = []
-  const set = (flag: string, wish: number | undefined, field: number | undefined): void => {
-    if (wish !== undefined && wish !== field) words.push(flag, String(wish))
+  const set = (flag: string, desired: number | undefined, field: number | undefined): void => {
+    if (desired !== undefined && desired !== field) words.push(flag, String(desired))
   }
   if (params.expires !== undefined && expiryDay(params.expires) !== now.expires) {
     words.push('-E', params.expires < 0 ? '-1' : dayText(params.expires))

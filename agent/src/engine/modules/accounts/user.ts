@@ -273,12 +273,12 @@ async function modify(
   let after = state
   const differs = (
     flag: string,
-    wish: string | undefined,
+    desired: string | undefined,
     now: string,
     next: Partial<UserState>,
   ): void => {
-    if (wish === undefined || wish === now) return
-    list.push(flag, wish)
+    if (desired === undefined || desired === now) return
+    list.push(flag, desired)
     after = { ...after, ...next }
   }
   if (params.uid !== undefined && params.uid !== state.uid) {
@@ -292,8 +292,8 @@ async function modify(
       after = { ...after, gid: wanted.gid }
     }
   }
-  await planGroups(params, state, host, (wish, all) => {
-    list.push('-G', wish.join(','), ...(params.append ? ['-a'] : []))
+  await planGroups(params, state, host, (desired, all) => {
+    list.push('-G', desired.join(','), ...(params.append ? ['-a'] : []))
     after = { ...after, groups: all }
   })
   differs('-c', params.comment, state.comment, { comment: params.comment ?? '' })
@@ -335,7 +335,7 @@ async function planGroups(
   params: Params,
   state: UserState,
   host: Host,
-  set: (wish: readonly string[], all: readonly string[]) => void,
+  set: (desired: readonly string[], all: readonly string[]) => void,
 ): Promise<void> {
   if (params.groups === undefined) return
   const isPrimary = await Promise.all(

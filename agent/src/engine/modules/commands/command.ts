@@ -199,10 +199,10 @@ async function decide(
 
 async function exists(
   { host }: ModuleContext,
-  wish: string,
+  pattern: string,
   folder: string | undefined,
 ): Promise<boolean | Unknown> {
-  const path = wish.startsWith('/') || folder === undefined ? wish : `${folder}/${wish}`
+  const path = pattern.startsWith('/') || folder === undefined ? pattern : `${folder}/${pattern}`
   if (/[*?[]/.test(path) && host.isOverlay) return isAnyThere(host, path)
   if (/[*?[]/.test(path)) {
     const quoted = path.replaceAll(/[^A-Za-z0-9_/.*?[\]!-]/g, '\\$&')

@@ -1,7 +1,7 @@
 // Owner, group and mode, which every module that makes files takes.
 import { posix } from 'node:path'
 import { Unknown } from '../../../shared/value/value.ts'
-import type { AttributeWish, Ownership } from '../../host/file-changes.ts'
+import type { DesiredAttributes, Ownership } from '../../host/file-changes.ts'
 import type { FileState, Host, Identity } from '../../host/host.ts'
 import { type Diff, known } from './module.ts'
 import { mode, text } from './params.ts'
@@ -30,11 +30,11 @@ export class AttributeFailure extends Error {}
  * Permission bits from what a task says. `before` is what symbols start from; `isFolder` decides
  * about X. The symbols are those of chmod(1).
  */
-export function parseMode(wish: string | number, before: number, isFolder: boolean): number {
-  if (typeof wish === 'number') return wish
-  if (/^(0o)?[0-7]+$/.test(wish)) return Number.parseInt(wish.replace('0o', ''), 8)
+export function parseMode(desired: string | number, before: number, isFolder: boolean): number {
+  if (typeof desired === 'number') return desired
+  if (/^(0o)?[0-7]+$/.test(desired)) return Number.parseInt(desired.replace('0o', ''), 8)
   let bits = before
-  for (const clause of wish.split(',')) {
+  for (const clause of desired.split(',')) {
     const [, who = '', actions = ''] = /^([ugoa]*)(.*)$/.exec(clause) ?? []
     for (const [, operator, permissions = ''] of actions.matchAll(/([-+=])([ugo]|[rwxXst]*)/g)) {
       bits = applySymbol({ bits, who: who === '' ? 'a' : who, operator, permissions, isFolder })
@@ -119,21 +119,21 @@ interface Found {
 
 /** A name is looked up; a number is taken as it is, with the name that it has. */
 async function lookUp(
-  wish: string | undefined,
+  desired: string | undefined,
   before: Found | undefined,
   find: (name: string) => Promise<Found | undefined>,
   refusal: string,
 ): Promise<Found | undefined> {
-  if (wish === undefined) return undefined
-  if (before?.name === wish) return before
-  if (/^\d+$/.test(wish)) {
-    const own = before?.id === Number(wish) ? before.name : undefined
-    const named = own ?? (await find(wish))?.name
-    return { id: Number(wish), name: named ?? wish }
+  if (desired === undefined) return undefined
+  if (before?.name === desired) return before
+  if (/^\d+$/.test(desired)) {
+    const own = before?.id === Number(desired) ? before.name : undefined
+    const named = own ?? (await find(desired))?.name
+    return { id: Number(desired), name: named ?? desired }
   }
-  const found = await find(wish)
-  if (found === undefined) throw new AttributeFailure(`${refusal} ${wish}`)
-  return { id: found.id, name: wish }
+  const found = await find(desired)
+  if (found === undefined) throw new AttributeFailure(`${refusal} ${desired}`)
+  return { id: found.id, name: desired }
 }
 
 /** Links are followed this often, as Linux does. */
@@ -152,7 +152,7 @@ export async function finalPath(host: Host, path: string): Promise<string> {
 
 export interface AttributePlan {
   /** Undefined when nothing differs. */
-  readonly wish: AttributeWish | undefined
+  readonly desired: DesiredAttributes | undefined
   readonly after: FileState
   readonly before: Record<string, unknown>
   readonly wanted: Record<string, unknown>
@@ -174,10 +174,10 @@ export async function planAttributes(
       : parseMode(params.mode, state.mode, state.type === 'directory')
   const before: Record<string, unknown> = {}
   const wanted: Record<string, unknown> = {}
-  const compare = (key: string, now: unknown, wish: unknown): boolean => {
-    if (now === wish && !(wish instanceof Unknown)) return false
+  const compare = (key: string, now: unknown, desired: unknown): boolean => {
+    if (now === desired && !(desired instanceof Unknown)) return false
     before[key] = now
-    wanted[key] = wish
+    wanted[key] = desired
     return true
   }
   const isModeOff = compare('mode', modeText(state.mode), modeText(bits))
@@ -189,7 +189,7 @@ export async function planAttributes(
     group !== undefined && group !== state.group && compare('group', state.gid, ownership.gid)
   const isOff = isModeOff || isOwnerOff || isGroupOff
   return {
-    wish: isOff
+    desired: isOff
       ? {
           path,
           before: state,

@@ -20,7 +20,7 @@ import {
 } from './file-attributes.ts'
 import { type Diff, known, type ModuleContext, type Outcome } from './module.ts'
 
-export interface ContentWish extends AttributeParams {
+export interface DesiredContent extends AttributeParams {
   readonly path: string
   readonly content: Content
   readonly hasBackup: boolean
@@ -48,38 +48,41 @@ export interface ContentPlan {
 }
 
 /** Plans one file; the questions go out together. */
-export async function planContent(context: ModuleContext, wish: ContentWish): Promise<ContentPlan> {
+export async function planContent(
+  context: ModuleContext,
+  desired: DesiredContent,
+): Promise<ContentPlan> {
   const { host } = context
   const [self, digest, identity] = await Promise.all([
-    host.stat(wish.path),
-    host.checksum(wish.path, 'sha1'),
+    host.stat(desired.path),
+    host.checksum(desired.path, 'sha1'),
     host.identity(),
   ])
   const own = known(self)
   const isLink = own?.type === 'link'
-  const state = isLink ? known(await host.stat(wish.path, { follow: true })) : own
-  const path = isLink && wish.isFollowed ? await finalPath(host, wish.path) : wish.path
-  const wanted = digestOf(wish.content, 'sha1')
+  const state = isLink ? known(await host.stat(desired.path, { follow: true })) : own
+  const path = isLink && desired.isFollowed ? await finalPath(host, desired.path) : desired.path
+  const wanted = digestOf(desired.content, 'sha1')
   if (state !== null && state.type === 'file') {
-    if (!wish.isForced || isSameContent(wanted, digest)) {
-      return keepContent(context, wish, state, wanted)
+    if (!desired.isForced || isSameContent(wanted, digest)) {
+      return keepContent(context, desired, state, wanted)
     }
   }
-  const refusal = await refusalOf(host, wish, state)
+  const refusal = await refusalOf(host, desired, state)
   if (refusal !== undefined) return refusal
-  const before = isLink && !wish.isFollowed ? null : state
-  const ownership = await wantedOwnership(host, wish, before, identity)
+  const before = isLink && !desired.isFollowed ? null : state
+  const ownership = await wantedOwnership(host, desired, before, identity)
   const fresh = before?.mode ?? 0o666 & ~identity.umask
-  const bits = wish.mode === undefined ? fresh : parseMode(wish.mode, fresh, false)
+  const bits = desired.mode === undefined ? fresh : parseMode(desired.mode, fresh, false)
   const write = writeFile({
     ...ownership,
     path,
-    content: wish.content,
+    content: desired.content,
     mode: bits,
     before: state,
     identity,
-    hasBackup: wish.hasBackup,
-    validate: wish.validate,
+    hasBackup: desired.hasBackup,
+    validate: desired.validate,
     mayWriteInPlace: context.mayWriteInPlace === true && before !== null,
   })
   const effect = write.effects[0]
@@ -87,9 +90,9 @@ export async function planContent(context: ModuleContext, wish: ContentWish): Pr
   return {
     changes: [write],
     after: effect.state,
-    diffs: context.isDiff ? [await contentDiff(host, wish, state)] : [],
+    diffs: context.isDiff ? [await contentDiff(host, desired, state)] : [],
     isContentChanged: true,
-    ...(host.isOverlay && wish.hasBackup && state !== null
+    ...(host.isOverlay && desired.hasBackup && state !== null
       ? { backup: new Unknown('named when it is made', host.name) }
       : {}),
     checksum: wanted,
@@ -104,70 +107,75 @@ function isSameContent(wanted: string | Unknown, now: string | null | Unknown): 
 
 async function keepContent(
   context: ModuleContext,
-  wish: ContentWish,
+  desired: DesiredContent,
   state: FileState,
   checksum: string | Unknown,
 ): Promise<ContentPlan> {
-  const path = await finalPath(context.host, wish.path)
-  const plan = await planAttributes(context.host, path, state, wish, true)
+  const path = await finalPath(context.host, desired.path)
+  const plan = await planAttributes(context.host, path, state, desired, true)
   return {
-    changes: plan.wish === undefined ? [] : [setAttributes(plan.wish)],
+    changes: plan.desired === undefined ? [] : [setAttributes(plan.desired)],
     after: plan.after,
-    diffs: plan.wish === undefined ? [] : [attributeDiff(wish.path, plan.before, plan.wanted)],
+    diffs:
+      plan.desired === undefined ? [] : [attributeDiff(desired.path, plan.before, plan.wanted)],
     isContentChanged: false,
     checksum,
-    path: wish.isFollowed ? path : wish.path,
+    path: desired.isFollowed ? path : desired.path,
   }
 }
 
 async function refusalOf(
   host: Host,
-  wish: ContentWish,
+  desired: DesiredContent,
   state: FileState | null,
 ): Promise<ContentPlan | undefined> {
-  if (wish.validate !== undefined && !wish.validate.includes('%s')) {
-    return refused(wish, state, `validate must contain %s: ${wish.validate}`)
+  if (desired.validate !== undefined && !desired.validate.includes('%s')) {
+    return refused(desired, state, `validate must contain %s: ${desired.validate}`)
   }
-  if (state?.type === 'directory') return refused(wish, state, `${wish.path} is a directory`)
+  if (state?.type === 'directory') return refused(desired, state, `${desired.path} is a directory`)
   if (state !== null) return undefined
-  const parent = known(await host.stat(dirname(wish.path), { follow: true }))
+  const parent = known(await host.stat(dirname(desired.path), { follow: true }))
   if (parent === null)
-    return refused(wish, state, `Destination directory ${dirname(wish.path)} does not exist`)
+    return refused(desired, state, `Destination directory ${dirname(desired.path)} does not exist`)
   return undefined
 }
 
-function refused(wish: ContentWish, state: FileState | null, failure: string): ContentPlan {
+function refused(desired: DesiredContent, state: FileState | null, failure: string): ContentPlan {
   return {
     changes: [],
     after: state as FileState,
     diffs: [],
     isContentChanged: false,
     checksum: '',
-    path: wish.path,
+    path: desired.path,
     failure,
   }
 }
 
-async function contentDiff(host: Host, wish: ContentWish, state: FileState | null): Promise<Diff> {
+async function contentDiff(
+  host: Host,
+  desired: DesiredContent,
+  state: FileState | null,
+): Promise<Diff> {
   const size = typeof state?.sizeBytes === 'number' ? state.sizeBytes : 0
   const short = size > LARGE_FILE_BYTES ? Buffer.from(`(${size} bytes)\n`) : undefined
-  const before = state === null ? '' : (short ?? (await host.read(wish.path)))
+  const before = state === null ? '' : (short ?? (await host.read(desired.path)))
   return {
     before: before instanceof Unknown ? before : (before?.toString('utf8') ?? ''),
-    after: textOf(wish),
-    beforeHeader: state === null ? '/dev/null' : wish.path,
-    afterHeader: wish.path,
+    after: textOf(desired),
+    beforeHeader: state === null ? '/dev/null' : desired.path,
+    afterHeader: desired.path,
   }
 }
 
-function textOf({ content, source }: ContentWish): string | Unknown {
+function textOf({ content, source }: DesiredContent): string | Unknown {
   if (content instanceof Unknown) return content
   if (!Buffer.isBuffer(content)) return `(${content.sizeBytes} bytes of ${source})\n`
   return content.toString('utf8')
 }
 
 export function digestOf(
-  content: ContentWish['content'],
+  content: DesiredContent['content'],
   algorithm: 'md5' | 'sha1',
 ): string | Unknown {
   if (content instanceof Unknown) return content
@@ -177,7 +185,7 @@ export function digestOf(
 
 /** The outcome of a module that makes one file. */
 export function contentOutcome(
-  wish: ContentWish,
+  desired: DesiredContent,
   plan: ContentPlan,
   extra: Record<string, unknown> = {},
 ): Outcome {
@@ -187,18 +195,18 @@ export function contentOutcome(
     return {
       changes: plan.changes,
       diffs: plan.diffs,
-      result: { ...common, ...extra, path: wish.path },
+      result: { ...common, ...extra, path: desired.path },
     }
   }
-  const md5 = digestOf(wish.content, 'md5')
+  const md5 = digestOf(desired.content, 'md5')
   const kept = plan.backup === undefined ? {} : { backup_file: plan.backup }
   return {
     changes: plan.changes,
     diffs: plan.diffs,
-    result: { ...common, md5sum: md5, src: wish.source, ...kept, ...extra },
+    result: { ...common, md5sum: md5, src: desired.source, ...kept, ...extra },
     finish: (ran) => {
       const backup = ran[0]?.stdout.toString('utf8') ?? ''
-      return { result: wish.hasBackup && backup !== '' ? { backup_file: backup } : {} }
+      return { result: desired.hasBackup && backup !== '' ? { backup_file: backup } : {} }
     },
   }
 }
@@ -230,13 +238,13 @@ export async function planParents(
 /** Plans a file and, where wanted, the folders above it that are missing. */
 export async function planContentBelow(
   context: ModuleContext,
-  wish: ContentWish,
+  desired: DesiredContent,
   hasParents: boolean,
 ): Promise<ContentPlan> {
-  if (!hasParents) return planContent(context, wish)
-  const above = await planParents(context, dirname(wish.path), {})
-  if (above.failure !== undefined) return refused(wish, null, above.failure)
-  const plan = await planContent(await stage(context, above.changes), wish)
+  if (!hasParents) return planContent(context, desired)
+  const above = await planParents(context, dirname(desired.path), {})
+  if (above.failure !== undefined) return refused(desired, null, above.failure)
+  const plan = await planContent(await stage(context, above.changes), desired)
   return { ...plan, changes: [...above.changes, ...plan.changes] }
 }
 

@@ -16,7 +16,7 @@ export const editParams = {
   ...attributeParams,
 }
 
-export interface EditWish extends AttributeParams {
+export interface DesiredEdit extends AttributeParams {
   readonly path: string
   /** What stands there now; null when the file is to be made. */
   readonly state: FileState | null
@@ -40,23 +40,23 @@ export interface EditPlan {
 }
 
 /** Plans the edit; folders above a new file are made as well. */
-export async function planEdit(context: ModuleContext, wish: EditWish): Promise<EditPlan> {
+export async function planEdit(context: ModuleContext, desired: DesiredEdit): Promise<EditPlan> {
   const content = {
-    path: wish.path,
-    content: wish.content,
-    source: wish.path,
-    hasBackup: wish.hasBackup,
-    validate: wish.validate,
-    isFollowed: wish.isFollowed ?? true,
+    path: desired.path,
+    content: desired.content,
+    source: desired.path,
+    hasBackup: desired.hasBackup,
+    validate: desired.validate,
+    isFollowed: desired.isFollowed ?? true,
     isForced: true,
-    mode: wish.mode,
-    owner: wish.owner,
-    group: wish.group,
+    mode: desired.mode,
+    owner: desired.owner,
+    group: desired.group,
   }
-  const plan = await planContentBelow(context, content, wish.state === null)
+  const plan = await planContentBelow(context, content, desired.state === null)
   const { failure } = plan
-  const areAttributesOff = await isOff(context, wish.state, plan)
-  const words = plan.isContentChanged && wish.message !== '' ? [wish.message] : []
+  const areAttributesOff = await isOff(context, desired.state, plan)
+  const words = plan.isContentChanged && desired.message !== '' ? [desired.message] : []
   if (areAttributesOff) words.push('ownership, perms or SE linux context changed')
   return {
     isContentChanged: plan.isContentChanged,

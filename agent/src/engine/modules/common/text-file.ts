@@ -6,7 +6,7 @@ import { planContentBelow } from './file-content.ts'
 import { type Diff, known, type ModuleContext } from './module.ts'
 import { settlePackages } from './require-program.ts'
 
-export interface TextWish {
+export interface DesiredText {
   readonly path: string
   readonly text?: string
   /** Instead of text, for what may be none. */
@@ -28,18 +28,21 @@ export async function readTextFile(host: Host, path: string): Promise<string | u
   return known(await host.read(path))?.toString('utf8')
 }
 
-export async function planTextFile(context: ModuleContext, wish: TextWish): Promise<TextPlan> {
+export async function planTextFile(
+  context: ModuleContext,
+  desired: DesiredText,
+): Promise<TextPlan> {
   const content = {
-    path: wish.path,
-    content: wish.content ?? Buffer.from(wish.text ?? '', 'utf8'),
-    source: wish.path,
-    hasBackup: wish.hasBackup ?? false,
+    path: desired.path,
+    content: desired.content ?? Buffer.from(desired.text ?? '', 'utf8'),
+    source: desired.path,
+    hasBackup: desired.hasBackup ?? false,
     validate: undefined,
     isFollowed: true,
     isForced: true,
-    mode: wish.mode,
+    mode: desired.mode,
   }
-  const plan = await planContentBelow(context, content, wish.hasParents === true)
+  const plan = await planContentBelow(context, content, desired.hasParents === true)
   if (plan.failure !== undefined) {
     await settlePackages(context.host)
     return { changes: [], diffs: [], failure: plan.failure }

@@ -110,12 +110,12 @@ interface Choice {
   readonly depth: number
 }
 
-function isWanted(name: string, wish: Choice): boolean {
+function isWanted(name: string, filter: Choice): boolean {
   const parts = name.split('/')
   const base = parts.at(-1) ?? name
-  if (wish.depth > 0 && parts.length > wish.depth) return false
-  if (wish.ignore_files.some((file) => isMatch(file, base))) return false
-  return wish.files_matching === undefined || isMatch(wish.files_matching, base)
+  if (filter.depth > 0 && parts.length > filter.depth) return false
+  if (filter.ignore_files.some((file) => isMatch(file, base))) return false
+  return filter.files_matching === undefined || isMatch(filter.files_matching, base)
 }
 
 function isMatch(pattern: string, name: string): boolean {

@@ -97,8 +97,11 @@ export const archive = defineModule({
         result,
       }
     }
-    const { wish } = await planAttributes(host, dest, before, params, true)
-    return { changes: [...(wish === undefined ? [] : [setAttributes(wish)]), ...removals], result }
+    const { desired } = await planAttributes(host, dest, before, params, true)
+    return {
+      changes: [...(desired === undefined ? [] : [setAttributes(desired)]), ...removals],
+      result,
+    }
   },
 })
 

@@ -46,7 +46,7 @@ export const assemble = defineModule({
       : ofController(params, context)
     if (typeof fragments === 'string') return { failure: fragments }
     const content = join(fragments, params.delimiter)
-    const wish = {
+    const desired = {
       ...params,
       path: params.dest,
       content,
@@ -57,8 +57,8 @@ export const assemble = defineModule({
       isForced: true,
     }
     const md5sum = createHash('md5').update(content).digest('hex')
-    const plan = await planContent(context, wish)
-    return contentOutcome(wish, plan, { msg: 'OK', src: params.src, md5sum })
+    const plan = await planContent(context, desired)
+    return contentOutcome(desired, plan, { msg: 'OK', src: params.src, md5sum })
   },
 })
 

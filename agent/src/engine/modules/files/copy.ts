@@ -13,8 +13,8 @@ import type { FileState, Host } from '../../host/host.ts'
 import { toJson } from '../../template/filters/json.ts'
 import { attributeParams, modeText } from '../common/file-attributes.ts'
 import {
-  type ContentWish,
   contentOutcome,
+  type DesiredContent,
   digestOf,
   planContent,
   planParents,
@@ -215,8 +215,8 @@ async function planFiles(
     const above = await planParents(staged, dirname(dest), folderMode)
     if (above.failure !== undefined) return { failure: above.failure }
     staged = await stage(staged, above.changes)
-    const wish = { ...params, mode: params.mode === 'preserve' ? modeText(bits) : params.mode }
-    const outcome = await planOne(wish, staged, dest, content, source)
+    const desired = { ...params, mode: params.mode === 'preserve' ? modeText(bits) : params.mode }
+    const outcome = await planOne(desired, staged, dest, content, source)
     if (outcome.failure !== undefined) return outcome
     changes.push(...above.changes, ...(outcome.changes ?? []))
     diffs.push(...(outcome.diffs ?? []))
@@ -239,7 +239,7 @@ async function planOne(
   content: Content,
   source: string,
 ): Promise<Outcome> {
-  const wish: ContentWish = {
+  const desired: DesiredContent = {
     path: dest,
     content,
     source,
@@ -251,5 +251,5 @@ async function planOne(
     owner: params.owner,
     group: params.group,
   }
-  return contentOutcome(wish, await planContent(context, wish))
+  return contentOutcome(desired, await planContent(context, desired))
 }

@@ -66,8 +66,8 @@ async function attributes(
   const plan = await planAttributes(host, real, target, params, params.follow)
   const times = await planTimes(params, context, real, plan.after, 'preserve')
   return {
-    changes: [...(plan.wish === undefined ? [] : [setAttributes(plan.wish)]), ...times],
-    diffs: plan.wish === undefined ? [] : [attributeDiff(path, plan.before, plan.wanted)],
+    changes: [...(plan.desired === undefined ? [] : [setAttributes(plan.desired)]), ...times],
+    diffs: plan.desired === undefined ? [] : [attributeDiff(path, plan.before, plan.wanted)],
     after: plan.after,
   }
 }
@@ -129,10 +129,10 @@ async function hardLink(
   return { ...link, effects: [effect] }
 }
 
-function replacement(path: string, state: FileState | null, wish: string, src: string) {
+function replacement(path: string, state: FileState | null, desired: string, src: string) {
   const before = { path, state: state === null ? 'absent' : state.type }
   const old = state?.type === 'link' ? { src: state.target } : {}
-  return attributeDiff(path, { ...before, ...old }, { path, state: wish, src })
+  return attributeDiff(path, { ...before, ...old }, { path, state: desired, src })
 }
 
 function fieldsAfter({ effects }: Change): Record<string, unknown> {

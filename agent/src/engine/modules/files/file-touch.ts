@@ -33,7 +33,7 @@ export async function planTouch(situation: Situation): Promise<Outcome> {
   ]
   if (target === null) return planEmpty(situation, path, diffs)
   const plan = await planAttributes(host, path, target, params, params.follow)
-  const attributes: Change[] = plan.wish === undefined ? [] : [setAttributes(plan.wish)]
+  const attributes: Change[] = plan.desired === undefined ? [] : [setAttributes(plan.desired)]
   const times = await planTimes(params, context, path, plan.after, 'now')
   const changes = [...attributes, ...times]
   return {
@@ -57,8 +57,8 @@ async function planEmpty(
   const ownership = await wantedOwnership(host, params, null, identity)
   const fresh = 0o666 & ~identity.umask
   const mode = params.mode === undefined ? fresh : parseMode(params.mode, fresh, false)
-  const wish = { ...ownership, path, content: Buffer.alloc(0), mode, before: null }
-  const write = writeFile({ ...wish, identity })
+  const desired = { ...ownership, path, content: Buffer.alloc(0), mode, before: null }
+  const write = writeFile({ ...desired, identity })
   const effect = write.effects[0]
   const after = effect?.kind === 'file' ? effect.state : undefined
   const result = { dest: params.path, ...(after === undefined ? {} : attributeFields(after)) }
@@ -78,20 +78,20 @@ export async function planTimes(
   preset: 'now' | 'preserve',
 ): Promise<Change[]> {
   const { host } = context
-  const wishes = [
+  const desiredTimes = [
     ['-a', 'accessTime', params.access_time ?? preset, params.access_time_format],
     ['-m', 'modifyTime', params.modification_time ?? preset, params.modification_time_format],
   ] as const
   const lines: string[] = []
   let after = state
-  for (const [flag, field, wish, format] of wishes) {
-    if (wish === 'preserve') continue
-    if (wish === 'now') {
+  for (const [flag, field, desired, format] of desiredTimes) {
+    if (desired === 'preserve') continue
+    if (desired === 'now') {
       lines.push(`touch -h ${flag} -- ${quoteWord(path)} || exit 1`)
       after = { ...after, [field]: new Unknown('set when the change is made', host.name) }
       continue
     }
-    const time = readTime(wish, format)
+    const time = readTime(desired, format)
     const asked = await host.ask(`LC_ALL=C date -d ${quoteWord(time)} +%s`)
     const seconds = Number.parseInt(asked.stdout.toString('latin1'), 10)
     if (state[field] === seconds) continue

@@ -44,10 +44,10 @@ export const file = defineModule({
   probe: async (params, context) => {
     const state = known(await context.host.stat(params.path))
     const situation = { params, context, state }
-    const wish = params.state ?? implied(params, state)
-    const refused = refuse(params, wish)
+    const desired = params.state ?? implied(params, state)
+    const refused = refuse(params, desired)
     if (refused !== undefined) return { failure: refused }
-    switch (wish) {
+    switch (desired) {
       case 'absent':
         return planAbsent(situation)
       case 'directory':
@@ -70,9 +70,9 @@ function implied(params: FileParams, state: FileState | null): NonNullable<FileP
   return state === null && params.recurse ? 'directory' : 'file'
 }
 
-function refuse(params: FileParams, wish: FileParams['state']): string | undefined {
-  if (params.recurse && wish !== 'directory') return 'recurse is for state directory'
-  if (params.src !== undefined && wish !== 'link' && wish !== 'hard') {
+function refuse(params: FileParams, desired: FileParams['state']): string | undefined {
+  if (params.recurse && desired !== 'directory') return 'recurse is for state directory'
+  if (params.src !== undefined && desired !== 'link' && desired !== 'hard') {
     return 'src is for state link or hard'
   }
   return undefined
@@ -104,7 +104,7 @@ async function planDirectory({ params, context, state }: Situation): Promise<Out
   }
   if (target === null) return planNewDirectory(params, context)
   const plan = await planAttributes(host, path, target, params, true)
-  const changes: Change[] = plan.wish === undefined ? [] : [setAttributes(plan.wish)]
+  const changes: Change[] = plan.desired === undefined ? [] : [setAttributes(plan.desired)]
   changes.push(...(await planTimes(params, context, path, plan.after, 'preserve')))
   if (params.recurse) changes.push(...(await planRecursion(params, context)))
   return {
@@ -184,8 +184,8 @@ async function effectsBelow(params: FileParams, host: Host, folder: string): Pro
     const path = posix.join(folder, name)
     const state = known(await host.stat(path))
     if (state === null) continue
-    const { wish } = await planAttributes(host, path, state, params, false)
-    if (wish !== undefined) effects.push(...setAttributes(wish).effects)
+    const { desired } = await planAttributes(host, path, state, params, false)
+    if (desired !== undefined) effects.push(...setAttributes(desired).effects)
     if (state.type === 'directory') effects.push(...(await effectsBelow(params, host, path)))
   }
   return effects
@@ -209,11 +209,11 @@ async function planFile({ params, context, state }: Situation): Promise<Outcome>
   }
   const isHard = params.state === undefined && target.type === 'file' && target.links > 1
   const plan = await planAttributes(host, path, target, params, params.follow)
-  const attributes = plan.wish === undefined ? [] : [setAttributes(plan.wish)]
+  const attributes = plan.desired === undefined ? [] : [setAttributes(plan.desired)]
   return {
     changes: [...attributes, ...(await planTimes(params, context, path, plan.after, 'preserve'))],
     // A file with several names is reported as a hard link, as Ansible does.
     result: { ...(isHard ? { dest: path } : { path }), ...attributeFields(plan.after) },
-    diffs: plan.wish === undefined ? [] : [attributeDiff(path, plan.before, plan.wanted)],
+    diffs: plan.desired === undefined ? [] : [attributeDiff(path, plan.before, plan.wanted)],
   }
 }

@@ -141,8 +141,8 @@ function bytesOf(size: string): number | undefined {
 }
 
 /** A negative limit is a maximum; any other is a minimum. */
-function isWithin(value: number, wish: number, isNegative: boolean): boolean {
-  return isNegative ? value <= Math.abs(wish) : value >= wish
+function isWithin(value: number, limit: number, isNegative: boolean): boolean {
+  return isNegative ? value <= Math.abs(limit) : value >= limit
 }
 
 function fits(params: Params, { path, state }: Entry, now: number): boolean {

@@ -58,7 +58,7 @@ const schema = z.object({
 })
 
 type Params = z.output<typeof schema>
-type Wish = Params & Pick<RsyncOptions, 'isExcluded' | 'user' | 'userGroup'>
+type SyncRequest = Params & Pick<RsyncOptions, 'isExcluded' | 'user' | 'userGroup'>
 
 export const synchronize = defineModule({
   name: 'synchronize',
@@ -85,39 +85,42 @@ export const synchronize = defineModule({
     }
     const options = readRsyncOptions(params.rsync_opts)
     if (typeof options === 'string') return { failure: `rsync_opts: ${options} is not supported` }
-    const wish = { ...params, ...options }
+    const request = { ...params, ...options }
     const { home } = await context.host.identity()
     const onHost = (path: string): string => posix.resolve(home, path.replace(/^~(?=\/|$)/, '.'))
     return params.mode === 'push'
-      ? push(wish, onHost(params.dest), context)
-      : pull(wish, onHost(params.src), context)
+      ? push(request, onHost(params.dest), context)
+      : pull(request, onHost(params.src), context)
   },
 })
 
 const isKept = (
-  wish: Wish,
+  request: SyncRequest,
   name: 'recursive' | 'links' | 'perms' | 'times' | 'owner' | 'group',
-): boolean => wish[name] ?? wish.archive
+): boolean => request[name] ?? request.archive
 
 function outcomeOf(lines: readonly string[]): Record<string, unknown> {
   return { rc: 0, msg: lines.map((line) => `${line}\n`).join(''), stdout_lines: lines }
 }
 
-async function push(wish: Wish, dest: string, context: ModuleContext): Promise<Outcome> {
+async function push(request: SyncRequest, dest: string, context: ModuleContext): Promise<Outcome> {
   const { controller, host } = context
-  const source = controller.findFile(wish.src, 'files')
+  const source = controller.findFile(request.src, 'files')
   const isFolder = controller.isFolder(source)
-  if (isFolder && !isKept(wish, 'recursive')) return { result: outcomeOf([]) }
+  if (isFolder && !isKept(request, 'recursive')) return { result: outcomeOf([]) }
   const isInto =
-    wish.dest.endsWith('/') || known(await host.stat(dest, { follow: true }))?.type === 'directory'
-  const isNamed = isFolder ? !wish.src.endsWith('/') : isInto
+    request.dest.endsWith('/') ||
+    known(await host.stat(dest, { follow: true }))?.type === 'directory'
+  const isNamed = isFolder ? !request.src.endsWith('/') : isInto
   const top = isNamed ? posix.basename(source) : ''
   const root = posix.join(dest, top)
   const isWanted = (name: string, type: string): boolean =>
-    !wish.isExcluded(posix.join(top, name), type === 'directory')
+    !request.isExcluded(posix.join(top, name), type === 'directory')
   const entries = controller
-    .listTree(source, wish.copy_links)
-    .filter(({ name, type }) => isWanted(name, type) && (type !== 'link' || isKept(wish, 'links')))
+    .listTree(source, request.copy_links)
+    .filter(
+      ({ name, type }) => isWanted(name, type) && (type !== 'link' || isKept(request, 'links')),
+    )
   const own = known(await host.stat(root, { follow: isFolder }))
   const below =
     own?.type === 'directory'
@@ -126,18 +129,18 @@ async function push(wish: Wish, dest: string, context: ModuleContext): Promise<O
   const there = new Map(below.map(({ path, state }) => [posix.relative(root, path), state]))
   if (own !== null) there.set('', own)
   const above =
-    own === null && !wish.existing_only
+    own === null && !request.existing_only
       ? await planParents(context, posix.dirname(root), {})
       : { changes: [] }
   if (above.failure !== undefined) return { failure: above.failure }
   const changes = [...above.changes]
   for (const entry of entries) {
     const state = there.get(entry.name) ?? null
-    if (state === null && wish.existing_only) continue
+    if (state === null && request.existing_only) continue
     const paths = { from: posix.join(source, entry.name), to: posix.join(root, entry.name) }
-    changes.push(...(await planEntry(wish, entry, state, paths, context)))
+    changes.push(...(await planEntry(request, entry, state, paths, context)))
   }
-  if (wish.delete) {
+  if (request.delete) {
     const kept = new Set(entries.map(({ name }) => name))
     const spared = [...there]
       .filter(([name, { type }]) => !isWanted(name, type))
@@ -156,7 +159,7 @@ async function push(wish: Wish, dest: string, context: ModuleContext): Promise<O
 }
 
 async function planEntry(
-  wish: Wish,
+  request: SyncRequest,
   entry: TreeEntry,
   found: FileState | null,
   { from, to: path }: { from: string; to: string },
@@ -165,24 +168,25 @@ async function planEntry(
   const identity = await host.identity()
   const state = found?.type === entry.type ? found : null
   // A folder that is in the way is removed only with `delete`.
-  const cleared = found !== null && state === null ? [removePath(path, wish.delete)] : []
+  const cleared = found !== null && state === null ? [removePath(path, request.delete)] : []
   const isRoot = identity.uid === 0
   const attributes = {
-    mode: isKept(wish, 'perms') && entry.type !== 'link' ? entry.mode : undefined,
-    owner: wish.user ?? (isRoot && isKept(wish, 'owner') ? String(entry.uid) : undefined),
-    group: wish.userGroup ?? (isRoot && isKept(wish, 'group') ? String(entry.gid) : undefined),
+    mode: isKept(request, 'perms') && entry.type !== 'link' ? entry.mode : undefined,
+    owner: request.user ?? (isRoot && isKept(request, 'owner') ? String(entry.uid) : undefined),
+    group:
+      request.userGroup ?? (isRoot && isKept(request, 'group') ? String(entry.gid) : undefined),
   }
   const content = entry.type === 'file' ? () => controller.readContent(from, true) : undefined
   let isSame = state !== null && state.target === entry.target
   if (entry.type === 'directory') isSame = state !== null
   else if (isSame && content !== undefined) {
     isSame = state?.sizeBytes === entry.sizeBytes
-    const isQuick = !wish.checksum && state?.modifyTime === entry.modifyTime
+    const isQuick = !request.checksum && state?.modifyTime === entry.modifyTime
     if (isSame && !isQuick)
       isSame = known(await host.checksum(path, 'sha1')) === digestOf(content(), 'sha1')
   }
   if (isSame && state !== null) {
-    const { wish: differing } = await planAttributes(host, path, state, attributes, false)
+    const { desired: differing } = await planAttributes(host, path, state, attributes, false)
     return differing === undefined ? [] : [setAttributes(differing)]
   }
   const ownership = await wantedOwnership(host, attributes, state, identity)
@@ -192,33 +196,43 @@ async function planEntry(
     return [...cleared, makeLink({ ...common, target: entry.target, isHard: false })]
   if (content === undefined) return [...cleared, makeFolder({ ...common, mode })]
   const write = writeFile({ ...common, mode, content: content(), before: state })
-  const touch = isKept(wish, 'times')
+  const touch = isKept(request, 'times')
     ? `\ntouch -m -d @${entry.modifyTime} -- ${pathWord(path)}`
     : ''
   return [...cleared, { ...write, script: write.script + touch }]
 }
 
-async function pull(wish: Wish, source: string, context: ModuleContext): Promise<Outcome> {
+async function pull(
+  request: SyncRequest,
+  source: string,
+  context: ModuleContext,
+): Promise<Outcome> {
   const { controller, host } = context
-  if (wish.delete) return { failure: 'delete is not supported with mode pull' }
+  if (request.delete) return { failure: 'delete is not supported with mode pull' }
   const state = known(await host.stat(source, { follow: true }))
   if (state === null) return { failure: `${source} does not exist on the host` }
   const isFolder = state.type === 'directory'
   const isInto =
     isFolder ||
-    wish.dest.endsWith('/') ||
-    controller.isFolder(controller.outputPath(posix.dirname(wish.dest), posix.basename(wish.dest)))
-  const folder = isInto ? wish.dest : posix.dirname(wish.dest)
-  const top = isFolder && wish.src.endsWith('/') ? '' : posix.basename(isInto ? source : wish.dest)
-  const levels = isKept(wish, 'recursive') ? undefined : 0
+    request.dest.endsWith('/') ||
+    controller.isFolder(
+      controller.outputPath(posix.dirname(request.dest), posix.basename(request.dest)),
+    )
+  const folder = isInto ? request.dest : posix.dirname(request.dest)
+  const top =
+    isFolder && request.src.endsWith('/') ? '' : posix.basename(isInto ? source : request.dest)
+  const levels = isKept(request, 'recursive') ? undefined : 0
   const entries = isFolder
-    ? await entriesBelow(host, source, { levels, isFollowed: wish.copy_links })
+    ? await entriesBelow(host, source, { levels, isFollowed: request.copy_links })
     : [{ path: source, state }]
   const downloads: Download[] = []
   for (const { path, state: each } of entries) {
     const name = posix.join(top, posix.relative(source, path))
-    if (each.type !== 'file' || wish.isExcluded(name, false)) continue
-    if (wish.existing_only && controller.sizeOf(controller.outputPath(folder, name)) === undefined)
+    if (each.type !== 'file' || request.isExcluded(name, false)) continue
+    if (
+      request.existing_only &&
+      controller.sizeOf(controller.outputPath(folder, name)) === undefined
+    )
       continue
     const download = await planDownload(context, path, each, { folder, name })
     if (download.isChanged) downloads.push(download)

@@ -82,7 +82,7 @@ export const template = defineModule({
       params.dest.endsWith('/') || isFolder
         ? posix.join(params.dest, basename(source))
         : params.dest
-    const wish = {
+    const desired = {
       path: dest,
       content,
       source,
@@ -94,7 +94,7 @@ export const template = defineModule({
       owner: params.owner,
       group: params.group,
     }
-    return contentOutcome(wish, await planContent(context, wish))
+    return contentOutcome(desired, await planContent(context, desired))
   },
 })
 

@@ -27,7 +27,7 @@ export function archiveOf(head: Buffer): Archive | undefined {
   return KINDS.find(([magic, offset]) => text.startsWith(magic, offset))?.[2]
 }
 
-export interface ArchiveWish {
+export interface ArchiveRequest {
   readonly archive: Archive
   /** The shell's word for the archive, quoted already; `-` reads standard input. */
   readonly source: string
@@ -41,34 +41,34 @@ export interface ArchiveWish {
 }
 
 /** Prints what differs, nothing when all is there; prefix is put before the reader. */
-export function compareScript(wish: ArchiveWish, prefix = ''): string {
-  if (wish.archive.program === 'unzip') return compareZip(wish)
-  const differences = wish.ignored.map((what) => ` -e ': ${what} differs$'`)
+export function compareScript(request: ArchiveRequest, prefix = ''): string {
+  if (request.archive.program === 'unzip') return compareZip(request)
+  const differences = request.ignored.map((what) => ` -e ': ${what} differs$'`)
   // A member whose name is stripped away altogether is never unpacked, and never missed.
   const ignored = [` -e '^tar: : Warning: '`, ...differences].join('')
-  const command = `${prefix}tar --diff -C ${quoteWord(wish.dest)} ${tarWords(wish)} 2>&1`
+  const command = `${prefix}tar --diff -C ${quoteWord(request.dest)} ${tarWords(request)} 2>&1`
   return `{ ${command}; } | grep -v${ignored}`
 }
 
 /** Prints the exit code and the program's output. */
-export function unpackScript(wish: ArchiveWish): string {
-  if (wish.archive.program === 'unzip') {
-    const keep = wish.isNewerKept ? ' -u' : ''
-    const options = quoteWords(wish.extraOptions)
-    const where = `-d ${quoteWord(wish.dest)}`
-    return `unzip -o${keep} ${options} ${wish.source} ${zipWords(wish)} ${where}`
+export function unpackScript(request: ArchiveRequest): string {
+  if (request.archive.program === 'unzip') {
+    const keep = request.isNewerKept ? ' -u' : ''
+    const options = quoteWords(request.extraOptions)
+    const where = `-d ${quoteWord(request.dest)}`
+    return `unzip -o${keep} ${options} ${request.source} ${zipWords(request)} ${where}`
   }
-  const keep = wish.isNewerKept ? ' --keep-newer-files' : ''
-  return `tar --extract -C ${quoteWord(wish.dest)}${keep} ${tarWords(wish)}`
+  const keep = request.isNewerKept ? ' --keep-newer-files' : ''
+  return `tar --extract -C ${quoteWord(request.dest)}${keep} ${tarWords(request)}`
 }
 
 /** Prints the members, one a line; odd characters are escaped by tar. */
-export function listScript(wish: ArchiveWish, prefix = ''): string {
-  if (wish.archive.program === 'unzip') return `unzip -Z1 ${wish.source} ${zipWords(wish)}`
-  return `${prefix}tar --list --quoting-style=escape ${tarWords(wish)}`
+export function listScript(request: ArchiveRequest, prefix = ''): string {
+  if (request.archive.program === 'unzip') return `unzip -Z1 ${request.source} ${zipWords(request)}`
+  return `${prefix}tar --list --quoting-style=escape ${tarWords(request)}`
 }
 
-function tarWords({ archive, source, include, exclude, extraOptions }: ArchiveWish): string {
+function tarWords({ archive, source, include, exclude, extraOptions }: ArchiveRequest): string {
   const left = exclude.map((name) => `--exclude=${name}`)
   // Members go by the names that --strip-components and --transform leave them.
   const words = quoteWords([...archive.flags, '--show-transformed-names', ...left, ...extraOptions])
@@ -76,16 +76,16 @@ function tarWords({ archive, source, include, exclude, extraOptions }: ArchiveWi
   return `${words} -f ${source}${only}`
 }
 
-function zipWords({ include, exclude }: ArchiveWish): string {
+function zipWords({ include, exclude }: ArchiveRequest): string {
   const left = exclude.length === 0 ? '' : ` -x ${quoteWords(exclude)}`
   return `${quoteWords(include)}${left}`
 }
 
 /** unzip takes names for patterns, so their special characters are escaped. */
-function compareZip(wish: ArchiveWish): string {
-  const { source } = wish
+function compareZip(request: ArchiveRequest): string {
+  const { source } = request
   return [
-    `${listScript(wish)} | while IFS= read -r m; do f=${quoteWord(wish.dest)}/$m`,
+    `${listScript(request)} | while IFS= read -r m; do f=${quoteWord(request.dest)}/$m`,
     'case $m in */) [ -d "$f" ] ;; *) [ -f "$f" ] && [ ! -L "$f" ] &&',
     `p=$(printf %s "$m" | sed 's/[][*?\\\\]/\\\\&/g') &&`,
     `unzip -p ${source} "$p" | cmp -s - "$f" ;; esac || { echo "$m differs"; break; }; done`,

@@ -13,7 +13,7 @@ import { defineModule, known, type ModuleContext, type Outcome } from '../common
 import { bool, path, text, words } from '../common/params.ts'
 import {
   type Archive,
-  type ArchiveWish,
+  type ArchiveRequest,
   archiveOf,
   compareScript,
   listScript,
@@ -92,14 +92,14 @@ export const unarchive = defineModule({
       return { failure: `${params.src} is not a supported tar or zip archive` }
     }
     const { uid } = await host.identity()
-    const wish = wishOf(
+    const request = requestOf(
       params,
       archive,
       source.content === undefined ? pathWord(params.src) : '',
       uid,
     )
     const common = { dest: params.dest, src: params.src, handler: archive.handler }
-    const situation = { params, context, wish, content: source.content }
+    const situation = { params, context, request, content: source.content }
     const result = { ...common, ...attributeFields(dest) }
     return host.isOverlay ? predict(situation, result) : unpack(situation, result)
   },
@@ -108,7 +108,7 @@ export const unarchive = defineModule({
 interface Situation {
   readonly params: Params
   readonly context: ModuleContext
-  readonly wish: ArchiveWish
+  readonly request: ArchiveRequest
   /** Of the controller; undefined for an archive of the host. */
   readonly content: Buffer | undefined
 }
@@ -138,7 +138,7 @@ function ownContent({ controller }: ModuleContext, src: string): Source {
   return { head: content, content }
 }
 
-function wishOf(params: Params, archive: Archive, source: string, uid: number): ArchiveWish {
+function requestOf(params: Params, archive: Archive, source: string, uid: number): ArchiveRequest {
   const ignored: ('Uid' | 'Gid' | 'Mode')[] = []
   if (uid !== 0 || params.owner !== undefined) ignored.push('Uid')
   if (uid !== 0 || params.group !== undefined) ignored.push('Gid')
@@ -157,17 +157,17 @@ function wishOf(params: Params, archive: Archive, source: string, uid: number): 
 
 /** Compares, unpacks when something differs, and lists, all in one go. */
 function unpack(
-  { params, context, wish, content }: Situation,
+  { params, context, request, content }: Situation,
   result: Record<string, unknown>,
 ): Outcome {
-  const { program } = wish.archive
+  const { program } = request.archive
   const script = [
     `command -v ${program} >/dev/null || { echo "the host needs ${program}: install it first" >&2; exit 1; }`,
-    `export LC_ALL=C; d=$(${compareScript(wish)})`,
-    `if [ -z "$d" ]; then echo same; else ${unpackScript(wish)} >/dev/null || exit 1; echo new; fi`,
-    `${listScript(wish)} || :`,
+    `export LC_ALL=C; d=$(${compareScript(request)})`,
+    `if [ -z "$d" ]; then echo same; else ${unpackScript(request)} >/dev/null || exit 1; echo new; fi`,
+    `${listScript(request)} || :`,
   ].join('\n')
-  const cmd = splitWords(unpackScript(wish))
+  const cmd = splitWords(unpackScript(request))
   return {
     changes: [
       {
@@ -179,7 +179,7 @@ function unpack(
     ],
     result,
     finish: async ([ran]) => {
-      const { isNew, members } = readList(ran, wish.archive)
+      const { isNew, members } = readList(ran, request.archive)
       const done = await setMembers(params, context, members)
       return {
         isChanged: isNew || done.isChanged,
@@ -220,9 +220,9 @@ async function setMembers(
     const file = posix.join(params.dest, name).replace(/(?<=.)\/$/, '')
     const state = known(await host.stat(file))
     if (state === null) continue
-    const { wish } = await planAttributes(host, file, state, { owner, group, mode }, false)
-    if (wish === undefined) continue
-    await host.apply(setAttributes(wish))
+    const { desired } = await planAttributes(host, file, state, { owner, group, mode }, false)
+    if (desired === undefined) continue
+    await host.apply(setAttributes(desired))
     isChanged = true
   }
   return { isChanged }
@@ -230,16 +230,16 @@ async function setMembers(
 
 /** The same comparison as a question; the archive of the controller comes with it. */
 async function predict(
-  { params, context, wish, content }: Situation,
+  { params, context, request, content }: Situation,
   result: Record<string, unknown>,
 ): Promise<Outcome> {
   const { host } = context
-  const isZip = wish.archive.program === 'unzip'
+  const isZip = request.archive.program === 'unzip'
   if (content !== undefined && (isZip || content.length > CHECKED_BYTES_MAX)) {
     const what = isZip ? 'a zip file' : 'a large archive'
     return { isChanged: new Unknown(`${what} is compared when it is on the host`, host.name) }
   }
-  const piped = content === undefined ? wish : { ...wish, source: '-' }
+  const piped = content === undefined ? request : { ...request, source: '-' }
   const prefix = content === undefined ? '' : 'printf %s "$b" | base64 -d | '
   const answer = await host.ask(
     [
@@ -254,7 +254,7 @@ async function predict(
     const said = answer.stderr.toString('utf8').trim()
     return { isChanged: new Unknown(`the archive cannot be read now: ${said}`, host.name) }
   }
-  const { isNew, members } = readList(answer, wish.archive)
+  const { isNew, members } = readList(answer, request.archive)
   const paths = members.map((name) => posix.join(params.dest, name).replace(/(?<=.)\/$/, ''))
   const isMissing = !isNew && (await isAnyMissing(context, paths))
   const files = params.list_files ? { files: members } : {}
@@ -283,8 +283,8 @@ async function withAttributes(
   for (const file of paths) {
     const state = known(await host.stat(file))
     if (state === null) continue
-    const { wish } = await planAttributes(host, file, state, { owner, group, mode }, false)
-    if (wish !== undefined) changes.push(setAttributes(wish))
+    const { desired } = await planAttributes(host, file, state, { owner, group, mode }, false)
+    if (desired !== undefined) changes.push(setAttributes(desired))
   }
   return { changes, result }
 }

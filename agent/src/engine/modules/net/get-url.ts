@@ -138,7 +138,7 @@ async function fetchFrom(
 }
 
 async function keep(params: Params, context: ModuleContext, state: FileState): Promise<Outcome> {
-  const wish = {
+  const desired = {
     ...params,
     path: params.dest,
     content: Buffer.alloc(0),
@@ -148,7 +148,7 @@ async function keep(params: Params, context: ModuleContext, state: FileState): P
     isFollowed: true,
     isForced: false,
   }
-  const plan = await planContent(context, wish)
+  const plan = await planContent(context, desired)
   const isOff = plan.changes.length > 0
   return {
     changes: plan.changes,
@@ -204,7 +204,7 @@ async function download(
     return dropping(context, answer, { failure, result: { dest: params.dest, url: params.url } })
   }
   const file = isFolder ? posix.join(params.dest, givenName(answer)) : params.dest
-  const wish = {
+  const desired = {
     ...params,
     path: file,
     content: {
@@ -219,9 +219,9 @@ async function download(
     isFollowed: true,
     isForced: true,
   }
-  const plan = await planContent(context, wish)
+  const plan = await planContent(context, desired)
   const there = isFolder ? known(await host.checksum(file, 'sha1')) : before
-  const outcome = contentOutcome(wish, plan, {
+  const outcome = contentOutcome(desired, plan, {
     dest: file,
     url: params.url,
     status_code: answer.status,

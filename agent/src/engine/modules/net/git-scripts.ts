@@ -2,7 +2,7 @@
 import { pathWord, quoteWord } from '../../connection/quote.ts'
 import type { GitParams } from './git.ts'
 
-export interface GitWish {
+export interface GitRequest {
   readonly params: GitParams
   readonly kind: 'head' | 'branch' | 'tag' | 'commit' | 'ref'
   readonly environment: Readonly<Record<string, string>>
@@ -49,7 +49,7 @@ function end(params: GitParams): string[] {
   ]
 }
 
-export function cloneScript({ params, kind }: GitWish): string {
+export function cloneScript({ params, kind }: GitRequest): string {
   const program = quoteWord(params.executable ?? 'git')
   const isNamed = kind === 'branch' || kind === 'tag'
   const words = [
@@ -99,7 +99,7 @@ function atCommit(params: GitParams): string[] {
   ]
 }
 
-export function updateScript({ params, kind }: GitWish): string {
+export function updateScript({ params, kind }: GitRequest): string {
   const remote = quoteWord(params.remote)
   const { version } = params
   const depth = params.depth === undefined ? '' : ` --depth ${params.depth}`
@@ -125,7 +125,7 @@ export function updateScript({ params, kind }: GitWish): string {
 /** The name of the remote's own branch. */
 const HEAD_BRANCH = "sed -n 's|^ref: refs/heads/\\(.*\\)\\tHEAD$|\\1|p'"
 
-function switchLines(params: GitParams, kind: GitWish['kind']): string[] {
+function switchLines(params: GitParams, kind: GitRequest['kind']): string[] {
   if (kind === 'commit' || kind === 'ref') return atCommit(params)
   if (kind === 'tag') {
     const tag = quoteWord(`refs/tags/${params.version}`)

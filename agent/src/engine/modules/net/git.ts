@@ -6,7 +6,7 @@ import { exportLines, quoteWord } from '../../connection/quote.ts'
 import { defineModule, type ModuleContext, type Outcome } from '../common/module.ts'
 import { bool, int, path, text } from '../common/params.ts'
 import { settlePackages } from '../common/require-program.ts'
-import { cloneScript, type GitWish, sshCommand, updateScript } from './git-scripts.ts'
+import { cloneScript, type GitRequest, sshCommand, updateScript } from './git-scripts.ts'
 
 const schema = z.object({
   repo: text().describe('URL of the repository'),
@@ -146,7 +146,7 @@ function readFound(lines: readonly string[], said: string): Found {
 }
 
 interface Target {
-  readonly kind: GitWish['kind']
+  readonly kind: GitRequest['kind']
   /** Empty if it is known only after the fetch. */
   readonly commit: string
 }

@@ -247,7 +247,7 @@ function wget(request: HttpRequest): string {
 }
 
 function python(request: HttpRequest): string {
-  const wish = {
+  const desired = {
     url: request.url,
     method: request.method,
     headers: request.headers,
@@ -263,7 +263,7 @@ function python(request: HttpRequest): string {
     ca: request.caPath,
   }
   return [
-    `cat > "$t/request" <<'COS_END'\n${JSON.stringify(wish)}\nCOS_END`,
+    `cat > "$t/request" <<'COS_END'\n${JSON.stringify(desired)}\nCOS_END`,
     `python3 - "$t" 2>"$t/errors" <<'COS_END'\n${PYTHON}COS_END`,
   ].join('\n')
 }

@@ -311,7 +311,7 @@ async function withFile(
   const last = posix.basename(new URL(answer.url).pathname)
   const file = state?.type === 'directory' ? posix.join(dest, last || 'index.html') : dest
   const { keptAt, sha1, md5, sizeBytes } = answer
-  const wish = {
+  const desired = {
     ...params,
     path: file,
     content: { path: keptAt, sha1, md5, sizeBytes },
@@ -321,10 +321,10 @@ async function withFile(
     isFollowed: true,
     isForced: true,
   }
-  const plan = await planContent(context, wish)
+  const plan = await planContent(context, desired)
   for (const change of plan.changes) await host.apply(change)
   if (!plan.isContentChanged) await remove(context, keptAt)
-  const outcome = contentOutcome(wish, plan)
+  const outcome = contentOutcome(desired, plan)
   const { failure } = outcome
   const { src: _, dest: __, md5sum: ___, checksum: ____, ...attributes } = outcome.result ?? {}
   return {

@@ -62,17 +62,17 @@ export const aptRepository = defineModule({
     if (params.repo.startsWith('ppa:')) {
       return { failure: `${params.repo}: ppa: is not supported; give the deb line and its key` }
     }
-    const wish = parseLine(params.repo)
-    if (wish.source === undefined || !wish.isEnabled) {
+    const desired = parseLine(params.repo)
+    if (desired.source === undefined || !desired.isEnabled) {
       return { failure: `not a valid package source: ${params.repo}` }
     }
     const before = await readSources(context.host)
-    if (params.state === 'absent' && !hasSource(before, wish)) {
+    if (params.state === 'absent' && !hasSource(before, desired)) {
       // The result is unknown if a planned package or an unknown task may create this file.
       known(await context.host.stat(fileFor(params)))
     }
     const after =
-      params.state === 'present' ? add(before, wish, fileFor(params)) : remove(before, wish)
+      params.state === 'present' ? add(before, desired, fileFor(params)) : remove(before, desired)
     return planFiles(params, context, before, after)
   },
 })
@@ -124,29 +124,29 @@ function fileFor(params: Params): string {
   return `${FOLDER}/${name.join('_')}.list`
 }
 
-function hasSource(files: readonly SourceFile[], wish: Line): boolean {
-  return files.some(({ lines }) => lines.some(({ source }) => source === wish.source))
+function hasSource(files: readonly SourceFile[], desired: Line): boolean {
+  return files.some(({ lines }) => lines.some(({ source }) => source === desired.source))
 }
 
 /** A source that is there is switched on wherever it stands; else it ends its file. */
-function add(files: readonly SourceFile[], wish: Line, path: string): SourceFile[] {
-  if (hasSource(files, wish)) {
+function add(files: readonly SourceFile[], desired: Line, path: string): SourceFile[] {
+  if (hasSource(files, desired)) {
     return files.map((file) => ({
       ...file,
       lines: file.lines.map((line) =>
-        line.source === wish.source ? { ...line, isEnabled: true } : line,
+        line.source === desired.source ? { ...line, isEnabled: true } : line,
       ),
     }))
   }
   const own = files.find((file) => file.path === path)
-  if (own === undefined) return [...files, { path, before: undefined, lines: [wish] }]
-  return files.map((file) => (file === own ? { ...file, lines: [...file.lines, wish] } : file))
+  if (own === undefined) return [...files, { path, before: undefined, lines: [desired] }]
+  return files.map((file) => (file === own ? { ...file, lines: [...file.lines, desired] } : file))
 }
 
-function remove(files: readonly SourceFile[], wish: Line): SourceFile[] {
+function remove(files: readonly SourceFile[], desired: Line): SourceFile[] {
   return files.map((file) => ({
     ...file,
-    lines: file.lines.filter((line) => line.source !== wish.source || !line.isEnabled),
+    lines: file.lines.filter((line) => line.source !== desired.source || !line.isEnabled),
   }))
 }
 

@@ -88,7 +88,7 @@ export const apt = defineModule({
   probe: planApt,
 })
 
-interface Wish {
+interface DesiredPackage {
   readonly name: string
   readonly version: string | undefined
 }
@@ -98,9 +98,9 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
   const changes: Change[] = []
   const update = await planUpdate(params, host)
   if (update !== undefined) changes.push(update)
-  const wishes = (params.name ?? []).map(splitVersion)
+  const requested = (params.name ?? []).map(splitVersion)
   const installed = known(await host.packages())
-  const todo = await select(params, wishes, installed, host)
+  const todo = await select(params, requested, installed, host)
   if (todo.unknown.length > 0) {
     // A fresh host has no lists at all, and says of any package that there is none.
     const hint = 'its lists may be missing or old: add update_cache: true; or check the name'
@@ -119,7 +119,7 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
     changes,
     result: { cache_updated: update !== undefined },
     // Fetching the lists alone is a change only when nothing else was asked for.
-    ...(isOnlyUpdate && wishes.length > 0 ? { isChanged: false } : {}),
+    ...(isOnlyUpdate && requested.length > 0 ? { isChanged: false } : {}),
     finish: (ran) => {
       const said = ran.at(-1)
       const stdout = said?.stdout.toString('utf8') ?? ''
@@ -138,7 +138,7 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
   }
 }
 
-function splitVersion(text: string): Wish {
+function splitVersion(text: string): DesiredPackage {
   const [name = '', version] = text.split(/=(.*)/s)
   return { name, version }
 }
@@ -146,17 +146,17 @@ function splitVersion(text: string): Wish {
 /** What has to be installed or removed, and names that apt does not know. */
 async function select(
   params: Params,
-  wishes: readonly Wish[],
+  requested: readonly DesiredPackage[],
   installed: ReadonlyMap<string, PackageState>,
   host: Host,
 ) {
   const isRemoval = ['absent', 'removed'].includes(params.state)
   if (isRemoval) {
-    const names = wishes.map(({ name }) => name).filter((name) => installed.has(bare(name)))
+    const names = requested.map(({ name }) => name).filter((name) => installed.has(bare(name)))
     return { names, versions: new Map<string, string>(), unknown: [] }
   }
   const isLatest = params.state === 'latest'
-  const open = wishes.filter(({ name, version }) => {
+  const open = requested.filter(({ name, version }) => {
     const state = installed.get(bare(name))
     if (state === undefined) return !params.only_upgrade
     return isLatest || (version !== undefined && !versionMatches(version, state.version))
@@ -185,9 +185,9 @@ function bare(name: string): string {
   return name.split(':')[0] ?? name
 }
 
-function versionMatches(wish: string, version: string): boolean {
-  if (!wish.includes('*')) return wish === version
-  const source = wish.replaceAll(/[.+^${}()|[\]\\?]/g, '\\$&').replaceAll('*', '.*')
+function versionMatches(desired: string, version: string): boolean {
+  if (!desired.includes('*')) return desired === version
+  const source = desired.replaceAll(/[.+^${}()|[\]\\?]/g, '\\$&').replaceAll('*', '.*')
   return new RegExp(`^${source}$`).test(version)
 }
 

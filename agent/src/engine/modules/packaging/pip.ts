@@ -76,18 +76,18 @@ export const pip = defineModule({
     if (tool === undefined) return { failure: 'the host has no pip; install python3-pip first' }
     const isFresh = environment.changes.length > 0
     const installed = isFresh ? new Map<string, string>() : await listInstalled(params, tool, host)
-    const wishes = wishesOf(params)
-    const verdict = await judge(params, wishes, installed, host)
+    const requirements = requirementsOf(params)
+    const verdict = await judge(params, requirements, installed, host)
     if (verdict === 'same')
-      return outcome(params, environment.changes, commandOf(params, tool, wishes))
+      return outcome(params, environment.changes, commandOf(params, tool, requirements))
     if (verdict instanceof Unknown && host.isOverlay && !isFresh) return { isChanged: verdict }
-    const command = commandOf(params, tool, wishes)
-    const after = planned(params, wishes, installed)
+    const command = commandOf(params, tool, requirements)
+    const after = planned(params, requirements, installed)
     const effects: Change['effects'] = [
       { kind: 'state', key: stateKey(params, tool), value: after },
     ]
     const run = {
-      summary: `pip ${params.state} ${wishes.join(' ')}`.trim(),
+      summary: `pip ${params.state} ${requirements.join(' ')}`.trim(),
       script: inFolder(params, command),
       effects,
     }
@@ -188,7 +188,7 @@ async function listInstalled(
   )
 }
 
-function wishesOf(params: Params): string[] {
+function requirementsOf(params: Params): string[] {
   const names = regroup(params.name ?? [])
   if (params.version === undefined) return names
   const { version } = params
@@ -213,19 +213,24 @@ type Verdict = 'same' | 'differs' | Unknown
 
 async function judge(
   params: Params,
-  wishes: readonly string[],
+  requirements: readonly string[],
   installed: ReadonlyMap<string, string>,
   host: Host,
 ): Promise<Verdict> {
   const open = (why: string): Unknown => new Unknown(`only pip knows ${why}`, host.name)
   if (params.state === 'forcereinstall') return 'differs'
   if (params.extra_args !== undefined) return open(`what ${params.extra_args} does`)
-  const texts = params.requirements === undefined ? wishes : await readRequirements(params, host)
+  const texts =
+    params.requirements === undefined ? requirements : await readRequirements(params, host)
   if (texts === undefined) return open(`what is in ${params.requirements}`)
   const list = texts.map(parseRequirement)
-  const isThere = list.map((wish) => (wish === undefined ? undefined : holds(wish, installed)))
+  const isThere = list.map((requirement) =>
+    requirement === undefined ? undefined : holds(requirement, installed),
+  )
   if (params.state === 'absent') {
-    const names = list.map((wish) => wish !== undefined && installed.has(wish.name))
+    const names = list.map(
+      (requirement) => requirement !== undefined && installed.has(requirement.name),
+    )
     return names.includes(true) ? 'differs' : 'same'
   }
   if (params.state === 'latest' && !isThere.includes(false))
@@ -234,10 +239,13 @@ async function judge(
   return isThere.includes(undefined) ? open(`what ${texts.join(', ')} comes to`) : 'same'
 }
 
-function holds(wish: Requirement, installed: ReadonlyMap<string, string>): boolean | undefined {
-  const version = installed.get(wish.name)
+function holds(
+  requirement: Requirement,
+  installed: ReadonlyMap<string, string>,
+): boolean | undefined {
+  const version = installed.get(requirement.name)
   if (version === PLANNED) return true
-  return version === undefined ? false : fits(version, wish.wishes)
+  return version === undefined ? false : fits(version, requirement.specifiers)
 }
 
 async function readRequirements(params: Params, host: Host): Promise<string[] | undefined> {
@@ -255,20 +263,20 @@ async function readRequirements(params: Params, host: Host): Promise<string[] | 
 
 function planned(
   params: Params,
-  wishes: readonly string[],
+  requirements: readonly string[],
   installed: ReadonlyMap<string, string>,
 ): string {
   const after = new Map(installed)
-  for (const text of wishes) {
-    const wish = parseRequirement(text)
-    if (wish === undefined) continue
-    if (params.state === 'absent') after.delete(wish.name)
-    else after.set(wish.name, /^==\s*([^,*]+)$/.exec(wish.wishes)?.[1] ?? PLANNED)
+  for (const text of requirements) {
+    const requirement = parseRequirement(text)
+    if (requirement === undefined) continue
+    if (params.state === 'absent') after.delete(requirement.name)
+    else after.set(requirement.name, /^==\s*([^,*]+)$/.exec(requirement.specifiers)?.[1] ?? PLANNED)
   }
   return [...after].map(([name, version]) => `${name}==${version}`).join('\n')
 }
 
-function commandOf(params: Params, tool: string, wishes: readonly string[]): string {
+function commandOf(params: Params, tool: string, requirements: readonly string[]): string {
   const verbs = {
     present: ['install'],
     absent: ['uninstall', '-y'],
@@ -278,7 +286,8 @@ function commandOf(params: Params, tool: string, wishes: readonly string[]): str
   const list = [tool, ...verbs[params.state]]
   if (params.break_system_packages) list.push('--break-system-packages')
   const last: string[] = []
-  for (const wish of wishes) last.push(...(params.editable ? ['-e', wish] : [wish]))
+  for (const requirement of requirements)
+    last.push(...(params.editable ? ['-e', requirement] : [requirement]))
   if (params.requirements !== undefined) last.push('-r', params.requirements)
   // extra_args is split into words as in a shell, but only quotes are special.
   const extra = (params.extra_args ?? '').match(/"[^"]*"|'[^']*'|\S+/g) ?? []

@@ -112,9 +112,9 @@ function isToInstall(params: Params, own: Alternative | undefined, before: Group
   if (params.link !== undefined && before.link !== undefined && params.link !== before.link)
     return true
   if (params.subcommands === undefined) return false
-  const wish = Object.entries(subcommandsOf(params))
-  const isSame = wish.length === Object.keys(own.subcommands).length
-  return !isSame || wish.some(([name, path]) => own.subcommands[name] !== path)
+  const desired = Object.entries(subcommandsOf(params))
+  const isSame = desired.length === Object.keys(own.subcommands).length
+  return !isSame || desired.some(([name, path]) => own.subcommands[name] !== path)
 }
 
 function installWords(

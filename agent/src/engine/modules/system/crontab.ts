@@ -55,7 +55,7 @@ export function removeJob(table: CronTable, name: string): CronTable {
   return at < 0 ? table : table.toSpliced(at, hasJob(table, at) ? 2 : 1)
 }
 
-export interface EnvWish {
+export interface DesiredEnv {
   readonly name: string
   readonly job?: string | undefined
   readonly insertafter?: string | undefined
@@ -63,15 +63,15 @@ export interface EnvWish {
 }
 
 /** The table with the variable, or words why it cannot be. A new one stands at the top. */
-export function setEnv(table: CronTable, wish: EnvWish): CronTable | string {
-  const line = `${wish.name}="${wish.job ?? ''}"`
-  const at = table.findIndex((text) => envName(text) === wish.name)
+export function setEnv(table: CronTable, desired: DesiredEnv): CronTable | string {
+  const line = `${desired.name}="${desired.job ?? ''}"`
+  const at = table.findIndex((text) => envName(text) === desired.name)
   if (at >= 0) return table[at] === line ? table : table.with(at, line)
-  const other = wish.insertafter ?? wish.insertbefore
+  const other = desired.insertafter ?? desired.insertbefore
   if (other === undefined) return [line, ...table]
   const place = table.findIndex((text) => envName(text) === other)
   if (place < 0) return `there is no variable ${other} to insert next to`
-  return table.toSpliced(wish.insertafter === undefined ? place : place + 1, 0, line)
+  return table.toSpliced(desired.insertafter === undefined ? place : place + 1, 0, line)
 }
 
 export function removeEnv(table: CronTable, name: string): CronTable {

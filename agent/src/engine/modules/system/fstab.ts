@@ -50,21 +50,23 @@ function spell(entry: Entry): string {
 }
 
 /** An entry for swap or none has no mount point, so its source identifies it. */
-function isSame(entry: Entry, wish: { path: string; src?: string | undefined }): boolean {
-  if (entry.path !== wish.path) return false
-  return !['none', 'swap'].includes(entry.path) || wish.src === undefined || entry.src === wish.src
+function isSame(entry: Entry, desired: { path: string; src?: string | undefined }): boolean {
+  if (entry.path !== desired.path) return false
+  return (
+    !['none', 'swap'].includes(entry.path) || desired.src === undefined || entry.src === desired.src
+  )
 }
 
-export function setEntry(text: string, wish: Entry): string {
+export function setEntry(text: string, desired: Entry): string {
   const lines = linesOf(text)
   let isThere = false
   const after = lines.map((line) => {
     const entry = parseLine(line)
-    if (entry === undefined || !isSame(entry, wish)) return line
+    if (entry === undefined || !isSame(entry, desired)) return line
     isThere = true
-    return spell(entry) === spell(wish) ? line : spell(wish)
+    return spell(entry) === spell(desired) ? line : spell(desired)
   })
-  if (!isThere) after.push(spell(wish))
+  if (!isThere) after.push(spell(desired))
   const joined = after.map((line) => `${line}\n`).join('')
   return after.every((line, index) => line === lines[index]) && isThere ? text : joined
 }

@@ -44,7 +44,7 @@ export const sysctl = defineModule({
     if (params.state === 'present' && !isRunning)
       changes.push(set(params.name, value, params.ignoreerrors))
     if (after !== before) {
-      const wish = {
+      const desired = {
         path: params.sysctl_file,
         content: Buffer.from(after, 'utf8'),
         source: params.sysctl_file,
@@ -53,7 +53,7 @@ export const sysctl = defineModule({
         isFollowed: true,
         isForced: true,
       }
-      const plan = await planContent(context, wish)
+      const plan = await planContent(context, desired)
       if (plan.failure !== undefined) return { failure: plan.failure }
       changes.push(...plan.changes)
       diffs = plan.diffs
@@ -64,8 +64,8 @@ export const sysctl = defineModule({
   },
 })
 
-function sameValue(now: string, wish: string): boolean {
-  return squeeze(now) === squeeze(wish)
+function sameValue(now: string, desired: string): boolean {
+  return squeeze(now) === squeeze(desired)
 }
 
 function squeeze(text: string): string {

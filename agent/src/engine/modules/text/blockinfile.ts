@@ -108,8 +108,8 @@ function edit(params: Params, before: string, encoding: Encoding) {
 }
 
 /** A last line without a newline may still be a mark. */
-function isLine(wish: string): (line: string) => boolean {
-  return (line) => line === wish || `${line}\n` === wish
+function isLine(pattern: string): (line: string) => boolean {
+  return (line) => line === pattern || `${line}\n` === pattern
 }
 
 function isBlank(line: string | undefined): boolean {
@@ -123,11 +123,11 @@ function placeOf(
   before: string,
   own: (words: string) => string,
 ): number {
-  const wish = params.insertafter ?? params.insertbefore ?? 'EOF'
-  if (wish === 'BOF' && params.insertafter === undefined) return 0
-  if (wish === 'EOF' && params.insertbefore === undefined) return lines.length
+  const pattern = params.insertafter ?? params.insertbefore ?? 'EOF'
+  if (pattern === 'BOF' && params.insertafter === undefined) return 0
+  if (pattern === 'EOF' && params.insertbefore === undefined) return lines.length
   const isAfter = params.insertafter !== undefined
-  const regex = compileRegex(own(wish))
+  const regex = compileRegex(own(pattern))
   if (regex.multiline) {
     const match = matchAll(regex, before, 1)[0]
     if (match === undefined) return lines.length

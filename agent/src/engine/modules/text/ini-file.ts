@@ -98,7 +98,7 @@ function refuse(params: Params): string | undefined {
   return 'value or values is needed with state=present unless allow_no_value is true'
 }
 
-interface Wish {
+interface DesiredOption {
   readonly section: string | undefined
   readonly option: string | undefined
   readonly values: readonly string[]
@@ -109,7 +109,7 @@ interface Wish {
   readonly areCommentsKept: boolean
 }
 
-function spelled(params: Params, own: (word: string) => string): Wish {
+function spelled(params: Params, own: (word: string) => string): DesiredOption {
   const values = params.values ?? (params.value === undefined ? [] : [params.value])
   return {
     section: params.section ? own(params.section) : undefined,
@@ -132,26 +132,26 @@ interface OptionLine {
 /** The file's lines, with those of the section between `start` and `end`. */
 class Edit {
   lines: string[]
-  readonly #wish: Wish
+  readonly #desired: DesiredOption
   /** -1 when there is no such section. */
   readonly #start: number
   #end: number
 
-  constructor(lines: string[], wish: Wish) {
+  constructor(lines: string[], desired: DesiredOption) {
     this.lines = [...lines]
     const last = this.lines.at(-1)
     if (last !== undefined && !last.endsWith('\n')) this.lines[this.lines.length - 1] = `${last}\n`
-    this.#wish = wish
+    this.#desired = desired
     const heads = lines.flatMap((line, index) => (line.startsWith('[') ? [index] : []))
-    const head = new RegExp(`^\\[\\s*${escapeRegExp(wish.section?.trim() ?? '')}\\s*\\]`)
+    const head = new RegExp(`^\\[\\s*${escapeRegExp(desired.section?.trim() ?? '')}\\s*\\]`)
     const own = heads.find((index) => head.test(lines[index] ?? ''))
-    this.#start = wish.section === undefined ? 0 : own === undefined ? -1 : own + 1
+    this.#start = desired.section === undefined ? 0 : own === undefined ? -1 : own + 1
     this.#end = heads.find((index) => index >= this.#start) ?? lines.length
   }
 
   /** Makes the option be there; the words for what was done, none when it was. */
   put(): string {
-    const { section, option, values, mayLackValue } = this.#wish
+    const { section, option, values, mayLackValue } = this.#desired
     if (this.#start < 0) {
       this.lines.push(`[${section}]\n`)
       if (option === undefined) return 'only section added'
@@ -164,7 +164,7 @@ class Edit {
   }
 
   #putBare(): string {
-    const { option = '' } = this.#wish
+    const { option = '' } = this.#desired
     const found = this.#found(option)[0]
     if (found !== undefined) return this.#write(found.at, `${option}\n`) ? 'option changed' : ''
     this.#insert([`${option}\n`])
@@ -173,7 +173,7 @@ class Edit {
 
   /** Lines that already have a desired value are matched first; others are reused or removed. */
   #putValues(): string {
-    const { option = '', values, isExclusive, mayLackValue } = this.#wish
+    const { option = '', values, isExclusive, mayLackValue } = this.#desired
     const left = [...values]
     const done = new Set<number>()
     let isChanged = false
@@ -199,7 +199,7 @@ class Edit {
   }
 
   remove(): string {
-    const { option, values, isExclusive, section } = this.#wish
+    const { option, values, isExclusive, section } = this.#desired
     if (this.#start < 0) return ''
     if (option === undefined) {
       this.lines.splice(Math.max(this.#start - (section === undefined ? 0 : 1), 0), this.#size())
@@ -212,7 +212,7 @@ class Edit {
   }
 
   #size(): number {
-    return this.#end - this.#start + (this.#wish.section === undefined ? 0 : 1)
+    return this.#end - this.#start + (this.#desired.section === undefined ? 0 : 1)
   }
 
   /** Lines of the option, commented ones too. */
@@ -221,24 +221,24 @@ class Edit {
     const pattern = new RegExp(`^[ \\t]*([#;]?)[ \\t]*${name}[ \\t]*(?:=|$)[ \\t]*(.*)$`)
     return this.lines.slice(this.#start, this.#end).flatMap((line, index) => {
       const match = pattern.exec(line.replace(/\r?\n$/, ''))
-      if (match === null || (match[1] !== '' && this.#wish.areCommentsKept)) return []
+      if (match === null || (match[1] !== '' && this.#desired.areCommentsKept)) return []
       return [{ at: this.#start + index, isComment: match[1] !== '', value: match[2] ?? '' }]
     })
   }
 
   #line(value: string): string {
-    return `${this.#wish.option ?? ''}${this.#wish.sign}${value}\n`
+    return `${this.#desired.option ?? ''}${this.#desired.sign}${value}\n`
   }
 
   #fresh(values: readonly string[]): string[] {
     return values.length === 0
-      ? [`${this.#wish.option ?? ''}\n`]
+      ? [`${this.#desired.option ?? ''}\n`]
       : values.map((value) => this.#line(value))
   }
 
   #write(at: number, line: string): boolean {
     const compared = (text = ''): string =>
-      this.#wish.isSpacingKept ? text.replace(/[ \t]*=[ \t]*/, '=').trimStart() : text
+      this.#desired.isSpacingKept ? text.replace(/[ \t]*=[ \t]*/, '=').trimStart() : text
     if (compared(this.lines[at]) === compared(line)) return false
     this.lines[at] = line
     return true

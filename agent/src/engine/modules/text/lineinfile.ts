@@ -186,9 +186,9 @@ function replaceLine(lines: string[], at: number, line: string): Edit {
 
 /** Where the very line stands, and where insertafter or insertbefore would have it. */
 function findPlace(params: Params, lines: readonly string[], line: string) {
-  const wish = params.insertafter ?? params.insertbefore ?? 'EOF'
-  const isPattern = wish !== 'EOF' && wish !== 'BOF'
-  const matches = isPattern ? patternMatcher(wish) : undefined
+  const pattern = params.insertafter ?? params.insertbefore ?? 'EOF'
+  const isPattern = pattern !== 'EOF' && pattern !== 'BOF'
+  const matches = isPattern ? patternMatcher(pattern) : undefined
   let exact = -1
   let place = -1
   for (const [index, text] of lines.entries()) {

@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import { ClusterError, type Position } from '../../../shared/errors.ts'
 import { str } from '../../../shared/value/python.ts'
 import { OMIT, Template, type Value } from '../../../shared/value/value.ts'
-import { compileItems, handlersOf, roleBlock, roleWish } from '../../playbook/compile.ts'
+import { compileItems, handlersOf, roleBlock, roleRequest } from '../../playbook/compile.ts'
 import { inherit } from '../../playbook/inherit.ts'
 import type {
   Block,
@@ -80,7 +80,7 @@ export function includeRole(options: IncludeOptions): Included {
     if (isMadeByHost(placed.value, scope, task)) refuseWay(word, placed.at)
     return word
   }
-  const { name, parts } = roleWish(text)
+  const { name, parts } = roleRequest(text)
   const named = task.args.named.get('name') ?? task.args.named.get('role')
   const node = {
     at: task.at,
@@ -135,8 +135,8 @@ function inheritedBy(options: IncludeOptions, around: Inherited): Inherited {
   const isHostMade = isMadeByHost(task.keywords.get('loop')?.value ?? null, scope, task)
   const keywords = new Map<string, Placed>()
   for (const [key, value] of asVariables(task.args.named.get('apply')?.value ?? null)) {
-    const wish = key === 'when' ? conditionsOf(value, task) : value
-    keywords.set(key, { value: wish, at: task.at })
+    const requested = key === 'when' ? conditionsOf(value, task) : value
+    keywords.set(key, { value: requested, at: task.at })
   }
   const inner = inherit(around, keywords, 'apply of the include')
   const layers = [

@@ -361,8 +361,8 @@ export class Iteration<R> {
   }
 
   #isOn(task: Task, keyword: 'run_once' | 'any_errors_fatal'): boolean | undefined {
-    const wish = task.keywords.get(keyword)?.value
-    if (wish === undefined || typeof wish === 'boolean') return wish
+    const requested = task.keywords.get(keyword)?.value
+    if (requested === undefined || typeof requested === 'boolean') return requested
     return this.#policy.isOn?.(task, keyword) ?? false
   }
 

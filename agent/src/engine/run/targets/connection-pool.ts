@@ -2,9 +2,9 @@
 // one overlay for each machine. Opened when a task first needs them.
 import { ClusterError } from '../../../shared/errors.ts'
 import { systemClock, withLimit } from '../../../shared/sys/clock.ts'
-import type { LeaseWish } from '../../connection/host-lock.ts'
+import type { HostLockRequest } from '../../connection/host-lock.ts'
 import type { ShellStreams } from '../../connection/shell.ts'
-import type { SshWay, SshWishes } from '../../connection/ssh-options.ts'
+import type { SshRequest, SshWay } from '../../connection/ssh-options.ts'
 import type { Become, Transport } from '../../connection/transport.ts'
 import { OverlayHost, OverlayState } from '../../host/check-mode-host.ts'
 import type { Host } from '../../host/host.ts'
@@ -19,7 +19,7 @@ export interface Reach {
   /** The host that the task is for, which differs where the task is delegated. */
   readonly owner: string
   readonly connection: 'ssh' | 'local'
-  readonly ssh: SshWishes
+  readonly ssh: SshRequest
   readonly become: Become | undefined
 }
 
@@ -41,7 +41,7 @@ export type ChannelCommand = (roundTripMs: number | undefined) => string
 
 export interface LinkOptions {
   /** Holds the hosts that tasks are for; those that tasks are delegated to are free for all. */
-  readonly lease?: LeaseWish | undefined
+  readonly lease?: HostLockRequest | undefined
   /** A host that cannot be held, once. */
   readonly onUnheld?: (host: string) => void
   /** SSH arguments that mean nothing here, once for each host. */
@@ -148,7 +148,7 @@ export class Links {
       if (!this.#unheld.has(host)) onUnheld?.(host)
       this.#unheld.add(host)
     }
-    return { wish: lease, onNone, onHeld: () => this.#closeLeaving(host) }
+    return { request: lease, onNone, onHeld: () => this.#closeLeaving(host) }
   }
 
   /** The host as this run predicts it; users share what is predicted. `seen` stands beneath. */

@@ -5,7 +5,7 @@ import { userName } from '../../../shared/sys/env.ts'
 import { str } from '../../../shared/value/python.ts'
 import { OMIT } from '../../../shared/value/value.ts'
 import { splitWords } from '../../connection/shell-split.ts'
-import type { SshWishes } from '../../connection/ssh-options.ts'
+import type { SshRequest } from '../../connection/ssh-options.ts'
 import type { Become } from '../../connection/transport.ts'
 import { LOCAL_NAMES } from '../../inventory/inventory.ts'
 import type { Task } from '../../playbook/model.ts'
@@ -82,11 +82,12 @@ export function reachOf(options: {
   const isImplicitLocal = !options.isInInventory && LOCAL_NAMES.has(host)
   // As if the inventory had it with a variable of its own, which wins over keywords.
   const implied = isImplicitLocal ? 'local' : undefined
-  const wish = variable(REACH.connection) ?? implied ?? keyword('connection') ?? defaults.connection
+  const requested =
+    variable(REACH.connection) ?? implied ?? keyword('connection') ?? defaults.connection
   const port = variable(REACH.port) ?? keyword('port')
   const timeout = variable(REACH.timeout)
   const isChecked = variable(REACH.isHostKeyChecked)
-  const connection = connectionOf(wish ?? 'ssh', task, host)
+  const connection = connectionOf(requested ?? 'ssh', task, host)
   const user = variable(REACH.user) ?? keyword('remote_user') ?? defaults.user
   const login = connection === 'local' ? userName() : user
   return {
@@ -112,7 +113,7 @@ export function reachOf(options: {
 export function sshArgumentsOf(
   variable: (names: readonly string[]) => string | undefined,
   defaults: Partial<Pick<ConnectionDefaults, 'sshArgs' | 'sshCommonArgs' | 'sshExtraArgs'>>,
-): Pick<SshWishes, 'firstArguments' | 'arguments'> {
+): Pick<SshRequest, 'firstArguments' | 'arguments'> {
   const common = variable(REACH.sshCommonArgs) ?? defaults.sshCommonArgs
   const more = [common, variable(REACH.sshExtraArgs) ?? defaults.sshExtraArgs].filter(
     (text) => text !== undefined,
@@ -123,13 +124,17 @@ export function sshArgumentsOf(
   }
 }
 
-function connectionOf(wish: string, task: Task, host: string): 'ssh' | 'local' {
-  if (wish === 'local') return 'local'
-  if (['ssh', 'smart', 'paramiko', 'paramiko_ssh', 'openssh'].includes(wish)) return 'ssh'
-  throw new ClusterError('KEYWORD_UNSUPPORTED', `${host}: connection ${wish} is not supported`, {
-    where: task.at,
-    hint: 'use ssh or local',
-  })
+function connectionOf(requested: string, task: Task, host: string): 'ssh' | 'local' {
+  if (requested === 'local') return 'local'
+  if (['ssh', 'smart', 'paramiko', 'paramiko_ssh', 'openssh'].includes(requested)) return 'ssh'
+  throw new ClusterError(
+    'KEYWORD_UNSUPPORTED',
+    `${host}: connection ${requested} is not supported`,
+    {
+      where: task.at,
+      hint: 'use ssh or local',
+    },
+  )
 }
 
 export const BECOME_METHODS = ['sudo', 'su', 'doas'] as const

@@ -56,7 +56,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 const made = new Map<string, string>()
 const MADE_MAX = 500
 
-export interface HashWish {
+export interface HashRequest {
   readonly salt?: string | undefined
   readonly rounds?: number | undefined
   readonly ident?: string | undefined
@@ -74,25 +74,25 @@ function schemeOf(type: string): Scheme {
 export function hashPassword(
   secret: string,
   type: string,
-  wish: HashWish,
+  request: HashRequest,
   random: (() => number) | undefined,
 ): string {
   const scheme = schemeOf(type)
-  const salt = wish.salt ?? newSalt(scheme, random)
+  const salt = request.salt ?? newSalt(scheme, random)
   if (!isSalt(salt)) throw typeError('a salt has letters, digits, dots and slashes only')
   if (salt.length > scheme.saltLengthMax || (scheme.name === 'bcrypt' && salt.length !== 22)) {
     const limit = scheme.name === 'bcrypt' ? 'exactly 22' : `at most ${scheme.saltLengthMax}`
     throw typeError(`a salt of ${scheme.name} has ${limit} characters, not ${salt.length}`)
   }
-  const rounds = wish.rounds ?? scheme.rounds
+  const rounds = request.rounds ?? scheme.rounds
   if (rounds < scheme.roundsMin || rounds > scheme.roundsMax) {
     throw typeError(`rounds of ${scheme.name} are ${scheme.roundsMin} to ${scheme.roundsMax}`)
   }
-  const key = JSON.stringify([secret, scheme.name, salt, rounds, wish.ident])
+  const key = JSON.stringify([secret, scheme.name, salt, rounds, request.ident])
   const known = made.get(key)
   if (known !== undefined) return known
   if (made.size >= MADE_MAX) made.clear()
-  const hashed = spelt(scheme, secret, salt, rounds, wish.ident)
+  const hashed = spelt(scheme, secret, salt, rounds, request.ident)
   made.set(key, hashed)
   return hashed
 }
@@ -135,7 +135,7 @@ function passwordHash(input: Value, args: Arg[], { engine }: Call): Value {
   const { random } = engine.context
   const size = intOr(saltSize, 0)
   const sized = size > 0 && random !== undefined ? saltFrom(random, Math.min(size, 64)) : undefined
-  const wish = {
+  const request = {
     salt: salt === undefined || salt === null ? sized : str(salt),
     rounds: rounds === undefined || rounds === null ? undefined : intOr(rounds, 0),
     ident: ident === undefined || ident === null ? undefined : str(ident),
@@ -143,7 +143,7 @@ function passwordHash(input: Value, args: Arg[], { engine }: Call): Value {
   return hashPassword(
     asText(input, 'a password'),
     textOr(type, 'sha512'),
-    wish,
+    request,
     engine.context.random,
   )
 }

@@ -19,12 +19,12 @@ function escapeHtml(text: string): string {
   return text.replace(/[&<>'"]/g, (mark) => marks[mark] ?? mark)
 }
 
-interface Wish {
+interface UrlizeOptions {
   readonly limit: number
   readonly attributes: string
 }
 
-function link(word: string, { limit, attributes }: Wish): string {
+function link(word: string, { limit, attributes }: UrlizeOptions): string {
   const [, before = '', middle = '', after = ''] =
     /^((?:[(<]|&lt;)*)(.*?)((?:[)>.,\n]|&gt;)*)$/s.exec(word) ?? []
   const shown = middle.length > limit ? `${middle.slice(0, limit)}...` : middle
@@ -55,9 +55,9 @@ export const URLIZE: Filters = {
       const relation = ` rel="${escapeHtml([...words].toSorted().join(' '))}"`
       const frame = textOr(target, '')
       const attributes = relation + (frame === '' ? '' : ` target="${escapeHtml(frame)}"`)
-      const wish = { limit: intOr(limit, Number.MAX_SAFE_INTEGER), attributes }
+      const options = { limit: intOr(limit, Number.MAX_SAFE_INTEGER), attributes }
       const parts = escapeHtml(asText(input)).split(/(\s+)/)
-      return parts.map((part) => (/^\s*$/.test(part) ? part : link(part, wish))).join('')
+      return parts.map((part) => (/^\s*$/.test(part) ? part : link(part, options))).join('')
     },
   },
 }

@@ -23,7 +23,7 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/papers')
+const test = suite('cluster/gossip/credentials')
 
 const OTHER = secretOf('other')
 
@@ -31,12 +31,12 @@ const OTHER = secretOf('other')
 
 interface Forgery {
   readonly name: string
-  readonly papers: (stage: Stage) => AdmissionStatement[]
+  readonly credentials: (stage: Stage) => AdmissionStatement[]
 }
 
 /** The attacker's valid credentials. Each forgery replaces one of them. */
 const own = (stage: Stage): AdmissionStatement[] =>
-  stage.world.cluster.papers.admit(stage.node(3).id)
+  stage.world.cluster.credentials.admit(stage.node(3).id)
 
 function withSeed(
   stage: Stage,
@@ -45,74 +45,74 @@ function withSeed(
 ): AdmissionStatement[] {
   const delegation = delegationOf(stage.world, { admissionKey: publicHalf(OTHER), ...forgery })
   const certificate = certificateOf(stage.world, stage.node(3).id, delegation, mayCoordinate, OTHER)
-  return [stage.world.cluster.papers.operator, delegation, certificate]
+  return [stage.world.cluster.credentials.operator, delegation, certificate]
 }
 
 function reSigned(stage: Stage, at: number, secret: Uint8Array): AdmissionStatement[] {
-  const papers = own(stage)
-  const paper = papers[at] as AdmissionStatement
-  papers[at] = makeStatement(
-    paper.kind,
-    paper.body as never,
+  const credentials = own(stage)
+  const statement = credentials[at] as AdmissionStatement
+  credentials[at] = makeStatement(
+    statement.kind,
+    statement.body as never,
     signerOf(stage.world, secret),
     simSuite,
   ) as AdmissionStatement
-  return papers
+  return credentials
 }
 
 const FORGERIES: readonly Forgery[] = [
-  { name: 'an empty list of credentials', papers: () => [] },
-  { name: 'no certificate', papers: (stage) => own(stage).slice(0, 2) },
+  { name: 'an empty list of credentials', credentials: () => [] },
+  { name: 'no certificate', credentials: (stage) => own(stage).slice(0, 2) },
   {
     name: 'no delegation',
-    papers: (stage) => own(stage).filter(({ kind }) => kind !== 'delegation'),
+    credentials: (stage) => own(stage).filter(({ kind }) => kind !== 'delegation'),
   },
-  { name: 'no operator', papers: (stage) => own(stage).slice(1) },
-  { name: 'a certificate by the wrong key', papers: (stage) => reSigned(stage, 2, OTHER) },
+  { name: 'no operator', credentials: (stage) => own(stage).slice(1) },
+  { name: 'a certificate by the wrong key', credentials: (stage) => reSigned(stage, 2, OTHER) },
   {
     name: 'a certificate by the node itself',
-    papers: (stage) => reSigned(stage, 2, stage.node(3).machine.seed),
+    credentials: (stage) => reSigned(stage, 2, stage.node(3).machine.seed),
   },
-  { name: 'an operator by the wrong root', papers: (stage) => reSigned(stage, 0, OTHER) },
+  { name: 'an operator by the wrong root', credentials: (stage) => reSigned(stage, 0, OTHER) },
   {
     name: 'a delegation of its own making',
-    papers: (stage) => withSeed(stage, { operatorSecret: OTHER }),
+    credentials: (stage) => withSeed(stage, { operatorSecret: OTHER }),
   },
   {
     name: 'a delegation that the admission key has signed',
-    papers: (stage) =>
-      withSeed(stage, { operatorSecret: stage.world.cluster.papers.admissionSecret }),
+    credentials: (stage) =>
+      withSeed(stage, { operatorSecret: stage.world.cluster.credentials.admissionSecret }),
   },
   {
     name: 'an expired delegation',
-    papers: (stage) => withSeed(stage, EXPIRED),
+    credentials: (stage) => withSeed(stage, EXPIRED),
   },
   {
     name: 'a delegation that is not good yet',
-    papers: (stage) => withSeed(stage, { notBefore: START_S + WEEK_S / 2 }),
+    credentials: (stage) => withSeed(stage, { notBefore: START_S + WEEK_S / 2 }),
   },
   {
     name: 'a certificate with a right that its delegation lacks',
-    papers: (stage) => withSeed(stage, { mayCoordinate: false }, true),
+    credentials: (stage) => withSeed(stage, { mayCoordinate: false }, true),
   },
   {
     name: 'the certificate of another node',
-    papers: (stage) => stage.world.cluster.papers.admit(stage.node(1).id),
+    credentials: (stage) => stage.world.cluster.credentials.admit(stage.node(1).id),
   },
   {
-    name: 'papers of another cluster',
-    papers: (stage) => {
+    name: 'credentials of another cluster',
+    credentials: (stage) => {
       const other = new World({ seed: 77, nodes: 1 })
-      return other.cluster.papers.admit(stage.node(3).id)
+      return other.cluster.credentials.admit(stage.node(3).id)
     },
   },
 ]
 
-for (const { name, papers } of FORGERIES) {
+for (const { name, credentials } of FORGERIES) {
   test(`no node is admitted by ${name}`, () => {
     const stage = new Stage()
     const attacker = stage.node(3)
-    attacker.machine.disk.statements = papers(stage)
+    attacker.machine.disk.statements = credentials(stage)
     stage.world.start(attacker)
     stage.pass(20_000)
     for (const index of [0, 1, 2]) assert.equal(stage.listed(index), 3, `node ${index}`)
@@ -128,7 +128,7 @@ test('the same machine is admitted with valid credentials', () => {
 
 test('a node with a revoked seed gets the revocation from the member it contacts', () => {
   const stage = new Stage()
-  const { operatorSecret, delegation } = stage.world.cluster.papers
+  const { operatorSecret, delegation } = stage.world.cluster.credentials
   const target = { kind: 'admission', key: delegation.body.admissionKey } as const
   const statement = revocationOf(stage.world, operatorSecret, target)
   stage.brings(statement)
@@ -142,11 +142,11 @@ test('a node with a revoked seed gets the revocation from the member it contacts
 
 test('an expired seed does not come in by a receipt that it gives itself', () => {
   const stage = new Stage()
-  const papers = withSeed(stage, EXPIRED)
+  const credentials = withSeed(stage, EXPIRED)
   const receipts = [stage.node(3).machine.seed, secretOf('accomplice')].map((acceptor) =>
-    receiptOf(stage.world, acceptor, papers[2] as CertificateStatement, EXPIRED.notAfter - 60),
+    receiptOf(stage.world, acceptor, credentials[2] as CertificateStatement, EXPIRED.notAfter - 60),
   )
-  stage.node(3).machine.disk.statements = [...papers, ...receipts]
+  stage.node(3).machine.disk.statements = [...credentials, ...receipts]
   stage.world.start(stage.node(3))
   stage.pass(20_000)
   assert.equal(stage.listed(0), 3)
