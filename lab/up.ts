@@ -153,7 +153,7 @@ async function runByAgent(
     await Promise.all(joining.map(({ container }) => putSeed(container, seed)))
   }
   const meshedMs = await awaitCluster(nodes)
-  if (lacking.length > 0) await tellTimes(nodes, meshedMs)
+  if (lacking.length > 0) await printTimes(nodes, meshedMs)
   const [first] = nodes
   if (first === undefined) return 0
   await completeFounding(first)
@@ -185,7 +185,7 @@ async function awaitCluster(nodes: readonly NodeDescription[]): Promise<number> 
   return Date.now()
 }
 
-async function tellTimes(nodes: readonly NodeDescription[], meshedMs: number): Promise<void> {
+async function printTimes(nodes: readonly NodeDescription[], meshedMs: number): Promise<void> {
   const [startMs, listedMs] = await Promise.all([lastStartMs(nodes), lastListedMs(nodes)])
   const after = (ms: number): string =>
     `${((ms - startMs) / 1000).toFixed(1)} s after the last agent started`

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 const RESULT = process.env['CAMPAIGN_RESULT']
 
 /** Writes the counts, including `failures`. Does nothing outside a campaign. */
-export function tellTried(figures: Readonly<Record<string, number>>): void {
+export function reportCounts(figures: Readonly<Record<string, number>>): void {
   if (RESULT !== undefined) writeFileSync(RESULT, JSON.stringify(figures))
 }
 
@@ -15,7 +15,7 @@ export class Figures {
   add(figures: Readonly<Record<string, number>>): void {
     for (const [name, value] of Object.entries(figures)) this.#found.set(name, value)
     const rounded = [...this.#found].map(([name, value]) => [name, Math.round(value * 100) / 100])
-    tellTried(Object.fromEntries(rounded))
+    reportCounts(Object.fromEntries(rounded))
   }
 
   /** Not rounded; NaN where it was not found. */

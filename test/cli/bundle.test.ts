@@ -134,13 +134,13 @@ test('a signed role is pushed to this member, which lists it with its signer', a
 })
 
 test('what an operator has signed counts no more once the operator is taken back', async () => {
-  const { book } = joined()
+  const { trustStore } = joined()
   await done(BUILD)
   await done(`bundle sign HOME/motd.bundle ${WITH}`)
   writeFileSync(at('agent.yml'), `identity: ${at('member')}\n`)
   await done(`operator revoke operator ${WITH}`)
-  assert.equal(take(book, lab('revocations', 'operator-operator.statement')), 'new')
-  new Store(at('member')).keepStatements(book.statements())
+  assert.equal(take(trustStore, lab('revocations', 'operator-operator.statement')), 'new')
+  new Store(at('member')).keepStatements(trustStore.statements())
   const { message } = await failed('bundle push HOME/motd.bundle --settings HOME/agent.yml')
   assert.match(message, /not signed by an operator/)
 })

@@ -79,10 +79,10 @@ test('init --here makes this machine the first member, and keeps the root key el
   const nodeId = nodeIdOf(publicKeyOf(store.seed()))
   assert.ok(said.includes(nodeId))
   const own = { clusterId: cluster.clusterId, suite: crypto, isKey: isStrictKey }
-  const book = new TrustStore({ ...own, self: nodeId, held: store.statements() })
-  assert.equal(book.standing(nodeId), 'admitted')
-  assert.ok(book.mayCoordinate(nodeId))
-  assert.ok(certificateSymptoms(book, nodeId).isFirst)
+  const trustStore = new TrustStore({ ...own, self: nodeId, held: store.statements() })
+  assert.equal(trustStore.standing(nodeId), 'admitted')
+  assert.ok(trustStore.mayCoordinate(nodeId))
+  assert.ok(certificateSymptoms(trustStore, nodeId).isFirst)
   assert.equal(readdirSync(at('.cluster-os/two')).includes('seeds'), false)
 })
 
@@ -136,8 +136,8 @@ test('an operator that is made with --force into a folder of keys keeps the key 
 
 test('a seed lets a machine in, and the machine is a member for others', () => {
   assert.equal(statSync(at('first.yml')).mode & 0o777, 0o600)
-  const { book, id } = joined()
-  assert.equal(book.standing(id), 'admitted')
+  const { trustStore, id } = joined()
+  assert.equal(trustStore.standing(id), 'admitted')
 })
 
 test('a seed says what was asked for', async () => {
@@ -196,12 +196,12 @@ test('seed list tells names, states and dates in UTC', async () => {
 })
 
 test('revoke writes a statement that members take', async () => {
-  const { book, id } = joined()
+  const { trustStore, id } = joined()
   const said = await done(`revoke ${id} ${WITH}`)
   const [, path = ''] = /^written: (.*)\n/.exec(said) ?? []
   assert.match(said, /cluster-os statement add FILE/)
-  assert.equal(take(book, path), 'new')
-  assert.equal(book.standing(id), 'revoked')
+  assert.equal(take(trustStore, path), 'new')
+  assert.equal(trustStore.standing(id), 'revoked')
 })
 
 test('voters reset takes whole ids where no agent runs, and a name only of one that knows it', async () => {
@@ -225,13 +225,13 @@ test('after voters reset, the commands that read revocations still work', async 
 })
 
 test('seed revoke keeps what the seed has let in, and takes it where asked', async () => {
-  const { book, id } = joined()
+  const { trustStore, id } = joined()
   await done(`seed revoke first ${WITH}`)
-  assert.equal(take(book, lab('revocations/seed-first.statement')), 'new')
-  assert.equal(book.standing(id), 'admitted')
+  assert.equal(take(trustStore, lab('revocations/seed-first.statement')), 'new')
+  assert.equal(trustStore.standing(id), 'admitted')
   await done(`seed revoke first --take-admitted ${WITH}`)
-  assert.equal(take(book, lab('revocations/seed-first-and-admitted.statement')), 'new')
-  assert.equal(book.standing(id), 'revoked')
+  assert.equal(take(trustStore, lab('revocations/seed-first-and-admitted.statement')), 'new')
+  assert.equal(trustStore.standing(id), 'revoked')
 })
 
 test('another operator works from the folder that was handed over, until it is revoked', async () => {
@@ -243,14 +243,14 @@ test('another operator works from the folder that was handed over, until it is r
   await done(`seed create -o HOME/a.yml --cluster ada ${WITH}`)
   const seed = readSeed(at('a.yml'))
   assert.equal(seed.operator.body.name, 'ada')
-  const { book } = joined()
-  assert.equal(book.add(seed.delegation).kind, 'missing')
+  const { trustStore } = joined()
+  assert.equal(trustStore.add(seed.delegation).kind, 'missing')
   assert.ok(said.includes(`written: ${lab('operators/ada.statement')}\n`), said)
-  assert.equal(take(book, at('.cluster-os/ada/operator.statement')), 'new')
-  assert.equal(take(book, lab('operators/ada.statement')), 'known')
-  assert.equal(book.add(seed.delegation).kind, 'new')
+  assert.equal(take(trustStore, at('.cluster-os/ada/operator.statement')), 'new')
+  assert.equal(take(trustStore, lab('operators/ada.statement')), 'known')
+  assert.equal(trustStore.add(seed.delegation).kind, 'new')
   await done(`operator revoke ada --cluster lab ${WITH}`)
-  assert.equal(take(book, lab('revocations/operator-ada.statement')), 'new')
+  assert.equal(take(trustStore, lab('revocations/operator-ada.statement')), 'new')
   assert.match(await done('operator list --cluster lab'), /\nada: revoked/)
 })
 
@@ -259,10 +259,10 @@ test('a rotated root makes operators that members take, and the old key opens no
   await done(words)
   assert.ok(existsSync(lab('root-1.key')))
   await done(`operator add ada -o HOME/for-ada ${WITH} --new-password-file HOME/pw`)
-  const { book } = joined()
-  assert.equal(take(book, lab('operators/ada.statement')), 'refused')
-  assert.equal(take(book, lab('rotations/1.statement')), 'new')
-  assert.equal(take(book, lab('operators/ada.statement')), 'new')
+  const { trustStore } = joined()
+  assert.equal(take(trustStore, lab('operators/ada.statement')), 'refused')
+  assert.equal(take(trustStore, lab('rotations/1.statement')), 'new')
+  assert.equal(take(trustStore, lab('operators/ada.statement')), 'new')
   const old = await failed(`operator add bob --root-key ${lab('root.key')} ${WITH}`)
   assert.match(old.message, /is not the root key of this cluster now/)
   await done(words)
@@ -288,7 +288,7 @@ test('a rotation that could not be noted in the cluster has its statement all th
   const { error } = await call(`cluster rotate-root ${WITH} --new-password-file HOME/pw`)
   assert.match(String(error), /cannot write .*cluster\.yml/)
   assert.equal(readCluster(lab('cluster.yml')).rotations.length, 0)
-  assert.equal(take(joined().book, lab('rotations/1.statement')), 'new')
+  assert.equal(take(joined().trustStore, lab('rotations/1.statement')), 'new')
 })
 
 test('id tells who the machine is, and nothing secret', async () => {

@@ -15,13 +15,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readCluster } from '../../agent/src/cluster/identity/files/cluster-file.ts'
 import { Store } from '../../agent/src/cluster/identity/files/node-store.ts'
-import { joinBy, readSeed } from '../../agent/src/cluster/identity/files/seed-file.ts'
+import { joinWithSeed, readSeed } from '../../agent/src/cluster/identity/files/seed-file.ts'
 import { isStrictKey, publicKeyOf } from '../../agent/src/cluster/identity/keys.ts'
 import { TrustStore } from '../../agent/src/cluster/identity/trust/trust-store.ts'
 import { suite as crypto } from '../../agent/src/cluster/protocol/crypto/suite.ts'
 import { isRefused } from '../../agent/src/cluster/protocol/encoding/decode-error.ts'
 import { nodeIdOf } from '../../agent/src/cluster/protocol/encoding/node-id.ts'
-import { decodeStatement, isOfAdmission } from '../../agent/src/cluster/protocol/statement.ts'
+import {
+  decodeStatement,
+  isAdmissionStatement,
+} from '../../agent/src/cluster/protocol/statement.ts'
 import { ClusterError } from '../../agent/src/shared/errors.ts'
 import type { Suite } from '../harness.ts'
 import { type Called, callCli } from './call.ts'
@@ -107,18 +110,18 @@ function statementAt(path: string) {
 /** A member that has joined with the first seed, and its trust store. */
 export function joined() {
   const store = new Store(at('member'))
-  const id = joinBy(store, readSeed(at('first.yml')))
+  const id = joinWithSeed(store, readSeed(at('first.yml')))
   const { clusterId } = readCluster(lab('cluster.yml'))
   const held = store.statements()
   const own = { clusterId, suite: crypto, isKey: isStrictKey, held }
   const watcher = nodeIdOf(publicKeyOf(new Uint8Array(32).fill(7)))
-  const book = new TrustStore({ ...own, self: watcher })
-  assert.ok(book.judge(id, Math.floor(Date.now() / 1000)))
-  return { id, book }
+  const trustStore = new TrustStore({ ...own, self: watcher })
+  assert.ok(trustStore.judge(id, Math.floor(Date.now() / 1000)))
+  return { id, trustStore }
 }
 
-export function take(book: TrustStore, path: string): string {
+export function take(trustStore: TrustStore, path: string): string {
   const statement = statementAt(path)
-  if (!isOfAdmission(statement)) throw new Error('not an admission statement')
-  return book.add(statement).kind
+  if (!isAdmissionStatement(statement)) throw new Error('not an admission statement')
+  return trustStore.add(statement).kind
 }

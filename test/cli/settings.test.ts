@@ -267,11 +267,14 @@ for (const variable of ['ansible_timeout', 'ansible_ssh_timeout']) {
 test('SSH arguments that mean nothing here are named, in ad-hoc commands and in plays', async () => {
   const hosts = at('hosts.ini')
   writeFileSync(hosts, 'h ansible_host=127.0.0.1 ansible_port=1 ansible_ssh_extra_args="-A -4"\n')
-  const book = at('named.yml')
-  writeFileSync(book, '- hosts: all\n  gather_facts: false\n  tasks:\n    - ping:\n    - ping:\n')
+  const playbook = at('named.yml')
+  writeFileSync(
+    playbook,
+    '- hosts: all\n  gather_facts: false\n  tasks:\n    - ping:\n    - ping:\n',
+  )
   for (const words of [
     ['exec', 'all', '-m', 'ping'],
-    ['run', book],
+    ['run', playbook],
   ]) {
     const { stdout } = await callCli([...words, '-i', hosts], {})
     const told = stdout.match(/SSH arguments of h that are ignored: -A, -4\n/g)

@@ -75,13 +75,13 @@ for (const [pattern, done] of STARTS) {
 }
 
 test('of several playbooks those before the task to start at do nothing, those behind it all', async () => {
-  const books = ['1', '2', '3'].map((number) => {
-    const book = join(folder, `start${number}.yml`)
+  const playbooks = ['1', '2', '3'].map((number) => {
+    const playbook = join(folder, `start${number}.yml`)
     const tasks = `[{ name: a${number}, ping: }, { name: b${number}, ping: }]`
-    writeFileSync(book, `- { hosts: all, gather_facts: false, tasks: ${tasks} }\n`)
-    return book
+    writeFileSync(playbook, `- { hosts: all, gather_facts: false, tasks: ${tasks} }\n`)
+    return playbook
   })
-  const words = ['run', ...books, '-i', 'h1,', '-c', 'local', '--start-at-task', 'b2']
+  const words = ['run', ...playbooks, '-i', 'h1,', '-c', 'local', '--start-at-task', 'b2']
   const { stdout } = await callCli(words)
   const done = [...stdout.matchAll(/^TASK \[(\w+)\]/gm)].map(([, name = '']) => name)
   assert.deepEqual(done, ['b2', 'a3', 'b3'])
@@ -96,10 +96,10 @@ test('a task to start at that is not there is refused with the nearest', async (
 })
 
 test('a name with templates is told as it is written, and how it can be started at', async () => {
-  const book = join(folder, 'templated.yml')
+  const playbook = join(folder, 'templated.yml')
   const play = '- hosts: all\n  gather_facts: false\n  tasks:\n'
-  writeFileSync(book, `${play}    - { name: "Step {{ 'one' }}", ping: }\n`)
-  const words = ['run', book, '-i', 'h1,', '-c', 'local', '--start-at-task']
+  writeFileSync(playbook, `${play}    - { name: "Step {{ 'one' }}", ping: }\n`)
+  const words = ['run', playbook, '-i', 'h1,', '-c', 'local', '--start-at-task']
   const { error } = await callCli([...words, 'Step one'])
   assert.match(String(error), /no task is written as "Step one"/)
   assert.match(
@@ -242,12 +242,12 @@ test('--profile tells the play of a task where there are several, and only there
 })
 
 test('a play is announced once for each batch of serial, as Ansible does', async () => {
-  const book = join(folder, 'serial.yml')
+  const playbook = join(folder, 'serial.yml')
   writeFileSync(
-    book,
+    playbook,
     '- { name: Rolling, hosts: all, gather_facts: false, serial: 2, tasks: [ping: ] }\n',
   )
-  const words = ['run', book, '-i', 'h1,h2,h3,', '-c', 'local']
+  const words = ['run', playbook, '-i', 'h1,h2,h3,', '-c', 'local']
   const { stdout } = await callCli(words)
   assert.equal(stdout.match(/^PLAY \[Rolling\]/gm)?.length, 2)
   const { stdout: json } = await callCli([...words, '--output', 'json'])

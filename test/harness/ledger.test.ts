@@ -130,7 +130,10 @@ const recorded = () =>
 
 test('a trial is recorded in its own row, and only at its full size', () => {
   const file = 'test/lab/growth.test.ts'
-  write(file, `import { tellTried } from '../tried.ts'\n${labFile('tellTried({ nodes: 5 })')}`)
+  write(
+    file,
+    `import { reportCounts } from '../tried.ts'\n${labFile('reportCounts({ nodes: 5 })')}`,
+  )
   const env = { SUITE: 'members', FILE: file }
   assert.equal(run(['test/campaign.ts'], { ...env, COUNT: '2' }).status, 0)
   assert.deepEqual(recorded(), [])

@@ -5,7 +5,7 @@ import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, membersOn, namesOn, saidSince, until, untilAllList } from './agents.ts'
+import { DEADLINE_MS, loggedSince, membersOn, namesOn, until, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/admission', {
@@ -58,11 +58,11 @@ async function wipe(one: TestNode): Promise<void> {
   await one.read('systemctl daemon-reload')
 }
 
-function untilSaid(one: TestNode, sinceS: number, words: string): Promise<number> {
+function untilLogged(one: TestNode, sinceS: number, words: string): Promise<number> {
   return until(
     `${one.name} says ${words}`,
     DEADLINE_MS,
-    async () => (await saidSince(one, sinceS, words)).length > 0,
+    async () => (await loggedSince(one, sinceS, words)).length > 0,
   )
 }
 
@@ -107,7 +107,7 @@ for (const days of [TEN_YEARS, -TEN_YEARS]) {
     await node(4).read('systemctl restart cluster-os')
     await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
     for (const one of nodes(1, 2, 3)) {
-      assert.deepEqual(await saidSince(one, sinceS, 'is \\(revoked\\|quarantined\\)'), [])
+      assert.deepEqual(await loggedSince(one, sinceS, 'is \\(revoked\\|quarantined\\)'), [])
     }
     await Promise.all(nodes(4, 5).map(wipe))
     await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
@@ -183,8 +183,8 @@ test('a copied disk is named on both machines, and a seed of its own ends it', a
   await node(4).read('systemctl start cluster-os')
   const words = 'identity: is in use on another machine too addresses='
   await Promise.all([
-    untilSaid(node(3), sinceS, `${words}.*${node(4).ipv4}`),
-    untilSaid(node(4), sinceS, `${words}.*${node(3).ipv4}`),
+    untilLogged(node(3), sinceS, `${words}.*${node(4).ipv4}`),
+    untilLogged(node(4), sinceS, `${words}.*${node(3).ipv4}`),
   ])
   for (const one of nodes(1, 2, 3, 4)) {
     await until(`${one.name} lists it as quarantined`, DEADLINE_MS, async () =>

@@ -129,7 +129,7 @@ export interface ToldLine {
 }
 
 /** The lines of round reports since that time, as read on one member. */
-export async function toldSince(one: TestNode, sinceS: number): Promise<ToldLine[]> {
+export async function reportedSince(one: TestNode, sinceS: number): Promise<ToldLine[]> {
   const all = JSON.parse(await one.read('cluster-os runs --json')) as { run: string }[]
   // A round that was under way may have found it.
   const runs = all.filter(({ run }) => run >= runTime(1000 * (sinceS - 60)))
@@ -183,7 +183,7 @@ export async function split(half: readonly TestNode[], other: readonly TestNode[
 }
 
 /** Lines of the agent's journal with these words, from a time in seconds since 1970 on. */
-export async function saidSince(one: TestNode, sinceS: number, words: string): Promise<string[]> {
+export async function loggedSince(one: TestNode, sinceS: number, words: string): Promise<string[]> {
   const since = `--since @${sinceS.toFixed(3)}`
   const lines = await one.read(`journalctl -u cluster-os -o cat ${since} | grep '${words}' || true`)
   return lines.split('\n').filter((line) => line !== '')
@@ -196,7 +196,7 @@ export async function handOvers(
   sinceS: number,
 ): Promise<number> {
   const words = `${role} has a coordinator`
-  const lines = (await Promise.all(nodes.map((one) => saidSince(one, sinceS, words)))).flat()
+  const lines = (await Promise.all(nodes.map((one) => loggedSince(one, sinceS, words)))).flat()
   const byTerm = new Map(
     lines.map((line): [number, string] => {
       const [, id = '', term] = /id=(\S+) term=(\d+)/.exec(line) ?? []

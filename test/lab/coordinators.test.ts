@@ -19,9 +19,9 @@ import {
   handOvers,
   lastSaid,
   put,
+  reportedSince,
   rolesOn,
   split,
-  toldSince,
   unitsSaid,
   until,
   untilThere,
@@ -116,7 +116,7 @@ test('what an operator applies on one member comes about on all', async () => {
 })
 
 test('whichever way a coordinator is lost, the next one finishes what it had begun', async () => {
-  const dice = new Prng(seed)
+  const prng = new Prng(seed)
   const seconds: number[] = []
   for (let round = 0; round < COUNT; round++) {
     const loss = LOSSES[round % LOSSES.length] as Loss
@@ -129,7 +129,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     await begin(word, lab.nodes[round % NODES] as TestNode)
     const hasBegun = `grep -qs '^${word} ' /var/lib/steps`
     await Promise.any(lab.nodes.map((one) => untilThere(one, DEADLINE_MS, hasBegun)))
-    await pause(systemClock, 2500 * dice.fraction())
+    await pause(systemClock, 2500 * prng.fraction())
     const name = await coordinatorOn(lab.nodes[round % NODES] as TestNode, 'steps')
     const lost = lab.nodes.find((one) => one.name === name)
     assert.ok(lost !== undefined)
@@ -284,7 +284,7 @@ test('what rests after a failure goes on when a person says so, and logs tell of
   const sinceS = Date.now() / 1000
   await begin('resumed', first, '$(cat /root/pace)')
   await until('it has failed there', DEADLINE_MS, async () => {
-    const told = await toldSince(first, sinceS)
+    const told = await reportedSince(first, sinceS)
     return told.some(({ host, status }) => host === second.name && status === 'failed')
   })
   await first.read('cluster-os logs -f steps > /root/logs 2>&1 & echo $! > /root/logs.pid')

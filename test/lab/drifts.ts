@@ -1,5 +1,5 @@
 // Manual changes that cause drift, each on its own node, and the checks that they were repaired.
-import { DEADLINE_MS, type ToldLine, toldSince, until } from './agents.ts'
+import { DEADLINE_MS, reportedSince, type ToldLine, until } from './agents.ts'
 import type { TestNode } from './nodes.ts'
 
 interface Drift {
@@ -69,7 +69,7 @@ export async function untilTold(
     'all of it is told, with what has changed',
     DEADLINE_MS,
     async () => {
-      lines = await toldSince(by, sinceS)
+      lines = await reportedSince(by, sinceS)
       return untold().length === 0
     },
     async () =>

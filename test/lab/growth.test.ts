@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
-import { tellTried } from '../tried.ts'
+import { reportCounts } from '../tried.ts'
 import { DEADLINE_MS, rolesOn, until } from './agents.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
@@ -71,7 +71,7 @@ test(`from one machine to ${COUNT} and back nothing stops`, async () => {
     await leaving.read('cluster-os leave')
     await untilDone(here, `left${here.length}`)
   }
-  tellTried({ nodes: COUNT, failures: 0 })
+  reportCounts({ nodes: COUNT, failures: 0 })
 })
 
 test.run()

@@ -9,7 +9,7 @@ import { $ } from '../../lab/command.ts'
 import { cutLink, healLink } from '../../lab/links.ts'
 import { labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
-import { tellTried } from '../tried.ts'
+import { reportCounts } from '../tried.ts'
 import { bringBack, startBy } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { untilThere } from './agents.ts'
@@ -125,7 +125,7 @@ test(`under faults, every promise holds (SEED=${seed})`, async () => {
   for (const { kind } of clients.acknowledged) count(kind)
   const tried = { ...counts, minutes, reads: turns.reads, runs: runs.submitted.size }
   console.log(JSON.stringify({ ...tried, healthy: honesty.healthy }))
-  tellTried({ ...tried, inWindow: lost.length - beyond.length, failures: failures.length })
+  reportCounts({ ...tried, inWindow: lost.length - beyond.length, failures: failures.length })
   assert.deepEqual(failures, [])
   assert.ok(counts['file'] && counts['job'] && counts['object'])
   assert.ok(tried.reads && tried.runs && honesty.healthy)

@@ -5,8 +5,16 @@ import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
-import { tellTried } from '../tried.ts'
-import { DEADLINE_MS, deafen, lastSaid, namesOn, saidSince, until, untilAllList } from './agents.ts'
+import { reportCounts } from '../tried.ts'
+import {
+  DEADLINE_MS,
+  deafen,
+  lastSaid,
+  loggedSince,
+  namesOn,
+  until,
+  untilAllList,
+} from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const SPLITS = Number(process.env['COUNT'] ?? 1)
@@ -91,10 +99,10 @@ test('a node that hears nobody dies once, and is a member again when it hears', 
   const diedS = await lastOf(others, 'is dead')
   await pause(systemClock, Math.max(0, (diedS + 31) * 1000 - Date.now()))
   for (const one of others) {
-    const news = await saidSince(one, sinceS, 'member: is')
+    const news = await loggedSince(one, sinceS, 'member: is')
     assert.equal(news.length, 1, `${one.name}: ${news.join('; ')}`)
   }
-  const own = await saidSince(deaf, sinceS, 'member: is')
+  const own = await loggedSince(deaf, sinceS, 'member: is')
   assert.equal(own.length, others.length, `${deaf.name}: ${own.join('; ')}`)
   await deaf.read('nft flush ruleset')
   await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
@@ -124,7 +132,7 @@ test('a split into halves heals', async () => {
   const took: number[] = []
   for (let split = 0; split < SPLITS; split += 1) took.push(await splitAndHeal())
   const slowest = Math.round(Math.max(...took) * 10) / 10
-  tellTried({ count: SPLITS, seconds: SPLIT_SECONDS, slowest, failures: 0 })
+  reportCounts({ count: SPLITS, seconds: SPLIT_SECONDS, slowest, failures: 0 })
 })
 
 test('half of ten that lose their power at once are dead to the others, and nobody else', async () => {
@@ -134,7 +142,7 @@ test('half of ten that lose their power at once are dead to the others, and nobo
   await untilAllHoldDead(left, right, DEADLINE_MS)
   for (const one of left) {
     assert.deepEqual(await namesOn(one), namesOf(left))
-    const deaths = await saidSince(one, sinceS, 'is dead')
+    const deaths = await loggedSince(one, sinceS, 'is dead')
     assert.equal(deaths.length, right.length, `${one.name}: ${deaths.join('; ')}`)
   }
 })

@@ -6,7 +6,7 @@ import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, membersOn, namesOn, put, saidSince, until, untilAllList } from './agents.ts'
+import { DEADLINE_MS, loggedSince, membersOn, namesOn, put, until, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const test = labSuite('lab/membership-hosts', {
@@ -152,11 +152,11 @@ async function fill(one: TestNode): Promise<void> {
   assert.notEqual((await one.sh(`echo more > ${FOLDER}/more`)).exitCode, 0)
 }
 
-async function untilSaid(one: TestNode, sinceS: number, words: string): Promise<void> {
+async function untilLogged(one: TestNode, sinceS: number, words: string): Promise<void> {
   await until(
     `${one.name} says ${words}`,
     DEADLINE_MS,
-    async () => (await saidSince(one, sinceS, words)).length > 0,
+    async () => (await loggedSince(one, sinceS, words)).length > 0,
   )
 }
 
@@ -167,7 +167,7 @@ test('a node with a full disk says what it lacks, and joins once there is space'
   await one.read(`mkdir -m 700 ${FOLDER} && mount -t tmpfs -o size=128k,mode=700 none ${FOLDER}`)
   await fill(one)
   await installAgent(one.container, deb, operator.seed('late'))
-  await untilSaid(one, sinceS, `cannot write ${FOLDER}/identity/.*no space left`)
+  await untilLogged(one, sinceS, `cannot write ${FOLDER}/identity/.*no space left`)
   await one.read(`rm ${FOLDER}/fill`)
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
 })
@@ -181,10 +181,10 @@ test('a member whose disk is full stays one and says so', async () => {
   // What an operator says is written down by all.
   await put(other, operator.revoke(['seed', 'revoke', 'unused']), '/root/unused.statement')
   await other.read('cluster-os statement add /root/unused.statement')
-  await untilSaid(one, sinceS, 'state: cannot be written .*no space left')
+  await untilLogged(one, sinceS, 'state: cannot be written .*no space left')
   assert.match(await one.read('cluster-os doctor || true'), /cannot write its state/)
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
-  assert.equal((await saidSince(one, sinceS, 'Started')).length, 0)
+  assert.equal((await loggedSince(one, sinceS, 'Started')).length, 0)
 })
 
 test('a start with a full disk waits for space and then is the member it was', async () => {
@@ -193,7 +193,7 @@ test('a start with a full disk waits for space and then is the member it was', a
   const id = (await membersOn(one)).find(({ isSelf }) => isSelf)?.id
   const sinceS = Date.now() / 1000
   await one.read('systemctl restart cluster-os')
-  await untilSaid(one, sinceS, `cannot write ${FOLDER}/identity/boot: .*no space left`)
+  await untilLogged(one, sinceS, `cannot write ${FOLDER}/identity/boot: .*no space left`)
   await until('node4 is dead', DEADLINE_MS, async () =>
     (await namesOn(observer, 'dead')).includes(one.name),
   )

@@ -7,8 +7,8 @@ import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { labSuite } from '../harness.ts'
-import { tellTried } from '../tried.ts'
-import { DEADLINE_MS, saidSince, untilAllList } from './agents.ts'
+import { reportCounts } from '../tried.ts'
+import { DEADLINE_MS, loggedSince, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const SECONDS = Number(process.env['SECONDS'] ?? 20)
@@ -75,8 +75,8 @@ test('with all cores spinning and memory short nobody is taken for dead', async 
     lab.nodes.map((one) => one.read('journalctl -u fill -o cat | grep -c Killed')),
   )
   assert.ok(ended.every(Number), `there was memory enough: ${ended.join(' ')}`)
-  const deaths = await Promise.all(lab.nodes.map((one) => saidSince(one, sinceS, 'is dead')))
-  tellTried({ nodes: NODES, seconds: SECONDS, failures: deaths.flat().length })
+  const deaths = await Promise.all(lab.nodes.map((one) => loggedSince(one, sinceS, 'is dead')))
+  reportCounts({ nodes: NODES, seconds: SECONDS, failures: deaths.flat().length })
   assert.deepEqual(
     deaths,
     lab.nodes.map(() => []),

@@ -7,7 +7,7 @@ import { compareBoth } from '../engine/playbook/random/both.ts'
 import { type Trial, trials } from '../engine/playbook/random/plays.ts'
 import { isCampaign, labSuite } from '../harness.ts'
 import { ensureAnsible } from '../oracle.ts'
-import { tellTried } from '../tried.ts'
+import { reportCounts } from '../tried.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 
 const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 15 : 3))
@@ -41,7 +41,7 @@ test(`${COUNT} random plays mean the same to ansible-core`, async () => {
   const share = (COUNT - differing.length) / COUNT
   const said = `seed ${SEED}: ${COUNT - differing.length} of ${COUNT} equal`
   process.stdout.write(`${said}${differing.length === 0 ? '' : `, not ${differing.join(', ')}`}\n`)
-  tellTried({ count: COUNT, failures: differing.length })
+  reportCounts({ count: COUNT, failures: differing.length })
   if (share >= MIN_SHARE) return
   // The first that differs is made as small as it can be and still differ.
   const first = differing[0] ?? 0

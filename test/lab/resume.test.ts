@@ -9,7 +9,7 @@ import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
 import { isCampaign, labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
-import { tellTried } from '../tried.ts'
+import { reportCounts } from '../tried.ts'
 import { LONG_FILES, LONG_PLAYS } from './longplay.ts'
 import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
 import { type Running, start } from './trial.ts'
@@ -160,7 +160,7 @@ test('killed at any step, a run is finished as if it had not been', async () => 
       where,
     )
   }
-  tellTried({ kills: kills.length, steps: total, again, failures: 0 })
+  reportCounts({ kills: kills.length, steps: total, again, failures: 0 })
 })
 
 test('a host is held by one run: another is refused by name, or waits', async () => {

@@ -1,7 +1,7 @@
 // What the role `steps` (test/fixtures/bundles) has left on nodes: a line for each of its steps,
 // with the configured word.
 import assert from 'node:assert/strict'
-import { DEADLINE_MS, toldSince, until, untilThere } from './agents.ts'
+import { DEADLINE_MS, reportedSince, until, untilThere } from './agents.ts'
 import type { TestNode } from './nodes.ts'
 
 const STEPS = 10
@@ -51,7 +51,7 @@ export async function assertTold(one: TestNode, { word, sinceS, by, way }: Lost)
   assertOnce(lines, what)
   if (lines.length === LINES) return
   await until(`it is told what may have run twice: ${what}`, DEADLINE_MS, async () => {
-    const told = await toldSince(by, sinceS)
+    const told = await reportedSince(by, sinceS)
     return told.some(({ host, event, command }) => {
       return host === one.name && event === 'again' && command === true
     })

@@ -14,9 +14,9 @@ delete process.env['NODE_COMPILE_CACHE']
 /** Errors that persist until a person fixes a file. */
 const OF_FILES: readonly ErrorCode[] = ['SETTINGS', 'SEED', 'FILE_UNREADABLE']
 /** How often the files are polled, so that a fix takes effect at once. */
-const LOOK_MS = 200
+const POLL_MS = 200
 /** Retry after this long anyway, in case the cause was another, such as a disk mounted late. */
-const AGAIN_MS = 60_000
+const RETRY_MS = 60_000
 
 guardExit()
 
@@ -44,7 +44,7 @@ try {
   if (!(error instanceof ClusterError)) throw error
   const where = error.where === undefined ? '' : ` at ${formatWhere(error.where)}`
   process.stderr.write(`agent: cannot start: ${error.message}${where}; ${error.hint ?? ''}\n`)
-  if (values.service === true && OF_FILES.includes(error.code)) await untilMended()
+  if (values.service === true && OF_FILES.includes(error.code)) await untilFixed()
   process.exit(abort.signal.aborted ? 0 : error.exitCode)
 }
 process.exit(exitCode)
@@ -53,11 +53,11 @@ process.exit(exitCode)
  * A service is started again each second. Where its settings or its seed are refused that helps
  * nobody and fills the journal, so it ends when one of them has changed, or is tried in a minute.
  */
-async function untilMended(): Promise<void> {
+async function untilFixed(): Promise<void> {
   const startMs = systemClock.now()
   while (!abort.signal.aborted && marks() === before) {
-    if (systemClock.now() - startMs > AGAIN_MS) return
-    await pause(systemClock, LOOK_MS)
+    if (systemClock.now() - startMs > RETRY_MS) return
+    await pause(systemClock, POLL_MS)
   }
 }
 

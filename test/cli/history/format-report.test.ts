@@ -2,10 +2,10 @@
 // viewer. Method: reports as coordinators write them, and a row for each forged or malformed one.
 import assert from 'node:assert/strict'
 import {
+  formatLine,
+  formatLines,
   readTold,
   sumOf,
-  tellLine,
-  tellLines,
 } from '../../../agent/src/cli/history/format-report.ts'
 import { signReport } from '../../../agent/src/cluster/reconciler/reports/handlers.ts'
 import { readReport, readStored } from '../../../agent/src/cluster/reconciler/reports/parse.ts'
@@ -49,7 +49,7 @@ test('a failure of a task is told once', () => {
   const lines = [failed, event({ ...settled, failure: 'Do it: x' })]
   const other = event({ ...settled, failure: 'it was refused' })
   const { lines: read } = readTold(RUN, signed([BEGIN, ...lines, other, END]))
-  assert.deepEqual(tellLines(read).slice(1, 4), [
+  assert.deepEqual(formatLines(read).slice(1, 4), [
     '03:04:05 b failed: Do it: x',
     '03:04:05 b has failed',
     '03:04:05 b failed: it was refused',
@@ -77,7 +77,7 @@ test('a round is summed up, and each of its lines is told', () => {
     reasons: [],
     state: 'ended',
   })
-  assert.deepEqual(told.lines.map(tellLine), [
+  assert.deepEqual(told.lines.map(formatLine), [
     `${RUN}: a coordinates, term 3: web`,
     '03:04:05 b changed: Do it',
     '03:04:05 b failed: x',
@@ -144,7 +144,7 @@ test('differences that are none are shown as nothing', () => {
     const line = event({ event: 'task', task: 'x', status: 'changed', diff })
     assert.match(
       readReport(textOf([line]))
-        .map(tellLine)
+        .map(formatLine)
         .join(),
       /^03:04:05 b changed: x\s*$/,
     )

@@ -1,7 +1,7 @@
 // Goal: the gate checks a coordinator against this node's election state, not against its own
 // claims. Method: a quorum certificate from the protocol's samples, and stubbed elections.
 import assert from 'node:assert/strict'
-import { judgeBy } from '../../../agent/src/cluster/agent/gate-setup.ts'
+import { tokenVerifier } from '../../../agent/src/cluster/agent/gate-setup.ts'
 import type { Judgement } from '../../../agent/src/cluster/election/types.ts'
 import type { Token } from '../../../agent/src/cluster/gate/handlers.ts'
 import { suite } from '../../harness.ts'
@@ -17,7 +17,7 @@ function judged(verdict: Judgement, changes: Partial<Token> = {}): unknown {
   assert.ok(mandate?.kind === 'mandate')
   const { role, term, coordinator } = mandate.body
   const token = { role, term, coordinator, certificate: mandate.bytes, ...changes }
-  return judgeBy(() => ({ judge: () => verdict }))(token)
+  return tokenVerifier(() => ({ judge: () => verdict }))(token)
 }
 
 const reasonOf = (refusal: unknown): unknown => (refusal as { refused?: string }).refused

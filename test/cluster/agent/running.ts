@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runAgent } from '../../../agent/src/cluster/agent/agent.ts'
 import type { Membership, Store } from '../../../agent/src/cluster/identity/files/node-store.ts'
-import { joinBy, type Seed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
+import { joinWithSeed, type Seed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { type AgentSettings, readSettings } from '../../../agent/src/cluster/node/settings.ts'
 import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { seedBy } from '../identity/cluster.ts'
@@ -91,7 +91,7 @@ export async function startAgent(options: RunningOptions = {}): Promise<Running>
 }
 
 function joined(store: Store, seed: Seed): Membership {
-  joinBy(store, seed)
+  joinWithSeed(store, seed)
   const membership = store.membership()
   if (membership === undefined) throw new Error('the seed made no member')
   return membership

@@ -77,7 +77,7 @@ function mandate(
 
 /** A voter set of only the liar, with its own consent. */
 function ownSet({ liar }: Scene, isNext: boolean) {
-  const { current } = liar.election?.electorate ?? {}
+  const { current } = liar.election?.voterSets ?? {}
   assert.ok(current !== undefined)
   const zeros = '0'.repeat(64)
   const place = isNext
@@ -167,7 +167,7 @@ const MESSAGES: Readonly<Record<string, (scene: Scene) => ElectionMessage>> = {
 function heldBy({ world, others }: Scene): unknown {
   return others.map(({ election }) => [
     election?.mandates.of(ROLE)?.body.coordinator,
-    election?.electorate.current?.digest,
+    election?.voterSets.current?.digest,
     world.nodes.filter((node) => world.holds(node, ROLE)).map(({ index }) => index),
   ])
 }
@@ -179,7 +179,7 @@ for (const [name, make] of Object.entries(STATEMENTS)) {
     const statement = make(scene)
     for (const node of scene.others) {
       scene.world.input(node, { kind: 'offered', statement, from: scene.liar.id })
-      assert.deepEqual(node.election?.electorate.agreed, [])
+      assert.deepEqual(node.election?.voterSets.agreed, [])
       assert.equal(node.election?.mandates.of(ROLE)?.body.term, scene.term)
       if (statement.kind !== 'mandate') continue
       assert.deepEqual(judged(scene, node, statement, statement.body.coordinator), ['unproven'])
@@ -317,7 +317,7 @@ for (const [name, make] of Object.entries(PUSHES)) {
 
 /** The current voter set, as requests identify it. */
 const named = ({ others }: Scene) =>
-  others.find(({ election }) => election !== undefined)?.election?.electorate.named ?? {
+  others.find(({ election }) => election !== undefined)?.election?.voterSets.named ?? {
     set: '0'.repeat(16),
     version: 0,
   }
@@ -397,9 +397,9 @@ test('a voter that reports consent to a set that nobody proposed is ignored', ()
   const scene = settled()
   const { world, liar, holder } = scene
   const { proposal } = ownSet(scene, true)
-  const { electorate } = liar.election ?? {}
-  assert.ok(electorate !== undefined)
-  Object.defineProperty(electorate, 'agreed', { get: () => [proposal] })
+  const { voterSets } = liar.election ?? {}
+  assert.ok(voterSets !== undefined)
+  Object.defineProperty(voterSets, 'agreed', { get: () => [proposal] })
   world.run(world.nowMs + 5000)
   world.kill(liar)
   world.run(world.nowMs + 5000)

@@ -18,7 +18,7 @@ export interface Checker {
   end?(world: ElectionWorld, plan: Plan): string | undefined
 }
 
-const historyOf = ({ election }: SimVoter): string => election?.electorate.current?.history ?? ''
+const historyOf = ({ election }: SimVoter): string => election?.voterSets.current?.history ?? ''
 
 /** At no moment do two nodes of one history hold a valid lease for a role. */
 const leases = (): Checker => ({ name: 'leases', tick: doublyHeld, event: doublyHeld })
@@ -72,7 +72,7 @@ function successions(): Checker {
   return {
     name: 'successions',
     event(_, node, event) {
-      const { current } = node.election?.electorate ?? {}
+      const { current } = node.election?.voterSets ?? {}
       if (event.kind !== 'voters' || current === undefined) return undefined
       const name = `${current.history} ${current.version}`
       const before = sets.get(name)
@@ -203,7 +203,7 @@ function thrift(): Checker {
 /** Whether somebody has agreed to a set of voters that was proposed in this term. */
 function wasAgreedIn(world: ElectionWorld, term: number): boolean {
   return world.nodes
-    .flatMap(({ held, election }) => [...held.values(), ...(election?.electorate.agreed ?? [])])
+    .flatMap(({ held, election }) => [...held.values(), ...(election?.voterSets.agreed ?? [])])
     .some((statement) => statement.kind === 'voters' && statement.body.term === term)
 }
 
@@ -225,7 +225,7 @@ function tables(world: ElectionWorld): string {
     String(world.nodes.find((node) => node.id === id)?.index ?? '-')
   return world.nodes
     .map(({ index, election }) => {
-      const { current } = election?.electorate ?? {}
+      const { current } = election?.voterSets ?? {}
       const set = current?.voters.map(who).join('') ?? 'none'
       const roles = ['voters', ...world.roles.map(({ name }) => name)].map((role) => {
         const body = election?.mandates.of(role)?.body

@@ -53,13 +53,13 @@ class Cluster {
   }
 
   isVoter({ id }: SimVoter): boolean {
-    return this.members[0]?.election?.electorate.current?.voters.includes(id) === true
+    return this.members[0]?.election?.voterSets.current?.voters.includes(id) === true
   }
 
   /** Runs for up to `maxMs` plus a second, checking that no role is vacant for long. */
   run(maxMs: number, isOver = () => false): void {
     const { world } = this
-    const endMs = world.nowMs + maxMs + world.dice.below(1000)
+    const endMs = world.nowMs + maxMs + world.prng.below(1000)
     while (world.nowMs < endMs && !isOver()) {
       world.run(world.nowMs + TICK_MS)
       for (const role of ['voters', ...world.roles.map(({ name }) => name)]) {
@@ -74,7 +74,7 @@ class Cluster {
   /** Checks that all members agree on the voters, and that these are live and right in number. */
   look(): void {
     const { members } = this
-    const sets = members.map(({ election }) => election?.electorate.current?.voters ?? [])
+    const sets = members.map(({ election }) => election?.voterSets.current?.voters ?? [])
     const wanted = VOTERS[members.length]
     const there = members.filter((node) => this.isVoter(node)).length
     const seen = [new Set(sets.map(String)).size, sets[0]?.length, there]

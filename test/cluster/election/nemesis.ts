@@ -6,7 +6,7 @@ import {
   type ResetStatement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import type { NetworkOptions } from '../sim/network.ts'
-import { publicHalf, simSuite } from '../sim/suite.ts'
+import { derivePublicKey, simSuite } from '../sim/suite.ts'
 import { CLUSTER, type ElectionWorld, ROLES, type SimVoter, START_S } from './world.ts'
 
 export interface Fault {
@@ -38,47 +38,47 @@ const LOSSES = [0, 0, 0.01, 0.05, 0.1, 0.25]
 const DELAYS_MS = [0.2, 1, 5, 20, 60]
 
 export function planOf(seed: number, ticks: number): Plan {
-  const dice = new Prng(seed ^ 0xfa17)
-  const nodes = 1 + dice.below(8)
+  const prng = new Prng(seed ^ 0xfa17)
+  const nodes = 1 + prng.below(8)
   const endMs = ticks * 100
   const calmMs = endMs - CALM_MS
   const network: NetworkOptions = {
-    loss: oneOf(dice, LOSSES),
+    loss: oneOf(prng, LOSSES),
     minDelayMs: 0.1,
-    delayMeanMs: oneOf(dice, DELAYS_MS),
-    duplicates: dice.fraction() < 0.3 ? 0.2 : 0,
+    delayMeanMs: oneOf(prng, DELAYS_MS),
+    duplicates: prng.fraction() < 0.3 ? 0.2 : 0,
     corruption: 0,
   }
-  const kinds = dice.pick(KINDS, 2 + dice.below(4))
+  const kinds = prng.pick(KINDS, 2 + prng.below(4))
   const faults: Fault[] = []
   for (
-    let atMs = 1000 + dice.below(20_000);
+    let atMs = 1000 + prng.below(20_000);
     atMs < calmMs - 5000;
-    atMs += 1000 + dice.below(30_000)
+    atMs += 1000 + prng.below(30_000)
   ) {
-    const lastsMs = Math.min(200 + dice.below(dice.fraction() < 0.3 ? 60_000 : 8000), calmMs - atMs)
-    faults.push({ atMs, lastsMs, ...oneOf(dice, kinds)(dice, nodes) })
+    const lastsMs = Math.min(200 + prng.below(prng.fraction() < 0.3 ? 60_000 : 8000), calmMs - atMs)
+    faults.push({ atMs, lastsMs, ...oneOf(prng, kinds)(prng, nodes) })
   }
   if (ticks >= HOUR_TICKS) {
     const atMs = calmMs - HOUR_MS
-    faults.push({ atMs, lastsMs: HOUR_MS, ...coordinator('sleep')(dice, nodes) })
+    faults.push({ atMs, lastsMs: HOUR_MS, ...coordinator('sleep')(prng, nodes) })
   }
-  const expected = dice.fraction() < 0.5 ? 1 : nodes
-  for (let count = dice.fraction() < 0.3 ? 1 + dice.below(4) : 0; count > 0; count--) {
-    const lastsMs = 1000 + dice.below(30_000)
-    faults.push({ atMs: dice.below(calmMs - lastsMs), lastsMs, ...outage(dice, nodes) })
+  const expected = prng.fraction() < 0.5 ? 1 : nodes
+  for (let count = prng.fraction() < 0.3 ? 1 + prng.below(4) : 0; count > 0; count--) {
+    const lastsMs = 1000 + prng.below(30_000)
+    faults.push({ atMs: prng.below(calmMs - lastsMs), lastsMs, ...outage(prng, nodes) })
   }
-  for (let count = dice.fraction() < 0.3 ? 1 + dice.below(nodes) : 0; count > 0; count--) {
-    faults.push({ atMs: dice.below(calmMs), lastsMs: endMs, ...unable(dice, nodes) })
+  for (let count = prng.fraction() < 0.3 ? 1 + prng.below(nodes) : 0; count > 0; count--) {
+    faults.push({ atMs: prng.below(calmMs), lastsMs: endMs, ...unable(prng, nodes) })
   }
   return { nodes, expected, network, faults, calmMs, endMs }
 }
 
 type Doing = Pick<Fault, 'name' | 'begin' | 'end'>
-type Kind = (dice: Prng, nodes: number) => Doing
+type Kind = (prng: Prng, nodes: number) => Doing
 
-const restart: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const restart: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `restart of ${index}`,
     begin: (world) => world.kill(world.node(index)),
@@ -87,15 +87,15 @@ const restart: Kind = (dice, nodes) => {
 }
 
 /** A power cut during the next vote log write, if any. Half of them hit the voters' coordinator. */
-const outage: Kind = (dice, nodes) => {
-  let index = dice.below(nodes)
-  const isOfCoordinator = dice.fraction() < 0.5
+const outage: Kind = (prng, nodes) => {
+  let index = prng.below(nodes)
+  const isOfCoordinator = prng.fraction() < 0.5
   return {
     name: `power cut of ${isOfCoordinator ? 'the coordinator' : index} as it promises`,
     begin: (world) => {
       const holder = world.nodes.find((node) => world.holds(node, 'voters'))
       if (isOfCoordinator && holder !== undefined) index = holder.index
-      world.node(index).disk.failWithinWrite(world.dice)
+      world.node(index).disk.failWithinWrite(world.prng)
     },
     end: (world) => {
       world.cutPower(world.node(index))
@@ -105,8 +105,8 @@ const outage: Kind = (dice, nodes) => {
 }
 
 /** A restart that is too fast for the peers to notice. */
-const blink: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const blink: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `quick restart of ${index}`,
     begin: (world) => {
@@ -118,8 +118,8 @@ const blink: Kind = (dice, nodes) => {
 }
 
 /** A node leaves, or starts to, and is restarted. */
-const leave: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const leave: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `leave of ${index}`,
     begin: (world) => {
@@ -133,8 +133,8 @@ const leave: Kind = (dice, nodes) => {
   }
 }
 
-const freeze: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const freeze: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `sleep of ${index}`,
     begin: (world) => world.freeze(world.node(index)),
@@ -144,8 +144,8 @@ const freeze: Kind = (dice, nodes) => {
 
 /** A fault that targets a current coordinator. */
 const coordinator = (what: 'sleep' | 'cut'): Kind => {
-  return (dice) => {
-    const pick = dice.fraction()
+  return (prng) => {
+    const pick = prng.fraction()
     let index = 0
     return {
       name: `${what} of a coordinator`,
@@ -169,9 +169,9 @@ const coordinator = (what: 'sleep' | 'cut'): Kind => {
   }
 }
 
-const split: Kind = (dice, nodes) => {
-  const order = dice.shuffled(indices(nodes))
-  const at = dice.below(nodes)
+const split: Kind = (prng, nodes) => {
+  const order = prng.shuffled(indices(nodes))
+  const at = prng.below(nodes)
   return {
     name: `split of ${order.slice(0, at).join(' ')}`,
     begin: (world) => world.network.split(order.slice(0, at), order.slice(at)),
@@ -179,8 +179,8 @@ const split: Kind = (dice, nodes) => {
   }
 }
 
-const oneWay: Kind = (dice, nodes) => {
-  const [from = 0, to = 0] = dice.pick(indices(nodes), 2)
+const oneWay: Kind = (prng, nodes) => {
+  const [from = 0, to = 0] = prng.pick(indices(nodes), 2)
   return {
     name: `one way from ${from} to ${to}`,
     begin: (world) => world.network.cut(from, to),
@@ -188,10 +188,10 @@ const oneWay: Kind = (dice, nodes) => {
   }
 }
 
-const deaf: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
-  const share = oneOf(dice, [0.5, 0.8, 1])
-  const isDeaf = dice.fraction() < 0.5
+const deaf: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
+  const share = oneOf(prng, [0.5, 0.8, 1])
+  const isDeaf = prng.fraction() < 0.5
   return {
     name: `${isDeaf ? 'deaf' : 'mute'} ${index} by ${share}`,
     begin: ({ network }) => (isDeaf ? network.deaf : network.mute).set(index, share),
@@ -199,8 +199,8 @@ const deaf: Kind = (dice, nodes) => {
   }
 }
 
-const bridge: Kind = (dice, nodes) => {
-  const [middle = 0, ...others] = dice.shuffled(indices(nodes))
+const bridge: Kind = (prng, nodes) => {
+  const [middle = 0, ...others] = prng.shuffled(indices(nodes))
   const half = Math.ceil(others.length / 2)
   return {
     name: `bridge over ${middle}`,
@@ -209,9 +209,9 @@ const bridge: Kind = (dice, nodes) => {
   }
 }
 
-const clocks: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
-  const rate = 0.9 + 0.2 * dice.fraction()
+const clocks: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
+  const rate = 0.9 + 0.2 * prng.fraction()
   return {
     name: `clock of ${index} at ${rate.toFixed(2)}`,
     begin: (world) => world.setRate(world.node(index), rate),
@@ -230,9 +230,9 @@ const power: Kind = (_, nodes) => ({
 })
 
 /** An operator moves a role to another node. */
-const move: Kind = (dice, nodes) => {
-  const to = dice.below(nodes)
-  const role = oneOf(dice, ROLES).name
+const move: Kind = (prng, nodes) => {
+  const to = prng.below(nodes)
+  const role = oneOf(prng, ROLES).name
   return {
     name: `${role} is to move to ${to}`,
     begin: (world) => {
@@ -246,9 +246,9 @@ const move: Kind = (dice, nodes) => {
 }
 
 /** A node permanently cannot run the role, as with a full disk or an old agent. One always can. */
-const unable: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
-  const { name } = oneOf(dice, ROLES)
+const unable: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
+  const { name } = oneOf(prng, ROLES)
   return {
     name: `${index} cannot do ${name}`,
     begin: (world) => {
@@ -276,14 +276,14 @@ export function resetTo(world: ElectionWorld, voters: readonly number[]): ResetS
   const body = {
     voters: voters.map((index) => world.node(index).id).toSorted(),
     date: START_S + Math.floor(world.nowMs / 1000),
-    signer: publicHalf(OPERATOR_SECRET),
+    signer: derivePublicKey(OPERATOR_SECRET),
   }
   return makeStatement('reset', body, { clusterId: CLUSTER, sign }, simSuite)
 }
 
 /** An operator resets the voters through a running node. */
-const reset: Kind = (dice, nodes) => {
-  const order = dice.shuffled(indices(nodes))
+const reset: Kind = (prng, nodes) => {
+  const order = prng.shuffled(indices(nodes))
   const count = nodes < 3 ? 1 : 3
   return {
     name: `voters are ${order.slice(0, count).join(' ')}`,
@@ -330,6 +330,6 @@ function indices(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
 }
 
-function oneOf<T>(dice: Prng, items: readonly T[]): T {
-  return items[dice.below(items.length)] as T
+function oneOf<T>(prng: Prng, items: readonly T[]): T {
+  return items[prng.below(items.length)] as T
 }

@@ -15,8 +15,8 @@ test('a proposed set gets consent even if one of its voters has since been revok
   for (const node of world.nodes) world.start(node)
   world.run(20_000)
   const holder = world.nodes.find((node) => world.holds(node, 'voters'))
-  const { mandates, electorate } = holder?.election ?? {}
-  const { current } = electorate ?? {}
+  const { mandates, voterSets } = holder?.election ?? {}
+  const { current } = voterSets ?? {}
   const term = mandates?.of('voters')?.body.term
   const [voter, revoked, third] = world.nodes.filter((node) => node !== holder)
   assert.ok(holder && current && term !== undefined && voter && revoked && third)
@@ -40,7 +40,7 @@ test('a proposed set gets consent even if one of its voters has since been revok
     { kind: 'offered', statement, from: holder.id },
   ]
   for (const input of inputs) voter.election?.handle(input, world.momentOf(voter))
-  assert.deepEqual(voter.election?.electorate.agreed, [statement])
+  assert.deepEqual(voter.election?.voterSets.agreed, [statement])
 })
 
 test('a new voter does not vote in a term that earlier voters may have used', () => {
@@ -60,7 +60,7 @@ test('a new voter does not vote in a term that earlier voters may have used', ()
   voter.disk.promises = { ...voter.disk.promises, ballots: new Map(), voters: ofTerm50 }
   world.start(voter)
   const verdictOn = (term: number): string | undefined => {
-    const named = voter.election?.electorate.named ?? { set: '', version: 0 }
+    const named = voter.election?.voterSets.named ?? { set: '', version: 0 }
     const message = { type: 'vote-request', isTrial: true, role: 'slurm', term, ...named } as const
     const input: Input = { kind: 'message', from: candidate.id, message }
     const effects = voter.election?.handle(input, world.momentOf(voter)) ?? []
@@ -78,7 +78,7 @@ for (const [slowness, histories] of [
     const world = new ElectionWorld({ seed: 3, nodes: 4 })
     world.slowness = slowness
     const begun = new Set<string>()
-    world.onEvent = ({ election }) => begun.add(election?.electorate.current?.history ?? '')
+    world.onEvent = ({ election }) => begun.add(election?.voterSets.current?.history ?? '')
     world.network.split([0, 1], [2, 3])
     for (const node of world.nodes) world.start(node)
     world.run(8000)
@@ -109,7 +109,7 @@ test('nodes that join and die at once do not cost the first node its roles', () 
 })
 
 const historyOf = ({ election }: SimVoter): string | undefined =>
-  election?.electorate.current?.history
+  election?.voterSets.current?.history
 
 test('a cluster that has shrunk to one machine is not taken over by a new one', () => {
   for (const seed of [1, 2, 3, 4, 5, 6]) {
@@ -126,7 +126,7 @@ test('a cluster that has shrunk to one machine is not taken over by a new one', 
     }
     const history = historyOf(left)
     assert.notEqual(historyOf(newcomer), history)
-    assert.deepEqual(left.election?.electorate.current?.voters, [left.id])
+    assert.deepEqual(left.election?.voterSets.current?.voters, [left.id])
     world.network.heal()
     world.run(world.nowMs + 30_000)
     assert.deepEqual([left, newcomer].map(historyOf), [history, history], `seed ${seed}`)

@@ -55,7 +55,7 @@ export function runSeed(
     if (acted.verdict.kind === 'accepted') accepted++
     for (const checker of checkers) note(checker, checker.acted?.(world, acted))
   }
-  for (const node of world.nodes) world.at(world.dice.below(3000), () => world.start(node))
+  for (const node of world.nodes) world.at(world.prng.below(3000), () => world.start(node))
   for (const fault of plan.faults) {
     world.at(fault.atMs, () => fault.begin(world))
     world.at(fault.atMs + fault.lastsMs, () => fault.end(world))

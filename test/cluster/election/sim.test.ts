@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { runSeeds } from '../../allcores.ts'
 import { isCampaign, suite } from '../../harness.ts'
 import { seed as SEED } from '../../seed.ts'
-import { tellTried } from '../../tried.ts'
+import { reportCounts } from '../../tried.ts'
 import { HOUR_TICKS } from './nemesis.ts'
 import { PLANTED } from './planted.ts'
 import { type ElectionBrief, runSeed } from './run.ts'
@@ -25,7 +25,7 @@ test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
   const { outcomes, failures } = await runSeeds<ElectionBrief>(RUN, COUNT, first)
   const sum = (of: (outcome: ElectionBrief) => number): number =>
     outcomes.reduce((all, outcome) => all + of(outcome), 0)
-  tellTried({
+  reportCounts({
     count: COUNT,
     ticks: TICKS,
     faults: sum(({ faults }) => faults),

@@ -130,7 +130,7 @@ test('a role that no node can run costs few messages, and is filled once one can
   assert.ok(without !== undefined && world !== undefined)
   const calls = toldLate(world) - toldLate(without)
   assert.ok(calls < 180, `${calls} in three minutes`)
-  const voters = world.node(0).election?.electorate.current?.voters ?? []
+  const voters = world.node(0).election?.voterSets.current?.voters ?? []
   const able = world.nodes.find(({ id }) => !voters.includes(id))
   assert.ok(able !== undefined)
   setAble(world, [able])

@@ -18,7 +18,7 @@ import type {
 import type { Unsynced } from '../sim/disk.ts'
 import { Network, type NetworkOptions, QUIET } from '../sim/network.ts'
 import { Queue } from '../sim/queue.ts'
-import { publicHalf, simSuite } from '../sim/suite.ts'
+import { derivePublicKey, simSuite } from '../sim/suite.ts'
 import { type Forgets, VoterDisk } from './disk.ts'
 
 export interface WorldOptions {
@@ -89,7 +89,7 @@ export const ROLES: readonly Role[] = [
 export class ElectionWorld {
   readonly nodes: SimVoter[]
   readonly network: Network
-  readonly dice: Prng
+  readonly prng: Prng
   readonly roles: readonly Role[]
   nowMs = 0
   /** How many times longer than usual members take to answer. */
@@ -105,7 +105,7 @@ export class ElectionWorld {
   constructor(options: WorldOptions) {
     this.#options = options
     this.roles = options.roles ?? ROLES
-    this.dice = new Prng(options.seed)
+    this.prng = new Prng(options.seed)
     this.network = new Network(options.network ?? QUIET, new Prng(options.seed ^ 0x5eed))
     this.nodes = Array.from({ length: options.nodes }, (_, index) => this.#node(index))
   }
@@ -140,7 +140,7 @@ export class ElectionWorld {
         suite: simSuite,
         clusterId: CLUSTER,
         nodeId: node.id,
-        seed: this.dice.next(),
+        seed: this.prng.next(),
         promises: node.disk.promises,
         expected: this.#options.expected ?? 1,
         sign: (message) => simSuite.sign(node.secret, message),
@@ -163,7 +163,7 @@ export class ElectionWorld {
   /** Kills the node and discards its unsynced writes. */
   cutPower(node: SimVoter): void {
     this.kill(node)
-    node.disk.cutPower(this.dice)
+    node.disk.cutPower(this.prng)
   }
 
   freeze(node: SimVoter): void {
@@ -220,12 +220,12 @@ export class ElectionWorld {
     return {
       index,
       secret,
-      id: nodeIdOf(publicHalf(secret)),
+      id: nodeIdOf(derivePublicKey(secret)),
       election: undefined,
       isFrozen: false,
       hasLeft: false,
       roles: this.roles,
-      offsetMs: this.dice.below(1_000_000),
+      offsetMs: this.prng.below(1_000_000),
       rate: 1,
       frozenMs: 0,
       disk: new VoterDisk(this.#options.unsynced),
@@ -340,7 +340,7 @@ export class ElectionWorld {
       if (mandate?.body.coordinator !== node.id || !this.holds(node, name)) continue
       for (const { id } of this.nodes) {
         // Some actions are delayed until long after another coordinator has taken over.
-        const lateMs = this.dice.fraction() < LATE_SHARE ? this.dice.below(MAX_LATE_MS) : 0
+        const lateMs = this.prng.fraction() < LATE_SHARE ? this.prng.below(MAX_LATE_MS) : 0
         const act = (to: SimVoter): void => this.#actOn(node, to, mandate)
         this.#send(node, id, (to) => (lateMs === 0 ? act(to) : this.#later(to, lateMs, act)))
       }
@@ -367,7 +367,7 @@ export class ElectionWorld {
     this.at(this.nowMs + 1000, () => this.#compare(node, life))
     if (node.isFrozen) return
     const others = this.nodes.filter((one) => one !== node && one.election && !one.isFrozen)
-    const [other] = this.dice.pick(others, 1)
+    const [other] = this.prng.pick(others, 1)
     if (other === undefined) return
     for (const statement of node.held.values()) {
       this.#send(node, other.id, (to) => this.#offer(node, to, statement))

@@ -3,12 +3,15 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { FENCE_TABLE, fenceRules } from '../../../agent/src/cluster/gate/firewall.ts'
+import { FIREWALL_TABLE, firewallRules } from '../../../agent/src/cluster/gate/firewall.ts'
 import { gateMembers } from '../../../agent/src/cluster/gate/members.ts'
 import type { Gossip } from '../../../agent/src/cluster/gossip/core.ts'
 import type { Member } from '../../../agent/src/cluster/gossip/state/member-table.ts'
 import { meshIpv6, meshNetwork } from '../../../agent/src/cluster/identity/mesh-address.ts'
-import type { Standing, TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
+import type {
+  AdmissionStatus,
+  TrustStore,
+} from '../../../agent/src/cluster/identity/trust/trust-store.ts'
 import type { RecordBody } from '../../../agent/src/cluster/protocol/record.ts'
 import { suite } from '../../harness.ts'
 import { memberAt } from './gates.ts'
@@ -20,7 +23,7 @@ const NETWORK = { clusterId: new Uint8Array(32).fill(1), ipv4: 77 }
 interface Change {
   readonly body?: Partial<RecordBody>
   readonly standing?: Member['agreed']
-  readonly admission?: Standing
+  readonly admission?: AdmissionStatus
   /** When it was accepted; the others were at 100. */
   readonly since?: number
 }
@@ -36,14 +39,14 @@ function addressesWith(change: Change): string[][] {
     return { id, isSelf: place === 3, agreed: place === 2 ? standing : 'good', record }
   })
   const second = members[1]?.id
-  const gossip = { roster: { all: () => members } } as unknown as Gossip
-  const book = {
+  const gossip = { memberTable: { all: () => members } } as unknown as Gossip
+  const trustStore = {
     standing: (id: string) => (id === second ? admission : 'admitted'),
     statementsOf: (id: string) => [
       { kind: 'receipt', body: { date: id === second ? since : 100 } },
     ],
   } as unknown as TrustStore
-  const found = gateMembers(gossip, book, NETWORK)
+  const found = gateMembers(gossip, trustStore, NETWORK)
   return [1, 2].map((place) => {
     const { id } = memberAt(place).member
     const [six, ...four] = found.find((one) => one.id === id)?.addresses ?? []
@@ -104,8 +107,8 @@ test('addresses follow from cluster and node, and all lie in one network', () =>
 
 test('the service removes the table that the agent has written, by its name', () => {
   const file = resolve(import.meta.dirname, '../../../agent/package/cluster-os-gate.service')
-  assert.ok(readFileSync(file, 'utf8').includes(`nft delete table inet ${FENCE_TABLE}\n`))
-  assert.match(fenceRules(NETWORK, 'cos0'), /ip saddr 10\.77\.0\.0\/16 counter drop/)
+  assert.ok(readFileSync(file, 'utf8').includes(`nft delete table inet ${FIREWALL_TABLE}\n`))
+  assert.match(firewallRules(NETWORK, 'cos0'), /ip saddr 10\.77\.0\.0\/16 counter drop/)
 })
 
 test.run()

@@ -23,7 +23,7 @@ function room(): Room {
   const world = new World({ seed: 5, nodes: NODES, hasNoBeacons: true })
   const late = world.node(NODES - 1)
   for (const node of world.nodes.slice(0, -1)) {
-    world.at(world.dice.below(STARTED_MS), () => world.start(node))
+    world.at(world.prng.below(STARTED_MS), () => world.start(node))
   }
   world.run(STARTED_MS)
   const told: SimNode[] = []
@@ -34,7 +34,7 @@ function room(): Room {
   return { world, late, told }
 }
 
-const known = ({ gossip }: SimNode): number => gossip?.roster.living().length ?? 0
+const known = ({ gossip }: SimNode): number => gossip?.memberTable.living().length ?? 0
 
 test('in a burst a newcomer contacts the hint, then the member it is referred to', () => {
   const { world, late, told } = room()
@@ -52,7 +52,7 @@ test('a newcomer falls back on the hint if the referred member is down', () => {
   for (const node of world.nodes.slice(1, -1)) world.kill(node)
   world.start(late)
   world.run(STARTED_MS + 8000)
-  assert.ok((late.gossip?.roster.size ?? 0) > NODES / 2)
+  assert.ok((late.gossip?.memberTable.size ?? 0) > NODES / 2)
 })
 
 test('a newcomer uses the referred member if the hint dies just after answering', () => {
@@ -153,7 +153,7 @@ test('a node with a wrong clock joins even if declared dead before its receipt',
     world.node(10).wallOffsetS = 3650 * 86_400
     world.start(world.node(10))
     world.run(20_000)
-    const others = world.nodes.map(({ gossip }) => gossip?.roster.living().length)
+    const others = world.nodes.map(({ gossip }) => gossip?.memberTable.living().length)
     assert.deepEqual(new Set(others), new Set([10]), `seed ${seed}`)
   }
 })

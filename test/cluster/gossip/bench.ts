@@ -13,25 +13,25 @@ import { recordOf } from './forge.ts'
 export class Bench {
   readonly told: { readonly member: Member; readonly message: Message }[] = []
   readonly members: Member[]
-  readonly roster: MemberTable
+  readonly memberTable: MemberTable
   readonly runtime
   readonly world: World
-  readonly #agenda = new Timers()
+  readonly #timers = new Timers()
   readonly #moment = { nowMs: 0, dateS: 0 }
 
   constructor(nodes: number, changeOf: (index: number) => Partial<RecordBody> = () => ({})) {
     const world = new World({ seed: 3, nodes })
     this.world = world
-    this.roster = new MemberTable(world.node(0).id, simSuite)
+    this.memberTable = new MemberTable(world.node(0).id, simSuite)
     this.members = world.nodes.map((node) => {
-      const { member } = this.roster.merge(recordOf(world, node, changeOf(node.index)))
+      const { member } = this.memberTable.merge(recordOf(world, node, changeOf(node.index)))
       assert.ok(member)
       return member
     })
     this.runtime = {
       suite: simSuite,
-      dice: new Prng(3),
-      agenda: this.#agenda,
+      prng: new Prng(3),
+      timers: this.#timers,
       moment: this.#moment,
       emit: () => undefined,
       ignore: () => undefined,
@@ -44,14 +44,14 @@ export class Bench {
   /** Stalls the process for `ms`, and then runs all overdue timers. */
   stall(ms: number): void {
     this.#moment.nowMs += ms
-    this.#agenda.runDue(this.#moment.nowMs)
+    this.#timers.runDue(this.#moment.nowMs)
   }
 
   /** Lets time pass in small steps. */
   pass(ms: number): void {
     for (let passed = 0; passed < ms; passed += 10) {
       this.#moment.nowMs += 10
-      this.#agenda.runDue(this.#moment.nowMs)
+      this.#timers.runDue(this.#moment.nowMs)
     }
   }
 

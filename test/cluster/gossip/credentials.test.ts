@@ -7,7 +7,7 @@ import {
   makeStatement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
-import { publicHalf, simSuite } from '../sim/suite.ts'
+import { derivePublicKey, simSuite } from '../sim/suite.ts'
 import { World } from '../sim/world.ts'
 import {
   certificateOf,
@@ -43,7 +43,7 @@ function withSeed(
   forgery: DelegationForgery,
   mayCoordinate = false,
 ): AdmissionStatement[] {
-  const delegation = delegationOf(stage.world, { admissionKey: publicHalf(OTHER), ...forgery })
+  const delegation = delegationOf(stage.world, { admissionKey: derivePublicKey(OTHER), ...forgery })
   const certificate = certificateOf(stage.world, stage.node(3).id, delegation, mayCoordinate, OTHER)
   return [stage.world.cluster.credentials.operator, delegation, certificate]
 }

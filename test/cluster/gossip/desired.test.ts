@@ -7,7 +7,7 @@ import {
   makeStatement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
-import { publicHalf, simSuite } from '../sim/suite.ts'
+import { derivePublicKey, simSuite } from '../sim/suite.ts'
 import { operatorOf, revocationOf, START_S, secretOf, signerOf, WEEK_S } from './forge.ts'
 import { Stage } from './stage.ts'
 
@@ -27,7 +27,7 @@ function configOf({ world }: Stage, forgery: Forgery = {}): ConfigStatement {
     date: START_S,
     document: 'd0'.repeat(32),
     bytes: 9,
-    signer: publicHalf(secret),
+    signer: derivePublicKey(secret),
     ...change,
   }
   return makeStatement('config', body, signerOf(world, secret, clusterId), simSuite)
@@ -35,7 +35,7 @@ function configOf({ world }: Stage, forgery: Forgery = {}): ConfigStatement {
 
 /** The digest of each member's active configuration. */
 const heldBy = (stage: Stage): (string | undefined)[] =>
-  [0, 1, 2].map((index) => stage.bookOf(index).orders.config?.digest)
+  [0, 1, 2].map((index) => stage.trustStoreOf(index).orders.config?.digest)
 
 const all = (config: ConfigStatement | undefined) => [config, config, config].map((x) => x?.digest)
 
@@ -63,11 +63,11 @@ test('when clusters merge the higher version wins, and its holders record the ot
   }
   stage.pass(10_000)
   assert.deepEqual(heldBy(stage), all(few))
-  assert.equal(stage.bookOf(0).orders.other?.digest, many.digest)
+  assert.equal(stage.trustStoreOf(0).orders.other?.digest, many.digest)
   // A still older version from a returning member does not replace that record.
   stage.brings(configOf(stage))
   stage.pass(1000)
-  assert.equal(stage.bookOf(0).orders.other?.digest, many.digest)
+  assert.equal(stage.trustStoreOf(0).orders.other?.digest, many.digest)
 })
 
 test('all members choose the same of two equal versions, and record the other', () => {
@@ -79,7 +79,7 @@ test('all members choose the same of two equal versions, and record the other', 
   stage.pass(10_000)
   const [lower, higher] = two.toSorted((a, b) => (a.digest < b.digest ? -1 : 1))
   assert.deepEqual(heldBy(stage), all(lower))
-  const others = [0, 1].map((index) => stage.bookOf(index).orders.other?.digest)
+  const others = [0, 1].map((index) => stage.trustStoreOf(index).orders.other?.digest)
   assert.ok(others.includes(higher?.digest))
 })
 
@@ -89,11 +89,11 @@ const FORGERIES: readonly [what: string, forge: (stage: Stage) => ConfigStatemen
   [
     'that names an operator who has not signed it',
     (stage) => {
-      const signer = publicHalf(stage.world.cluster.credentials.operatorSecret)
+      const signer = derivePublicKey(stage.world.cluster.credentials.operatorSecret)
       return configOf(stage, { secret: other, signer })
     },
   ],
-  ['for another cluster', (stage) => configOf(stage, { clusterId: publicHalf(other) })],
+  ['for another cluster', (stage) => configOf(stage, { clusterId: derivePublicKey(other) })],
   ['of an operator who was none any more', (stage) => configOf(stage, { date: START_S * 2 })],
   ['of an operator who was none yet', (stage) => configOf(stage, { date: START_S - 500 * WEEK_S })],
 ]
@@ -110,7 +110,7 @@ for (const [what, forge] of FORGERIES) {
 test("a revoked operator's configuration is dropped, even if dated earlier", () => {
   const stage = new Stage()
   const { root } = stage.world.cluster.credentials
-  const key = publicHalf(other)
+  const key = derivePublicKey(other)
   stage.brings(operatorOf(stage.world, { operatorKey: key }))
   stage.brings(configOf(stage, { secret: other, version: 7 }))
   stage.pass(2000)
@@ -133,9 +133,9 @@ test('a restarted member loads the configuration from disk, and a new one fetche
   stage.brings(config)
   stage.pass(2000)
   stage.starts([...stage.world.cluster.credentials.admit(stage.node(3).id)])
-  assert.equal(stage.bookOf(3).orders.config?.digest, config.digest)
+  assert.equal(stage.trustStoreOf(3).orders.config?.digest, config.digest)
   stage.world.start(stage.node(0))
-  assert.equal(stage.bookOf(0).orders.config?.digest, config.digest)
+  assert.equal(stage.trustStoreOf(0).orders.config?.digest, config.digest)
 })
 
 test.run()

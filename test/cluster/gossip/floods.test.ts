@@ -14,7 +14,7 @@ import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { encodeMessages } from '../../../agent/src/cluster/protocol/message.ts'
 import { makeStatement, type Statement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
-import { publicHalf, simSuite } from '../sim/suite.ts'
+import { derivePublicKey, simSuite } from '../sim/suite.ts'
 import { identity, takenOver } from './floods.ts'
 import {
   certificateOf,
@@ -54,8 +54,8 @@ test('hellos from 10,000 uncertified nodes leave 512 records and no session keys
     const ping = encodeMessages([{ type: 'ping', sequence: 1, view: 1n }])
     stage.world.inject(node.address, to, mouth.say(node, own, to, ping))
   }
-  const { members, pending, sessions, rumours } = heldBy(stage)
-  assert.deepEqual([members, pending, rumours], [3, MAX_PENDING, 0])
+  const { members, pending, sessions, broadcasts } = heldBy(stage)
+  assert.deepEqual([members, pending, broadcasts], [3, MAX_PENDING, 0])
   assert.ok(sessions <= MAX_PENDING + 3, `${sessions} sessions`)
 })
 
@@ -148,13 +148,13 @@ for (const [what, flood] of FLOODS) {
     for (let index = 0; index < COUNT; index += 2) {
       tell([flood(stage, index), flood(stage, index + 1)])
     }
-    const { members, pending, statements, noted, sessions, rumours, timers } = heldBy(stage)
+    const { members, pending, statements, noted, sessions, broadcasts, timers } = heldBy(stage)
     assert.equal(members, 3)
     assert.ok(noted <= before.noted + MAX_EXPECTED, `${noted} nodes are noted`)
     assert.ok(pending <= MAX_PENDING)
     assert.ok(statements <= before.statements + 4, `${statements} statements`)
     assert.ok(sessions <= before.sessions + MAX_PENDING, `${sessions} sessions`)
-    assert.ok(rumours <= 8, `${rumours} rumours`)
+    assert.ok(broadcasts <= 8, `${broadcasts} broadcasts`)
     assert.ok(timers <= before.timers + 2 * MAX_PENDING, `${timers} timers`)
   })
 }
@@ -173,14 +173,14 @@ test('a flood of certificates from one seed leaves bounded state and broadcasts'
   const stage = new Stage()
   const ids = Array.from({ length: 2 * MAX_SPREAD }, (_, index) => identity(stage, index).id)
   stage.brings(...ids.map((id) => certificateOf(stage.world, id)))
-  const { members, statements, rumours } = heldBy(stage)
+  const { members, statements, broadcasts } = heldBy(stage)
   assert.equal(members, 3)
   assert.ok(statements >= ids.length && MAX_CERTIFICATES_PER_DELEGATION <= MAX_MEMBERS)
-  assert.equal(rumours, MAX_SPREAD)
+  assert.equal(broadcasts, MAX_SPREAD)
 })
 
 /** A bare trust store, because large floods run faster without the network. */
-function bookOf({ world }: Stage): TrustStore {
+function trustStoreOf({ world }: Stage): TrustStore {
   const { clusterId } = world.cluster
   const { operator, delegation } = world.cluster.credentials
   const held = [operator, delegation]
@@ -195,97 +195,100 @@ function bookOf({ world }: Stage): TrustStore {
 
 test('one seed certifies as many nodes as a cluster has at most, and others still do', () => {
   const stage = new Stage()
-  const book = bookOf(stage)
+  const trustStore = trustStoreOf(stage)
   const spare = delegationOf(stage.world, { name: 'spare' })
-  book.add(spare)
+  trustStore.add(spare)
   const kinds = Array.from({ length: MAX_CERTIFICATES_PER_DELEGATION + 10 }, (_, index) => {
-    return book.add(certificateOf(stage.world, identity(stage, index).id)).kind
+    return trustStore.add(certificateOf(stage.world, identity(stage, index).id)).kind
   })
   assert.equal(kinds.indexOf('refused'), MAX_CERTIFICATES_PER_DELEGATION)
   const honest = certificateOf(stage.world, stage.node(0).id, spare)
-  assert.equal(book.add(honest).kind, 'new')
+  assert.equal(trustStore.add(honest).kind, 'new')
 })
 
 test.campaign(
   'only two of a hundred thousand identities from a seed that allows two joins get rights',
   () => {
     const stage = new Stage()
-    const book = bookOf(stage)
+    const trustStore = trustStoreOf(stage)
     const { id: self, machine } = stage.node(3)
     const stick = delegationOf(stage.world, { name: 'stick', mostJoins: 2 })
-    for (const statement of [certificateOf(stage.world, self), stick]) book.add(statement)
+    for (const statement of [certificateOf(stage.world, self), stick]) trustStore.add(statement)
     const ids = Array.from({ length: 100_000 }, (_, index) => identity(stage, index).id)
     for (const [index, id] of ids.entries()) {
       const certificate = certificateOf(stage.world, id, stick)
-      book.add(certificate, true)
-      if (!book.judge(id, START_S)) continue
-      book.add(receiptOf(stage.world, machine.seed, certificate, START_S + index))
+      trustStore.add(certificate, true)
+      if (!trustStore.judge(id, START_S)) continue
+      trustStore.add(receiptOf(stage.world, machine.seed, certificate, START_S + index))
     }
     assert.deepEqual(
-      ids.filter((id) => book.standing(id) === 'admitted'),
+      ids.filter((id) => trustStore.standing(id) === 'admitted'),
       ids.slice(0, 2),
     )
     // A certificate and a receipt per node, plus the cluster's own statements.
-    assert.ok([...book.statements()].length < 2 * MAX_CERTIFICATES_PER_DELEGATION + 10)
+    assert.ok([...trustStore.statements()].length < 2 * MAX_CERTIFICATES_PER_DELEGATION + 10)
   },
 )
 
 test('a seed at its certificate limit locks out neither members nor newcomers', () => {
   const stage = new Stage()
-  const book = bookOf(stage)
+  const trustStore = trustStoreOf(stage)
   const spare = delegationOf(stage.world, { name: 'spare' })
   const acceptor = certificateOf(stage.world, stage.node(0).id, spare)
-  for (const statement of [spare, acceptor]) book.add(statement)
-  assert.ok(book.judge(stage.node(0).id, START_S))
+  for (const statement of [spare, acceptor]) trustStore.add(statement)
+  assert.ok(trustStore.judge(stage.node(0).id, START_S))
   for (let index = 0; index < MAX_CERTIFICATES_PER_DELEGATION; index++) {
-    book.add(certificateOf(stage.world, identity(stage, index).id))
+    trustStore.add(certificateOf(stage.world, identity(stage, index).id))
   }
-  const held = [...book.statements()].length
+  const held = [...trustStore.statements()].length
   const member = certificateOf(stage.world, stage.node(1).id)
   const receipt = receiptOf(stage.world, stage.node(0).machine.seed, member)
   assert.deepEqual(
-    [member, receipt, member, receipt].map((statement) => book.add(statement).kind),
+    [member, receipt, member, receipt].map((statement) => trustStore.add(statement).kind),
     ['refused', 'missing', 'new', 'new'],
   )
-  assert.equal(book.standing(stage.node(1).id), 'admitted')
+  assert.equal(trustStore.standing(stage.node(1).id), 'admitted')
   const comer = certificateOf(stage.world, stage.node(2).id)
-  assert.equal(book.add(comer, true).kind, 'new')
-  assert.equal(book.standing(stage.node(2).id), 'unjudged')
+  assert.equal(trustStore.add(comer, true).kind, 'new')
+  assert.equal(trustStore.standing(stage.node(2).id), 'unjudged')
   // Only the receipt is extra, because each new certificate evicted another.
-  assert.equal([...book.statements()].length, held + 1)
+  assert.equal([...trustStore.statements()].length, held + 1)
 })
 
 test('an operator key at its seed limit does not lock out a node with another seed', () => {
   const stage = new Stage()
-  const book = bookOf(stage)
+  const trustStore = trustStoreOf(stage)
   const kinds = Array.from({ length: 1100 }, (_, index) => {
-    return book.add(delegationOf(stage.world, { name: `false ${index}` })).kind
+    return trustStore.add(delegationOf(stage.world, { name: `false ${index}` })).kind
   })
   // One delegation was already stored.
   assert.equal(kinds.indexOf('refused'), 1023)
   const seed = delegationOf(stage.world, { name: 'true' })
   const certificate = certificateOf(stage.world, stage.node(0).id, seed)
-  assert.equal(book.add(seed).kind, 'refused')
-  assert.equal(book.add(certificate, true).kind, 'missing')
-  const held = [...book.statements()].length
-  assert.equal(book.add(seed).kind, 'new')
-  assert.equal([...book.statements()].length, held)
-  assert.equal(book.add(certificate, true).kind, 'new')
-  assert.ok(book.judge(stage.node(0).id, START_S))
+  assert.equal(trustStore.add(seed).kind, 'refused')
+  assert.equal(trustStore.add(certificate, true).kind, 'missing')
+  const held = [...trustStore.statements()].length
+  assert.equal(trustStore.add(seed).kind, 'new')
+  assert.equal([...trustStore.statements()].length, held)
+  assert.equal(trustStore.add(certificate, true).kind, 'new')
+  assert.ok(trustStore.judge(stage.node(0).id, START_S))
 })
 
 test('a stolen operator key that fills the revocation list can still be revoked', () => {
   const stage = new Stage()
-  const book = bookOf(stage)
+  const trustStore = trustStoreOf(stage)
   const { root, operatorSecret } = stage.world.cluster.credentials
   const taking = (secret: Uint8Array, index: number) =>
-    revocationOf(stage.world, secret, { kind: 'admission', key: publicHalf(secretOf(`${index}`)) })
+    revocationOf(stage.world, secret, {
+      kind: 'admission',
+      key: derivePublicKey(secretOf(`${index}`)),
+    })
   const kinds = Array.from({ length: 16_400 }, (_, index) => {
-    return book.add(taking(operatorSecret, index)).kind
+    return trustStore.add(taking(operatorSecret, index)).kind
   })
   assert.equal(kinds.indexOf('refused'), 16_384)
-  const target = { kind: 'operator', key: publicHalf(operatorSecret) } as const
-  assert.equal(book.add(revocationOf(stage.world, root, target)).kind, 'new')
+  const target = { kind: 'operator', key: derivePublicKey(operatorSecret) } as const
+  assert.equal(trustStore.add(revocationOf(stage.world, root, target)).kind, 'new')
 })
 
 test.run()

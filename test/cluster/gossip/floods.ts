@@ -3,14 +3,14 @@ import assert from 'node:assert/strict'
 import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { Statement } from '../../../agent/src/cluster/protocol/statement.ts'
 import type { SimNode } from '../sim/node.ts'
-import { publicHalf } from '../sim/suite.ts'
+import { derivePublicKey } from '../sim/suite.ts'
 import { Mouth, secretOf } from './forge.ts'
 import type { Stage } from './stage.ts'
 
 /** An attacker's machine with no credentials. All use the spare node's address. */
 export function identity(stage: Stage, index: number): SimNode {
   const seed = secretOf(`identity ${index}`)
-  const id = nodeIdOf(publicHalf(seed))
+  const id = nodeIdOf(derivePublicKey(seed))
   const beside = stage.node(3)
   return { ...beside, id, machine: { ...beside.machine, seed, id } }
 }

@@ -27,7 +27,7 @@ import {
   signedBytes,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import type { SimNode } from '../sim/node.ts'
-import { publicHalf, simSuite } from '../sim/suite.ts'
+import { derivePublicKey, simSuite } from '../sim/suite.ts'
 import type { World } from '../sim/world.ts'
 
 /** When the simulated world begins, in seconds since 1970. */
@@ -95,7 +95,7 @@ export function receiptOf(
   date = START_S,
   nodeId = body.nodeId,
 ): ReceiptStatement {
-  const whole = { nodeId, certificate: digest, date, acceptor: nodeIdOf(publicHalf(acceptor)) }
+  const whole = { nodeId, certificate: digest, date, acceptor: nodeIdOf(derivePublicKey(acceptor)) }
   return makeStatement('receipt', whole, signerOf(world, acceptor), simSuite)
 }
 
@@ -106,7 +106,7 @@ export function revocationOf(
   date = START_S + 30,
   takesAdmitted = false,
 ): Statement & AdmissionStatement {
-  const body = { target, date, takesAdmitted, signer: publicHalf(secret) }
+  const body = { target, date, takesAdmitted, signer: derivePublicKey(secret) }
   return makeStatement('revocation', body, signerOf(world, secret), simSuite)
 }
 
@@ -118,7 +118,7 @@ export function rotationOf(
   counterSecret = next,
 ): RotationStatement {
   const { clusterId } = world.cluster
-  const named = { rootKey: publicHalf(next), number }
+  const named = { rootKey: derivePublicKey(next), number }
   const countersignature = simSuite.sign(counterSecret, countersignedBytes(named, clusterId))
   const body = { ...named, countersignature }
   return makeStatement('rotation', body, signerOf(world, before), simSuite)

@@ -8,7 +8,7 @@ import { encodeMessages, type Message } from '../../../agent/src/cluster/protoco
 import { tagKey } from '../../../agent/src/cluster/protocol/session-keys.ts'
 import { suite } from '../../harness.ts'
 import { seed } from '../../seed.ts'
-import { tellTried } from '../../tried.ts'
+import { reportCounts } from '../../tried.ts'
 import { chanceOf, changed } from '../protocol/changes.ts'
 import { simSuite } from '../sim/suite.ts'
 import { certificateOf, delegationOf, Mouth, receiptOf, recordOf } from './forge.ts'
@@ -61,12 +61,12 @@ function send(
 
 /** Checks that the first node's state is within its limits. */
 function assertBounded(stage: Stage, before: NonNullable<ReturnType<typeof heldBy>>): void {
-  const { members, pending, statements, sessions, rumours, timers } = heldBy(stage)
+  const { members, pending, statements, sessions, broadcasts, timers } = heldBy(stage)
   assert.ok(members <= before.members + 1, `${members} members`)
   assert.ok(pending <= MAX_PENDING, `${pending} pending`)
   assert.ok(statements <= before.statements + 16, `${statements} statements`)
   assert.ok(sessions <= before.sessions + MAX_PENDING, `${sessions} sessions`)
-  assert.ok(rumours <= before.rumours + 16, `${rumours} rumours`)
+  assert.ok(broadcasts <= before.broadcasts + 16, `${broadcasts} broadcasts`)
   assert.ok(timers <= before.timers + 200, `${timers} timers`)
 }
 
@@ -143,7 +143,7 @@ test('fuzzed messages from a member crash nobody and leave bounded state', () =>
   const stage = new Stage()
   const [node, to] = [stage.node(2), stage.node(0)]
   const record = node.gossip?.record
-  const other = to.gossip?.roster.get(stage.node(1).id)?.record
+  const other = to.gossip?.memberTable.get(stage.node(1).id)?.record
   assert.ok(record && other)
   stage.world.kill(node)
   const before = heldBy(stage)
@@ -153,7 +153,7 @@ test('fuzzed messages from a member crash nobody and leave bounded state', () =>
   const next = () => mouth.say(node, record, to, bounded(changed(good, chance), 1160))
   fuzz(stage, 0.3, next, 2)
   assertBounded(stage, before)
-  assert.notEqual(to.gossip?.roster.get(stage.node(1).id), undefined)
+  assert.notEqual(to.gossip?.memberTable.get(stage.node(1).id), undefined)
   for (const reason of ['truncated', 'bound', 'signature', 'type', 'flag']) {
     assert.ok(stage.ignored(0, reason) > 0, `nothing was ignored for its ${reason}`)
   }
@@ -192,7 +192,7 @@ function bounded(plain: Uint8Array, most: number): Uint8Array {
 }
 
 test('the requested number of datagrams was tried', () => {
-  tellTried(tried)
+  reportCounts(tried)
   assert.ok(tried.datagrams >= count && tried.failures === 0, `${tried.datagrams} datagrams`)
 })
 

@@ -97,7 +97,7 @@ for (const [what, hello] of HELLOS) {
     const stage = new Stage()
     const { statements = [own(stage)], message = {}, ...rest } = hello(stage)
     assert.equal(stage.saysHello(statements, rest.salt ?? salt(stage), message), 0)
-    assert.equal(stage.node(0).gossip?.roster.get(stage.node(3).id), undefined)
+    assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(3).id), undefined)
   })
 }
 
@@ -229,7 +229,7 @@ for (const [what, form] of [
       assert.equal(stage.node(0).gossip?.view, view)
       // An accepted replay would redirect the member's traffic to the replay's source.
       for (const index of [1, 2]) {
-        const via = stage.node(0).gossip?.roster.get(stage.node(index).id)?.via
+        const via = stage.node(0).gossip?.memberTable.get(stage.node(index).id)?.via
         assert.notEqual(via?.host, STRANGER.host)
       }
     })

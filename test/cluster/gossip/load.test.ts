@@ -25,7 +25,8 @@ function counted(name: 'agree' | 'verify'): { readonly suite: Suite; readonly as
 }
 
 function assertAllKnowAll({ nodes }: World): void {
-  for (const { gossip } of nodes) assert.equal(gossip?.roster.living().length, nodes.length - 1)
+  for (const { gossip } of nodes)
+    assert.equal(gossip?.memberTable.living().length, nodes.length - 1)
 }
 
 test('members whose replies get ever slower are not declared dead', () => {
@@ -151,8 +152,8 @@ test('a member that publishes constantly does not hide a death', () => {
   stage.world.kill(stage.node(2))
   const diedMs = stage.world.nowMs
   for (let round = 0; round < 100; round++) {
-    const particulars = { roles: [`r${round}`] }
-    stage.world.input(stage.node(1), { kind: 'publish', particulars })
+    const localFields = { roles: [`r${round}`] }
+    stage.world.input(stage.node(1), { kind: 'publish', localFields })
     stage.pass(100)
   }
   const told = stage.world.observed.filter(
@@ -175,7 +176,7 @@ test('the tag of a datagram is computed once', () => {
   assert.ok(bytes && gossip)
   const before = tags
   const moment = { nowMs: stage.world.nowMs, dateS: stage.world.dateS }
-  assert.equal(gossip.isStrange(bytes), false)
+  assert.equal(gossip.isForeign(bytes), false)
   gossip.handle({ kind: 'datagram', bytes, from: stage.node(1).address }, moment)
   assert.equal(tags - before, 1)
 })

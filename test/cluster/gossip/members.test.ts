@@ -11,7 +11,7 @@ import { encodeMessages } from '../../../agent/src/cluster/protocol/message.ts'
 import { decodeStatement, makeStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
 import type { SimNode } from '../sim/node.ts'
-import { publicHalf, simSuite } from '../sim/suite.ts'
+import { derivePublicKey, simSuite } from '../sim/suite.ts'
 import { takenOver } from './floods.ts'
 import { recordOf, revocationOf, START_S, secretOf, signerOf } from './forge.ts'
 import { STRANGER, Stage } from './stage.ts'
@@ -106,7 +106,7 @@ test('a cloned disk is detected, and both machines are reported', () => {
   const original = stage.node(1)
   const clone = startClone(stage, original, 0)
   const seen = stage.node(0).gossip
-  const member = seen?.roster.get(original.id)
+  const member = seen?.memberTable.get(original.id)
   assert.equal(member?.record.body.status, 'conflict')
   assert.equal(member?.agreed, 'quarantined')
   const told = stage.world.observed.filter(({ event }) => event.kind === 'conflict')
@@ -122,7 +122,7 @@ test('a cloned disk is detected, and both machines are reported', () => {
   assert.equal(member && twinAddresses(member).length, 1)
   // Both machines quarantine themselves too.
   for (const { gossip } of [original, clone]) {
-    assert.equal(gossip?.roster.get(original.id)?.agreed, 'quarantined')
+    assert.equal(gossip?.memberTable.get(original.id)?.agreed, 'quarantined')
   }
 })
 
@@ -143,7 +143,7 @@ test('once the copy is gone one start of the original ends the conflict', () => 
   stage.world.start(original)
   stage.pass(30_000)
   for (const node of [stage.node(0), stage.node(2), original]) {
-    assert.equal(node.gossip?.roster.get(original.id)?.agreed, 'good', node.address.host)
+    assert.equal(node.gossip?.memberTable.get(original.id)?.agreed, 'good', node.address.host)
   }
 })
 
@@ -178,7 +178,7 @@ for (const [much, starts] of [
       stage.pass(3000)
     }
     // Make the members store a later record than the first of this boot.
-    stage.world.input(node, { kind: 'publish', particulars: { roles: ['web'] } })
+    stage.world.input(node, { kind: 'publish', localFields: { roles: ['web'] } })
     stage.pass(3000)
     stage.world.kill(node)
     stage.pass(10_000)
@@ -198,7 +198,8 @@ for (const [much, starts] of [
 test('a stalled node declares nobody dead before it has read its backlog', () => {
   const stage = new Stage(5, { isTimersFirst: true })
   const sleeper = stage.node(4)
-  const { boot, incarnation } = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record.body ?? {
+  const { boot, incarnation } = stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.record
+    .body ?? {
     boot: 0,
     incarnation: 0,
   }
@@ -235,7 +236,7 @@ test('two machines with one identity do not cause an endless exchange of hellos'
   stage.world.kill(node)
   stage.world.start(node)
   stage.pass(3000)
-  const { boot = 0 } = stage.node(0).gossip?.roster.get(node.id)?.record.body ?? {}
+  const { boot = 0 } = stage.node(0).gossip?.memberTable.get(node.id)?.record.body ?? {}
   const echo = stage.node(0).gossip?.record.body.salt
   assert.ok(echo)
   const answered = (['here', 'conflict'] as const).map((status) => {
@@ -259,29 +260,29 @@ test('one member alone cannot have another declared dead', () => {
     stage.brings(stage.accusation(2, 1, { boot, incarnation }))
     stage.pass(1000)
   }
-  assert.equal(stage.node(0).gossip?.roster.get(stage.node(1).id)?.agreed, 'good')
+  assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.agreed, 'good')
 })
 
 test('a self-accusation does not count as the second accusation', () => {
   const stage = new Stage(4)
-  const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
+  const record = stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.record
   assert.ok(record)
   const { boot, incarnation } = record.body
   stage.silence(1)
   stage.brings(...[1, 2].map((by) => stage.accusation(by, 1, { boot, incarnation })))
   stage.pass(5000)
-  assert.equal(stage.node(0).gossip?.roster.get(stage.node(1).id)?.agreed, 'good')
+  assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.agreed, 'good')
 })
 
 test('accusations by non-members are ignored', () => {
   const stage = new Stage(3)
   const victim = stage.node(1)
-  const record = stage.node(0).gossip?.roster.get(victim.id)?.record
+  const record = stage.node(0).gossip?.memberTable.get(victim.id)?.record
   assert.ok(record)
   const { boot, incarnation } = record.body
   for (let accuser = 0; accuser < 5; accuser++) {
     const secret = secretOf(`nobody ${accuser}`)
-    const id = nodeIdOf(publicHalf(secret))
+    const id = nodeIdOf(derivePublicKey(secret))
     const body = { accuser: id, subject: victim.id, boot, incarnation, since: START_S }
     const accusation = makeStatement('accusation', body, signerOf(stage.world, secret), simSuite)
     stage.world.input(stage.node(0), { kind: 'statements', statements: [accusation] })
@@ -293,11 +294,11 @@ test('accusations by non-members are ignored', () => {
 
 test('a record signed by another key is rejected', () => {
   const stage = new Stage(3)
-  const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
+  const record = stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.record
   assert.ok(record)
   const body = { ...record.body, incarnation: record.body.incarnation + 5, roles: ['forged'] }
   stage.brings(recordOf(stage.world, stage.node(1), body, secretOf('other')))
-  assert.deepEqual(stage.node(0).gossip?.roster.get(stage.node(1).id)?.record.body.roles, [])
+  assert.deepEqual(stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.record.body.roles, [])
 })
 
 test('a boot counter beyond the encodable range is refused', () => {
@@ -322,14 +323,14 @@ test('a new node learns of a death even if the original accusers are gone', () =
     stage.world.input(stage.node(index), { kind: 'statements', statements })
   }
   stage.pass(1500)
-  assert.equal(stage.node(1).gossip?.roster.get(dead.id)?.agreed, 'dead')
+  assert.equal(stage.node(1).gossip?.memberTable.get(dead.id)?.agreed, 'dead')
   for (const gone of [0, 4]) stage.world.leave(stage.node(gone))
   for (const gone of [3, 5]) stage.world.kill(stage.node(gone))
   stage.pass(20_000)
   stage.world.start(stage.node(3))
   stage.pass(30_000)
   const views = [1, 2, 3].map((index) => stage.node(index).gossip?.view)
-  assert.equal(stage.node(3).gossip?.roster.get(dead.id)?.agreed, 'dead')
+  assert.equal(stage.node(3).gossip?.memberTable.get(dead.id)?.agreed, 'dead')
   assert.deepEqual(views, [views[0], views[0], views[0]])
 })
 

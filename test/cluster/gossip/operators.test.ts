@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { Statement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
-import { publicHalf } from '../sim/suite.ts'
+import { derivePublicKey } from '../sim/suite.ts'
 import { World } from '../sim/world.ts'
 import {
   certificateOf,
@@ -26,7 +26,7 @@ const test = suite('cluster/gossip/operators')
 
 const other = secretOf('another operator')
 const nextRoot = secretOf('next root')
-const key = publicHalf(other)
+const key = derivePublicKey(other)
 
 /** Credentials for the spare node, issued under another operator. */
 function credentialsBy({ world }: Stage, forgery: OperatorForgery): Statement[] {
@@ -75,7 +75,7 @@ const FORGERIES: readonly [what: string, credentials: (stage: Stage) => Statemen
   ],
   [
     'that the root has made for another cluster',
-    (stage) => credentialsBy(stage, { clusterId: publicHalf(secretOf('another cluster')) }),
+    (stage) => credentialsBy(stage, { clusterId: derivePublicKey(secretOf('another cluster')) }),
   ],
   [
     'that an operator has signed',
@@ -174,7 +174,7 @@ const onOperator = (stage: Stage, operator: Uint8Array, date: number, takes = fa
   revocationOf(
     stage.world,
     stage.world.cluster.credentials.root,
-    { kind: 'operator', key: publicHalf(operator) },
+    { kind: 'operator', key: derivePublicKey(operator) },
     date,
     takes,
   )
@@ -220,7 +220,7 @@ function keeps(stage: Stage, ...statements: readonly Statement[]): boolean {
   stage.brings(...statements)
   stage.pass(3000)
   return [0, 2].every(
-    (index) => stage.node(index).gossip?.roster.get(stage.node(1).id)?.agreed === 'good',
+    (index) => stage.node(index).gossip?.memberTable.get(stage.node(1).id)?.agreed === 'good',
   )
 }
 

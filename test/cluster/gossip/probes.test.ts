@@ -21,8 +21,8 @@ class ProberBench extends Bench {
       accuse: () => this.accused++,
       view: () => 0n,
     }
-    const storm = new BurstMode(this.runtime, this.roster)
-    this.prober = new Prober(this.runtime, this.roster, new LocalHealth(), storm, port)
+    const burst = new BurstMode(this.runtime, this.memberTable)
+    this.prober = new Prober(this.runtime, this.memberTable, new LocalHealth(), burst, port)
   }
 
   /** Probes a member until ping-reqs are sent. Returns their recipients and sequence number. */
@@ -72,7 +72,7 @@ test('a relayed ack ends a probe only if its sender was asked', () => {
     const others = bench.members.filter((one) => !asked.includes(one) && one !== bench.member(1))
     const by = { another: others[1], accused: bench.member(1) }[who as string] ?? asked[0]
     assert.ok(by)
-    if (who === 'asked, quarantined') bench.roster.setAgreed(by, 'quarantined')
+    if (who === 'asked, quarantined') bench.memberTable.setAgreed(by, 'quarantined')
     bench.prober.relayed(by, sequence)
     bench.pass(2000)
     assert.equal(bench.accused, accused, who)

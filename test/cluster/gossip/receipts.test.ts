@@ -244,7 +244,7 @@ test('nodes that a member accepted after its revocation date are removed with it
   assert.equal(stage.offers([...credentials, receipt]), 3)
   stage.brings(revoked(stage, 2, IN_TIME_S - 50))
   stage.pass(2000)
-  const listed = [0, 1].map((index) => stage.node(index).gossip?.roster.get(stage.node(3).id))
+  const listed = [0, 1].map((index) => stage.node(index).gossip?.memberTable.get(stage.node(3).id))
   assert.ok(listed.every((member) => member === undefined || member.agreed === 'dead'))
 })
 
@@ -301,8 +301,8 @@ function olds(stage: Stage) {
 
 function standingsOf(stage: Stage) {
   return [0, 1, 2].map((index) => {
-    const book = stage.bookOf(index)
-    return [book.standing(stage.node(3).id), book.mayCoordinate(stage.node(3).id)]
+    const trustStore = stage.trustStoreOf(index)
+    return [trustStore.standing(stage.node(3).id), trustStore.mayCoordinate(stage.node(3).id)]
   })
 }
 

@@ -150,17 +150,17 @@ test('nobody takes the place of a member by its id and another key', () => {
   const record = recordOf(stage.world, stage.node(3), { nodeId: id, boot: 99 })
   stage.offers([certificateOf(stage.world, id)], record)
   stage.offers([record, certificateOf(stage.world, stage.node(3).id)], own)
-  assert.notEqual(stage.node(0).gossip?.roster.get(id)?.record.body.boot, 99)
+  assert.notEqual(stage.node(0).gossip?.memberTable.get(id)?.record.body.boot, 99)
 })
 
 test("a hello with a member's captured record is rejected", () => {
   const stage = new Stage()
-  const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
+  const record = stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.record
   assert.ok(record)
   const before = stage.ignored(0, 'other key')
   stage.saysHello([record], secretOf('salt').slice(0, 16))
   assert.equal(stage.ignored(0, 'other key'), before + 1)
-  const held = stage.node(0).gossip?.roster.get(stage.node(1).id)
+  const held = stage.node(0).gossip?.memberTable.get(stage.node(1).id)
   assert.equal(held?.via?.host, stage.node(1).address.host)
 })
 
@@ -171,7 +171,7 @@ function heldAfter(stage: Stage, ...records: readonly RecordStatement[]): (strin
   stage.brings(...records)
   stage.pass(3000)
   return [0, 2].map(
-    (index) => stage.node(index).gossip?.roster.get(stage.node(1).id)?.record.digest,
+    (index) => stage.node(index).gossip?.memberTable.get(stage.node(1).id)?.record.digest,
   )
 }
 
@@ -183,7 +183,7 @@ test('an older record of a member does not replace a newer one', () => {
     stage.world.start(node)
     stage.pass(5000)
   }
-  const newest = stage.node(0).gossip?.roster.get(node.id)?.record
+  const newest = stage.node(0).gossip?.memberTable.get(node.id)?.record
   assert.ok(newest)
   const { boot, incarnation } = newest.body
   const older = [

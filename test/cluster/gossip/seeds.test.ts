@@ -8,7 +8,7 @@ import type {
   Statement,
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
-import { publicHalf } from '../sim/suite.ts'
+import { derivePublicKey } from '../sim/suite.ts'
 import { World } from '../sim/world.ts'
 import {
   certificateOf,
@@ -36,13 +36,13 @@ function credentialsBy(
   forgery: DelegationForgery = {},
   index = 3,
 ): AdmissionStatement[] {
-  const delegation = delegationOf(world, { admissionKey: publicHalf(throwaway), ...forgery })
+  const delegation = delegationOf(world, { admissionKey: derivePublicKey(throwaway), ...forgery })
   const { id } = world.node(index)
   const certificate = certificateOf(world, id, delegation, delegation.body.mayCoordinate, throwaway)
   return [world.cluster.credentials.operator, delegation, certificate]
 }
 
-const onSeed = (stage: Stage, takes: boolean, key = publicHalf(throwaway)) =>
+const onSeed = (stage: Stage, takes: boolean, key = derivePublicKey(throwaway)) =>
   revocationOf(
     stage.world,
     stage.world.cluster.credentials.operatorSecret,
@@ -68,7 +68,7 @@ const FORGERIES: readonly [what: string, credentials: (stage: Stage) => Statemen
   ],
   [
     'that the operator has made for another cluster',
-    (stage) => credentialsBy(stage, { clusterId: publicHalf(secretOf('another cluster')) }),
+    (stage) => credentialsBy(stage, { clusterId: derivePublicKey(secretOf('another cluster')) }),
   ],
   [
     'whose admission key is another',
@@ -90,7 +90,7 @@ const FORGERIES: readonly [what: string, credentials: (stage: Stage) => Statemen
     'that lengthens its own time',
     (stage) => {
       const [operator, delegation, certificate] = credentialsBy(stage, EXPIRED) as Statement[]
-      const longer = delegationOf(stage.world, { admissionKey: publicHalf(throwaway) })
+      const longer = delegationOf(stage.world, { admissionKey: derivePublicKey(throwaway) })
       const signature = (delegation as Statement).bytes.slice(-64)
       const bytes = new Uint8Array([...longer.bytes.slice(0, -64), ...signature])
       return [operator, { ...longer, bytes }, certificate] as Statement[]
@@ -208,7 +208,7 @@ test('a node revoked while it was away is rejected when it returns after 30 days
   stage.pass(20_000)
   for (const index of [0, 1, 2]) {
     assert.equal(stage.listed(index), 3)
-    assert.equal(stage.node(index).gossip?.roster.get(stage.node(3).id), undefined)
+    assert.equal(stage.node(index).gossip?.memberTable.get(stage.node(3).id), undefined)
   }
 })
 
@@ -232,7 +232,7 @@ test('of more joins than a seed allows the newest are quarantined, the same ones
   const [good, bad] = ['admitted', 'quarantined']
   for (const index of [0, 1, 2, 3, 7]) {
     const standings = [3, 4, 5, 6, 7].map((other) => {
-      return stage.bookOf(index).standing(stage.node(other).id)
+      return stage.trustStoreOf(index).standing(stage.node(other).id)
     })
     // A node trusts its own credentials, but applies the join limit to itself too.
     assert.deepEqual(standings, [good, good, bad, bad, bad], `node ${index}`)
@@ -243,7 +243,9 @@ test('of more joins than a seed allows the newest are quarantined, the same ones
 test("all members deny the newest nodes beyond a seed's coordinator limit", () => {
   const stage = joins({ mostCoordinators: 1 }, 3)
   for (const index of [0, 1, 2]) {
-    const may = [3, 4, 5].map((other) => stage.bookOf(index).mayCoordinate(stage.node(other).id))
+    const may = [3, 4, 5].map((other) =>
+      stage.trustStoreOf(index).mayCoordinate(stage.node(other).id),
+    )
     assert.deepEqual(may, [true, false, false], `node ${index}`)
   }
 })
@@ -254,13 +256,13 @@ test('two quarantined accusers cannot have a member declared dead', () => {
     [3, 'dead'],
   ] as const) {
     const stage = joins({ mostJoins }, 3)
-    const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
+    const record = stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.record
     assert.ok(record)
     const { boot, incarnation } = record.body
     stage.silence(1)
     stage.brings(...[4, 5].map((by) => stage.accusation(by, 1, { boot, incarnation })))
     stage.pass(5000)
-    assert.equal(stage.node(0).gossip?.roster.get(stage.node(1).id)?.agreed, agreed)
+    assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.agreed, agreed)
   }
 })
 
@@ -274,7 +276,7 @@ for (const [who, mostJoins] of [
     if (mostJoins === 0) for (const index of idle) stage.world.kill(stage.node(index))
     stage.pass(60_000)
     assert.equal(stage.listed(0), 4)
-    const record = stage.node(0).gossip?.roster.get(stage.node(1).id)?.record
+    const record = stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.record
     assert.ok(record)
     const { boot, incarnation } = record.body
     stage.silence(1)
@@ -282,13 +284,13 @@ for (const [who, mostJoins] of [
       stage.brings(...accusers.map((by) => stage.accusation(by, 1, { boot, incarnation })))
     }
     stage.pass(5000)
-    assert.equal(stage.node(0).gossip?.roster.get(stage.node(1).id)?.agreed, 'dead')
+    assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(1).id)?.agreed, 'dead')
   })
 }
 
 test('a node that an older receipt pushes past the limit is quarantined everywhere', () => {
   const stage = joins({ mostJoins: 1 }, 2)
-  assert.equal(stage.node(0).gossip?.roster.get(stage.node(3).id)?.agreed, 'good')
+  assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(3).id)?.agreed, 'good')
   const [, , certificate] = credentialsBy(stage, { mostJoins: 1 }, 4)
   const older = receiptOf(
     stage.world,
@@ -299,8 +301,8 @@ test('a node that an older receipt pushes past the limit is quarantined everywhe
   stage.brings(older)
   stage.pass(3000)
   for (const index of [0, 1, 2]) {
-    const { roster } = stage.node(index).gossip ?? {}
-    const standings = [3, 4].map((other) => roster?.get(stage.node(other).id)?.agreed)
+    const { memberTable } = stage.node(index).gossip ?? {}
+    const standings = [3, 4].map((other) => memberTable?.get(stage.node(other).id)?.agreed)
     assert.deepEqual(standings, ['quarantined', 'good'], `node ${index}`)
   }
 })
@@ -309,7 +311,7 @@ test('only two of a thousand identities from a two-join seed get rights, everywh
   const stage = new Stage()
   const delegation = delegationOf(stage.world, {
     mostJoins: 2,
-    admissionKey: publicHalf(throwaway),
+    admissionKey: derivePublicKey(throwaway),
   })
   stage.brings(delegation)
   stage.pass(1000)
@@ -318,7 +320,7 @@ test('only two of a thousand identities from a two-join seed get rights, everywh
     const machine = {
       ...stage.node(3).machine,
       seed,
-      id: `ed25519:${Buffer.from(publicHalf(seed)).toString('hex')}`,
+      id: `ed25519:${Buffer.from(derivePublicKey(seed)).toString('hex')}`,
     }
     return { ...stage.node(3), id: machine.id, machine }
   })
@@ -333,22 +335,22 @@ test('only two of a thousand identities from a two-join seed get rights, everywh
   }
   stage.pass(30_000)
   const standings = [0, 1, 2].map((index) => {
-    const book = stage.bookOf(index)
-    return many.filter(({ id }) => book.standing(id) === 'admitted').map(({ id }) => id)
+    const trustStore = stage.trustStoreOf(index)
+    return many.filter(({ id }) => trustStore.standing(id) === 'admitted').map(({ id }) => id)
   })
   assert.equal(standings[0]?.length, 2)
   assert.deepEqual(standings[1], standings[0])
   assert.deepEqual(standings[2], standings[0])
   const gossip = stage.node(0).gossip
   assert.ok(gossip)
-  assert.equal(gossip.roster.size, 1003)
+  assert.equal(gossip.memberTable.size, 1003)
 })
 
 test('a certificate from a used-up seed cannot get a member quarantined', () => {
   const stage = joins({ mostJoins: 1 }, 1)
   const victim = stage.node(1)
   const delegation = credentialsBy(stage, { mostJoins: 1 }, 3)[1] as ReturnType<typeof delegationOf>
-  const own = stage.bookOf(0).certificateOf(victim.id)?.digest ?? ''
+  const own = stage.trustStoreOf(0).certificateOf(victim.id)?.digest ?? ''
   // The seed's holder can keep signing until a digest is lower.
   const forged = Array.from({ length: 64 }, (_, index) => {
     const dated = delegationOf(stage.world, {
@@ -362,8 +364,8 @@ test('a certificate from a used-up seed cannot get a member quarantined', () => 
   stage.brings(...forged)
   stage.pass(3000)
   for (const index of [0, 2]) {
-    assert.equal(stage.bookOf(index).certificateOf(victim.id)?.digest, own)
-    assert.equal(stage.bookOf(index).standing(victim.id), 'admitted')
+    assert.equal(stage.trustStoreOf(index).certificateOf(victim.id)?.digest, own)
+    assert.equal(stage.trustStoreOf(index).standing(victim.id), 'admitted')
   }
 })
 

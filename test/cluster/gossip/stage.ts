@@ -56,10 +56,10 @@ export class Stage {
     return this.world.node(index)
   }
 
-  bookOf(index: number): TrustStore {
-    const book = this.world.cluster.bookOf(this.node(index).machine)
-    if (book === undefined) throw new Error(`node ${index} was never started`)
-    return book
+  trustStoreOf(index: number): TrustStore {
+    const trustStore = this.world.cluster.trustStoreOf(this.node(index).machine)
+    if (trustStore === undefined) throw new Error(`node ${index} was never started`)
+    return trustStore
   }
 
   pass(ms: number): void {
@@ -87,7 +87,7 @@ export class Stage {
 
   /** How many live members a node lists, including itself. */
   listed(index: number): number {
-    return (this.node(index).gossip?.roster.living().length ?? -1) + 1
+    return (this.node(index).gossip?.memberTable.living().length ?? -1) + 1
   }
 
   /** One node's signed accusation of another, dated now. */
@@ -173,7 +173,7 @@ export class Stage {
   }
 
   #holding({ id }: SimNode): number {
-    return this.#members().filter(({ gossip }) => gossip?.roster.get(id) !== undefined).length
+    return this.#members().filter(({ gossip }) => gossip?.memberTable.get(id) !== undefined).length
   }
 
   ignored(index: number, reason: string): number {

@@ -10,8 +10,8 @@ import { type Captured, Stage } from './stage.ts'
 
 const test = suite('cluster/gossip/strangers')
 
-const dice = new Prng(5)
-const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => dice.below(256))
+const prng = new Prng(5)
+const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => prng.below(256))
 
 const isDiscovery = ({ bytes: sent }: Captured): boolean => sent[9] === 2
 const isPair = ({ bytes: sent }: Captured): boolean => sent[9] === 1
@@ -154,7 +154,7 @@ test('ten thousand strange datagrams leave nothing behind', () => {
     return datagram
   })
   assert.equal(stage.answerTo(junk), 0)
-  assert.equal(stage.node(0).gossip?.held.rumours, 0)
+  assert.equal(stage.node(0).gossip?.held.broadcasts, 0)
   assert.equal(stage.listed(0), 3)
 })
 

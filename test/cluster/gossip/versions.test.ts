@@ -22,9 +22,12 @@ function cameWith(lowest: number, highest: number) {
   const sent = stage.captured.filter(({ to, bytes }) => addressKey(to) === place && bytes[9] === 1)
   const { gossip } = stage.node(0)
   assert.ok(gossip)
-  const views = memberViews(gossip, stage.bookOf(0), { clusterId: new Uint8Array(32), ipv4: 77 })
+  const views = memberViews(gossip, stage.trustStoreOf(0), {
+    clusterId: new Uint8Array(32),
+    ipv4: 77,
+  })
   const view = views.find(({ id }) => id === beside.id)
-  const warnings = versionWarnings(gossip.roster.all())
+  const warnings = versionWarnings(gossip.memberTable.all())
   return { sent: sent.length, state: view?.state, health: view?.health, warnings }
 }
 

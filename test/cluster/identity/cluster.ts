@@ -101,7 +101,7 @@ export function receiptBy(acceptor: Member, of: Member, date = NOW): ReceiptStat
   return makeStatement('receipt', body, { clusterId: CLUSTER_ID, sign }, crypto)
 }
 
-export function bookOf(self: string, held: readonly AdmissionStatement[] = []): TrustStore {
+export function trustStoreOf(self: string, held: readonly AdmissionStatement[] = []): TrustStore {
   const id = nodeIdOf(publicKeyOf(secret(self)))
   return new TrustStore({
     clusterId: CLUSTER_ID,

@@ -5,7 +5,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Store } from '../../../agent/src/cluster/identity/files/node-store.ts'
-import { joinBy, parseSeed, seedText } from '../../../agent/src/cluster/identity/files/seed-file.ts'
+import {
+  joinWithSeed,
+  parseSeed,
+  seedText,
+} from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { makeRotation } from '../../../agent/src/cluster/identity/issue.ts'
 import { isStrictKey, publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
 import { TrustStore } from '../../../agent/src/cluster/identity/trust/trust-store.ts'
@@ -35,7 +39,7 @@ test.after.each(() => rmSync(folder, { recursive: true, force: true }))
 const open = () => new Store(join(folder, 'identity'))
 
 test('a machine without an identity gets one, and credentials that make it a member', () => {
-  const nodeId = joinBy(open(), seedBy())
+  const nodeId = joinWithSeed(open(), seedBy())
   const store = open()
   assert.equal(nodeId, nodeIdOf(publicKeyOf(store.seed())))
   assert.deepEqual(store.membership(), {
@@ -44,8 +48,8 @@ test('a machine without an identity gets one, and credentials that make it a mem
     ipv4: 77,
   })
   const own = { clusterId: CLUSTER_ID, suite: crypto, isKey: isStrictKey }
-  const book = new TrustStore({ ...own, self: nodeId, held: store.statements() })
-  assert.equal(book.standing(nodeId), 'admitted')
+  const trustStore = new TrustStore({ ...own, self: nodeId, held: store.statements() })
+  assert.equal(trustStore.standing(nodeId), 'admitted')
   const stranger = nodeIdOf(publicKeyOf(secret('other')))
   const other = new TrustStore({ ...own, self: stranger, held: store.statements() })
   assert.equal(other.standing(nodeId), 'unjudged')
@@ -53,7 +57,7 @@ test('a machine without an identity gets one, and credentials that make it a mem
 })
 
 test("the admission secret is in none of the node's files", () => {
-  joinBy(open(), seedBy())
+  joinWithSeed(open(), seedBy())
   const files = readdirSync(join(folder, 'identity'))
   assert.deepEqual(files.toSorted(), ['cluster', 'papers', 'seed'])
   for (const file of files) {
@@ -63,24 +67,24 @@ test("the admission secret is in none of the node's files", () => {
 })
 
 test('joining the same cluster again changes nothing, even with a different seed', () => {
-  const nodeId = joinBy(open(), seedBy())
+  const nodeId = joinWithSeed(open(), seedBy())
   const files = readdirSync(join(folder, 'identity'))
   const before = files.map((file) => readFileSync(join(folder, 'identity', file), 'hex'))
   const key = secret('another seed')
   const delegation = delegationBy({ admissionKey: publicKeyOf(key) })
-  assert.equal(joinBy(open(), seedBy({ admissionSecret: key, delegation })), nodeId)
+  assert.equal(joinWithSeed(open(), seedBy({ admissionSecret: key, delegation })), nodeId)
   const after = files.map((file) => readFileSync(join(folder, 'identity', file), 'hex'))
   assert.deepEqual(after, before)
 })
 
 test('a node of another cluster refuses the seed and says what to do', () => {
-  joinBy(open(), seedBy())
+  joinWithSeed(open(), seedBy())
   const root = secret('other root')
   const clusterId = publicKeyOf(root)
   const operator = operatorBy({}, root, clusterId)
   const delegation = delegationBy({}, operator, secret('operator'), clusterId)
   assert.throws(
-    () => joinBy(open(), seedBy({ clusterId, operator, delegation })),
+    () => joinWithSeed(open(), seedBy({ clusterId, operator, delegation })),
     (error: { code?: string; hint?: string }) =>
       error.code === 'SEED' && /move .* away/.test(error.hint ?? ''),
   )
@@ -89,7 +93,7 @@ test('a node of another cluster refuses the seed and says what to do', () => {
 
 test('a machine that has an identity and no cluster keeps its identity', () => {
   const seed = open().seed()
-  joinBy(open(), seedBy())
+  joinWithSeed(open(), seedBy())
   assert.deepEqual(open().seed(), seed)
 })
 
@@ -99,10 +103,10 @@ test('a seed of a rotated root brings the rotation along', () => {
   const operator = operatorBy({}, next)
   const delegation = delegationBy({}, operator)
   const text = seedText(seedBy({ rotations: [rotation], operator, delegation }))
-  const nodeId = joinBy(open(), parseSeed(text, 'seed.yml'))
+  const nodeId = joinWithSeed(open(), parseSeed(text, 'seed.yml'))
   const own = { clusterId: CLUSTER_ID, suite: crypto, isKey: isStrictKey }
-  const book = new TrustStore({ ...own, self: nodeId, held: open().statements() })
-  assert.equal(book.standing(nodeId), 'admitted')
+  const trustStore = new TrustStore({ ...own, self: nodeId, held: open().statements() })
+  assert.equal(trustStore.standing(nodeId), 'admitted')
 })
 
 test.run()

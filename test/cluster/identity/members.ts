@@ -8,7 +8,6 @@ import { keyOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { AdmissionStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import {
   ADMISSION,
-  bookOf,
   delegation,
   hand,
   type Member,
@@ -17,6 +16,7 @@ import {
   OPERATOR,
   operator,
   ROOT,
+  trustStoreOf,
 } from './cluster.ts'
 
 /** The statements that every member has. */
@@ -30,11 +30,11 @@ export const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((name) => member(name)) as 
 export const me = member('me')
 
 /** The trust store of a node that has checked the validity period of `a` itself. */
-export function bookWithA(...more: readonly AdmissionStatement[]): TrustStore {
-  const book = bookOf('me', [...base, a.certificate, b.certificate, c.certificate])
-  assert.ok(book.judge(a.id, NOW))
-  for (const statement of more) assert.equal(book.add(statement).kind, 'new')
-  return book
+export function trustStoreWithA(...more: readonly AdmissionStatement[]): TrustStore {
+  const trustStore = trustStoreOf('me', [...base, a.certificate, b.certificate, c.certificate])
+  assert.ok(trustStore.judge(a.id, NOW))
+  for (const statement of more) assert.equal(trustStore.add(statement).kind, 'new')
+  return trustStore
 }
 
 export const onNode = (of: Member, date = NOW) =>

@@ -222,12 +222,12 @@ test('start_timeout gives units longer to start, but not to recover from a failu
 test('under leases that move at random, with wrong views of who is up, one node runs at most', async () => {
   let starts = 0
   for (let seed = 1; seed <= 30; seed++) {
-    const [world, dice] = [new World(), new Prng(seed)]
+    const [world, prng] = [new World(), new Prng(seed)]
     for (let step = 0; step < 40; step++) {
-      for (const node of world.nodes) node.isPresent = dice.below(3) === 0
+      for (const node of world.nodes) node.isPresent = prng.below(3) === 0
       await world.lapse()
-      world.elect(world.nodes[dice.below(3)])
-      await world.clock.pass(dice.below(1.5 * FAILOVER_MS))
+      world.elect(world.nodes[prng.below(3)])
+      await world.clock.pass(prng.below(1.5 * FAILOVER_MS))
     }
     assert.equal(world.maxAtOnce, 1, `seed ${seed}`)
     starts += world.starts.length

@@ -16,7 +16,11 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Store } from '../../../agent/src/cluster/identity/files/node-store.ts'
-import { joinBy, type Seed, seedText } from '../../../agent/src/cluster/identity/files/seed-file.ts'
+import {
+  joinWithSeed,
+  type Seed,
+  seedText,
+} from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
 import { joinByFile, seedFailure } from '../../../agent/src/cluster/node/join.ts'
 import {
@@ -110,7 +114,7 @@ test('a seed of the same cluster is no failure, and checking a seed does not joi
   writeFileSync(join(folder, 'other.yml'), seedText(otherSeed()), { mode: 0o600 })
   assert.equal(seedFailure(store, join(folder, 'other.yml')), undefined)
   assert.equal(store.hasIdentity(), false)
-  joinBy(store, seedBy())
+  joinWithSeed(store, seedBy())
   assert.equal(seedFailure(store, file), undefined)
 })
 

@@ -12,15 +12,17 @@ const NETWORK = { clusterId: new Uint8Array(32), ipv4: 77 }
 
 test('a member has the roles that it requests and its seed allows', () => {
   const stage = new Stage(2)
-  const particulars = { roles: ['storage', 'web'] }
-  stage.world.input(stage.node(1), { kind: 'publish', particulars })
+  const localFields = { roles: ['storage', 'web'] }
+  stage.world.input(stage.node(1), { kind: 'publish', localFields })
   stage.pass(2000)
   const { gossip } = stage.node(0)
   assert.ok(gossip)
   const rolesBy = (allowed: readonly string[] | undefined) => {
-    const book = Object.create(stage.bookOf(0), { rolesOf: { value: () => allowed } }) as TrustStore
-    Object.defineProperty(book, 'mayCoordinate', { value: () => true })
-    const views = memberViews(gossip, book, NETWORK)
+    const trustStore = Object.create(stage.trustStoreOf(0), {
+      rolesOf: { value: () => allowed },
+    }) as TrustStore
+    Object.defineProperty(trustStore, 'mayCoordinate', { value: () => true })
+    const views = memberViews(gossip, trustStore, NETWORK)
     return views.find(({ id }) => id === stage.node(1).id)?.roles
   }
   assert.deepEqual(rolesBy(undefined), ['storage', 'web'])
@@ -32,7 +34,7 @@ test('all members agree on the owner of an IPv4 address that two claim', () => {
   const claim = (index: number, overlayIpv4: string) =>
     stage.world.input(stage.node(index), {
       kind: 'publish',
-      particulars: { roles: [], overlayIpv4 },
+      localFields: { roles: [], overlayIpv4 },
     })
   claim(0, '10.77.0.1')
   claim(1, '10.77.0.2')
@@ -41,7 +43,7 @@ test('all members agree on the owner of an IPv4 address that two claim', () => {
   const seen = [0, 1, 2].map((index) => {
     const { gossip } = stage.node(index)
     assert.ok(gossip)
-    const views = memberViews(gossip, stage.bookOf(index), NETWORK)
+    const views = memberViews(gossip, stage.trustStoreOf(index), NETWORK)
     return views.flatMap(({ id, overlayIpv4 = [] }) => [id].concat(overlayIpv4).join(' '))
   })
   assert.deepEqual([seen[1], seen[2]], [seen[0], seen[0]])

@@ -7,8 +7,8 @@ import { handClock } from '../manual-clock.ts'
 
 const test = suite('cluster/node/retry-loop')
 
-const TOGETHER_MS = 10
-const AGAIN_MS = 100
+const DEBOUNCE_MS = 10
+const RETRY_MS = 100
 const MAX_RETRY_MS = 400
 
 function bench(answer: () => boolean | Promise<boolean> = () => true) {
@@ -24,8 +24,8 @@ function bench(answer: () => boolean | Promise<boolean> = () => true) {
       return answer()
     },
     onFailure: () => void failures.push(clock.now()),
-    togetherMs: TOGETHER_MS,
-    againMs: AGAIN_MS,
+    togetherMs: DEBOUNCE_MS,
+    retryMs: RETRY_MS,
     maxRetryMs: MAX_RETRY_MS,
   })
   const want = (wanted: string | undefined): void => {
@@ -53,8 +53,8 @@ test('further changes postpone a run, but only up to a limit', async () => {
     want(`${count}`)
     await pass(9)
   }
-  assert.ok((runs[0]?.[0] ?? 0) > 3 * TOGETHER_MS, String(runs[0]))
-  assert.ok((runs[0]?.[0] ?? 0) < 6 * TOGETHER_MS, String(runs[0]))
+  assert.ok((runs[0]?.[0] ?? 0) > 3 * DEBOUNCE_MS, String(runs[0]))
+  assert.ok((runs[0]?.[0] ?? 0) < 6 * DEBOUNCE_MS, String(runs[0]))
 })
 
 test('a change during a run causes another run afterwards, never in parallel', async () => {

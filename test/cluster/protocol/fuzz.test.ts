@@ -15,7 +15,7 @@ import { decodeMessages, encodeMessages } from '../../../agent/src/cluster/proto
 import { decodeStatement, makeStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
 import { seed } from '../../seed.ts'
-import { tellTried } from '../../tried.ts'
+import { reportCounts } from '../../tried.ts'
 import { chanceOf, changed } from './changes.ts'
 import { adaToBob } from './pair.ts'
 import {
@@ -136,7 +136,7 @@ test('a list with the maximum count and no items is refused', () => {
 
 test('the requested number of inputs was tried', () => {
   assert.ok(tried >= count, `${tried} spellings`)
-  tellTried({ spellings: tried, failures: 0 })
+  reportCounts({ spellings: tried, failures: 0 })
 })
 
 test.run()

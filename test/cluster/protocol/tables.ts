@@ -4,7 +4,7 @@
 
 import type { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
 import type { Tombstones } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
-import { Sync } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
+import { AntiEntropy } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
 import { ReplyBudget } from '../../../agent/src/cluster/gossip/spread/reply-budget.ts'
 import type { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
 import type { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
@@ -35,35 +35,35 @@ const [, bobRecord] = all.filter(({ kind }) => kind === 'record') as RecordState
 
 /** The checksums and id lists of a member table. */
 function tableVector(held: Held, kept: readonly Statement[]) {
-  const roster = new MemberTable(ada.id, suite)
-  const holdings = new StatementStore()
+  const memberTable = new MemberTable(ada.id, suite)
+  const statementStore = new StatementStore()
   for (const [record, agreed] of held) {
-    const { member } = roster.merge(record)
-    if (member !== undefined) roster.setAgreed(member, agreed)
+    const { member } = memberTable.merge(record)
+    if (member !== undefined) memberTable.setAgreed(member, agreed)
   }
-  for (const statement of kept) holdings.add(statement)
+  for (const statement of kept) statementStore.add(statement)
   const told: Message[] = []
   const runtime = {
-    dice: { shuffled: (items: readonly number[]) => [...items] },
-    agenda: { set: () => undefined },
+    prng: { shuffled: (items: readonly number[]) => [...items] },
+    timers: { set: () => undefined },
     moment: { nowMs: 0 },
     tell: (_to: Member, messages: readonly Message[]) => told.push(...messages),
   } as unknown as Runtime
-  const sync = new Sync({
+  const sync = new AntiEntropy({
     runtime,
-    answers: new ReplyBudget(runtime, roster, holdings),
-    roster,
-    holdings,
+    answers: new ReplyBudget(runtime, memberTable, statementStore),
+    memberTable,
+    statementStore,
     suspicions: {} as Suspicions,
-    graves: {} as Tombstones,
-    storm: {} as BurstMode,
-    pace: {} as LocalHealth,
+    tombstones: {} as Tombstones,
+    burst: {} as BurstMode,
+    localHealth: {} as LocalHealth,
   })
   const buckets = Array.from(
     { length: 16 },
-    (_, bucket) => roster.sums.bucket(bucket) ^ holdings.sums.bucket(bucket),
+    (_, bucket) => memberTable.sums.bucket(bucket) ^ statementStore.sums.bucket(bucket),
   )
-  const [member] = roster.all()
+  const [member] = memberTable.all()
   // Pose as a peer that differs in every bucket.
   if (member !== undefined) {
     sync.buckets(
@@ -72,7 +72,7 @@ function tableVector(held: Held, kept: readonly Statement[]) {
     )
   }
   return {
-    members: [...roster.all()].map(({ record, agreed, part }) => ({
+    members: [...memberTable.all()].map(({ record, agreed, part }) => ({
       record,
       state: STATES[agreed],
       version: part,

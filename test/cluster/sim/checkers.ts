@@ -36,7 +36,7 @@ function monotonic(): Checker {
     name: 'monotonic',
     tick(world) {
       for (const node of world.nodes) {
-        for (const member of node.gossip?.roster.all() ?? []) {
+        for (const member of node.gossip?.memberTable.all() ?? []) {
           const before = seen.get(member)
           const { record } = member
           const isDead = member.agreed === 'dead'
@@ -90,7 +90,7 @@ function refutation(): Checker {
       const well = world.nodes.filter((node) => isWell(world, node, REFUTED_MS))
       for (const node of well) {
         const wrong = well.find(({ id }) => {
-          const member = node.gossip?.roster.get(id)
+          const member = node.gossip?.memberTable.get(id)
           return member !== undefined && !isHere(member)
         })
         if (wrong !== undefined) return `node ${node.index} still holds ${wrong.index} dead`
@@ -109,7 +109,7 @@ function convergence(): Checker {
       const views = new Set(up.map(({ gossip }) => gossip?.view))
       if (views.size > 1) return `${views.size} views among ${up.length} nodes: ${tables(world)}`
       for (const node of up) {
-        const living = [...(node.gossip?.roster.living() ?? [])].length + 1
+        const living = [...(node.gossip?.memberTable.living() ?? [])].length + 1
         const wanted = world.nodes.length - plan.gone.size
         if (living !== wanted)
           return `node ${node.index} has ${living} of ${wanted}: ${tables(world)}`
@@ -126,7 +126,7 @@ function completeness(): Checker {
     end(world, plan) {
       for (const node of world.nodes) {
         for (const other of world.nodes) {
-          const member = node.gossip?.roster.get(other.id)
+          const member = node.gossip?.memberTable.get(other.id)
           if (member === undefined || other === node) continue
           if (plan.gone.has(other.index) === isHere(member)) {
             return `node ${node.index} has ${other.index} wrong: ${tables(world)}`
@@ -153,7 +153,7 @@ function bounds(): Checker {
     name: 'bounds',
     tick(world) {
       for (const node of world.nodes) {
-        const waiting = node.gossip?.held.rumours ?? 0
+        const waiting = node.gossip?.held.broadcasts ?? 0
         if (waiting > Math.min(MAX_SPREAD, 40 * world.nodes.length)) {
           return `node ${node.index} has ${waiting} news waiting`
         }
@@ -227,7 +227,7 @@ function tables(world: World): string {
   return world.nodes
     .filter(({ gossip }) => gossip !== undefined)
     .map(({ index, gossip }) => {
-      const members = [...(gossip?.roster.all() ?? [])].map((member) => {
+      const members = [...(gossip?.memberTable.all() ?? [])].map((member) => {
         const { boot, incarnation } = member.record.body
         const state = isHere(member) ? '' : ` ${member.agreed}`
         return `${who(world, member.id)} ${boot}.${incarnation}${state}`

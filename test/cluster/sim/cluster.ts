@@ -26,7 +26,7 @@ import {
 } from '../../../agent/src/cluster/protocol/statement.ts'
 import type { Clock } from '../../../agent/src/shared/sys/clock.ts'
 import { PowerCut, SimDisk, type Unsynced } from './disk.ts'
-import { publicHalf } from './suite.ts'
+import { derivePublicKey } from './suite.ts'
 
 /** The persistent state that a process finds when it starts. */
 export interface Disk {
@@ -51,7 +51,7 @@ export interface Machine {
 interface StartOptions {
   readonly suite: Suite
   readonly hints: readonly Address[]
-  readonly dice: Prng
+  readonly prng: Prng
   readonly moment: Moment
   readonly keepsSalt: boolean
   readonly deadRememberedMs: number | undefined
@@ -66,7 +66,7 @@ export interface Cluster {
   /** Exposed for tests that forge credentials. */
   readonly credentials: Credentials
   /** The trust store of a machine's latest process. */
-  bookOf(machine: Machine): TrustStore | undefined
+  trustStoreOf(machine: Machine): TrustStore | undefined
   /** The peer cache of that process. */
   memoryOf(machine: Machine): PeerCache | undefined
   start(machine: Machine, options: StartOptions): Gossip
@@ -81,34 +81,34 @@ export function makeCluster(
   dateS: number,
   unsynced?: Unsynced,
 ): Cluster {
-  const dice = new Prng(seed ^ 0xc105)
-  const root = bytes(dice, 32)
-  const clusterId = publicHalf(root)
-  const discoverySecret = bytes(dice, 32)
-  const credentials = credentialsOf(dice, root, clusterId, suite, dateS)
+  const prng = new Prng(seed ^ 0xc105)
+  const root = bytes(prng, 32)
+  const clusterId = derivePublicKey(root)
+  const discoverySecret = bytes(prng, 32)
+  const credentials = credentialsOf(prng, root, clusterId, suite, dateS)
   const machines = Array.from({ length: nodes }, () =>
-    machineOf(dice, credentials, suite, unsynced),
+    machineOf(prng, credentials, suite, unsynced),
   )
-  const books = new Map<NodeId, TrustStore>()
+  const trustStores = new Map<NodeId, TrustStore>()
   const memories = new Map<Machine, PeerCache>()
   return {
     machines,
     clusterId,
     discoverySecret,
     credentials,
-    bookOf: ({ id }) => books.get(id),
+    trustStoreOf: ({ id }) => trustStores.get(id),
     memoryOf: (machine) => memories.get(machine),
-    start(machine, { hints, dice: chance, moment, keepsSalt, deadRememberedMs, clock }) {
+    start(machine, { hints, prng: chance, moment, keepsSalt, deadRememberedMs, clock }) {
       machine.disk.boot++
       const salt = bytes(chance, 16)
-      const book = new TrustStore({
+      const trustStore = new TrustStore({
         clusterId,
         self: machine.id,
         suite,
         held: machine.disk.statements,
         isKey: () => true,
       })
-      books.set(machine.id, book)
+      trustStores.set(machine.id, trustStore)
       const gossip = new Gossip(
         {
           suite,
@@ -121,24 +121,27 @@ export function makeCluster(
           boot: machine.disk.boot,
           seed: chance.next(),
           hints,
-          particulars: { roles: [] },
-          book,
+          localFields: { roles: [] },
+          trustStore,
           ...(deadRememberedMs === undefined ? {} : { deadRememberedMs }),
           sign: (message) => suite.sign(machine.seed, message),
         },
         moment,
       )
-      memories.set(machine, new PeerCache(clock, () => keep(machine.disk, book, gossip), fail))
+      memories.set(
+        machine,
+        new PeerCache(clock, () => keep(machine.disk, trustStore, gossip), fail),
+      )
       return gossip
     },
   }
 }
 
 /** As in the agent, an empty peer list does not overwrite the cached one. */
-function keep(disk: Disk, book: TrustStore, { roster }: Gossip): void {
+function keep(disk: Disk, trustStore: TrustStore, { memberTable }: Gossip): void {
   try {
-    disk.statements = [...book.statements()]
-    const peers = addressesOfMembers(roster)
+    disk.statements = [...trustStore.statements()]
+    const peers = addressesOfMembers(memberTable)
     if (peers.length > 0) disk.peers = peers
   } catch (error) {
     // The code that cut the power also kills the process.
@@ -163,13 +166,13 @@ export interface Credentials {
 
 /** Creates an operator, and a seed valid for a week that certifies the nodes. */
 function credentialsOf(
-  dice: Prng,
+  prng: Prng,
   root: Uint8Array,
   clusterId: Uint8Array,
   suite: Suite,
   dateS: number,
 ): Credentials {
-  const [operatorSecret, admissionSecret] = [bytes(dice, 32), bytes(dice, 32)]
+  const [operatorSecret, admissionSecret] = [bytes(prng, 32), bytes(prng, 32)]
   const signer = (secret: Uint8Array) => ({
     clusterId,
     sign: (message: Uint8Array) => suite.sign(secret, message),
@@ -177,14 +180,14 @@ function credentialsOf(
   const dates = { notBefore: dateS - WEEK_S, notAfter: dateS + WEEK_S }
   const operator = makeStatement(
     'operator',
-    { operatorKey: publicHalf(operatorSecret), ...dates, name: 'operator' },
+    { operatorKey: derivePublicKey(operatorSecret), ...dates, name: 'operator' },
     signer(root),
     suite,
   )
   const delegation = makeStatement(
     'delegation',
     {
-      admissionKey: publicHalf(admissionSecret),
+      admissionKey: derivePublicKey(admissionSecret),
       operator: operator.digest,
       ...dates,
       mayCoordinate: true,
@@ -205,17 +208,17 @@ function credentialsOf(
   return { admit, root, operatorSecret, admissionSecret, operator, delegation }
 }
 
-function machineOf(dice: Prng, { admit }: Credentials, suite: Suite, unsynced?: Unsynced): Machine {
-  const seed = bytes(dice, 32)
-  const gossipSecret = bytes(dice, 32)
-  const id = nodeIdOf(publicHalf(seed))
+function machineOf(prng: Prng, { admit }: Credentials, suite: Suite, unsynced?: Unsynced): Machine {
+  const seed = bytes(prng, 32)
+  const gossipSecret = bytes(prng, 32)
+  const id = nodeIdOf(derivePublicKey(seed))
   const files = new SimDisk(unsynced)
   files.write('papers', encodeCertificates(admit(id)))
   return {
     id,
     seed,
     gossipSecret,
-    gossipKey: publicHalf(gossipSecret),
+    gossipKey: derivePublicKey(gossipSecret),
     files,
     disk: {
       get statements() {
@@ -240,6 +243,6 @@ function machineOf(dice: Prng, { admit }: Credentials, suite: Suite, unsynced?: 
   }
 }
 
-function bytes(dice: Prng, length: number): Uint8Array {
-  return Uint8Array.from({ length }, () => dice.below(256))
+function bytes(prng: Prng, length: number): Uint8Array {
+  return Uint8Array.from({ length }, () => prng.below(256))
 }

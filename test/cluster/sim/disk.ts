@@ -79,17 +79,17 @@ export class SimDisk {
   }
 
   /** Makes the power fail at a random step of the next write. */
-  failWithinWrite(dice: Prng): void {
-    this.#callsLeft = dice.below(WRITE_CALLS)
+  failWithinWrite(prng: Prng): void {
+    this.#callsLeft = prng.below(WRITE_CALLS)
   }
 
   /** Applies the data loss of a power cut. The machine can then start again. */
-  cutPower(dice: Prng): void {
+  cutPower(prng: Prng): void {
     this.#callsLeft = Number.POSITIVE_INFINITY
-    const found = oneOf(dice, this.#folders)
+    const found = oneOf(prng, this.#folders)
     for (const file of found.values()) {
       const unsyncedBytes = file.bytes.length - file.syncedBytes
-      if (unsyncedBytes > 0) file.syncedBytes += dice.below(unsyncedBytes + 1)
+      if (unsyncedBytes > 0) file.syncedBytes += prng.below(unsyncedBytes + 1)
       file.bytes = file.bytes.subarray(0, file.syncedBytes)
     }
     this.#folders = [found]
@@ -97,6 +97,6 @@ export class SimDisk {
 }
 
 /** Uses no randomness for a single item, so a fully synced disk behaves exactly as after a kill. */
-function oneOf<T>(dice: Prng, items: readonly T[]): T {
-  return items[items.length === 1 ? 0 : dice.below(items.length)] as T
+function oneOf<T>(prng: Prng, items: readonly T[]): T {
+  return items[items.length === 1 ? 0 : prng.below(items.length)] as T
 }

@@ -1,7 +1,7 @@
 // Measures how fast changes and deaths spread in a simulated cluster, as the comparison with Serf
 // does for fewer, real processes. For thousands of members, see shared.ts.
 import { quantile } from '../../quantile.ts'
-import { tellTried } from '../../tried.ts'
+import { reportCounts } from '../../tried.ts'
 import { deathsIn, sentBytes } from './loss.ts'
 import type { SimNode } from './node.ts'
 import { World } from './world.ts'
@@ -41,7 +41,7 @@ export function judge(nodes: number, found: Partial<Large>): string[] {
     ([name, value]) => !(value <= (most[name as keyof Large] ?? Number.POSITIVE_INFINITY)),
   )
   const rounded = figures.map(([name, value]) => [name, Math.round(value)])
-  tellTried({ nodes, failures: missed.length, ...Object.fromEntries(rounded) })
+  reportCounts({ nodes, failures: missed.length, ...Object.fromEntries(rounded) })
   return missed.map(([name, value]) => `${name} ${value}`)
 }
 
@@ -73,7 +73,7 @@ export function runLarge({ seed, nodes, changes, crashes }: LargeTrial): Large {
 
 const living = ({ nodes }: World): SimNode[] => nodes.filter(({ gossip }) => gossip !== undefined)
 
-const known = ({ gossip }: SimNode): number => gossip?.roster.living().length ?? 0
+const known = ({ gossip }: SimNode): number => gossip?.memberTable.living().length ?? 0
 
 function passIdle(world: World): Pick<Large, 'bytesPerSecond' | 'falseDeaths'> {
   const before = sentBytes(world)
@@ -86,12 +86,12 @@ function passIdle(world: World): Pick<Large, 'bytesPerSecond' | 'falseDeaths'> {
 
 /** The time until all other nodes have one node's new record. */
 function change(world: World, at: number): number {
-  const [subject] = world.dice.pick(living(world), 1)
+  const [subject] = world.prng.pick(living(world), 1)
   if (subject === undefined) return Number.NaN
   const roles = [`r${at}`]
-  world.input(subject, { kind: 'publish', particulars: { roles } })
+  world.input(subject, { kind: 'publish', localFields: { roles } })
   const knows = ({ gossip }: SimNode): boolean =>
-    gossip?.roster.get(subject.id)?.record.body.roles[0] === roles[0]
+    gossip?.memberTable.get(subject.id)?.record.body.roles[0] === roles[0]
   const tookMs = passUntil(world, () => living(world).every(knows))
   world.run(world.nowMs + 1000)
   return tookMs
@@ -99,7 +99,7 @@ function change(world: World, at: number): number {
 
 /** Kills `count` nodes, and returns the time until all survivors list them as dead. */
 function kill(world: World, count: number): number {
-  for (const node of world.dice.pick(living(world), count)) world.kill(node)
+  for (const node of world.prng.pick(living(world), count)) world.kill(node)
   const left = living(world)
   const tookMs = passUntil(world, () => left.every((one) => known(one) === left.length - 1))
   world.run(world.nowMs + 2000)

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { onAllCores } from '../../allcores.ts'
 import { suite } from '../../harness.ts'
 import { seed } from '../../seed.ts'
-import { tellTried } from '../../tried.ts'
+import { reportCounts } from '../../tried.ts'
 import { type Losses, type LossTrial, runLoss } from './loss.ts'
 
 const SHARE = Number(process.env['SHARE'] ?? 0.001)
@@ -58,7 +58,7 @@ for (const claim of CLAIMS) {
   test(`${hours} node-hours at ${100 * loss} % loss: at most ${most} false deaths in each`, async () => {
     const { falseDeaths: deaths, bytesPerSecond } = await tryAll(claim)
     const failures = deaths <= most * hours ? 0 : 1
-    tellTried({ hours, deaths, bytesPerSecond: Math.round(bytesPerSecond), failures })
+    reportCounts({ hours, deaths, bytesPerSecond: Math.round(bytesPerSecond), failures })
     assert.equal(failures, 0, `${deaths} false deaths`)
     assert.ok(bytesPerSecond > 0)
   })

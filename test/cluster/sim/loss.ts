@@ -27,7 +27,7 @@ const SLICE_MS = 60_000
 export function runLoss({ seed, nodes, loss, nodeHours, options }: LossTrial): Losses {
   const world = new World({ seed, nodes, ...options })
   for (const node of world.nodes) {
-    world.at(world.dice.below(START_WITHIN_MS), () => world.start(node))
+    world.at(world.prng.below(START_WITHIN_MS), () => world.start(node))
   }
   world.run(SETTLED_MS)
   world.network.options = { ...QUIET, loss }

@@ -44,48 +44,48 @@ const LOSSES = [0, 0, 0.01, 0.05, 0.1, 0.25]
 const DELAYS_MS = [0.2, 1, 5, 20]
 
 export function planOf(seed: number, ticks: number): Plan {
-  const dice = new Prng(seed ^ 0xfa17)
-  const nodes = 3 + dice.below(6)
+  const prng = new Prng(seed ^ 0xfa17)
+  const nodes = 3 + prng.below(6)
   const endMs = ticks * 100
   const calmMs = endMs - CALM_MS
   const network: NetworkOptions = {
-    loss: oneOf(dice, LOSSES),
+    loss: oneOf(prng, LOSSES),
     minDelayMs: 0.1,
-    delayMeanMs: oneOf(dice, DELAYS_MS),
-    duplicates: dice.fraction() < 0.3 ? 0.2 : 0,
-    corruption: dice.fraction() < 0.3 ? 0.02 : 0,
+    delayMeanMs: oneOf(prng, DELAYS_MS),
+    duplicates: prng.fraction() < 0.3 ? 0.2 : 0,
+    corruption: prng.fraction() < 0.3 ? 0.02 : 0,
   }
   const gone = new Set<number>()
-  const kinds = dice.pick(KINDS, 2 + dice.below(4))
+  const kinds = prng.pick(KINDS, 2 + prng.below(4))
   const faults: Fault[] = []
-  const overMs = dice.fraction() < 0.3 ? ACCEPTED_MS : undefined
+  const overMs = prng.fraction() < 0.3 ? ACCEPTED_MS : undefined
   for (
-    let atMs = (overMs ?? 8000) + dice.below(10_000);
+    let atMs = (overMs ?? 8000) + prng.below(10_000);
     atMs < calmMs - 5000;
-    atMs += 3000 + dice.below(40_000)
+    atMs += 3000 + prng.below(40_000)
   ) {
-    const lastsMs = Math.min(500 + dice.below(dice.fraction() < 0.3 ? 60_000 : 8000), calmMs - atMs)
-    faults.push({ atMs, lastsMs, ...oneOf(dice, kinds)(dice, nodes, gone) })
+    const lastsMs = Math.min(500 + prng.below(prng.fraction() < 0.3 ? 60_000 : 8000), calmMs - atMs)
+    faults.push({ atMs, lastsMs, ...oneOf(prng, kinds)(prng, nodes, gone) })
   }
-  const isTimersFirst = dice.fraction() < 0.5
-  const hasNoBeacons = dice.fraction() < 0.3
-  for (let count = dice.fraction() < 0.4 ? 1 + dice.below(3) : 0; count > 0; count--) {
-    const atMs = (overMs ?? 8000) + dice.below(calmMs - (overMs ?? 8000) - 5000)
-    const lastsMs = Math.min(5000 + dice.below(MAX_SLEEP_MS), calmMs - atMs)
-    faults.push({ atMs, lastsMs, ...suspend(dice, nodes, gone) })
+  const isTimersFirst = prng.fraction() < 0.5
+  const hasNoBeacons = prng.fraction() < 0.3
+  for (let count = prng.fraction() < 0.4 ? 1 + prng.below(3) : 0; count > 0; count--) {
+    const atMs = (overMs ?? 8000) + prng.below(calmMs - (overMs ?? 8000) - 5000)
+    const lastsMs = Math.min(5000 + prng.below(MAX_SLEEP_MS), calmMs - atMs)
+    faults.push({ atMs, lastsMs, ...suspend(prng, nodes, gone) })
   }
   if (ticks >= HOUR_TICKS) {
-    faults.push({ atMs: calmMs - HOUR_MS, lastsMs: HOUR_MS, ...suspend(dice, nodes, gone) })
+    faults.push({ atMs: calmMs - HOUR_MS, lastsMs: HOUR_MS, ...suspend(prng, nodes, gone) })
   }
   return { nodes, network, isTimersFirst, hasNoBeacons, overMs, faults, calmMs, endMs, gone }
 }
 
 type Doing = Pick<Fault, 'name' | 'begin' | 'end'>
-type Kind = (dice: Prng, nodes: number, gone: Set<number>) => Doing
+type Kind = (prng: Prng, nodes: number, gone: Set<number>) => Doing
 
 /** The lid of a laptop is closed. */
-const suspend: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const suspend: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `sleep of ${index}`,
     begin: (world) => world.suspend(world.node(index)),
@@ -95,9 +95,9 @@ const suspend: Kind = (dice, nodes) => {
 
 const nothing = (): void => undefined
 
-const restart: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
-  const isPower = dice.fraction() < 0.5
+const restart: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
+  const isPower = prng.fraction() < 0.5
   return {
     name: `${isPower ? 'power cut' : 'restart'} of ${index}`,
     begin: (world) => (isPower ? world.cutPower(world.node(index)) : world.kill(world.node(index))),
@@ -105,10 +105,10 @@ const restart: Kind = (dice, nodes) => {
   }
 }
 
-const crash: Kind = (dice, nodes, gone) => {
-  const index = dice.below(nodes)
+const crash: Kind = (prng, nodes, gone) => {
+  const index = prng.below(nodes)
   // At least half the nodes must survive, or convergence would mean little.
-  if (gone.size + 1 > nodes / 2) return restart(dice, nodes, gone)
+  if (gone.size + 1 > nodes / 2) return restart(prng, nodes, gone)
   gone.add(index)
   return {
     name: `crash of ${index}`,
@@ -117,8 +117,8 @@ const crash: Kind = (dice, nodes, gone) => {
   }
 }
 
-const leave: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const leave: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `leave of ${index}`,
     begin: (world) => world.leave(world.node(index)),
@@ -129,8 +129,8 @@ const leave: Kind = (dice, nodes) => {
   }
 }
 
-const freeze: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const freeze: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `freeze of ${index}`,
     begin: (world) => world.freeze(world.node(index)),
@@ -138,9 +138,9 @@ const freeze: Kind = (dice, nodes) => {
   }
 }
 
-const split: Kind = (dice, nodes) => {
-  const order = dice.shuffled(indices(nodes))
-  const at = 1 + dice.below(nodes - 1)
+const split: Kind = (prng, nodes) => {
+  const order = prng.shuffled(indices(nodes))
+  const at = 1 + prng.below(nodes - 1)
   return {
     name: `split of ${order.slice(0, at).join(' ')}`,
     begin: (world) => world.network.split(order.slice(0, at), order.slice(at)),
@@ -148,8 +148,8 @@ const split: Kind = (dice, nodes) => {
   }
 }
 
-const oneWay: Kind = (dice, nodes) => {
-  const [from = 0, to = 1] = dice.pick(indices(nodes), 2)
+const oneWay: Kind = (prng, nodes) => {
+  const [from = 0, to = 1] = prng.pick(indices(nodes), 2)
   return {
     name: `one way from ${from} to ${to}`,
     begin: (world) => world.network.cut(from, to),
@@ -157,10 +157,10 @@ const oneWay: Kind = (dice, nodes) => {
   }
 }
 
-const deaf: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
-  const share = oneOf(dice, [0.5, 0.8, 1])
-  const isDeaf = dice.fraction() < 0.5
+const deaf: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
+  const share = oneOf(prng, [0.5, 0.8, 1])
+  const isDeaf = prng.fraction() < 0.5
   return {
     name: `${isDeaf ? 'deaf' : 'mute'} ${index} by ${share}`,
     begin: ({ network }) => (isDeaf ? network.deaf : network.mute).set(index, share),
@@ -168,8 +168,8 @@ const deaf: Kind = (dice, nodes) => {
   }
 }
 
-const bridge: Kind = (dice, nodes) => {
-  const [middle = 0, ...others] = dice.shuffled(indices(nodes))
+const bridge: Kind = (prng, nodes) => {
+  const [middle = 0, ...others] = prng.shuffled(indices(nodes))
   const half = Math.ceil(others.length / 2)
   return {
     name: `bridge over ${middle}`,
@@ -178,9 +178,9 @@ const bridge: Kind = (dice, nodes) => {
   }
 }
 
-const move: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
-  const to = addressOf(1000 + dice.below(10_000))
+const move: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
+  const to = addressOf(1000 + prng.below(10_000))
   return {
     name: `new address of ${index}`,
     begin: (world) => world.move(world.node(index), to),
@@ -188,10 +188,10 @@ const move: Kind = (dice, nodes) => {
   }
 }
 
-const clocks: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
-  const rate = 0.9 + 0.2 * dice.fraction()
-  const wallOffsetS = Math.round((dice.fraction() - 0.5) * 20 * 365 * 86_400)
+const clocks: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
+  const rate = 0.9 + 0.2 * prng.fraction()
+  const wallOffsetS = Math.round((prng.fraction() - 0.5) * 20 * 365 * 86_400)
   return {
     name: `clock of ${index} at ${rate.toFixed(2)}`,
     begin: (world) => world.setClock(world.node(index), rate, wallOffsetS),
@@ -209,8 +209,8 @@ const power: Kind = (_, nodes) => ({
   },
 })
 
-const rollback: Kind = (dice, nodes) => {
-  const index = dice.below(nodes)
+const rollback: Kind = (prng, nodes) => {
+  const index = prng.below(nodes)
   return {
     name: `disk of ${index} rolled back`,
     begin: (world) => world.kill(world.node(index)),
@@ -258,6 +258,6 @@ function indices(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
 }
 
-function oneOf<T>(dice: Prng, items: readonly T[]): T {
-  return items[dice.below(items.length)] as T
+function oneOf<T>(prng: Prng, items: readonly T[]): T {
+  return items[prng.below(items.length)] as T
 }

@@ -27,16 +27,16 @@ const MAX_DELAY_MS = 3000
 
 export class Network {
   options: NetworkOptions
-  readonly #dice: Prng
+  readonly #prng: Prng
   /** The blocked directions, as `from>to`. */
   readonly #cut = new Set<string>()
   /** Extra loss per node, for incoming (`deaf`) and outgoing (`mute`) datagrams. */
   readonly deaf = new Map<number, number>()
   readonly mute = new Map<number, number>()
 
-  constructor(options: NetworkOptions, dice: Prng) {
+  constructor(options: NetworkOptions, prng: Prng) {
     this.options = options
-    this.#dice = dice
+    this.#prng = prng
   }
 
   /** The delay and bytes of each copy of a datagram that arrives. Empty if it is lost. */
@@ -44,15 +44,15 @@ export class Network {
     if (this.#cut.has(`${from}>${to}`)) return []
     const { loss, duplicates, corruption } = this.options
     const kept = (1 - loss) * (1 - (this.mute.get(from) ?? 0)) * (1 - (this.deaf.get(to) ?? 0))
-    if (kept < 1 && this.#dice.fraction() >= kept) return []
+    if (kept < 1 && this.#prng.fraction() >= kept) return []
     const arrivals = [{ delayMs: this.#delayMs(), bytes }]
-    if (duplicates > 0 && this.#dice.fraction() < duplicates) {
+    if (duplicates > 0 && this.#prng.fraction() < duplicates) {
       arrivals.push({ delayMs: this.#delayMs(), bytes })
     }
-    if (corruption > 0 && this.#dice.fraction() < corruption) {
+    if (corruption > 0 && this.#prng.fraction() < corruption) {
       const turned = new Uint8Array(bytes)
-      const at = this.#dice.below(turned.length)
-      turned[at] = (turned[at] as number) ^ (1 << this.#dice.below(8))
+      const at = this.#prng.below(turned.length)
+      turned[at] = (turned[at] as number) ^ (1 << this.#prng.below(8))
       arrivals.push({ delayMs: this.#delayMs(), bytes: turned })
       arrivals.shift()
     }
@@ -81,7 +81,7 @@ export class Network {
 
   #delayMs(): number {
     const { minDelayMs, delayMeanMs } = this.options
-    const drawn = -Math.log(1 - this.#dice.fraction()) * delayMeanMs
+    const drawn = -Math.log(1 - this.#prng.fraction()) * delayMeanMs
     return Math.min(minDelayMs + drawn, MAX_DELAY_MS)
   }
 }

@@ -4,9 +4,9 @@
 import { Prober } from '../../../agent/src/cluster/gossip/failure/probe.ts'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
 import { Reconnector } from '../../../agent/src/cluster/gossip/join/reconnect.ts'
-import { Sync } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
+import { AntiEntropy } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
 import { Broadcasts } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
-import { Self } from '../../../agent/src/cluster/gossip/state/local-record.ts'
+import { LocalRecord } from '../../../agent/src/cluster/gossip/state/local-record.ts'
 import { MemberTable } from '../../../agent/src/cluster/gossip/state/member-table.ts'
 import type { WorldOptions } from './world.ts'
 
@@ -71,14 +71,14 @@ export const PLANTED: readonly Planted[] = [
               if (heard++ < 200) own.call(this, member, sequence)
             },
         ),
-        replace(Self.prototype, 'refute', () => () => false),
+        replace(LocalRecord.prototype, 'refute', () => () => false),
       )
     },
   },
   {
     name: 'views that differ are not compared',
     found: 'convergence',
-    plant: () => replace(Sync.prototype, 'begin', () => nothing),
+    plant: () => replace(AntiEntropy.prototype, 'begin', () => nothing),
   },
   {
     name: 'nobody contacts the dead',
@@ -89,7 +89,7 @@ export const PLANTED: readonly Planted[] = [
   {
     name: 'nobody refutes',
     found: 'refutation',
-    plant: () => replace(Self.prototype, 'refute', () => () => false),
+    plant: () => replace(LocalRecord.prototype, 'refute', () => () => false),
   },
   {
     name: 'an accusation outlives the record that answers it',

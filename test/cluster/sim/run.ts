@@ -46,7 +46,7 @@ export function runSeed(
   world.onEvent = (observed) => {
     for (const checker of checkers) note(checker, checker.event?.(world, observed))
   }
-  for (const node of world.nodes) world.at(world.dice.below(3000), () => world.start(node))
+  for (const node of world.nodes) world.at(world.prng.below(3000), () => world.start(node))
   if (plan.overMs !== undefined) world.at(plan.overMs, () => world.passWeeks(4))
   for (const fault of plan.faults) {
     world.at(fault.atMs, () => {

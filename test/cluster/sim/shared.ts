@@ -10,7 +10,7 @@ import { type MergerParts, StatementMerger } from '../../../agent/src/cluster/go
 import { Broadcasts } from '../../../agent/src/cluster/gossip/spread/broadcast.ts'
 import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
 import { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
-import { Self } from '../../../agent/src/cluster/gossip/state/local-record.ts'
+import { LocalRecord } from '../../../agent/src/cluster/gossip/state/local-record.ts'
 import {
   compareRecords,
   isHere,
@@ -83,19 +83,19 @@ class View extends MemberTable {
   }
 
   override setLoneDead(member: Member, isDead: boolean): void {
-    member.isLoneDead = isDead
+    member.isLocallyDead = isDead
   }
 }
 
 interface Peer {
-  readonly self: Self
+  readonly self: LocalRecord
   readonly view: View
-  readonly agenda: Timers
-  readonly pace: LocalHealth
-  readonly rumours: Broadcasts
+  readonly timers: Timers
+  readonly localHealth: LocalHealth
+  readonly broadcasts: Broadcasts
   readonly prober: Prober
   readonly suspicions: Suspicions
-  readonly intake: StatementMerger
+  readonly merger: StatementMerger
   wakeMs: number
   isGone: boolean
 }
@@ -129,7 +129,7 @@ class SharedTable {
   sentBytes = 0
   /** Counts accusations of live members, which cannot refute in this simulation. */
   falseDeaths = 0
-  readonly #dice: Prng
+  readonly #prng: Prng
   readonly #queue = new Queue()
   readonly #network: Network
   readonly #moment = { nowMs: 0, dateS: START_S }
@@ -139,8 +139,8 @@ class SharedTable {
   readonly #clusterId: Uint8Array
 
   constructor(nodes: number, seed: number) {
-    this.#dice = new Prng(seed)
-    this.#network = new Network(QUIET, new Prng(this.#dice.next()))
+    this.#prng = new Prng(seed)
+    this.#network = new Network(QUIET, new Prng(this.#prng.next()))
     const cluster = makeCluster(nodes, seed, simSuite, START_S)
     this.#clusterId = cluster.clusterId
     // An empty id, so that no member is the table's own node.
@@ -157,9 +157,9 @@ class SharedTable {
   /** Updates one node's record. Returns the milliseconds until all nodes have it. */
   change(role: string): number {
     const { subject, others } = this.#draw()
-    subject.self.setParticulars({ ...subject.self.particulars, roles: [role] })
+    subject.self.setParticulars({ ...subject.self.localFields, roles: [role] })
     const { record } = subject.self
-    this.#do(subject, () => subject.rumours.add(record))
+    this.#do(subject, () => subject.broadcasts.add(record))
     const knows = ({ view }: Peer): boolean => view.get(subject.self.id)?.record === record
     const tookMs = this.#passUntil(() => others.every(knows))
     this.#table.merge(record)
@@ -179,7 +179,7 @@ class SharedTable {
   /** Picks a random subject, and gives every other node a private view of it. */
   #draw(): { readonly subject: Peer; readonly others: readonly Peer[] } {
     const living = this.#peers.filter(({ isGone }) => !isGone)
-    const [subject] = this.#dice.pick(living, 1)
+    const [subject] = this.#prng.pick(living, 1)
     if (subject === undefined) throw new Error('nobody is left')
     const member = this.#table.get(subject.self.id) as Member
     for (const { view } of living) view.watch(member)
@@ -203,51 +203,60 @@ class SharedTable {
     }
     const { id: nodeId, gossipKey } = machine
     const salt = machine.seed.slice(0, 16)
-    const options = { ...signer, nodeId, gossipKey, salt, boot: 1, particulars: { roles: [] } }
-    const self = new Self(options, simSuite)
+    const options = { ...signer, nodeId, gossipKey, salt, boot: 1, localFields: { roles: [] } }
+    const self = new LocalRecord(options, simSuite)
     this.#table.merge(self.record)
-    const agenda = new Timers()
+    const timers = new Timers()
     const view = new View(nodeId, this.#table)
     const runtime: Runtime = {
       suite: simSuite,
-      dice: new Prng(this.#dice.next()),
-      agenda,
+      prng: new Prng(this.#prng.next()),
+      timers,
       moment: this.#moment,
       emit: ignored,
       ignore: ignored,
       tell: (member, messages) => this.#send(peer, member, messages),
     }
-    const pace = new LocalHealth()
-    const storm = new BurstMode(runtime, view)
-    const rumours = new Broadcasts(runtime, view, storm)
-    const suspicions = new Suspicions(runtime, view, pace, storm, nodeId, {
+    const localHealth = new LocalHealth()
+    const burst = new BurstMode(runtime, view)
+    const broadcasts = new Broadcasts(runtime, view, burst)
+    const suspicions = new Suspicions(runtime, view, localHealth, burst, nodeId, {
       dateS: () => START_S,
       confirm: (member) => prober.confirm(member),
       died: ignored,
       changed: ignored,
     })
-    const prober = new Prober(runtime, view, pace, storm, {
+    const prober = new Prober(runtime, view, localHealth, burst, {
       hello: ignored,
       accuse: (member) => {
         if (this.#byId.get(member.id)?.isGone !== true) this.falseDeaths++
-        else intake.accuse(member)
+        else merger.accuse(member)
       },
       view: () => 0n,
     })
     const admission = { dateS: START_S, isMember: () => true }
-    const graves = new Tombstones(runtime, suspicions, options, () => START_S)
-    const parts = { runtime, signer, self, roster: view, admission, rumours, suspicions, graves }
+    const tombstones = new Tombstones(runtime, suspicions, options, () => START_S)
+    const parts = {
+      runtime,
+      signer,
+      self,
+      memberTable: view,
+      admission,
+      broadcasts,
+      suspicions,
+      tombstones,
+    }
     // These parts are enough for accusations of dead nodes, which are never refuted.
-    const intake = new StatementMerger(parts as unknown as MergerParts)
+    const merger = new StatementMerger(parts as unknown as MergerParts)
     const peer: Peer = {
       self,
       view,
-      agenda,
-      pace,
-      rumours,
+      timers,
+      localHealth,
+      broadcasts,
       prober,
       suspicions,
-      intake,
+      merger,
       wakeMs: Number.POSITIVE_INFINITY,
       isGone: false,
     }
@@ -258,15 +267,15 @@ class SharedTable {
   #do(peer: Peer, action: () => void): void {
     if (peer.isGone) return
     const { nowMs } = this.#moment
-    peer.pace.passed(nowMs, peer.agenda.nextMs())
+    peer.localHealth.passed(nowMs, peer.timers.nextMs())
     action()
-    const atMs = Math.max(peer.agenda.nextMs() ?? Number.POSITIVE_INFINITY, nowMs)
+    const atMs = Math.max(peer.timers.nextMs() ?? Number.POSITIVE_INFINITY, nowMs)
     if (atMs >= peer.wakeMs) return
     peer.wakeMs = atMs
     this.#queue.at(atMs, () => {
       if (peer.wakeMs !== atMs) return
       peer.wakeMs = Number.POSITIVE_INFINITY
-      this.#do(peer, () => peer.agenda.runDue(atMs))
+      this.#do(peer, () => peer.timers.runDue(atMs))
     })
   }
 
@@ -296,20 +305,20 @@ class SharedTable {
     else if (message.type === 'relayed-ack') prober.relayed(member, message.sequence)
     else if (message.type === 'statements') {
       for (const statement of message.statements) {
-        peer.rumours.heard(statement, from)
-        if (statement.kind === 'record') learn(view, peer.rumours, statement, from)
-        else peer.intake.take(statement, member.record)
+        peer.broadcasts.heard(statement, from)
+        if (statement.kind === 'record') learn(view, peer.broadcasts, statement, from)
+        else peer.merger.take(statement, member.record)
       }
     }
   }
 }
 
 /** Merges and rebroadcasts a newer record, as a full node does. */
-function learn(view: View, rumours: Broadcasts, record: RecordStatement, from: NodeId): void {
+function learn(view: View, broadcasts: Broadcasts, record: RecordStatement, from: NodeId): void {
   const held = view.get(record.body.nodeId)
   if (held === undefined || compareRecords(record, held.record) <= 0) return
   held.record = record
-  rumours.add(record, from)
+  broadcasts.add(record, from)
 }
 
 function ignored(): void {

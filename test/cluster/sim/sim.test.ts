@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { runSeeds } from '../../allcores.ts'
 import { isCampaign, suite } from '../../harness.ts'
 import { seed as SEED } from '../../seed.ts'
-import { tellTried } from '../../tried.ts'
+import { reportCounts } from '../../tried.ts'
 import { HOUR_TICKS, planOf } from './nemesis.ts'
 import type { SimNode } from './node.ts'
 import { PLANTED } from './planted.ts'
@@ -25,7 +25,7 @@ const test = suite('sim', {
 test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
   const first = { seed: SEED, ticks: TICKS }
   const { outcomes, failures } = await runSeeds<SimBrief>(RUN, COUNT, first)
-  tellTried({
+  reportCounts({
     count: COUNT,
     ticks: TICKS,
     faults: outcomes.reduce((sum, outcome) => sum + outcome.faults, 0),
@@ -46,7 +46,7 @@ test(`an hour of sleep violates no invariant, in ${HOURS} seeds`, async () => {
 })
 
 const isHeld = (by: SimNode, node: SimNode): boolean =>
-  by.gossip?.roster.living().some(({ id }) => id === node.id) === true
+  by.gossip?.memberTable.living().some(({ id }) => id === node.id) === true
 
 test('a suspended machine receives nothing, does not notice, and soon rejoins', () => {
   const world = new World({ seed: SEED, nodes: 5 })

@@ -31,7 +31,7 @@ const SEAL_BYTES = 16
 const NONE = new Uint8Array(0)
 
 /** The fake public key of a secret. The simulator knows both. */
-export function publicHalf(secret: Uint8Array): Bytes {
+export function derivePublicKey(secret: Uint8Array): Bytes {
   const key = sum(32, 1, secret)
   // Make the key canonical and not of small order, so that the decoder accepts it.
   key[31] = (key[31] as number) & 0x3f
@@ -56,14 +56,14 @@ export const simSuite: Suite = {
     for (let at = 0; at < SEAL_BYTES; at++) if (sealed[end + at] !== expected[at]) return undefined
     return plain
   },
-  sign: (secret, message) => sum(64, 4, publicHalf(secret), message),
+  sign: (secret, message) => sum(64, 4, derivePublicKey(secret), message),
   verify(publicKey, message, signature) {
     const expected = sum(64, 4, publicKey, message)
     for (let at = 0; at < 64; at++) if (signature[at] !== expected[at]) return false
     return true
   },
   agree(secret, publicKey) {
-    const own = publicHalf(secret)
+    const own = derivePublicKey(secret)
     const [first, second] = Buffer.compare(own, publicKey) < 0 ? [own, publicKey] : [publicKey, own]
     return sum(32, 5, first, second)
   },

@@ -48,7 +48,7 @@ export const START_S = 1_800_000_000
 export class World {
   readonly nodes: SimNode[]
   readonly network: Network
-  readonly dice: Prng
+  readonly prng: Prng
   readonly cluster: Cluster
   readonly observed: Observed[] = []
   nowMs = 0
@@ -73,7 +73,7 @@ export class World {
     const after = (delayMs: number, action: () => void) => this.at(this.nowMs + delayMs, action)
     this.#processor = processor === undefined ? undefined : new Processor(processor, after)
     this.#suite = this.#watched(options.suite ?? simSuite)
-    this.dice = new Prng(options.seed)
+    this.prng = new Prng(options.seed)
     this.network = new Network(options.network ?? QUIET, new Prng(options.seed ^ 0x5eed))
     this.cluster = makeCluster(options.nodes, options.seed, this.#suite, START_S, unsynced)
     this.nodes = this.cluster.machines.map((machine, index) => this.#node(machine, index))
@@ -120,7 +120,7 @@ export class World {
     const gossip = this.cluster.start(node.machine, {
       suite: this.#suite,
       hints,
-      dice: this.dice,
+      prng: this.prng,
       moment: this.#moment(node),
       keepsSalt: this.#options.keepsSalts === true,
       deadRememberedMs: this.#options.deadRememberedMs,
@@ -140,10 +140,10 @@ export class World {
   /** Cuts the power while the node writes its state. Unsynced data is lost. */
   cutPower(node: SimNode): void {
     const { files } = node.machine
-    files.failWithinWrite(this.dice)
+    files.failWithinWrite(this.prng)
     if (node.gossip !== undefined) this.cluster.memoryOf(node.machine)?.write()
     this.kill(node)
-    files.cutPower(this.dice)
+    files.cutPower(this.prng)
   }
 
   /** The node announces that it is leaving, and exits half a second later. */
@@ -247,7 +247,7 @@ export class World {
   }
 
   #node(machine: Machine, index: number): SimNode {
-    const node = nodeOf(machine, addressOf(index), index, this.dice.below(1_000_000))
+    const node = nodeOf(machine, addressOf(index), index, this.prng.below(1_000_000))
     this.#byAddress.set(addressKey(node.address), node)
     return node
   }

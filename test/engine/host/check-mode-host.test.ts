@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { localTransport } from '../../../agent/src/engine/connection/local.ts'
 import type { Effect } from '../../../agent/src/engine/host/change.ts'
-import { OverlayHost } from '../../../agent/src/engine/host/check-mode-host.ts'
+import { CheckModeHost } from '../../../agent/src/engine/host/check-mode-host.ts'
 import {
   makeFolder,
   makeLink,
@@ -50,7 +50,7 @@ async function textOf(host: Host, path: string): Promise<string | undefined> {
 }
 
 test('a planned file is there with its content, and nothing was made', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   const path = join(folder, 'planned')
   await host.apply(write(path, 'new\n'))
   const state = await host.stat(path)
@@ -62,13 +62,13 @@ test('a planned file is there with its content, and nothing was made', async () 
 })
 
 test('what is not planned is as it is', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   assert.equal(await textOf(host, join(folder, 'there')), 'old\n')
   assert.equal(await host.stat(join(folder, 'nothing')), null)
 })
 
 test('a removed folder has nothing below it', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   await host.apply(removePath(folder, true))
   assert.equal(await host.stat(join(folder, 'there')), null)
   await host.apply(makeFolder({ ...me, path: folder, mode: 0o755, identity }))
@@ -76,20 +76,20 @@ test('a removed folder has nothing below it', async () => {
 })
 
 test('a planned file is found by another way to it', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   await host.apply(write(join(folder, 'real/file'), 'x\n'))
   assert.equal(await textOf(host, join(folder, 'way/file')), 'x\n')
 })
 
 test('a planned link leads to its target', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   const path = join(folder, 'link')
   await host.apply(makeLink({ ...me, path, target: 'there', isHard: false, identity }))
   assert.equal(await textOf(host, path), 'old\n')
 })
 
 test('a file with a content that nobody knows is there, and its digest is unknown', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   const path = join(folder, 'secret')
   await host.apply(write(path, new Unknown('the key is not made yet', 'here')))
   assert.ok(!((await host.stat(path)) instanceof Unknown))
@@ -97,7 +97,7 @@ test('a file with a content that nobody knows is there, and its digest is unknow
 })
 
 test('what an unrun command names is unknown, the rest is not', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   const reason = new Unknown('make install was not run', 'here')
   const words = wordsOf(`make -C ${folder} install PREFIX=${folder}/made`, undefined)
   await host.apply({ summary: '', script: ':', effects: [{ kind: 'taint', words, reason }] })
@@ -106,7 +106,7 @@ test('what an unrun command names is unknown, the rest is not', async () => {
 })
 
 test('what a task sets after a command is known again', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   const path = join(folder, 'later')
   const reason = new Unknown('it was not run', 'here')
   await host.apply({
@@ -119,7 +119,7 @@ test('what a task sets after a command is known again', async () => {
 })
 
 test('a missing user may come with a planned package', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   assert.equal(await host.user('nobody-of-this-name'), null)
   const state = { name: 'slurmd', version: '1' }
   await host.apply({
@@ -144,7 +144,7 @@ function withUnits(unit: UnitState): Host {
 
 test('a command that names a planned unit makes it unknown until it is planned again', async () => {
   const state = { name: 'x', load: 'loaded', active: 'active', sub: 'running', enabled: 'enabled' }
-  const host = new OverlayHost(withUnits(state))
+  const host = new CheckModeHost(withUnits(state))
   const reason = new Unknown('systemctl stop x was not run', 'here')
   const apply = (effect: Effect) => host.apply({ summary: '', script: ':', effects: [effect] })
   for (const words of [['x'], ['x.service']]) {
@@ -169,13 +169,13 @@ test('a unit whose file is planned is loaded and stopped', async () => {
     sub: 'dead',
     enabled: 'disabled',
   }
-  const host = new OverlayHost(withUnits(planned))
+  const host = new CheckModeHost(withUnits(planned))
   await host.apply(write('/etc/systemd/system/x.service', '[Service]\n[Install]\n'))
   assert.deepEqual(await host.unit('x'), planned)
 })
 
 test('a command about a unit whose file is planned is not run, for the reason of that file', async () => {
-  const host = new OverlayHost(real)
+  const host = new CheckModeHost(real)
   const ask = async (...argv: string[]) => {
     const answer = await host.exec({ argv })
     return answer instanceof Unknown ? answer.reason : ''
@@ -191,7 +191,7 @@ test('a command about a unit whose file is planned is not run, for the reason of
 })
 
 test('a text for the shell that is not run is a command', async () => {
-  const answer = await new OverlayHost(real).exec({ script: 'date | wc' })
+  const answer = await new CheckModeHost(real).exec({ script: 'date | wc' })
   assert.ok(answer instanceof Unknown && answer.reason === 'check mode does not run the command')
 })
 

@@ -2,7 +2,7 @@
 // every form, hashed ones made by ssh-keygen's own recipe.
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
-import { judgeHostKey } from '../../../agent/src/engine/connection/host-key.ts'
+import { verifyHostKey } from '../../../agent/src/engine/connection/host-key.ts'
 import { knownKeys, knownName } from '../../../agent/src/engine/connection/known-hosts.ts'
 import { resolveSshOptions } from '../../../agent/src/engine/connection/ssh-options.ts'
 import { suite } from '../../harness.ts'
@@ -65,7 +65,7 @@ test('a key says where it was written', () => {
 test('who does not know the key of a member is told how members are reached', () => {
   const hints = [true, false].map((isMember) => {
     const options = resolveSshOptions('node1', { address: '192.0.2.1', isMember })
-    return judgeHostKey(options, [], Buffer.from('key'))?.hint ?? ''
+    return verifyHostKey(options, [], Buffer.from('key'))?.hint ?? ''
   })
   assert.match(
     hints[0] ?? '',

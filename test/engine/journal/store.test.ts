@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import fc from 'fast-check'
 import { sealOf } from '../../../agent/src/engine/journal/encryption.ts'
-import { Owed } from '../../../agent/src/engine/journal/pending-handlers.ts'
+import { PendingHandlers } from '../../../agent/src/engine/journal/pending-handlers.ts'
 import { Runs } from '../../../agent/src/engine/journal/store.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { afterReading } from '../../../agent/src/shared/sys/event-loop.ts'
@@ -167,11 +167,11 @@ test('no two entries are sealed with one nonce', () => {
 })
 
 test('handlers that are owed are kept by host and play until they are paid', async () => {
-  const owed = new Owed(folder, '/p.yml')
+  const owed = new PendingHandlers(folder, '/p.yml')
   owed.note('play', 'a', ['restart', 'reload'])
   owed.note('play', 'b', ['restart'])
   owed.note('play', 'a', ['reload'])
-  const later = new Owed(folder, '/p.yml')
+  const later = new PendingHandlers(folder, '/p.yml')
   assert.deepEqual(
     [...later.of('play', ['a', 'b', 'c'])],
     [
@@ -179,7 +179,7 @@ test('handlers that are owed are kept by host and play until they are paid', asy
       ['b', ['restart']],
     ],
   )
-  assert.equal(new Owed(folder, '/other.yml').of('play', ['a']).size, 0)
+  assert.equal(new PendingHandlers(folder, '/other.yml').of('play', ['a']).size, 0)
   for (const host of ['a', 'b']) owed.note('play', host, [])
   await owed.close()
   assert.deepEqual(readdirSync(join(folder, 'owed')), [])

@@ -1,4 +1,4 @@
-// An in-memory host for golden cases, built from data. It only answers queries; an OverlayHost on
+// An in-memory host for golden cases, built from data. It only answers queries; an CheckModeHost on
 // top of it simulates changes.
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'

@@ -2,7 +2,7 @@
 // resulting state, and probes again.
 
 import type { Change } from '../../../agent/src/engine/host/change.ts'
-import { OverlayHost } from '../../../agent/src/engine/host/check-mode-host.ts'
+import { CheckModeHost } from '../../../agent/src/engine/host/check-mode-host.ts'
 import type { ExecResult, Host } from '../../../agent/src/engine/host/host.ts'
 import { parseArguments } from '../../../agent/src/engine/modules/common/arguments.ts'
 import { AttributeFailure } from '../../../agent/src/engine/modules/common/file-attributes.ts'
@@ -13,7 +13,7 @@ import {
   type JobReport,
   type Module,
   type Outcome,
-  UnknownVerdict,
+  UnknownResult,
 } from '../../../agent/src/engine/modules/common/module.ts'
 import { findModule } from '../../../agent/src/engine/modules/index.ts'
 import { render, renderFile, truth3 } from '../../../agent/src/engine/template/template.ts'
@@ -52,7 +52,7 @@ export interface Trial {
   script: string
   diffs: { before: string; after: string }[]
   run: Plain
-  host: OverlayHost
+  host: CheckModeHost
   outcome: Outcome | undefined
 }
 
@@ -97,12 +97,12 @@ function withUnknowns(value: Value): Value {
   return new Map([...value].map(([key, item]) => [key, withUnknowns(item)]))
 }
 
-export function makeHost(data: HostData): OverlayHost {
-  return new OverlayHost(new MemoryHost(data))
+export function makeHost(data: HostData): CheckModeHost {
+  return new CheckModeHost(new MemoryHost(data))
 }
 
 /** Probes, applies to the overlay, and returns the result. */
-export async function tryModule(source: CaseSource, host: OverlayHost): Promise<Trial> {
+export async function tryModule(source: CaseSource, host: CheckModeHost): Promise<Trial> {
   const module = findModule(source.module)
   if (module === undefined) throw new Error(`there is no module ${source.module}`)
   const trial: Trial = {
@@ -141,7 +141,7 @@ export async function tryModule(source: CaseSource, host: OverlayHost): Promise<
     const outcome = await module.probe(parsed.params, context)
     return await judge(trial, outcome, source.answers)
   } catch (error) {
-    if (error instanceof UnknownVerdict) {
+    if (error instanceof UnknownResult) {
       return { ...trial, status: 'unknown', message: error.unknown.reason }
     }
     if (error instanceof AttributeFailure) {

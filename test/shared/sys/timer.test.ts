@@ -30,11 +30,11 @@ test('links are looked at with the probes, and by themselves where none comes', 
   links.look()
   for (const stepMs of [300, 650, 1000, 2300]) {
     await clock.pass(stepMs)
-    links.lookIfDue()
+    links.pollIfDue()
   }
   links.close()
   await clock.pass(5000)
-  links.lookIfDue()
+  links.pollIfDue()
   assert.deepEqual(looks, [0, 950, 1950, 3100, 4250])
 })
 

@@ -163,11 +163,11 @@ export async function handOut(
   context: CommandContext,
 ): Promise<void> {
   putPrivate(file, statement.bytes)
-  await tellHandOut(file, statement, flags, context)
+  await printHandOut(file, statement, flags, context)
 }
 
 /** The same with one that is written already. */
-export async function tellHandOut(
+export async function printHandOut(
   file: string,
   { bytes }: Statement,
   flags: OperatingFlags,

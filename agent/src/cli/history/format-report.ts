@@ -73,15 +73,15 @@ function isFailure(line: Event): boolean {
  * Formats the lines from index `from`. A failed task has its own line, so its host's summary does
  * not repeat the failure.
  */
-export function tellLines(lines: readonly ReportLine[], from = 0): string[] {
+export function formatLines(lines: readonly ReportLine[], from = 0): string[] {
   return lines.slice(from).map((line) => {
     if (line.kind !== 'event' || line.event !== 'settled' || line.did === 'rested') {
-      return tellLine(line)
+      return formatLine(line)
     }
     const own = lines.flatMap((each) =>
       each.kind === 'event' && each.host === line.host ? [each] : [],
     )
-    return isTold(line.failure, own) ? `${timeOf(line)} ${line.host} has failed` : tellLine(line)
+    return isTold(line.failure, own) ? `${timeOf(line)} ${line.host} has failed` : formatLine(line)
   })
 }
 
@@ -96,7 +96,7 @@ export function isTold(failure: string | undefined, events: readonly ReportEvent
 const timeOf = ({ atMs }: { readonly atMs: number }): string =>
   new Date(atMs).toISOString().slice(11, 19)
 
-export function tellLine(line: ReportLine): string {
+export function formatLine(line: ReportLine): string {
   if (line.kind === 'signature') return ''
   const at = timeOf(line)
   if (line.kind === 'begin') {
@@ -104,10 +104,10 @@ export function tellLine(line: ReportLine): string {
     return `${run}: ${hostname} ${term === 0 ? 'local run' : `coordinates, term ${term}`}: ${role}`
   }
   if (line.kind === 'end') return `${at} end, exit code ${line.exitCode}`
-  return `${at} ${line.host} ${tellEvent(line)}`
+  return `${at} ${line.host} ${formatEvent(line)}`
 }
 
-export function tellEvent(event: ReportEvent): string {
+export function formatEvent(event: ReportEvent): string {
   switch (event.event) {
     case 'task': {
       const restored = event.restored === true ? ' (done before)' : ''

@@ -10,7 +10,7 @@ import { firstNames } from '../../shared/text/first-names.ts'
 import { table } from '../common/table.ts'
 import { rolesRun } from '../node/roles.ts'
 import { type Kept, openRounds, type Rounds, unknownRun } from './fetch-reports.ts'
-import { OPEN, sumOf, tellLines } from './format-report.ts'
+import { formatLines, OPEN, sumOf } from './format-report.ts'
 import { summaryLines } from './summary.ts'
 
 export interface RunsFlags extends AskFlags {
@@ -136,14 +136,14 @@ class Showing {
   }
 
   #texts(lines: readonly ReportLine[], from: number): string[] {
-    if (this.#flags.diff === true) return tellLines(lines, from)
+    if (this.#flags.diff === true) return formatLines(lines, from)
     if (this.#flags.follow === true) {
-      return tellLines(
+      return formatLines(
         lines.map((line) => ('diff' in line ? { ...line, diff: null } : line)),
         from,
       )
     }
-    const only = (kind: string): string[] => tellLines(lines.filter((line) => line.kind === kind))
+    const only = (kind: string): string[] => formatLines(lines.filter((line) => line.kind === kind))
     return [...only('begin'), ...summaryLines(lines), ...only('end')]
   }
 

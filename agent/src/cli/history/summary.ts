@@ -2,7 +2,7 @@
 
 import type { ReportLine } from '../../cluster/reconciler/reports/parse.ts'
 import { firstNames } from '../../shared/text/first-names.ts'
-import { isTold, tellEvent } from './format-report.ts'
+import { formatEvent, isTold } from './format-report.ts'
 
 const NAMES_SHOWN = 8
 
@@ -27,7 +27,7 @@ export function summaryLines(
       note(host, 'not done', `: ${event.message}`)
     } else if (event.event === 'settled' && event.failure !== undefined) {
       const own = events.filter((each) => each.host === host)
-      if (event.did === 'rested') note(host, 'waiting', `: ${tellEvent(event)}`)
+      if (event.did === 'rested') note(host, 'waiting', `: ${formatEvent(event)}`)
       else if (!isTold(event.failure, own)) note(host, 'failed', `: ${event.failure}`)
     }
   }

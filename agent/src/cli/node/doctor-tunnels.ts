@@ -4,7 +4,7 @@
 import type { Diagnosis } from '../../cluster/agent/control/doctor.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
-import { FENCE_TABLE } from '../../cluster/gate/firewall.ts'
+import { FIREWALL_TABLE } from '../../cluster/gate/firewall.ts'
 import type { MemberView } from '../../cluster/node/member-view.ts'
 import { readSettings, SETTINGS_FILE } from '../../cluster/node/settings.ts'
 import { MESH } from '../../cluster/services/builtin-roles.ts'
@@ -65,7 +65,7 @@ export function neverUp(
 
 /** Only root may read the firewall. */
 export async function fencedSenders(): Promise<readonly Diagnosis[]> {
-  const list = ['nft', 'list', 'table', 'inet', FENCE_TABLE] as const
+  const list = ['nft', 'list', 'table', 'inet', FIREWALL_TABLE] as const
   const { stdout } = await runProgram(list, { timeoutMs: LIMIT_MS })
   const [, network, count = '0'] = /ip saddr (\S+) counter packets (\d+)/.exec(stdout) ?? []
   if (count === '0') return []

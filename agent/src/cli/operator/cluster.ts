@@ -13,7 +13,7 @@ import {
   refuseOverwrite,
   setAside,
 } from '../../cluster/identity/files/operator-store.ts'
-import { joinBy } from '../../cluster/identity/files/seed-file.ts'
+import { joinWithSeed } from '../../cluster/identity/files/seed-file.ts'
 import {
   FIRST_SEED,
   makeDelegation,
@@ -38,8 +38,8 @@ import {
   type OperatingFlags,
   operatorFolder,
   placeOf,
+  printHandOut,
   rootHand,
-  tellHandOut,
 } from '../common/operator-keys.ts'
 import { CLUSTER_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
@@ -218,7 +218,7 @@ function joinHere(
     roles: [],
     name: FIRST_SEED,
   })
-  const nodeId = joinBy(store, {
+  const nodeId = joinWithSeed(store, {
     ...cluster,
     admissionSecret,
     delegation,
@@ -289,7 +289,7 @@ async function rotateRoot(flags: ClusterFlags, context: CommandContext): Promise
   putPrivate(folder.rotationFile(number), rotation.bytes)
   folder.keepCluster({ ...cluster, rotations: [...cluster.rotations, rotation] })
   context.write(`the root key of ${cluster.name} is now ${escapeLine(file)}\n`)
-  await tellHandOut(folder.rotationFile(number), rotation, flags, context)
+  await printHandOut(folder.rotationFile(number), rotation, flags, context)
   noteRootKey(file, cluster, flags, context)
 }
 

@@ -23,9 +23,9 @@ import {
   nowS,
   type OperatingFlags,
   operatorFolder,
+  printHandOut,
   rootHand,
   stateOf,
-  tellHandOut,
 } from '../common/operator-keys.ts'
 import { OPERATOR_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
@@ -108,7 +108,7 @@ async function add(
       `Give the folder to ${name}, who installs it as ~/.cluster-os/${cluster.name}.\n` +
       `Members refuse what ${name} signs until operator.statement from that folder is added.\n`,
   )
-  await tellHandOut(folder.operatorFile(name), operator, flags, context)
+  await printHandOut(folder.operatorFile(name), operator, flags, context)
 }
 
 /** Certifies this folder's key again, so everything that it has signed stays valid. */

@@ -15,7 +15,7 @@ import { table } from '../common/table.ts'
 import { askMembers } from '../node/members.ts'
 
 const LIMIT_MS = 10_000
-const AGAIN_MS = 1000
+const RETRY_MS = 1000
 /** Members in other states would not answer. */
 const REACHED = ['alive', 'suspect']
 const ARTEFACTS = ['gossip', 'tunnel', 'ssh', 'election'] as const
@@ -44,7 +44,7 @@ export async function explainRevocation(
       await Promise.all(living.map(look))
       const isOver = found.every(isClean)
       if (!isOver && systemClock.now() - startMs < LIMIT_MS) {
-        await pause(systemClock, AGAIN_MS)
+        await pause(systemClock, RETRY_MS)
         continue
       }
       const rows = [...living, ...away].map((member, at) => [

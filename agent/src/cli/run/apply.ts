@@ -13,7 +13,7 @@ import { type Moved, movedBasis, movedState } from '../../engine/plan/staleness.
 import type { RunEvent } from '../../engine/run/events/events.ts'
 import { runPlaybook } from '../../engine/run/playbook-run.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { KEPT_FLAGS, type Planning, preparePlan } from './plan.ts'
+import { type Planning, preparePlan, STORED_FLAGS } from './plan.ts'
 
 export interface ApplyFlags extends Flags {
   readonly allowUnknown?: boolean
@@ -84,7 +84,7 @@ async function carryOut(
 /** The plan's options where none is given; those that are given are compared like all else. */
 function keptOf(plan: Plan, flags: Flags): Partial<Flags> {
   const kept: Record<string, unknown> = {}
-  for (const name of KEPT_FLAGS) {
+  for (const name of STORED_FLAGS) {
     const value = flags[name] ?? plan.options[name]
     if (value !== undefined) kept[name] = value
   }

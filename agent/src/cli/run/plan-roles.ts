@@ -15,7 +15,7 @@ import { escapeJson, escapeText } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { linesOf } from '../../shared/sys/lines.ts'
-import { isTold, tellEvent } from '../history/format-report.ts'
+import { formatEvent, isTold } from '../history/format-report.ts'
 import { rolesRun } from '../node/roles.ts'
 
 export interface PlanRolesFlags extends AskFlags {
@@ -58,7 +58,7 @@ export async function planRoles(flags: PlanRolesFlags, context: CommandContext):
 
 /** A coordinator that is at work has a moment to come to its end. */
 const BUSY_LIMIT_MS = 15_000
-const AGAIN_MS = 500
+const RETRY_MS = 500
 
 async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promise<RolePlan> {
   const { role, coordinator } = view
@@ -90,7 +90,7 @@ async function planOf(view: RoleView, peers: Peers, signal: AbortSignal): Promis
       }
     }
     hosts.clear()
-    await pause(systemClock, AGAIN_MS)
+    await pause(systemClock, RETRY_MS)
   }
 }
 
@@ -123,7 +123,7 @@ export function textOf({ role, coordinator, failure, hosts }: RolePlan): string 
     const { changed, unknown, events, failure, lost } = own
     const counts = `${changed} would change, ${unknown} unknown`
     lines.push(`  ${host}: ${lost === undefined ? counts : 'unreachable'}`)
-    const told = events.map(tellEvent)
+    const told = events.map(formatEvent)
     if (failure !== undefined && !isTold(failure, events)) told.push(`would fail: ${failure}`)
     lines.push(...told.map((text) => `    ${text.replaceAll('\n', '\n    ')}`))
   }

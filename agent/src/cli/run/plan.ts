@@ -29,7 +29,7 @@ export interface PlanFlags extends Flags, PlanRolesFlags {
 }
 
 /** The flags that affect a run. They are stored in the plan and reused by `apply`. */
-export const KEPT_FLAGS = [
+export const STORED_FLAGS = [
   'anyErrorsFatal',
   'become',
   'becomeExe',
@@ -140,7 +140,7 @@ export async function preparePlan(
     format: FORMAT,
     playbooks: [...files],
     options: Object.fromEntries(
-      KEPT_FLAGS.flatMap((name) => (flags[name] === undefined ? [] : [[name, flags[name]]])),
+      STORED_FLAGS.flatMap((name) => (flags[name] === undefined ? [] : [[name, flags[name]]])),
     ),
     extraVars: extraVarsBasis(options.extraVars),
     sources: { ...notes.digests },

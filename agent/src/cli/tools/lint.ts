@@ -58,7 +58,7 @@ export async function lintCommand(
   let linted = lint(paths, options)
   let mended = 0
   for (let round = 0; flags.fix === true && round < ROUNDS_MAX; round += 1) {
-    const count = mendAll(linted.findings)
+    const count = fixAll(linted.findings)
     if (count === 0) break
     mended += count
     linted = lint(paths, options)
@@ -86,7 +86,7 @@ function ruleWords(given: string | readonly string[] | undefined): string[] {
 }
 
 /** Writes each file once, whole or not at all; answers how many findings are gone. */
-function mendAll(findings: readonly Finding[]): number {
+function fixAll(findings: readonly Finding[]): number {
   const byFile = new Map<string, Edit[]>()
   for (const { at, edit, also = [] } of findings) {
     if (at === undefined || edit === undefined) continue

@@ -83,17 +83,17 @@ class Agent implements ControlPort {
   readonly #store: Store
   readonly #membership: Membership
   readonly #id: NodeId
-  readonly #book: TrustStore
+  readonly #trustStore: TrustStore
   readonly #gossip: Gossip
   readonly #places: readonly Address[]
   readonly #memory: PeerCache
-  readonly #vitals: HealthMonitor
+  readonly #health: HealthMonitor
   readonly overview: Overview
   readonly #network: Network
   readonly #gate: Gate
   readonly #desired: DesiredState
   readonly #figures = new MetricsServer()
-  readonly #reconciling: Reconciler
+  readonly #reconciler: Reconciler
   readonly #listeners = new Set<(event: TimedEvent) => void>()
   readonly #links = new LinkWatch({
     clock: this.#clock,
@@ -118,29 +118,33 @@ class Agent implements ControlPort {
     this.#membership = port.join(this.#store)
     const seed = this.#store.seed()
     this.#id = nodeIdOf(publicKeyOf(seed))
-    this.#book = new TrustStore({
+    this.#trustStore = new TrustStore({
       clusterId: this.#membership.clusterId,
       self: this.#id,
       suite,
       held: this.#store.statements(),
       isKey: isStrictKey,
     })
-    this.#vitals = new HealthMonitor(this.#clock, settings.labels)
+    this.#health = new HealthMonitor(this.#clock, settings.labels)
     this.#places = peerAddressesOf(settings)
     this.#gossip = makeGossip(seed, {
       store: this.#store,
-      book: this.#book,
+      trustStore: this.#trustStore,
       membership: this.#membership,
       settings,
       places: this.#places,
       digest: port.digest,
       clock: this.#clock,
     })
-    this.#network = { gossip: this.#gossip, book: this.#book, network: this.#membership }
+    this.#network = {
+      gossip: this.#gossip,
+      trustStore: this.#trustStore,
+      network: this.#membership,
+    }
     const made = makeGate(settings, seed, this.#network, port.log, () => this.#elections)
     this.#gate = made.gate
     this.#desired = made.desired
-    this.#reconciling = new Reconciler({
+    this.#reconciler = new Reconciler({
       clock: this.#clock,
       settings,
       network: this.#network,
@@ -148,7 +152,7 @@ class Agent implements ControlPort {
       desired: this.#desired,
       gate: this.#gate,
       elections: () => this.#elections,
-      publish: (published) => this.#publish(this.#vitals.publish(published)),
+      publish: (published) => this.#publish(this.#health.publish(published)),
       canElect: () => this.overview.roles().areEnough,
       log: port.log,
     })
@@ -156,7 +160,7 @@ class Agent implements ControlPort {
     this.overview = new Overview({
       clock: this.#clock,
       store: this.#store,
-      book: this.#book,
+      trustStore: this.#trustStore,
       gossip: this.#gossip,
       memory: this.#memory,
       membership: this.#membership,
@@ -167,8 +171,8 @@ class Agent implements ControlPort {
       figuresFailure: () => this.#figures.failure,
       elections: () => this.#elections?.core,
       desired: this.#desired,
-      bundles: this.#reconciling.bundles,
-      services: this.#reconciling.services,
+      bundles: this.#reconciler.bundles,
+      services: this.#reconciler.services,
     })
     const { gate: folder } = settings
     answerTraces(this.#gate.calls, { clock: this.#clock, folder, overview: this.overview })
@@ -192,7 +196,7 @@ class Agent implements ControlPort {
     this.#enter('join')
     this.#links.look()
     this.#driver?.input({ kind: 'start' })
-    this.#reconciling.start()
+    this.#reconciler.start()
     this.#elections?.start()
   }
 
@@ -207,13 +211,13 @@ class Agent implements ControlPort {
     this.#driver = new Driver(this.#gossip, this.#udp, this.#clock, {
       afterReading: (wake) => {
         afterReading(wake)
-        this.#links.lookIfDue()
+        this.#links.pollIfDue()
       },
       keepBoot: (boot) => this.#store.keepBoot(boot),
       keep: (statements) => {
         this.#memory.changed()
         this.#gate.membersChanged()
-        this.#reconciling.trustStoreChanged(statements)
+        this.#reconciler.trustStoreChanged(statements)
       },
       event: (event) => this.#event(event),
       elections: (input) => this.#elections?.input(input),
@@ -241,25 +245,25 @@ class Agent implements ControlPort {
   }
 
   drifted(role: string): Promise<boolean> {
-    return this.#reconciling.drifted(role)
+    return this.#reconciler.drifted(role)
   }
 
   get coordinating(): RoundScheduler {
-    return this.#reconciling.coordinating
+    return this.#reconciler.coordinating
   }
 
   move(role: string, to: string): string | undefined {
     return this.#elections && this.services.move(role, to, this.#elections)
   }
 
-  readonly preview: ControlPort['preview'] = (document) => this.#reconciling.preview(document)
+  readonly preview: ControlPort['preview'] = (document) => this.#reconciler.preview(document)
 
   get services(): Services {
-    return this.#reconciling.services
+    return this.#reconciler.services
   }
 
   #publish(details: Uint8Array): void {
-    this.#driver?.input({ kind: 'publish', particulars: this.#gossip.particulars, details })
+    this.#driver?.input({ kind: 'publish', localFields: this.#gossip.localFields, details })
   }
 
   /**
@@ -271,10 +275,10 @@ class Agent implements ControlPort {
     const settings = this.#port.settings()
     const { roles, labels, interfaces, advertise } = settings
     this.#settings = { ...this.#settings, roles, labels, interfaces, advertise }
-    const details = this.#vitals.relabel(labels)
-    const particulars = { ...this.#gossip.particulars, roles: [...roles].toSorted() }
-    this.#driver?.input({ kind: 'publish', particulars, details })
-    this.#reconciling.membersChanged()
+    const details = this.#health.relabel(labels)
+    const localFields = { ...this.#gossip.localFields, roles: [...roles].toSorted() }
+    this.#driver?.input({ kind: 'publish', localFields, details })
+    this.#reconciler.membersChanged()
     this.#enter('reconfigure')
     this.#clock.after(CONVERGED_MS, () => {
       if (this.#stage === 'reconfigure') this.#stage = 'join'
@@ -299,7 +303,7 @@ class Agent implements ControlPort {
     const take = (statement: Statement): boolean =>
       this.#driver?.input({ kind: 'statements', statements: [statement] }) ?? false
     const answers = statements.map((text) =>
-      addStatement(new Uint8Array(Buffer.from(text, 'base64')), this.#book, take),
+      addStatement(new Uint8Array(Buffer.from(text, 'base64')), this.#trustStore, take),
     )
     // Write before replying: a confirmed revocation must survive a power cut on all nodes.
     const failure = this.#memory.write()
@@ -319,17 +323,17 @@ class Agent implements ControlPort {
     const seed = this.#store.seed()
     return new Elections({
       clock: this.#clock,
-      book: this.#book,
+      trustStore: this.#trustStore,
       gossip: this.#gossip,
       isInvited: this.#places.length > 0,
       folder: this.#settings.state,
       clusterId: this.#membership.clusterId,
       log: (line) => this.#port.log(line),
-      event: (event) => this.#reconciling.event(event),
+      event: (event) => this.#reconciler.event(event),
       tell: (input) => void this.#driver?.input(input),
       beat: () => {
         this.#driver?.input({ kind: 'beat' })
-        this.#links.lookIfDue()
+        this.#links.pollIfDue()
       },
       sign: (message) => suite.sign(seed, message),
       afterReading,
@@ -349,11 +353,11 @@ class Agent implements ControlPort {
   #lookAtVitals(found: readonly InterfaceAddress[]): void {
     if (this.#looks++ % VITALS_EVERY_LOOKS !== 0) return
     this.overview.note()
-    const claimed = this.#gossip.particulars.overlayIpv4
-    const particulars = withMesh(this.#network, found)
-    const { health, details } = this.#vitals.measure(this.#gossip.isTilted)
-    this.#driver?.input({ kind: 'publish', particulars: { ...particulars, health }, details })
-    if (particulars.overlayIpv4 !== claimed) this.#reconciling.membersChanged()
+    const claimed = this.#gossip.localFields.overlayIpv4
+    const localFields = withMesh(this.#network, found)
+    const { health, details } = this.#health.measure(this.#gossip.isTilted)
+    this.#driver?.input({ kind: 'publish', localFields: { ...localFields, health }, details })
+    if (localFields.overlayIpv4 !== claimed) this.#reconciler.membersChanged()
   }
 
   #event(event: GossipEvent): void {
@@ -362,11 +366,11 @@ class Agent implements ControlPort {
     this.#elections?.membersChanged()
     this.#gate.membersChanged()
     const id = 'id' in event ? event.id : undefined
-    const member = id === undefined ? undefined : this.#gossip.roster.get(id)
+    const member = id === undefined ? undefined : this.#gossip.memberTable.get(id)
     if (member !== undefined && this.#gossip.stateOf(member) === 'dead') {
       this.#gate.peers.letGo(member.id)
     }
-    this.#reconciling.membersChanged(id)
+    this.#reconciler.membersChanged(id)
     const line = logLine(event)
     if (line !== undefined) this.#port.log(line)
     const at = new Date(this.#clock.wall()).toISOString()
@@ -382,13 +386,13 @@ class Agent implements ControlPort {
   #stageNow(): Stage {
     if (this.#stage !== 'join') return this.#stage
     const isQuiet = this.#clock.now() - this.#changedMs > CONVERGED_MS
-    if (this.#gossip.roster.size === 1 && !isQuiet) return 'join'
+    if (this.#gossip.memberTable.size === 1 && !isQuiet) return 'join'
     return isQuiet ? 'serve' : 'converge'
   }
 
   #remember(): void {
-    this.#store.keepStatements(this.#book.statements())
-    storePeerAddresses(this.#settings.state, 'peers', addressesOfMembers(this.#gossip.roster))
+    this.#store.keepStatements(this.#trustStore.statements())
+    storePeerAddresses(this.#settings.state, 'peers', addressesOfMembers(this.#gossip.memberTable))
   }
 
   /** Idempotent: a signal may arrive while the agent closes after a leave or a failed start. */
@@ -397,7 +401,7 @@ class Agent implements ControlPort {
     this.#isClosing = true
     this.#links.close()
     // A leader needs its lease until its service has stopped.
-    const stopping = this.#reconciling.close()
+    const stopping = this.#reconciler.close()
     if (stopping !== undefined) await stopping
     this.#elections?.close()
     this.#memory.write()

@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { randomBelow } from '../../shared/sys/random.ts'
-import { keepBlob, readBlob } from '../blobs/small-blobs.ts'
+import { readBlob, storeBlob } from '../blobs/small-blobs.ts'
 import type { Blobs } from '../blobs/store.ts'
 import { fetchBlob } from '../blobs/transfer.ts'
 import { isSignedFor } from '../bundles/bundle.ts'
@@ -33,19 +33,19 @@ export function blobSourceOf(gossip: Gossip, peers: Peers, blobs: Blobs): BlobSo
   const ours = { peers, blobs, clock: systemClock, self }
   return {
     others: () => {
-      const ids = gossip.roster.living().map(({ id }) => id)
+      const ids = gossip.memberTable.living().map(({ id }) => id)
       const first = randomBelow(ids.length)
       return [...ids.slice(first), ...ids.slice(0, first)]
     },
     read: (digest) => readBlob(blobs, digest),
     fetchFrom: (from, digest, maxBytes) => fetchBlob(ours, from, digest, maxBytes),
-    keep: (digest, bytes) => keepBlob(blobs, self, digest, Buffer.from(bytes)),
+    keep: (digest, bytes) => storeBlob(blobs, self, digest, Buffer.from(bytes)),
   }
 }
 
 export function makeDesired(
   settings: Pick<AgentSettings, 'state' | 'gate'>,
-  { gossip, book, network }: Network,
+  { gossip, trustStore, network }: Network,
   blobSource: BlobSource,
   log: (line: string) => void,
 ): DesiredState {
@@ -57,15 +57,15 @@ export function makeDesired(
     cluster: nodeIdOf(network.clusterId),
     services: network.services ?? [],
     log,
-    signed: () => book.orders.config,
-    other: () => book.orders.other,
-    nameOf: (key) => operatorName(book, key),
+    signed: () => trustStore.orders.config,
+    other: () => trustStore.orders.other,
+    nameOf: (key) => operatorName(trustStore, key),
   })
 }
 
 export function makeRoleBundles(
   settings: Pick<AgentSettings, 'state'>,
-  { book, network }: Network,
+  { trustStore, network }: Network,
   blobSource: BlobSource,
   desired: DesiredState,
   port: Pick<RoleBundlesPort, 'log' | 'onReady'>,
@@ -77,7 +77,7 @@ export function makeRoleBundles(
     folder: join(settings.state, 'roles'),
     desired: () => desired.effective.desired,
     isSigned: (bundle) =>
-      isSignedFor(bundle, network.clusterId, (key, dateS) => isOperator(key, book, dateS)),
+      isSignedFor(bundle, network.clusterId, (key, dateS) => isOperator(key, trustStore, dateS)),
     fetchFrom: (from, digest) => blobSource.fetchFrom(from, digest, MAX_BUNDLE_BYTES),
   })
 }
@@ -85,8 +85,8 @@ export function makeRoleBundles(
 /** Size limit of a packed bundle; it matches the limit for building one. */
 const MAX_BUNDLE_BYTES = 64 * 2 ** 20
 
-function operatorName(book: TrustStore, key: Uint8Array): string {
-  for (const { kind, body } of book.statements()) {
+function operatorName(trustStore: TrustStore, key: Uint8Array): string {
+  for (const { kind, body } of trustStore.statements()) {
     if (kind === 'operator' && Buffer.compare(body.operatorKey, key) === 0) return body.name
   }
   return nodeIdOf(key)

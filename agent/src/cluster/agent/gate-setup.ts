@@ -11,7 +11,7 @@ import { Blobs } from '../blobs/store.ts'
 import { answerBlobs } from '../blobs/transfer.ts'
 import type { DesiredState } from '../config/active-config.ts'
 import type { Elections } from '../election/driver/driver.ts'
-import { fenceRules } from '../gate/firewall.ts'
+import { firewallRules } from '../gate/firewall.ts'
 import { Gate, type SshdService } from '../gate/gate.ts'
 import { type Call, fencedBy, type Judge } from '../gate/handlers.ts'
 import { gateMembers } from '../gate/members.ts'
@@ -41,7 +41,7 @@ const SYSTEMCTL_MS = 10_000
 const MEMBERS_SHARE = 4
 
 /** Checks the quorum certificate in a coordinator's token against this node's election state. */
-export function judgeBy(elections: () => Pick<Elections, 'judge'> | undefined): Judge {
+export function tokenVerifier(elections: () => Pick<Elections, 'judge'> | undefined): Judge {
   return ({ role, term, coordinator, certificate }) => {
     const mandate = decodeStatement(certificate, suite)
     if (isRefused(mandate) || mandate.kind !== 'mandate') return UNPROVEN
@@ -62,25 +62,25 @@ const UNPROVEN = { refused: 'unproven', message: 'this node has no proof that it
 /** The cluster's members and the address ranges of its mesh. */
 export interface Network {
   readonly gossip: Gossip
-  readonly book: TrustStore
+  readonly trustStore: TrustStore
   readonly network: Membership
 }
 
 export function makeGate(
   settings: AgentSettings,
   seed: Uint8Array,
-  { gossip, book, network }: Network,
+  { gossip, trustStore, network }: Network,
   log: (line: string) => void,
   elections: () => Elections | undefined,
 ): { readonly gate: Gate; readonly blobSource: BlobSource; readonly desired: DesiredState } {
   const clock = systemClock
   const id = gossip.record.body.nodeId
   const isOperator = (call: Call): boolean =>
-    isByOperator(call, book, id, Math.floor(clock.wall() / 1000))
+    isByOperator(call, trustStore, id, Math.floor(clock.wall() / 1000))
   const gate = new Gate({
     clock,
     log,
-    judge: judgeBy(elections),
+    judge: tokenVerifier(elections),
     seed,
     self: id,
     folder: settings.gate,
@@ -88,9 +88,9 @@ export function makeGate(
     interfaceName: OVERLAY_INTERFACE,
     account: GATE_ACCOUNT,
     relay: RELAY,
-    fence: fenceRules(network, OVERLAY_INTERFACE),
+    fence: firewallRules(network, OVERLAY_INTERFACE),
     service: SYSTEMD,
-    members: () => gateMembers(gossip, book, network),
+    members: () => gateMembers(gossip, trustStore, network),
     isByOperator: isOperator,
   })
   const command = sshdFor(settings.gate)
@@ -107,7 +107,7 @@ export function makeGate(
   const files = new ReportFiles(join(settings.state, 'reports'), clock)
   answerReports(gate.calls, { files, clock })
   const blobSource = blobSourceOf(gossip, gate.peers, blobs)
-  const desired = makeDesired(settings, { gossip, book, network }, blobSource, log)
+  const desired = makeDesired(settings, { gossip, trustStore, network }, blobSource, log)
   return { gate, blobSource, desired }
 }
 
@@ -123,13 +123,13 @@ export const meshInterfaceIndex = (): number => interfaceNumber(OVERLAY_INTERFAC
 
 /** The local fields of this node's record, with the IPv4 address that it claims in the mesh. */
 export function withMesh(
-  { gossip, book, network }: Network,
+  { gossip, trustStore, network }: Network,
   found: readonly InterfaceAddress[],
 ): LocalFields {
-  const { particulars } = gossip
+  const { localFields } = gossip
   const has = meshAddresses(found).find((host) => !host.includes(':'))
-  const own = claimIpv4(has ?? particulars.overlayIpv4, gossip, book, network)
-  return own === particulars.overlayIpv4 ? particulars : { ...particulars, overlayIpv4: own }
+  const own = claimIpv4(has ?? localFields.overlayIpv4, gossip, trustStore, network)
+  return own === localFields.overlayIpv4 ? localFields : { ...localFields, overlayIpv4: own }
 }
 
 /** systemd stops the gate together with the agent (BindsTo=). */

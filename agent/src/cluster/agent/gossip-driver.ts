@@ -45,7 +45,7 @@ export class Driver {
     this.#port = port
     this.#alarm = new Alarm(clock, () => port.afterReading(() => this.input({ kind: 'wake' })))
     this.#scopes = new Scopes((host) =>
-      [...gossip.roster.all()].some(({ via }) => via?.host === host),
+      [...gossip.memberTable.all()].some(({ via }) => via?.host === host),
     )
   }
 
@@ -59,7 +59,7 @@ export class Driver {
   }
 
   received(from: UdpAddress, bytes: Uint8Array): void {
-    if (this.#gossip.isStrange(bytes)) return
+    if (this.#gossip.isForeign(bytes)) return
     const [host = '', scope] = from.host.split('%')
     const address = makeAddress(host, from.port)
     if (address === undefined) return

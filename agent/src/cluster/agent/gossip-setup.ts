@@ -16,7 +16,7 @@ import { nodeIdOf } from '../protocol/encoding/node-id.ts'
 
 interface Beginning {
   readonly store: Store
-  readonly book: TrustStore
+  readonly trustStore: TrustStore
   readonly membership: Membership
   readonly settings: AgentSettings
   /** Addresses at which to try to reach members. */
@@ -33,7 +33,7 @@ export function peerAddressesOf({ hints, state }: AgentSettings): readonly Addre
 
 export function makeGossip(
   seed: Uint8Array,
-  { store, book, membership, settings, places, digest, clock }: Beginning,
+  { store, trustStore, membership, settings, places, digest, clock }: Beginning,
 ): Gossip {
   const id = nodeIdOf(publicKeyOf(seed))
   const gossip = deriveKey(seed, 'gossip')
@@ -48,11 +48,11 @@ export function makeGossip(
       gossipSecret: gossip.secret,
       gossipKey: gossip.publicKey,
       salt: new Uint8Array(random.subarray(0, 16)),
-      boot: store.raiseBoot(),
+      boot: store.incrementBoot(),
       seed: random.readUInt32BE(16),
       hints: places,
-      particulars: localFieldsOf(seed, settings.roles, digest),
-      book,
+      localFields: localFieldsOf(seed, settings.roles, digest),
+      trustStore,
       sign: (message) => suite.sign(seed, message),
     },
     { nowMs: clock.now(), dateS: Math.floor(clock.wall() / 1000) },

@@ -45,7 +45,7 @@ export class LinkWatch {
   }
 
   /** Call this when the process is awake anyway, to save a wake-up. */
-  lookIfDue(): void {
+  pollIfDue(): void {
     if (this.#port.clock.now() >= this.#dueMs - SLACK_MS) this.look()
   }
 

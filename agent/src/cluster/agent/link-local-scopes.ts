@@ -10,18 +10,18 @@ export const MAX_VERIFIED = 1024
 export class Scopes {
   readonly #isInUse: (host: string) => boolean
   readonly #heard = new Map<string, string>()
-  readonly #proven = new Map<string, string>()
+  readonly #verified = new Map<string, string>()
 
   constructor(isInUse: (host: string) => boolean) {
     this.#isInUse = isInUse
   }
 
   get size(): number {
-    return this.#heard.size + this.#proven.size
+    return this.#heard.size + this.#verified.size
   }
 
   of(host: string): string | undefined {
-    return this.#proven.get(host) ?? this.#heard.get(host)
+    return this.#verified.get(host) ?? this.#heard.get(host)
   }
 
   heard(host: string, scope: string): void {
@@ -32,12 +32,12 @@ export class Scopes {
   /** Records that a member's authenticated datagram came from this address and interface. */
   prove(host: string, scope: string): void {
     this.#heard.delete(host)
-    putLast(this.#proven, host, scope)
-    if (this.#proven.size <= MAX_VERIFIED) return
-    for (const other of this.#proven.keys()) {
-      if (!this.#isInUse(other)) this.#proven.delete(other)
+    putLast(this.#verified, host, scope)
+    if (this.#verified.size <= MAX_VERIFIED) return
+    for (const other of this.#verified.keys()) {
+      if (!this.#isInUse(other)) this.#verified.delete(other)
     }
-    if (this.#proven.size > MAX_VERIFIED) dropFirst(this.#proven)
+    if (this.#verified.size > MAX_VERIFIED) dropFirst(this.#verified)
   }
 }
 

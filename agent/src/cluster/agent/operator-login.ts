@@ -23,7 +23,7 @@ export interface LoginsPort {
 /** The field after `ssh-ed25519` in a line of authorized_keys. */
 const KEY = /^[A-Za-z0-9+/]{68}$/
 /** A revoked operator's session is closed within this time, even in the middle of a command. */
-const LOOK_MS = 5000
+const POLL_MS = 5000
 
 /** The request is `{ key }`. The stream then carries SSH, with a login to any account. */
 export function answerLogins(calls: Calls, port: LoginsPort): void {
@@ -42,10 +42,10 @@ async function login(call: Call, port: LoginsPort): Promise<void> {
   lane.begin({})
   const { input, output, ending } = streamProgram(port.command(key))
   const look = (): void => {
-    if (port.isByOperator(call)) cancel = port.clock.after(LOOK_MS, look)
+    if (port.isByOperator(call)) cancel = port.clock.after(POLL_MS, look)
     else lane.refuse({ refused: 'rights', message: 'its operator key is no longer valid' })
   }
-  let cancel = port.clock.after(LOOK_MS, look)
+  let cancel = port.clock.after(POLL_MS, look)
   // When either side closes, the other is closed too.
   await Promise.allSettled([pipeline(lane, output), pipeline(input, lane)])
   cancel()

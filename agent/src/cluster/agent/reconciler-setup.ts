@@ -18,11 +18,11 @@ import { ipv4Owners } from '../gate/members.ts'
 import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { Published } from '../node/published.ts'
 import type { RetryLoop } from '../node/retry-loop.ts'
-import { type AgentSettings, triedFolder } from '../node/settings.ts'
+import { type AgentSettings, roleHistoryFolder } from '../node/settings.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { AdmissionStatement } from '../protocol/statement.ts'
 import {
-  type Able,
+  type Capabilities,
   electedRoles,
   hasReceipts,
   type RoleWork,
@@ -36,8 +36,8 @@ import { RoundScheduler, type RoundSchedulerPort } from '../reconciler/scheduler
 import { SystemdRoles } from '../reconciler/scheduler/units.ts'
 import type { Preview } from '../rollout/preview.ts'
 import { MESH } from '../services/builtin-roles.ts'
-import { CutOff, cutByUnit } from '../services/mesh/drop-revoked.ts'
-import { HEARD_MS, makeMesh, meshUnit, writeTunnelKey } from '../services/mesh/mesh.ts'
+import { cutByUnit, RevokedTunnels } from '../services/mesh/drop-revoked.ts'
+import { DISCOVERY_MS, makeMesh, meshUnit, writeTunnelKey } from '../services/mesh/mesh.ts'
 import { type BlobSource, makeRoleBundles } from './config-setup.ts'
 import type { Network } from './gate-setup.ts'
 import { Services } from './services-setup.ts'
@@ -72,9 +72,9 @@ export class Reconciler {
   readonly services: Services
   readonly #desired: DesiredState
   readonly #works: () => readonly RoleWork[]
-  readonly #able: () => Able
+  readonly #able: () => Capabilities
   readonly #mesh: RetryLoop
-  readonly #cutOff: CutOff
+  readonly #revokedTunnels: RevokedTunnels
   readonly #watches: Watches
   readonly #clock: Clock
   readonly #cancels = new Set<() => void>()
@@ -82,7 +82,7 @@ export class Reconciler {
 
   constructor(port: ReconcilerPort) {
     const { clock, settings, network, blobSource, desired, log } = port
-    const { gossip, book } = network
+    const { gossip, trustStore } = network
     this.#desired = desired
     this.bundles = makeRoleBundles(settings, network, blobSource, desired, {
       log,
@@ -95,16 +95,16 @@ export class Reconciler {
       if (work === undefined) return 'off'
       return work.pausedUntilMs === undefined ? 'on' : 'paused'
     }
-    const isRevoked = (id: NodeId): boolean => book.standing(id) === 'revoked'
+    const isRevoked = (id: NodeId): boolean => trustStore.standing(id) === 'revoked'
     const cut = run === undefined ? () => Promise.resolve() : cutByUnit
-    this.#cutOff = new CutOff({ gossip, isRevoked, cut, log })
-    const known = [...book.statements()].flatMap(({ kind, body }) =>
+    this.#revokedTunnels = new RevokedTunnels({ gossip, isRevoked, cut, log })
+    const known = [...trustStore.statements()].flatMap(({ kind, body }) =>
       kind === 'certificate' ? [body.nodeId] : [],
     )
     this.#mesh = makeMesh({
       clock,
       gossip,
-      ipv4Owners: () => ipv4Owners(gossip, book, network.network),
+      ipv4Owners: () => ipv4Owners(gossip, trustStore, network.network),
       log,
       mode,
       isRevoked,
@@ -115,10 +115,10 @@ export class Reconciler {
     const builtIn = run === undefined ? undefined : readBuiltIn()
     const ready = (role: DesiredRole): InstalledRole | undefined =>
       role.bundle === undefined ? builtIn?.get(role.name) : this.bundles.ready(role)
-    const able = (): Able => ({ ready, isMeshed: run !== undefined, nowMs: clock.wall() })
+    const able = (): Capabilities => ({ ready, isMeshed: run !== undefined, nowMs: clock.wall() })
     this.#able = able
     this.#works = () => roleWorks(desired.effective, able())
-    const secrets = new RoleSecrets(join(settings.state, 'secrets'), () => revokedIn(book))
+    const secrets = new RoleSecrets(join(settings.state, 'secrets'), () => revokedIn(trustStore))
     this.services = this.#makeServices(port, secrets, able)
     this.coordinating = this.#makeCoordinating(port, secrets, able)
     answerSecrets(port.gate.calls, secrets)
@@ -129,10 +129,10 @@ export class Reconciler {
       isReady: (work) => this.services.isReady(work),
       receipt: (role) => this.services.work.receipts.of(role),
       counters: this.services.counters,
-      folder: triedFolder(settings),
+      folder: roleHistoryFolder(settings),
       onLate: (role) => void this.#tellLate(role),
     })
-    this.#watches = new Watches(triedFolder(settings))
+    this.#watches = new Watches(roleHistoryFolder(settings))
     this.#clock = clock
   }
 
@@ -141,7 +141,7 @@ export class Reconciler {
     return run().finally(() => this.services.changed())
   }
 
-  #makeServices(port: ReconcilerPort, secrets: RoleSecrets, able: () => Able): Services {
+  #makeServices(port: ReconcilerPort, secrets: RoleSecrets, able: () => Capabilities): Services {
     const desired = (): Desired => port.desired.effective.desired
     return new Services({
       ...port,
@@ -151,7 +151,7 @@ export class Reconciler {
       token: (role) => this.coordinating.token(role),
       isPlayingAlone: (role) => role === MESH && this.#mesh.isBusy,
       removalOf: (role) => {
-        if (!this.bundles.hasLooked) return null
+        if (!this.bundles.hasChecked) return null
         // A built-in role has its files also when the configuration no longer names it.
         const said = desired().roles.get(role) ?? { ...makeRole(role, {}), isOff: true }
         return removalWork(said, desired(), able())
@@ -163,7 +163,11 @@ export class Reconciler {
     })
   }
 
-  #makeCoordinating(port: ReconcilerPort, secrets: RoleSecrets, able: () => Able): RoundScheduler {
+  #makeCoordinating(
+    port: ReconcilerPort,
+    secrets: RoleSecrets,
+    able: () => Capabilities,
+  ): RoundScheduler {
     return new RoundScheduler({
       ...port,
       self: port.network.gossip.record.body.nodeId,
@@ -199,8 +203,8 @@ export class Reconciler {
 
   start(): void {
     this.services.changed()
-    this.#cutOff.look()
-    this.#after(HEARD_MS, () => this.#mesh.look())
+    this.#revokedTunnels.look()
+    this.#after(DISCOVERY_MS, () => this.#mesh.look())
     this.coordinating.start()
     this.#desired.onChange(() => {
       this.#rolesChanged()
@@ -216,7 +220,7 @@ export class Reconciler {
    * which decides who gets a mesh address.
    */
   trustStoreChanged(statements: readonly AdmissionStatement[] = []): void {
-    if (statements.some(({ kind }) => kind === 'revocation')) this.#cutOff.look()
+    if (statements.some(({ kind }) => kind === 'revocation')) this.#revokedTunnels.look()
     this.#desired.look()
     this.services.changed()
     this.#mesh.look()
@@ -231,12 +235,12 @@ export class Reconciler {
   }
 
   #clearWatches(): void {
-    if (this.bundles.hasLooked) this.#watches.keep(this.#works())
+    if (this.bundles.hasChecked) this.#watches.keep(this.#works())
   }
 
   /** `id` is the member that changed; undefined for a change to this node. */
   membersChanged(id?: NodeId): void {
-    if (id !== undefined) this.#cutOff.look([id])
+    if (id !== undefined) this.#revokedTunnels.look([id])
     // This debounces changes, then updates the mesh and the round scheduler.
     this.services.changed()
   }
@@ -284,9 +288,9 @@ export class Reconciler {
  * Names of the revoked keys whose holders may know secrets. A seed counts only if the nodes that it
  * admitted were revoked with it.
  */
-function revokedIn(book: TrustStore): string[] {
-  return [...book.statements()].flatMap((statement) => {
-    if (statement.kind !== 'revocation' || !book.counts(statement)) return []
+function revokedIn(trustStore: TrustStore): string[] {
+  return [...trustStore.statements()].flatMap((statement) => {
+    if (statement.kind !== 'revocation' || !trustStore.counts(statement)) return []
     const { target, takesAdmitted } = statement.body
     const isOfNobody = target.kind === 'admission' && !takesAdmitted
     return isOfNobody ? [] : [revokedName(target.kind, nodeIdOf(target.key))]

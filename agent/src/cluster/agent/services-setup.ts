@@ -16,7 +16,12 @@ import { rolesView } from '../node/role-view.ts'
 import { Directory } from '../placement/directory.ts'
 import { type Placement, place, selfIn } from '../placement/placement.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import { type Able, type RoleSpec, type RoleWork, type Work } from '../reconciler/assignment.ts'
+import {
+  type Capabilities,
+  type RoleSpec,
+  type RoleWork,
+  type Work,
+} from '../reconciler/assignment.ts'
 import { Counters } from '../reconciler/counters.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
 import * as inputs from '../rollout/inputs.ts'
@@ -64,7 +69,7 @@ export class Services {
     const { clock, settings, network, log } = port
     this.#port = port
     this.#self = network.gossip.record.body.nodeId
-    const isRevoked = (id: NodeId): boolean => network.book.standing(id) === 'revoked'
+    const isRevoked = (id: NodeId): boolean => network.trustStore.standing(id) === 'revoked'
     const onChange = (): void => this.changed()
     const sinceS = Math.floor(
       (fileStamp(join(settings.identity, 'cluster'))?.modifiedMs ?? 0) / 1000,
@@ -97,7 +102,7 @@ export class Services {
         run: join(dirname(settings.socket), 'leaders'),
       },
       placement: () => this.placement,
-      silenceMs: (id) => clock.now() - (network.gossip.roster.get(id)?.heardMs ?? 0),
+      silenceMs: (id) => clock.now() - (network.gossip.memberTable.get(id)?.heardMs ?? 0),
       isOn: (role) => this.#isOn(role),
       isApplied: ({ role, version, bundle, pausedUntilMs }) => {
         const entry = this.progress.of(role)
@@ -205,13 +210,13 @@ export class Services {
   }
 
   #place({ desired, works, choices } = this.#active()): Placement {
-    const { gossip, book, network } = this.#port.network
+    const { gossip, trustStore, network } = this.#port.network
     return place({
-      members: this.sleep.sleepers.mark(memberViews(gossip, book, network)),
+      members: this.sleep.sleepers.mark(memberViews(gossip, trustStore, network)),
       works,
       groups: desired.groups ?? {},
       choices,
-      acceptedAt: (id) => acceptedAt(id, book),
+      acceptedAt: (id) => acceptedAt(id, trustStore),
       mandateOf: (role) => this.#port.elections()?.core.mandates.of(role)?.body,
     })
   }
@@ -239,7 +244,7 @@ export class Services {
     return { ...this.work.of(role), program: this.#program ?? '' }
   }
 
-  preview(desired: Desired, works: readonly RoleWork[], able: Able): Preview {
+  preview(desired: Desired, works: readonly RoleWork[], able: Capabilities): Preview {
     const choices = this.#directory.predictChoices(this.placement.members, desired.groups)
     const next = { desired, works, choices }
     const port = { able, applied: this.progress.roles(), inputs: this.#inputs }

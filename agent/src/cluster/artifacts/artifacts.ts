@@ -37,10 +37,10 @@ export interface Pending {
 /** The short digest by which nodes publish their artifacts. */
 export const briefOfArtifact = (sha256: string): string => sha256.slice(0, 16)
 
-const AGAIN_MS = 1000
+const RETRY_MS = 1000
 const MAX_RETRY_MS = 30_000
 const COLLECT_MS = 5 * 60_000
-const STILL_MS = 60_000
+const IDLE_TIMEOUT_MS = 60_000
 /** Progress is gossiped, so it is reported in coarse steps. */
 const STEP_PERCENT = 10
 const PIECE_BYTES = 256 * 1024
@@ -65,7 +65,7 @@ export class Artifacts {
   readonly #receiving = new Set<string>()
   readonly #failures = new Map<string, Pending>()
   #isFetching = false
-  #delayMs = AGAIN_MS
+  #delayMs = RETRY_MS
   #cancel: () => void = () => undefined
   #cancelCollect: () => void = () => undefined
 
@@ -130,7 +130,7 @@ export class Artifacts {
     this.#needed = needed
     this.#wanted = new Set(wanted)
     if (!isNew) return
-    this.#delayMs = AGAIN_MS
+    this.#delayMs = RETRY_MS
     void this.#fetchAll()
   }
 
@@ -239,7 +239,7 @@ export class Artifacts {
         const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(PIECE_BYTES), { position })
         if (bytesRead === 0) return
         const sent = new Promise((resolve) => lane.write(buffer.subarray(0, bytesRead), resolve))
-        await withLimit(this.#port.clock, sent, STILL_MS, isStill)
+        await withLimit(this.#port.clock, sent, IDLE_TIMEOUT_MS, isStill)
       }
     } finally {
       await file.close()

@@ -16,7 +16,7 @@ export async function readBlob(blobs: Blobs, digest: string): Promise<Buffer | u
 }
 
 /** Stores a blob under `owner`'s quota. Throws GateRefusal for lack of space or a wrong digest. */
-export async function keepBlob(
+export async function storeBlob(
   blobs: Blobs,
   owner: NodeId,
   digest: string,

@@ -8,7 +8,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { type Blobs, digestIn } from './store.ts'
 
 /** A transfer that stalls for this long is aborted; the other side retries. */
-const STILL_MS = 60_000
+const IDLE_TIMEOUT_MS = 60_000
 const PIECE_BYTES = 256 * 1024
 
 /** Registers `get` and `put`, which any member may call. */
@@ -120,7 +120,7 @@ async function sendFile(
       })
       if (bytesRead === 0) return
       at += bytesRead
-      await withLimit(clock, written(lane, buffer.subarray(0, bytesRead)), STILL_MS, isStill)
+      await withLimit(clock, written(lane, buffer.subarray(0, bytesRead)), IDLE_TIMEOUT_MS, isStill)
     }
   } finally {
     await file.close()
@@ -147,7 +147,7 @@ async function receive(lane: GateStream, draft: Draft, clock: Clock): Promise<vo
 async function* still(lane: GateStream, clock: Clock): AsyncGenerator<Buffer> {
   const pieces = lane.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>
   for (;;) {
-    const { done, value } = await withLimit(clock, pieces.next(), STILL_MS, isStill)
+    const { done, value } = await withLimit(clock, pieces.next(), IDLE_TIMEOUT_MS, isStill)
     if (done === true) return
     yield value
   }

@@ -32,7 +32,7 @@ export interface RoleBundlesPort {
   readonly onReady: () => void
 }
 
-const AGAIN_MS = 5000
+const RETRY_MS = 5000
 const ASKED_AT_ONCE = 3
 const FLOORS = 'floors'
 
@@ -46,8 +46,8 @@ export class RoleBundles {
   /** The contents of the floors file on disk. */
   #kept: string
   #cancel: () => void = () => undefined
-  #isLooking = false
-  #hasLooked = false
+  #isChecking = false
+  #hasChecked = false
   /** A check was requested. One that is already running may have read an older configuration. */
   #isAsked = false
   #isClosed = false
@@ -80,14 +80,14 @@ export class RoleBundles {
   }
 
   /** Whether the first check has finished. Until then, a valid bundle may not be ready yet. */
-  get hasLooked(): boolean {
-    return this.#hasLooked
+  get hasChecked(): boolean {
+    return this.#hasChecked
   }
 
   /** Installs any missing bundles of the desired state. Safe to call at any time. */
   look(): void {
     this.#isAsked = true
-    if (this.#isLooking || this.#isClosed) return
+    if (this.#isChecking || this.#isClosed) return
     this.#cancel()
     void this.#look()
   }
@@ -98,7 +98,7 @@ export class RoleBundles {
   }
 
   async #look(): Promise<void> {
-    this.#isLooking = true
+    this.#isChecking = true
     this.#isAsked = false
     const roles = [...this.#port.desired().roles.values()]
     this.#raiseFloors(roles)
@@ -108,14 +108,14 @@ export class RoleBundles {
     }
     const before = this.#ready.size
     const good = await Promise.all(wanted.map((role) => this.#take(role)))
-    const isFirst = !this.#hasLooked
-    this.#isLooking = false
-    this.#hasLooked = true
+    const isFirst = !this.#hasChecked
+    this.#isChecking = false
+    this.#hasChecked = true
     if (this.#isClosed) return
     if (isFirst || this.#ready.size > before) this.#port.onReady()
     if (this.#isAsked) this.look()
     else if (!good.every(Boolean))
-      this.#cancel = this.#port.clock.after(AGAIN_MS, () => this.look())
+      this.#cancel = this.#port.clock.after(RETRY_MS, () => this.look())
   }
 
   /** Installs the role's bundle. Returns false if that must be retried. */

@@ -71,7 +71,7 @@ const ASKED_AT_ONCE = 3
  */
 const FETCH_MS = 5000
 const isSlow = (): Error => new Error('slow')
-const AGAIN_MS = 1000
+const RETRY_MS = 1000
 const MAX_RETRY_MS = 30_000
 
 export class DesiredState {
@@ -83,7 +83,7 @@ export class DesiredState {
   #failure: string | undefined
   /** The digest of the statement whose document was last requested. */
   #sought: string | undefined
-  #againMs = AGAIN_MS
+  #retryMs = RETRY_MS
   #cancel: () => void = () => undefined
   #isClosed = false
 
@@ -133,7 +133,7 @@ export class DesiredState {
   get warning(): string | undefined {
     const signed = this.#port.signed()
     if (signed !== undefined) {
-      return this.#isInForce(signed) ? this.#setAside() : this.#failure
+      return this.#isActive(signed) ? this.#setAside() : this.#failure
     }
     if (this.#current === undefined) return undefined
     return (
@@ -165,7 +165,7 @@ export class DesiredState {
     if (this.#isClosed || signed === undefined || signed.digest === this.#sought) return
     this.#sought = signed.digest
     this.#failure = undefined
-    this.#againMs = AGAIN_MS
+    this.#retryMs = RETRY_MS
     this.#cancel()
     void this.#seek(signed)
   }
@@ -180,8 +180,8 @@ export class DesiredState {
     const bytes = await this.#document(signed)
     if (this.#isClosed || this.#sought !== signed.digest) return
     if (bytes !== undefined && this.#take(signed, bytes)) return
-    this.#cancel = this.#port.clock.after(this.#againMs, () => void this.#seek(signed))
-    this.#againMs = Math.min(2 * this.#againMs, MAX_RETRY_MS)
+    this.#cancel = this.#port.clock.after(this.#retryMs, () => void this.#seek(signed))
+    this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS)
   }
 
   /** Undefined if none of the members that were asked has the document. */
@@ -216,7 +216,7 @@ export class DesiredState {
 
   /** Validates and activates a document. Returns false if that must be retried. */
   #take(signed: ConfigStatement, bytes: Uint8Array): boolean {
-    if (this.#isInForce(signed)) return true
+    if (this.#isActive(signed)) return true
     const { version, document: digest, date, signer } = signed.body
     const text = Buffer.from(bytes).toString('utf8')
     if (createHash('sha256').update(text).digest('hex') !== digest) {
@@ -265,7 +265,7 @@ export class DesiredState {
     this.#failure = failure
   }
 
-  #isInForce({ body }: ConfigStatement): boolean {
+  #isActive({ body }: ConfigStatement): boolean {
     return body.version === this.#current?.version && body.document === this.#current.digest
   }
 }

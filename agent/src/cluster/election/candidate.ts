@@ -27,11 +27,11 @@ export interface Won {
 }
 
 export interface CampaignPort {
-  readonly electorate: VoterSets
+  readonly voterSets: VoterSets
   readonly voter: Voter
   ask(to: NodeId, request: VoteRequestMessage): void
   /** Notifies a candidate that is not a voter that the role is vacant. */
-  callUpon(candidate: NodeId, role: string, term: number): void
+  prompt(candidate: NodeId, role: string, term: number): void
   isHeldHere(role: string): boolean
   /** Whether the role has had a coordinator before. */
   wasHeld(role: string): boolean
@@ -80,13 +80,13 @@ export class Campaign {
 
   /** Records a voter's unverified report of its highest term. */
   heard(from: NodeId, term: number): void {
-    if (!this.#port.electorate.isVoter(from)) return
+    if (!this.#port.voterSets.isVoter(from)) return
     this.#told.set(from, Math.max(this.#told.get(from) ?? 0, term))
   }
 
   /** The highest credible term. A report far above the voters' median is treated as a lie. */
   get highest(): number {
-    const voters = this.#port.electorate.current?.voters ?? []
+    const voters = this.#port.voterSets.current?.voters ?? []
     const told = voters.map((id) => this.#told.get(id) ?? 0).toSorted((a, b) => a - b)
     const most = Math.max(this.#known, told[Math.floor(told.length / 2)] ?? 0)
     return Math.max(most, ...told.filter((term) => term <= most + MAX_TERM_LEAP))
@@ -106,32 +106,32 @@ export class Campaign {
    * the role for it, so it stands again at once and the role stays where it is.
    */
   ended(wasLate: boolean): void {
-    const { agenda, moment } = this.#runtime
-    if (wasLate) agenda.set(this.#standing, moment.nowMs, () => this.standVacant())
+    const { timers, moment } = this.#runtime
+    if (wasLate) timers.set(this.#standing, moment.nowMs, () => this.standVacant())
     this.look()
   }
 
   /** If the role is vacant, prompts other candidates and schedules our own candidacy by rank. */
   #lookAsVoter(): void {
-    const { agenda, moment, self, dice } = this.#runtime
-    const { electorate, voter } = this.#port
+    const { timers, moment, self, prng } = this.#runtime
+    const { voterSets, voter } = this.#port
     const name = `look ${this.#role}`
     const sinceMs = this.#vacantMs ?? moment.nowMs
     this.#vacantMs = undefined
-    if (!electorate.isVoter(self) || this.#port.isHeldHere(this.#role)) return agenda.cancel(name)
+    if (!voterSets.isVoter(self) || this.#port.isHeldHere(this.#role)) return timers.cancel(name)
     const lease = voter.leaseOf(this.#role)
     // Add 1 ms, so that the lease has expired when the timer fires.
     const untilMs = Math.max(lease?.untilMs ?? 0, voter.silentUntilMs) + 1
-    if (untilMs > moment.nowMs) return agenda.set(name, untilMs, () => this.look())
-    agenda.set(name, moment.nowMs + VACANCY_CHECK_MS, () => this.look())
+    if (untilMs > moment.nowMs) return timers.set(name, untilMs, () => this.look())
+    timers.set(name, moment.nowMs + VACANCY_CHECK_MS, () => this.look())
     this.#vacantMs = sinceMs
     const candidates = this.#candidates()
-    this.#callUpon(candidates, moment.nowMs - sinceMs)
+    this.#prompt(candidates, moment.nowMs - sinceMs)
     const place = candidates.indexOf(self)
-    if (place < 0 || this.#round !== undefined || agenda.has(this.#standing)) return
+    if (place < 0 || this.#round !== undefined || timers.has(this.#standing)) return
     const backOffMs = Math.min(MAX_BACKOFF_MS, STAND_STEP_MS * (2 ** this.#failures - 1))
-    const delayMs = STAND_STEP_MS * place + dice.below(1 + backOffMs)
-    agenda.set(this.#standing, moment.nowMs + delayMs, () => this.standVacant())
+    const delayMs = STAND_STEP_MS * place + prng.below(1 + backOffMs)
+    timers.set(this.#standing, moment.nowMs + delayMs, () => this.standVacant())
   }
 
   /**
@@ -139,7 +139,7 @@ export class Campaign {
    * voters and the best candidate may be unable too, so it also prompts the rest in rotation. Once
    * all have been tried without success, it prompts only rarely.
    */
-  #callUpon(candidates: readonly NodeId[], vacantMs: number): void {
+  #prompt(candidates: readonly NodeId[], vacantMs: number): void {
     const looks = Math.floor(vacantMs / VACANCY_CHECK_MS)
     const isReady = this.#port.isReady(this.#role)
     const isHopeless = !isReady && looks > hopelessAfterChecks(candidates.length)
@@ -147,8 +147,8 @@ export class Campaign {
     const turn = isReady ? 0 : isHopeless ? looks / HOPELESS_CHECKS : looks
     for (const id of new Set([candidates[0], candidates[turn % candidates.length]])) {
       // Check the current set only: an incoming voter may not know yet that it is one.
-      const isVoter = id === undefined || this.#port.electorate.current?.voters.includes(id)
-      if (isVoter !== true) this.#port.callUpon(id, this.#role, this.highest)
+      const isVoter = id === undefined || this.#port.voterSets.current?.voters.includes(id)
+      if (isVoter !== true) this.#port.prompt(id, this.#role, this.highest)
     }
   }
 
@@ -157,7 +157,7 @@ export class Campaign {
   }
 
   #candidates(): NodeId[] {
-    const loser = this.#port.voter.loserOf(this.#role)
+    const loser = this.#port.voter.expiredHolder(this.#role)
     const { peers, moment } = this.#runtime
     const all = peers.candidates(this.#role, moment.nowMs)
     const others = all.filter((id) => id !== loser)
@@ -166,11 +166,11 @@ export class Campaign {
 
   /** A non-voter that becomes ready late stands unprompted, because prompts are rare by then. */
   #becameAble(afterMs: number): void {
-    const { agenda, dice, moment, self } = this.#runtime
+    const { timers, prng, moment, self } = this.#runtime
     const isEarly = afterMs < VACANCY_CHECK_MS * hopelessAfterChecks(this.#candidates().length)
-    if (isEarly || this.#port.electorate.isVoter(self)) return
-    const atMs = moment.nowMs + dice.below(MAX_BACKOFF_MS)
-    agenda.set(this.#standing, atMs, () => this.standVacant())
+    if (isEarly || this.#port.voterSets.isVoter(self)) return
+    const atMs = moment.nowMs + prng.below(MAX_BACKOFF_MS)
+    timers.set(this.#standing, atMs, () => this.standVacant())
   }
 
   /** Stands for a role that the voters consider vacant. */
@@ -181,13 +181,13 @@ export class Campaign {
   /** Stands for the role unless somebody holds it. */
   stand(reason: ElectionReason): void {
     const { peers, self } = this.#runtime
-    const { voter, electorate } = this.#port
+    const { voter, voterSets } = this.#port
     // A former voter's lease records are stale. It relies on the voters to report a vacancy.
-    const lease = electorate.isVoter(self) ? voter.leaseOf(this.#role) : undefined
+    const lease = voterSets.isVoter(self) ? voter.leaseOf(this.#role) : undefined
     const holder = lease?.holder ?? self
     if (!this.#port.isReady(this.#role) || this.#port.isHeldHere(this.#role)) return
     if (holder !== self || this.#round !== undefined) return
-    if (electorate.current !== undefined && peers.isFit(self)) this.#begin(true, reason)
+    if (voterSets.current !== undefined && peers.isFit(self)) this.#begin(true, reason)
   }
 
   /** Re-elects the coordinator above a term that others know, without interrupting its lease. */
@@ -197,39 +197,39 @@ export class Campaign {
   }
 
   #begin(isTrial: boolean, reason: ElectionReason, above = 0): void {
-    const { agenda, moment, self } = this.#runtime
-    const { electorate, voter } = this.#port
-    if (!isTrial && this.#role === VOTERS) electorate.askAgain()
+    const { timers, moment, self } = this.#runtime
+    const { voterSets, voter } = this.#port
+    if (!isTrial && this.#role === VOTERS) voterSets.forgetReported()
     const tally = new Tally()
     // A change of voters also uses up terms in which nobody was elected.
     const term = 1 + Math.max(above, this.highest, voter.highest(this.#role, self))
     const round = { isTrial, term, reason, tally, votes: new Map() }
     this.#round = round
-    agenda.set(`round ${this.#role}`, moment.nowMs + ROUND_MS, () => this.#fail())
+    timers.set(`round ${this.#role}`, moment.nowMs + ROUND_MS, () => this.#fail())
     this.#ask(round, 0)
   }
 
   #ask(round: Round, tries: number): void {
     if (this.#round !== round) return
-    const { agenda, moment, self } = this.#runtime
-    const { electorate, voter } = this.#port
+    const { timers, moment, self } = this.#runtime
+    const { voterSets, voter } = this.#port
     const { isTrial, term, tally } = round
-    tally.needAll(electorate.counted)
+    tally.needAll(voterSets.counted)
     const request: VoteRequestMessage = {
       type: 'vote-request',
       isTrial,
       role: this.#role,
       term,
-      ...electorate.named,
+      ...voterSets.named,
     }
-    const againMs = AGAIN_AFTER_MS[tries]
-    if (againMs !== undefined) {
-      agenda.set(`ask ${this.#role}`, moment.nowMs + againMs, () => this.#ask(round, tries + 1))
+    const retryMs = AGAIN_AFTER_MS[tries]
+    if (retryMs !== undefined) {
+      timers.set(`ask ${this.#role}`, moment.nowMs + retryMs, () => this.#ask(round, tries + 1))
     }
     for (const id of tally.missing()) {
       if (id !== self) this.#port.ask(id, request)
     }
-    if (!electorate.isVoter(self)) return
+    if (!voterSets.isVoter(self)) return
     const answer = voter.answer(self, request)
     this.know(answer.highest)
     this.#count(round, self, answer)
@@ -240,7 +240,7 @@ export class Campaign {
     this.heard(from, message.highest)
     if (round === undefined || message.term !== round.term) return
     if (message.isTrial !== round.isTrial) return
-    const successor = this.#port.electorate.counting(message.successor)
+    const successor = this.#port.voterSets.counting(message.successor)
     if (successor === undefined) return
     round.tally.need(successor)
     this.#count(round, from, message)
@@ -266,10 +266,10 @@ export class Campaign {
   }
 
   #end(): void {
-    const { agenda } = this.#runtime
+    const { timers } = this.#runtime
     this.#round = undefined
-    agenda.cancel(`round ${this.#role}`)
-    agenda.cancel(`ask ${this.#role}`)
+    timers.cancel(`round ${this.#role}`)
+    timers.cancel(`ask ${this.#role}`)
   }
 
   /** Abandons the round after a switch to another voter history, in which its votes are invalid. */
@@ -280,7 +280,7 @@ export class Campaign {
   /** Call when the role is removed or this node has won it. */
   stop(): void {
     this.#end()
-    this.#runtime.agenda.cancel(`look ${this.#role}`)
-    this.#runtime.agenda.cancel(this.#standing)
+    this.#runtime.timers.cancel(`look ${this.#role}`)
+    this.#runtime.timers.cancel(this.#standing)
   }
 }

@@ -54,7 +54,7 @@ export const REPLACE_AFTER_MS = 10_000
  * lease still valid by then was renewed by both sets, because this exceeds LEASE_MS even on a clock
  * that is 10 % fast.
  */
-export const SETTLE_MS = 3400
+export const JOINT_PHASE_MS = 3400
 /**
  * How long a leaving voter waits to be replaced. That normally takes about 6 s, but a coordinator
  * that loses its lease meanwhile may have to back off and be elected again.

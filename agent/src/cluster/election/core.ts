@@ -38,16 +38,16 @@ const VOTERS_ROLE: Role = { name: VOTERS, isStateful: false, isReady: true }
 const NO_SIGNATURE = new Uint8Array(64)
 
 export class Election {
-  readonly electorate: VoterSets
+  readonly voterSets: VoterSets
   readonly mandates: QuorumCertificates
   readonly #runtime: Runtime
-  readonly #ledger: VoteLog
+  readonly #voteLog: VoteLog
   readonly #voter: Voter
   readonly #tenures: LeaderLeases
-  readonly #reform: Reconfiguration
+  readonly #reconfiguration: Reconfiguration
   readonly #fence: Fence
   readonly #handover: Handover
-  readonly #agenda = new Timers()
+  readonly #timers = new Timers()
   #roles: ReadonlyMap<string, Role> = new Map([[VOTERS, VOTERS_ROLE]])
   readonly #campaigns = new Map<string, Campaign>()
   /** When this node last raised its term in each role that it held. */
@@ -60,8 +60,8 @@ export class Election {
     this.#moment = moment
     this.#runtime = this.#makeRuntime(options)
     const runtime = this.#runtime
-    this.#ledger = new VoteLog(options.promises, (effect) => runtime.emit(effect))
-    this.electorate = new VoterSets(runtime, this.#ledger, {
+    this.#voteLog = new VoteLog(options.promises, (effect) => runtime.emit(effect))
+    this.voterSets = new VoterSets(runtime, this.#voteLog, {
       changed: (isOther) => this.#votersChanged(isOther),
       hasElected: (id, term) => {
         const mandate = this.mandates.of(VOTERS)?.body
@@ -69,11 +69,11 @@ export class Election {
       },
     })
     const knownTerm = (role: string) => this.#campaigns.get(role)?.known
-    this.mandates = new QuorumCertificates(runtime, this.electorate)
-    this.#voter = new Voter(runtime, this.electorate, this.#ledger, this.mandates, knownTerm)
-    this.#fence = new Fence(this.#ledger, this.mandates)
+    this.mandates = new QuorumCertificates(runtime, this.voterSets)
+    this.#voter = new Voter(runtime, this.voterSets, this.#voteLog, this.mandates, knownTerm)
+    this.#fence = new Fence(this.#voteLog, this.mandates)
     this.#tenures = new LeaderLeases(runtime, {
-      electorate: this.electorate,
+      voterSets: this.voterSets,
       voter: this.#voter,
       renew: (to, message) => this.#tell(to, message),
       ask: (to, request) => this.#tell(to, request),
@@ -84,15 +84,15 @@ export class Election {
       },
     })
     this.#handover = new Handover(runtime, {
-      electorate: this.electorate,
+      voterSets: this.voterSets,
       tenures: this.#tenures,
       voter: this.#voter,
       role: (name) => this.#roles.get(name),
       coordinatorOf: (role) => this.mandates.of(role)?.body.coordinator,
       tell: (to, message) => this.#tell(to, message),
     })
-    this.#reform = new Reconfiguration(runtime, {
-      electorate: this.electorate,
+    this.#reconfiguration = new Reconfiguration(runtime, {
+      voterSets: this.voterSets,
       expected: options.expected,
       term: () =>
         this.#tenures.leaseUntilMs(VOTERS) === undefined ? undefined : this.#tenures.term(VOTERS),
@@ -103,7 +103,7 @@ export class Election {
           runtime.emit({ kind: 'give', to, statement })
         }
       },
-      highest: () => this.#ledger.highest,
+      highest: () => this.#voteLog.highest,
       raise: (above) => this.#campaigns.get(VOTERS)?.raise(above),
     })
     this.#campaigns.set(VOTERS, this.#campaign(VOTERS))
@@ -119,7 +119,7 @@ export class Election {
         this.#start()
         break
       case 'wake':
-        this.#agenda.runDue(moment.nowMs)
+        this.#timers.runDue(moment.nowMs)
         break
       case 'peers':
         this.#setPeers(input.peers)
@@ -155,7 +155,7 @@ export class Election {
   }
 
   get wakeAtMs(): number | undefined {
-    return this.#agenda.nextMs()
+    return this.#timers.nextMs()
   }
 
   /**
@@ -181,8 +181,8 @@ export class Election {
       suite: options.suite,
       signer: options,
       self: options.nodeId,
-      dice: new Prng(options.seed),
-      agenda: this.#agenda,
+      prng: new Prng(options.seed),
+      timers: this.#timers,
       peers: new Peers(options.suite),
       get moment() {
         return moment()
@@ -193,16 +193,16 @@ export class Election {
 
   #campaign(role: string): Campaign {
     const campaign = new Campaign(role, this.#runtime, {
-      electorate: this.electorate,
+      voterSets: this.voterSets,
       voter: this.#voter,
       ask: (to, request) => this.#tell(to, request),
-      callUpon: (to, name, term) => this.#tell(to, { type: 'vacant', role: name, term }),
+      prompt: (to, name, term) => this.#tell(to, { type: 'vacant', role: name, term }),
       isHeldHere: (name) => this.#tenures.has(name),
       wasHeld: (name) => this.mandates.of(name) !== undefined,
       isReady: (name) => this.#roles.get(name)?.isReady === true,
       won: (won) => this.#won(won),
     })
-    campaign.know(this.#ledger.ballot(role)?.term ?? 0)
+    campaign.know(this.#voteLog.ballot(role)?.term ?? 0)
     return campaign
   }
 
@@ -213,11 +213,11 @@ export class Election {
   /** Announces the persisted voter set, because peers may have none or a different one. */
   #start(): void {
     this.#isStarted = true
-    for (const statement of this.electorate.held) {
+    for (const statement of this.voterSets.held) {
       this.#runtime.emit({ kind: 'hold', statement, instead: [] })
     }
     this.#look()
-    this.#reform.look()
+    this.#reconfiguration.look()
   }
 
   #look(): void {
@@ -253,7 +253,7 @@ export class Election {
     if (before === able()) return
     this.#handover.membersChanged()
     this.mandates.takeWaiting()
-    if (this.#isStarted) this.#reform.membersChanged()
+    if (this.#isStarted) this.#reconfiguration.membersChanged()
     this.#look()
   }
 
@@ -263,7 +263,7 @@ export class Election {
       for (const campaign of this.#campaigns.values()) campaign.abandonRound()
     }
     this.mandates.takeWaiting()
-    this.#reform.look()
+    this.#reconfiguration.look()
     this.#look()
   }
 
@@ -281,9 +281,9 @@ export class Election {
       case 'renew': {
         const refused = this.#voter.renew(from, message)
         const { sequence, tenures } = message
-        const successor = this.electorate.agreed
+        const successor = this.voterSets.agreed
         this.#tell(from, { type: 'renewed', sequence, refused, successor })
-        if (this.electorate.isBehind(message)) this.#giveVoters(from)
+        if (this.voterSets.isBehind(message)) this.#giveVoters(from)
         for (const { role } of tenures) this.#campaigns.get(role)?.look()
         return this.#tenures.heardRenewal(from)
       }
@@ -295,7 +295,7 @@ export class Election {
         }
         return undefined
       case 'consent':
-        return this.#reform.consented(from, message)
+        return this.#reconfiguration.consented(from, message)
       case 'resign':
         return this.#heardResign(from, message)
       case 'vacant':
@@ -304,20 +304,20 @@ export class Election {
         if (this.#runtime.peers.isEligible(from)) this.#heardTerm(message.role, message.term)
         return this.#campaigns.get(message.role)?.standVacant()
       case 'voters-request':
-        return this.electorate.giveMissed(from, message.version)
+        return this.voterSets.giveMissed(from, message.version)
     }
   }
 
   #answer(from: NodeId, request: VoteRequestMessage): void {
     const { role, term, isTrial } = request
     const { signature = NO_SIGNATURE, ...answer } = this.#voter.answer(from, request)
-    const successor = this.electorate.agreed
+    const successor = this.voterSets.agreed
     this.#tell(from, { type: 'vote', isTrial, role, term, ...answer, signature, successor })
-    if (this.electorate.isBehind(request)) this.#giveVoters(from)
+    if (this.voterSets.isBehind(request)) this.#giveVoters(from)
   }
 
   #giveVoters(to: NodeId): void {
-    const { statement } = this.electorate
+    const { statement } = this.voterSets
     if (statement !== undefined) this.#runtime.emit({ kind: 'give', to, statement })
   }
 
@@ -325,7 +325,7 @@ export class Election {
   #isSigned(from: NodeId, { role, term, isTrial, signature }: VoteMessage): boolean {
     if (isTrial) return true
     const { suite, signer, self } = this.#runtime
-    const genesis = this.electorate.current?.history ?? NONE
+    const genesis = this.voterSets.current?.history ?? NONE
     const bytes = voteBytes({ genesis, role, term, coordinator: self }, signer.clusterId)
     return suite.verify(keyOf(from), bytes, signature)
   }
@@ -345,7 +345,7 @@ export class Election {
 
   #heardResign(from: NodeId, message: Extract<ElectionMessage, { type: 'resign' }>): void {
     const { role, term, successor } = message
-    if (role === VOTERS && term === 0) return this.#reform.resigned(from)
+    if (role === VOTERS && term === 0) return this.#reconfiguration.resigned(from)
     const campaign = this.#campaigns.get(role)
     this.#voter.resign(from, message, successor[0])
     campaign?.heard(from, term)
@@ -362,14 +362,14 @@ export class Election {
         return this.#handover.taken(role, coordinator)
       }
       case 'reset':
-        this.electorate.takeReset(statement)
+        this.voterSets.takeReset(statement)
         return undefined
       case 'voters': {
         if (statement.body.consents.length > 0) {
-          this.electorate.take(statement, from)
+          this.voterSets.take(statement, from)
           return undefined
         }
-        const consent = this.electorate.consider(statement)
+        const consent = this.voterSets.consider(statement)
         if (consent !== undefined && from !== undefined) this.#tell(from, consent)
         return undefined
       }
@@ -396,7 +396,7 @@ export class Election {
     const isNew = this.mandates.of(role)?.body.term !== term
     this.mandates.take(mandate)
     if (isNew) this.#runtime.emit({ kind: 'event', event: { kind: 'elected', role, mandate } })
-    if (role === VOTERS) this.#reform.look()
+    if (role === VOTERS) this.#reconfiguration.look()
     this.#handover.watch(role)
   }
 }

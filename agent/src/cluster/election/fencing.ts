@@ -8,18 +8,18 @@ import type { Judgement } from './types.ts'
 import type { VoteLog } from './vote-log.ts'
 
 export class Fence {
-  readonly #ledger: VoteLog
+  readonly #voteLog: VoteLog
   readonly #mandates: QuorumCertificates
 
-  constructor(ledger: VoteLog, mandates: QuorumCertificates) {
-    this.#ledger = ledger
+  constructor(voteLog: VoteLog, mandates: QuorumCertificates) {
+    this.#voteLog = voteLog
     this.#mandates = mandates
   }
 
   /** `from` is the authenticated caller. */
   judge(mandate: QuorumCertificateStatement, from: NodeId): Judgement {
     const { role, term, coordinator } = mandate.body
-    const obeyed = this.#ledger.obeyed(role)
+    const obeyed = this.#voteLog.obeyed(role)
     if (obeyed !== undefined && obeyed.term > term) return { kind: 'fenced', term: obeyed.term }
     const isSame = obeyed?.term === term && obeyed.candidate === coordinator
     if (from !== coordinator) return { kind: 'unproven' }
@@ -27,7 +27,7 @@ export class Fence {
     if (!this.#mandates.isKnown(mandate)) return { kind: 'unproven' }
     // Two coordinators share a term only after two clusters have merged. Force a higher term.
     if (obeyed?.term === term) return { kind: 'fenced', term: term + 1 }
-    this.#ledger.obey(role, { term, candidate: coordinator })
+    this.#voteLog.acceptTerm(role, { term, candidate: coordinator })
     return { kind: 'accepted' }
   }
 }

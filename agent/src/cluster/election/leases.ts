@@ -13,7 +13,7 @@ import type { Voter } from './voter.ts'
 import type { VoterSets } from './voter-set.ts'
 
 export interface LeaderLeasesPort {
-  readonly electorate: VoterSets
+  readonly voterSets: VoterSets
   readonly voter: Voter
   renew(to: NodeId, message: RenewMessage): void
   /** Requests a vote from a voter that took no part in the election. */
@@ -23,7 +23,7 @@ export interface LeaderLeasesPort {
   ended(role: string, reason: ElectionReason, wasActing: boolean): void
 }
 
-interface Tenure extends Won {
+interface HeldLease extends Won {
   readonly since: number
   readonly votes: Map<NodeId, Uint8Array>
   /** When the lease ends. Undefined until the first renewal. */
@@ -43,7 +43,7 @@ interface Round {
 export class LeaderLeases {
   readonly #runtime: Runtime
   readonly #port: LeaderLeasesPort
-  readonly #tenures = new Map<string, Tenure>()
+  readonly #tenures = new Map<string, HeldLease>()
   #round: Round | undefined
   #sequence = 0
 
@@ -108,13 +108,13 @@ export class LeaderLeases {
     if (round === undefined || this.#runtime.moment.nowMs - round.sentMs < RENEW_MS / 2) return
     // Let the current round finish first, or its replies in transit would be discarded.
     const isThrough = [...round.tallies.values()].every((tally) => tally.isEnough)
-    if (isThrough && this.#port.electorate.isVoter(from)) this.#renew()
+    if (isThrough && this.#port.voterSets.isVoter(from)) this.#renew()
   }
 
   #renew(): void {
-    const { agenda, moment } = this.#runtime
-    if (this.#tenures.size === 0) return agenda.cancel('renew')
-    agenda.set('renew', moment.nowMs + RENEW_MS, () => this.#renew())
+    const { timers, moment } = this.#runtime
+    if (this.#tenures.size === 0) return timers.cancel('renew')
+    timers.set('renew', moment.nowMs + RENEW_MS, () => this.#renew())
     this.#sequence = (this.#sequence + 1) % 2 ** 16
     const tallies = new Map(this.roles().map((role) => [role, new Tally()]))
     const sentMs = moment.nowMs
@@ -125,9 +125,9 @@ export class LeaderLeases {
 
   #ask(round: Round, tries: number): void {
     if (this.#round !== round) return
-    const { agenda, moment, self } = this.#runtime
-    const { electorate, voter } = this.#port
-    for (const tally of round.tallies.values()) tally.needAll(electorate.counted)
+    const { timers, moment, self } = this.#runtime
+    const { voterSets, voter } = this.#port
+    for (const tally of round.tallies.values()) tally.needAll(voterSets.counted)
     const tenures = [...round.tallies.keys()].flatMap((role) => {
       const term = this.#tenures.get(role)?.term
       return term === undefined ? [] : [{ role, term }]
@@ -136,27 +136,27 @@ export class LeaderLeases {
       type: 'renew',
       sequence: round.sequence,
       tenures,
-      ...electorate.named,
+      ...voterSets.named,
     } as const
-    const againMs = AGAIN_AFTER_MS[tries]
-    if (againMs !== undefined) {
-      agenda.set('renew again', moment.nowMs + againMs, () => this.#ask(round, tries + 1))
+    const retryMs = AGAIN_AFTER_MS[tries]
+    if (retryMs !== undefined) {
+      timers.set('renew again', moment.nowMs + retryMs, () => this.#ask(round, tries + 1))
     }
     const voters = new Set([...round.tallies.values()].flatMap((tally) => tally.missing()))
     for (const id of voters) {
       if (id !== self && !round.answered.has(id)) this.#port.renew(id, message)
     }
-    if (electorate.isVoter(self) && !round.answered.has(self)) {
+    if (voterSets.isVoter(self) && !round.answered.has(self)) {
       this.#count(round, self, voter.renew(self, message))
     }
   }
 
   /** Handles a renewal reply. Returns true if it is a voter's valid reply to the current round. */
   renewed(from: NodeId, message: RenewedMessage): boolean {
-    const { electorate } = this.#port
+    const { voterSets } = this.#port
     const round = this.#round
-    if (message.sequence !== round?.sequence || !electorate.isVoter(from)) return false
-    const successor = electorate.counting(message.successor)
+    if (message.sequence !== round?.sequence || !voterSets.isVoter(from)) return false
+    const successor = voterSets.counting(message.successor)
     if (successor === undefined) return false
     for (const tally of round.tallies.values()) tally.need(successor)
     this.#count(round, from, message.refused)
@@ -179,19 +179,19 @@ export class LeaderLeases {
       if (lacksVote || !tenure.votes.has(from)) this.#askForVote(tenure, from)
     }
     const haveAll = [...round.tallies.values()].every((tally) => tally.missing().length === 0)
-    if (haveAll && this.#round === round) this.#runtime.agenda.cancel('renew again')
+    if (haveAll && this.#round === round) this.#runtime.timers.cancel('renew again')
   }
 
-  #askForVote({ role, term, votes }: Tenure, from: NodeId): void {
+  #askForVote({ role, term, votes }: HeldLease, from: NodeId): void {
     const { self } = this.#runtime
-    const { electorate, voter } = this.#port
-    if (!electorate.isVoter(from)) return
+    const { voterSets, voter } = this.#port
+    if (!voterSets.isVoter(from)) return
     const request = {
       type: 'vote-request',
       isTrial: false,
       role,
       term,
-      ...electorate.named,
+      ...voterSets.named,
     } as const
     if (from !== self) return this.#port.ask(from, request)
     const { signature } = voter.answer(self, request)
@@ -206,16 +206,16 @@ export class LeaderLeases {
     if (tenure.untilMs !== undefined) this.#publish(tenure)
   }
 
-  #renewed(tenure: Tenure, sentMs: number): void {
-    const { agenda } = this.#runtime
+  #renewed(tenure: HeldLease, sentMs: number): void {
+    const { timers } = this.#runtime
     tenure.untilMs = Math.max(tenure.untilMs ?? 0, sentMs + HOLD_MS)
-    agenda.set(`lease ${tenure.role}`, tenure.untilMs, () => this.expire())
+    timers.set(`lease ${tenure.role}`, tenure.untilMs, () => this.expire())
     this.#publish(tenure)
   }
 
   /** Publishes a quorum certificate, once per voter set, when a majority of that set has voted. */
-  #publish(tenure: Tenure): void {
-    const { current } = this.#port.electorate
+  #publish(tenure: HeldLease): void {
+    const { current } = this.#port.voterSets
     if (current === undefined || tenure.mandate?.body.version === current.version) return
     const voters = current.voters.filter((id) => tenure.votes.has(id))
     if (!hasMajority(current.voters, new Set(voters))) return

@@ -12,19 +12,19 @@ const MAX_WAITING = 64
 
 export class QuorumCertificates {
   readonly #runtime: Runtime
-  readonly #electorate: VoterSets
+  readonly #voterSets: VoterSets
   readonly #held = new Map<string, QuorumCertificateStatement>()
   readonly #waiting = new Map<string, QuorumCertificateStatement>()
 
-  constructor(runtime: Runtime, electorate: VoterSets) {
+  constructor(runtime: Runtime, voterSets: VoterSets) {
     this.#runtime = runtime
-    this.#electorate = electorate
+    this.#voterSets = voterSets
   }
 
   /** The role's newest certificate, unless it belongs to an abandoned voter history. */
   of(role: string): QuorumCertificateStatement | undefined {
     const held = this.#held.get(role)
-    return held?.body.genesis === this.#electorate.current?.history ? held : undefined
+    return held?.body.genesis === this.#voterSets.current?.history ? held : undefined
   }
 
   all(): readonly QuorumCertificateStatement[] {
@@ -79,7 +79,7 @@ export class QuorumCertificates {
 
   /** Whether the coordinator signed it and a majority of the current voters voted for it. */
   isGood(mandate: QuorumCertificateStatement): boolean {
-    const { current } = this.#electorate
+    const { current } = this.#voterSets
     const { body } = mandate
     const { peers, signer, suite } = this.#runtime
     if (body.genesis !== current?.history || body.version !== current.version) return false

@@ -9,10 +9,10 @@ import { makeStatement, type VotersStatement } from '../protocol/statement.ts'
 import {
   GENESIS_LATEST_MS,
   GENESIS_PATIENCE_MS,
+  JOINT_PHASE_MS,
   MAX_QUIET_SLOWNESS,
   QUIET_MS,
   REPLACE_AFTER_MS,
-  SETTLE_MS,
   VACANCY_CHECK_MS,
   votersFor,
 } from './config.ts'
@@ -24,7 +24,7 @@ import type { VoterSets } from './voter-set.ts'
 export const VOTERS = 'voters'
 
 export interface ReconfigurationPort {
-  readonly electorate: VoterSets
+  readonly voterSets: VoterSets
   /** The number of members that the seed expects. */
   readonly expected: number
   /** The term of the `voters` role, if this node holds it. */
@@ -76,11 +76,11 @@ export class Reconfiguration {
 
   /** Checks periodically while there is no voter set or this node coordinates the voters. */
   look(): void {
-    const { agenda, moment } = this.#runtime
-    const { current } = this.#port.electorate
+    const { timers, moment } = this.#runtime
+    const { current } = this.#port.voterSets
     const isOurs = current === undefined || this.#port.term() !== undefined
-    if (!isOurs) return agenda.cancel('reform')
-    agenda.set('reform', moment.nowMs + VACANCY_CHECK_MS, () => this.look())
+    if (!isOurs) return timers.cancel('reform')
+    timers.set('reform', moment.nowMs + VACANCY_CHECK_MS, () => this.look())
     if (current === undefined) this.#lookAtFirst()
     else this.#lookAtNext(current)
   }
@@ -102,7 +102,7 @@ export class Reconfiguration {
 
   #lookAtNext(current: KnownSet): void {
     const term = this.#port.term()
-    const { successor } = this.#port.electorate
+    const { successor } = this.#port.voterSets
     if (term === undefined || this.#isUnderWay(term)) return
     // A proposal from an earlier term may already have a majority, so it must be completed.
     const isBegun = successor?.version === current.version + 1
@@ -170,7 +170,7 @@ export class Reconfiguration {
     const proposal = this.#proposal
     if (proposal === undefined) return false
     const { nowMs } = this.#runtime.moment
-    const isCurrent = proposal.before?.digest === this.#port.electorate.current?.digest
+    const isCurrent = proposal.before?.digest === this.#port.voterSets.current?.digest
     const isOld = proposal.agreedMs === undefined && nowMs - proposal.beganMs > GENESIS_PATIENCE_MS
     // One proposal per term, or two could each collect consents. A retry needs a new term.
     const isFirst = proposal.before === undefined
@@ -203,7 +203,7 @@ export class Reconfiguration {
       if (consents.has(id) || (last.has(id) && !isSafe)) continue
       if (id !== self) this.#port.propose(id, statement)
       else {
-        const consent = this.#port.electorate.consider(statement)
+        const consent = this.#port.voterSets.consider(statement)
         if (consent !== undefined) this.#agree(proposal, self, consent.signature)
       }
     }
@@ -235,12 +235,12 @@ export class Reconfiguration {
    * Commits the set once all leases granted by the old set alone have expired, if there was one.
    */
   #finishIfSettled(proposal: Proposal): void {
-    const { agenda, moment, signer, suite } = this.#runtime
+    const { timers, moment, signer, suite } = this.#runtime
     const { agreedMs, before, set, statement, consents } = proposal
     if (agreedMs === undefined || this.#proposal !== proposal) return
-    const atMs = before === undefined ? agreedMs : agreedMs + SETTLE_MS
+    const atMs = before === undefined ? agreedMs : agreedMs + JOINT_PHASE_MS
     if (moment.nowMs < atMs) {
-      return agenda.set('settle', atMs, () => this.#finishIfSettled(proposal))
+      return timers.set('settle', atMs, () => this.#finishIfSettled(proposal))
     }
     this.#proposal = undefined
     const needed = new Map([
@@ -252,7 +252,7 @@ export class Reconfiguration {
       signature,
     }))
     const body = { ...statement.body, consents: list }
-    this.#port.electorate.take(makeStatement('voters', body, signer, suite), undefined)
+    this.#port.voterSets.take(makeStatement('voters', body, signer, suite), undefined)
   }
 }
 

@@ -12,8 +12,8 @@ export interface Runtime {
   readonly suite: Suite
   readonly signer: Signer
   readonly self: NodeId
-  readonly dice: Prng
-  readonly agenda: Timers
+  readonly prng: Prng
+  readonly timers: Timers
   readonly peers: Peers
   /** The time of the input being handled. */
   readonly moment: Moment

@@ -13,7 +13,7 @@ import type { Voter } from './voter.ts'
 import type { VoterSets } from './voter-set.ts'
 
 export interface HandoverPort {
-  readonly electorate: VoterSets
+  readonly voterSets: VoterSets
   readonly tenures: LeaderLeases
   readonly voter: Voter
   role(name: string): Role | undefined
@@ -48,10 +48,10 @@ export class Handover {
 
   /** Periodically hands the role to a candidate that has outranked this node for BETTER_FOR_MS. */
   watch(role: string): void {
-    const { agenda, moment, peers, self } = this.#runtime
+    const { timers, moment, peers, self } = this.#runtime
     // A stateful role moves only when it must, because its state has to move too.
     if (this.#port.role(role)?.isStateful !== false) return
-    agenda.set(`better ${role}`, moment.nowMs + MIN_LEADERSHIP_MS, () => {
+    timers.set(`better ${role}`, moment.nowMs + MIN_LEADERSHIP_MS, () => {
       if (!this.#port.tenures.has(role)) return
       const { nowMs } = this.#runtime.moment
       const [best] = peers.candidates(role, nowMs)
@@ -77,12 +77,12 @@ export class Handover {
    * stand, so a role that nobody can run stays vacant instead of circulating.
    */
   rolesChanged(): void {
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     for (const role of this.#port.tenures.roles()) {
       const name = `unable ${role}`
-      if (this.#isAble(role)) agenda.cancel(name)
-      else if (!agenda.has(name)) {
-        agenda.set(name, moment.nowMs + MAX_UNABLE_MS, () => this.#lookAtUnable(role))
+      if (this.#isAble(role)) timers.cancel(name)
+      else if (!timers.has(name)) {
+        timers.set(name, moment.nowMs + MAX_UNABLE_MS, () => this.#lookAtUnable(role))
       }
     }
   }
@@ -123,13 +123,13 @@ export class Handover {
    * then, because a cluster that loses its only voter can elect nobody.
    */
   leave(latestMs: number): void {
-    const { agenda, moment, peers, self } = this.#runtime
-    const { electorate, tenures } = this.#port
+    const { timers, moment, peers, self } = this.#runtime
+    const { voterSets, tenures } = this.#port
     peers.withdraw(self)
     for (const role of tenures.roles()) this.resign(role, 'resigned')
-    const isWanted = electorate.isVoter(self) && peers.candidates(VOTERS, moment.nowMs).length > 0
+    const isWanted = voterSets.isVoter(self) && peers.candidates(VOTERS, moment.nowMs).length > 0
     if (!isWanted || moment.nowMs >= latestMs) return this.#runtime.emit({ kind: 'released' })
-    agenda.set('leave', moment.nowMs + VACANCY_CHECK_MS, () => this.leave(latestMs))
+    timers.set('leave', moment.nowMs + VACANCY_CHECK_MS, () => this.leave(latestMs))
     const coordinator = this.#port.coordinatorOf(VOTERS)
     const message = { type: 'resign', role: VOTERS, term: 0, successor: [] } as const
     if (coordinator !== undefined) this.#port.tell(coordinator, message)
@@ -138,14 +138,14 @@ export class Handover {
   /** Stops acting as coordinator before it notifies the voters. */
   resign(role: string, reason: ElectionReason, to?: NodeId): void {
     const { peers, moment, self } = this.#runtime
-    const { electorate, tenures, voter } = this.#port
+    const { voterSets, tenures, voter } = this.#port
     const term = tenures.term(role)
     if (term === undefined) return
     tenures.end(role, reason)
     const next = to ?? peers.candidates(role, moment.nowMs).find((id) => id !== self)
     const successor = next === undefined ? [] : [next]
     const message = { type: 'resign', role, term, successor } as const
-    const sets = [electorate.current, electorate.successor]
+    const sets = [voterSets.current, voterSets.successor]
     const voters = new Set([...sets.flatMap((set) => set?.voters ?? []), ...successor])
     for (const id of voters) if (id !== self) this.#port.tell(id, message)
     voter.resign(self, message, next)

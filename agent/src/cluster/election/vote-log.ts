@@ -72,7 +72,7 @@ export class VoteLog {
     return this.#promises.obeyed.get(role)
   }
 
-  obey(role: string, ballot: Ballot): void {
+  acceptTerm(role: string, ballot: Ballot): void {
     const obeyed = new Map(this.#promises.obeyed).set(role, ballot)
     this.#keep({ ...this.#promises, obeyed })
   }

@@ -28,7 +28,7 @@ export interface VoterSetsPort {
 
 export class VoterSets {
   readonly #runtime: Runtime
-  readonly #ledger: VoteLog
+  readonly #voteLog: VoteLog
   readonly #port: VoterSetsPort
   #current: KnownSet | undefined
   #successor: KnownSet | undefined
@@ -44,9 +44,9 @@ export class VoterSets {
   /** When each member was last sent the sets that it had missed. */
   readonly #givenMs = new Map<NodeId, number>()
 
-  constructor(runtime: Runtime, ledger: VoteLog, port: VoterSetsPort) {
+  constructor(runtime: Runtime, voteLog: VoteLog, port: VoterSetsPort) {
     this.#runtime = runtime
-    this.#ledger = ledger
+    this.#voteLog = voteLog
     this.#port = port
     this.#read()
   }
@@ -59,7 +59,7 @@ export class VoterSets {
   get successor(): KnownSet | undefined {
     const told = this.#told === undefined ? undefined : known(this.#told.body, this.#runtime.suite)
     if (told === undefined || this.#successor === undefined) return told ?? this.#successor
-    const isLater = (this.#told?.body.term ?? 0) > (this.#ledger.successor?.body.term ?? 0)
+    const isLater = (this.#told?.body.term ?? 0) > (this.#voteLog.successor?.body.term ?? 0)
     return isLater ? told : this.#successor
   }
 
@@ -72,13 +72,13 @@ export class VoterSets {
    * Forgets the reported proposal when standing for the `voters` role. The electing majority
    * reports any proposal that may be in effect. No other can be, and its voters may be gone.
    */
-  askAgain(): void {
+  forgetReported(): void {
     this.#told = undefined
   }
 
   /** The proposal that this node has consented to, to include in vote and renewal replies. */
   get agreed(): readonly VotersStatement[] {
-    return this.#ledger.successor === undefined ? [] : [this.#ledger.successor]
+    return this.#voteLog.successor === undefined ? [] : [this.#voteLog.successor]
   }
 
   /**
@@ -101,7 +101,7 @@ export class VoterSets {
 
   #isProposed(proposal: VotersStatement): boolean {
     const { digest, body } = proposal
-    if (this.#proposed.has(digest) || this.#ledger.successor?.digest === digest) return true
+    if (this.#proposed.has(digest) || this.#voteLog.successor?.digest === digest) return true
     if (!this.#isSigned(proposal) || !this.#port.hasElected(body.proposer, body.term)) return false
     this.#proposed.add(digest)
     return true
@@ -109,13 +109,13 @@ export class VoterSets {
 
   /** The statements to replicate to all members. */
   get held(): readonly ElectionStatement[] {
-    const { voters, reset } = this.#ledger
+    const { voters, reset } = this.#voteLog
     return [reset, voters].filter((statement) => statement !== undefined)
   }
 
   /** The statement that proves the current set. */
   get statement(): VotersStatement | ResetStatement | undefined {
-    return this.#ledger.voters ?? this.#ledger.reset
+    return this.#voteLog.voters ?? this.#voteLog.reset
   }
 
   isVoter(id: NodeId): boolean {
@@ -143,17 +143,17 @@ export class VoterSets {
     if (!isProposed || !peers.isFit(body.proposer)) return undefined
     if (!this.#isSound(set)) return undefined
     if (!this.#mayFollow(set, body.term)) return undefined
-    if (set.version > 1 && body.term < this.#ledger.highest) {
+    if (set.version > 1 && body.term < this.#voteLog.highest) {
       // The new voters could reuse a term, so make the proposer move above all that we voted in.
-      const message = { type: 'vacant', role: 'voters', term: this.#ledger.highest } as const
+      const message = { type: 'vacant', role: 'voters', term: this.#voteLog.highest } as const
       if (body.proposer !== self) this.#runtime.emit({ kind: 'tell', to: body.proposer, message })
       return undefined
     }
-    const hasVoice = set.voters.includes(self) || this.#current?.voters.includes(self) === true
-    if (!hasVoice) return undefined
-    const agreed = this.#ledger.successor
+    const isVoter = set.voters.includes(self) || this.#current?.voters.includes(self) === true
+    if (!isVoter) return undefined
+    const agreed = this.#voteLog.successor
     if (this.#successor?.digest !== set.digest || agreed?.body.term !== body.term) {
-      this.#ledger.agree(proposal)
+      this.#voteLog.agree(proposal)
       this.#agreedMs = this.#runtime.moment.nowMs
       this.#read()
     }
@@ -173,7 +173,7 @@ export class VoterSets {
    * Allows one successor per version, unless a later term proposes another. Repeats are allowed.
    */
   #mayFollow(set: KnownSet, term: number): boolean {
-    const agreed = this.#ledger.successor
+    const agreed = this.#voteLog.successor
     if (this.#current === undefined) {
       const isFree = this.#runtime.moment.nowMs - this.#agreedMs >= GENESIS_PATIENCE_MS
       return set.version === 1 && (isFree || this.#successor?.digest === set.digest)
@@ -181,7 +181,7 @@ export class VoterSets {
     if (set.version !== this.#current.version + 1 || set.previous !== this.#current.digest) {
       return false
     }
-    const highest = this.#ledger.ballot('voters')?.term ?? 0
+    const highest = this.#voteLog.ballot('voters')?.term ?? 0
     if (term < highest || term < (agreed?.body.term ?? 0)) return false
     return term > (agreed?.body.term ?? 0) || this.#successor?.digest === set.digest
   }
@@ -215,20 +215,20 @@ export class VoterSets {
    */
   #takeTwin(statement: VotersStatement, set: KnownSet): boolean {
     const { suite, signer } = this.#runtime
-    const held = this.#ledger.voters
+    const held = this.#voteLog.voters
     if (held === undefined || statement.digest >= held.digest) return false
     const before = this.#before()
     const agree = consenting(statement, set, before, { suite, clusterId: signer.clusterId })
     if (!hasMajority(set.voters, agree)) return false
     if (before !== undefined && !hasMajority(before.voters, agree)) return false
-    this.#ledger.replace(statement)
+    this.#voteLog.replace(statement)
     this.#runtime.emit({ kind: 'hold', statement, instead: [held] })
     return true
   }
 
   /** The predecessor of the current set, if this node has it. */
   #before(): KnownSet | undefined {
-    const { link, reset } = this.#ledger
+    const { link, reset } = this.#voteLog
     const { suite } = this.#runtime
     const candidates = [link && known(link.body, suite), reset && setOfReset(reset, suite)]
     return candidates.find((set) => set !== undefined && set.digest === this.#current?.previous)
@@ -252,7 +252,7 @@ export class VoterSets {
     const sinceMs = moment.nowMs - (this.#givenMs.get(to) ?? Number.NEGATIVE_INFINITY)
     if (sinceMs < VACANCY_CHECK_MS / 2) return
     this.#givenMs.set(to, moment.nowMs)
-    for (const statement of this.#ledger.after(version).slice(0, MAX_GIVEN)) {
+    for (const statement of this.#voteLog.after(version).slice(0, MAX_GIVEN)) {
       this.#runtime.emit({ kind: 'give', to, statement })
     }
   }
@@ -290,7 +290,7 @@ export class VoterSets {
   }
 
   #resetDate(history: string): number {
-    const { reset } = this.#ledger
+    const { reset } = this.#voteLog
     if (reset === undefined) return 0
     return setOfReset(reset, this.#runtime.suite).digest === history ? reset.body.date : 0
   }
@@ -299,25 +299,25 @@ export class VoterSets {
    * Applies an operator's reset, whose signature is already verified. Returns true if it is new.
    */
   takeReset(reset: ResetStatement): boolean {
-    const { voters, reset: own } = this.#ledger
+    const { voters, reset: own } = this.#voteLog
     if (own !== undefined && !isLater(reset, own)) return false
     if (setOfReset(reset, this.#runtime.suite).digest === this.#current?.history) {
       // Later sets of this history arrived first. Preserve them and the consents given under them.
-      this.#ledger.learn(reset)
+      this.#voteLog.learn(reset)
       this.#runtime.emit({ kind: 'hold', statement: reset, instead: own ? [own] : [] })
       return true
     }
-    const left = this.#ledger.promises
-    this.#ledger.begin(reset)
+    const left = this.#voteLog.promises
+    this.#voteLog.begin(reset)
     const instead = [voters, own].filter((old) => old !== undefined)
     this.#settled(reset, instead, left)
     return true
   }
 
   #adopt(statement: VotersStatement): void {
-    const left = this.#ledger.promises
+    const left = this.#voteLog.promises
     const { history } = known(statement.body, this.#runtime.suite)
-    this.#ledger.adopt(statement, history !== this.#current?.history)
+    this.#voteLog.adopt(statement, history !== this.#current?.history)
     this.#settled(statement, left.voters === undefined ? [] : [left.voters], left)
   }
 
@@ -342,7 +342,7 @@ export class VoterSets {
   }
 
   #read(): void {
-    const { voters, reset, successor } = this.#ledger
+    const { voters, reset, successor } = this.#voteLog
     const { suite } = this.#runtime
     if (voters !== undefined) this.#current = known(voters.body, suite)
     else this.#current = reset === undefined ? undefined : setOfReset(reset, suite)

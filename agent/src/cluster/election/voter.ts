@@ -36,8 +36,8 @@ export interface Answer {
 
 export class Voter {
   readonly #runtime: Runtime
-  readonly #electorate: VoterSets
-  readonly #ledger: VoteLog
+  readonly #voterSets: VoterSets
+  readonly #voteLog: VoteLog
   readonly #mandates: QuorumCertificates
   readonly #knownTerm: (role: string) => number | undefined
   readonly #leases = new Map<string, Lease>()
@@ -51,19 +51,19 @@ export class Voter {
 
   constructor(
     runtime: Runtime,
-    electorate: VoterSets,
-    ledger: VoteLog,
+    voterSets: VoterSets,
+    voteLog: VoteLog,
     mandates: QuorumCertificates,
     /** The highest term that somebody was elected for; undefined where there is no such role. */
     knownTerm: (role: string) => number | undefined,
   ) {
     this.#runtime = runtime
-    this.#electorate = electorate
-    this.#ledger = ledger
+    this.#voterSets = voterSets
+    this.#voteLog = voteLog
     this.#mandates = mandates
     this.#knownTerm = knownTerm
     this.#startMs = runtime.moment.nowMs
-    this.#silentUntilMs = ledger.hasVoted
+    this.#silentUntilMs = voteLog.hasVoted
       ? runtime.moment.nowMs + LEASE_MS
       : Number.NEGATIVE_INFINITY
   }
@@ -75,7 +75,7 @@ export class Voter {
   }
 
   /** The holder of a recently expired lease. It failed to renew, so it should not stand next. */
-  loserOf(role: string): NodeId | undefined {
+  expiredHolder(role: string): NodeId | undefined {
     const lease = this.#leases.get(role)
     const sinceMs = this.#runtime.moment.nowMs - (lease?.untilMs ?? Number.NEGATIVE_INFINITY)
     return sinceMs >= 0 && sinceMs < LOSER_BACKOFF_MS ? lease?.holder : undefined
@@ -91,13 +91,13 @@ export class Voter {
     const verdict = this.#verdict(from, request)
     const highest = this.highest(role, from)
     if (verdict !== 'granted' || isTrial) return { verdict, highest }
-    const ballot = this.#ledger.ballot(role)
+    const ballot = this.#voteLog.ballot(role)
     if (ballot?.term !== term) {
-      this.#ledger.vote(role, { term, candidate: from })
+      this.#voteLog.vote(role, { term, candidate: from })
       this.#votedMs.set(role, this.#runtime.moment.nowMs)
     }
     const { signer } = this.#runtime
-    const genesis = this.#electorate.current?.history ?? ''
+    const genesis = this.#voterSets.current?.history ?? ''
     const vote = voteBytes({ genesis, role, term, coordinator: from }, signer.clusterId)
     return { verdict, highest: term, signature: signer.sign(vote) }
   }
@@ -106,10 +106,10 @@ export class Voter {
     const { role, term, isTrial } = request
     const { moment, peers } = this.#runtime
     // The candidate decides whether we are a voter, because it may know a newer set than we do.
-    if (this.#electorate.current === undefined || this.#electorate.isBehind(request)) return 'set'
+    if (this.#voterSets.current === undefined || this.#voterSets.isBehind(request)) return 'set'
     const knownTerm = this.#knownTerm(role)
     if (knownTerm === undefined || !peers.isEligible(from)) return 'candidate'
-    const ballot = this.#ledger.ballot(role)
+    const ballot = this.#voteLog.ballot(role)
     const isOwn = ballot?.term === term && ballot.candidate === from
     // Repeating a vote is safe.
     if (isOwn && !isTrial) return 'granted'
@@ -132,7 +132,7 @@ export class Voter {
 
   /** The highest used term. The candidate needs a higher one. */
   highest(role: string, candidate: NodeId): number {
-    return Math.max(this.#ledger.ballot(role)?.term ?? 0, this.#ledger.usedUp(role, candidate))
+    return Math.max(this.#voteLog.ballot(role)?.term ?? 0, this.#voteLog.usedUp(role, candidate))
   }
 
   /**
@@ -143,7 +143,7 @@ export class Voter {
   renew(from: NodeId, message: Pick<RenewMessage, 'tenures' | 'set' | 'version'>): LeaderLease[] {
     const { nowMs, slowness } = this.#runtime.moment
     const untilMs = nowMs + LEASE_MS * Math.min(slowness, MAX_LEASE_SLOWNESS)
-    const isBehind = this.#electorate.isBehind(message)
+    const isBehind = this.#voterSets.isBehind(message)
     const refused: LeaderLease[] = []
     for (const { role, term } of message.tenures) {
       if (!isBehind && this.#hasElected(from, role, term)) {
@@ -155,7 +155,7 @@ export class Voter {
 
   /** Whether we voted for the node in that term, or voted for another but the node won. */
   #hasElected(id: NodeId, role: string, term: number): boolean {
-    const ballot = this.#ledger.ballot(role)
+    const ballot = this.#voteLog.ballot(role)
     if (ballot?.term !== term) return false
     const elected = this.#mandates.of(role)?.body
     return ballot.candidate === id || (elected?.term === term && elected.coordinator === id)

@@ -76,7 +76,7 @@ export class Peers {
   async ask(id: NodeId, ask: Head): Promise<{ readonly head: Head; readonly lane: GateStream }> {
     if (this.#isClosed) throw new GateRefusal({ refused: 'gone' })
     const link = await this.#link(id)
-    while (link.mux.size >= MAX_STREAMS) await link.mux.lessLanes()
+    while (link.mux.size >= MAX_STREAMS) await link.mux.streamClosed()
     link.cancelIdle()
     const lane = link.mux.open(ask)
     lane.once('close', () => this.#rest(id, link))

@@ -5,14 +5,14 @@ import { prefixText } from '../identity/mesh-prefix.ts'
 import type { MeshNetwork } from './members.ts'
 
 /** Also in agent/package/cluster-os-gate.service, which removes it. */
-export const FENCE_TABLE = 'cluster_os_gate'
+export const FIREWALL_TABLE = 'cluster_os_gate'
 
 /** A script for `nft -f` that replaces the table atomically. */
-export function fenceRules({ clusterId, ipv4 }: MeshNetwork, interfaceName: string): string {
+export function firewallRules({ clusterId, ipv4 }: MeshNetwork, interfaceName: string): string {
   return `# Written by the agent of Cluster-OS; see docs/reference/gate.md.
-table inet ${FENCE_TABLE}
-delete table inet ${FENCE_TABLE}
-table inet ${FENCE_TABLE} {
+table inet ${FIREWALL_TABLE}
+delete table inet ${FIREWALL_TABLE}
+table inet ${FIREWALL_TABLE} {
   chain senders {
     type filter hook prerouting priority raw; policy accept;
     iifname { "lo", "${interfaceName}" } accept

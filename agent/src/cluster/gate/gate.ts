@@ -60,7 +60,7 @@ const PROTOCOL = 1
  * members, a change takes effect within 1.5 s.
  */
 const DELAY_MS = 50
-const APART_MS = 300
+const MIN_INTERVAL_MS = 300
 const APART_EACH_MS = 10
 
 /** The parts that can fail independently. */
@@ -153,7 +153,7 @@ export class Gate {
   membersChanged(): void {
     if (!this.#isOpen) return
     const { clock } = this.#options
-    const apartMs = APART_MS + APART_EACH_MS * this.#members.size
+    const apartMs = MIN_INTERVAL_MS + APART_EACH_MS * this.#members.size
     const delayMs = Math.max(DELAY_MS, this.#listedMs + apartMs - clock.now())
     this.#cancel ??= clock.after(delayMs, () => {
       this.#cancel = undefined

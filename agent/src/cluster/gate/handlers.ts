@@ -52,7 +52,7 @@ export interface CallsPort {
   readonly log: (line: string) => void
 }
 
-interface Acting {
+interface RunningAction {
   readonly term: number
   readonly coordinator: NodeId
   readonly lane: GateStream
@@ -70,7 +70,7 @@ export class Calls {
   readonly #port: CallsPort
   readonly #handlers = new Map<string, Handler>()
   /** The running action of each role. A node runs one per role at a time. */
-  readonly #acting = new Map<string, Acting>()
+  readonly #acting = new Map<string, RunningAction>()
 
   constructor(port: CallsPort) {
     this.#port = port

@@ -14,10 +14,14 @@ export interface MeshNetwork {
 }
 
 /** Sorted by id, without this node. Includes dead members, since failure detection can be wrong. */
-export function gateMembers(gossip: Gossip, book: TrustStore, network: MeshNetwork): GateMember[] {
-  const owners = ipv4Owners(gossip, book, network)
-  return [...gossip.roster.all()]
-    .filter((member) => !member.isSelf && isLetIn(member, book))
+export function gateMembers(
+  gossip: Gossip,
+  trustStore: TrustStore,
+  network: MeshNetwork,
+): GateMember[] {
+  const owners = ipv4Owners(gossip, trustStore, network)
+  return [...gossip.memberTable.all()]
+    .filter((member) => !member.isSelf && isAuthorised(member, trustStore))
     .flatMap(({ id, record }) => {
       const { sshUserKey: userKey, sshHostKey: hostKey, overlayIpv4: ipv4 = '' } = record.body
       if (userKey === undefined || hostKey === undefined) return []
@@ -33,36 +37,38 @@ export function gateMembers(gossip: Gossip, book: TrustStore, network: MeshNetwo
  * node cannot take an address by refusing to yield.
  */
 export function ipv4Owners(
-  { roster }: Pick<Gossip, 'roster'>,
-  book: TrustStore,
+  { memberTable }: Pick<Gossip, 'memberTable'>,
+  trustStore: TrustStore,
   network: MeshNetwork,
 ): ReadonlyMap<string, NodeId> {
   const owners = new Map<string, NodeId>()
-  for (const member of roster.all()) {
+  for (const member of memberTable.all()) {
     const { overlayIpv4: ipv4 = '' } = member.record.body
-    if (!isMeshIpv4(network, ipv4) || !isLetIn(member, book)) continue
+    if (!isMeshIpv4(network, ipv4) || !isAuthorised(member, trustStore)) continue
     const other = owners.get(ipv4)
-    if (other === undefined || isOlder(member.id, other, book)) owners.set(ipv4, member.id)
+    if (other === undefined || isOlder(member.id, other, trustStore)) owners.set(ipv4, member.id)
   }
   return owners
 }
 
 /** Compares the dates of first acceptance. The lower id breaks ties. */
-export function isOlder(one: NodeId, other: NodeId, book: TrustStore): boolean {
-  const [age, otherAge] = [acceptedAt(one, book), acceptedAt(other, book)]
+export function isOlder(one: NodeId, other: NodeId, trustStore: TrustStore): boolean {
+  const [age, otherAge] = [acceptedAt(one, trustStore), acceptedAt(other, trustStore)]
   return age < otherAge || (age === otherAge && one < other)
 }
 
 /** Seconds since 1970. A node without a receipt counts as the newest. */
-export function acceptedAt(id: NodeId, book: TrustStore): number {
-  const dates = book
+export function acceptedAt(id: NodeId, trustStore: TrustStore): number {
+  const dates = trustStore
     .statementsOf(id)
     .flatMap((statement) => (statement.kind === 'receipt' ? statement.body.date : []))
   return Math.min(...dates, Number.MAX_SAFE_INTEGER)
 }
 
-function isLetIn({ id, agreed, record }: Member, book: TrustStore): boolean {
+function isAuthorised({ id, agreed, record }: Member, trustStore: TrustStore): boolean {
   return (
-    agreed !== 'quarantined' && record.body.status === 'here' && book.standing(id) === 'admitted'
+    agreed !== 'quarantined' &&
+    record.body.status === 'here' &&
+    trustStore.standing(id) === 'admitted'
   )
 }

@@ -46,7 +46,7 @@ export class Mux {
   readonly #reader = new FrameReader()
   readonly #lanes = new Map<number, GateStream>()
   readonly #waiting: (() => void)[] = []
-  readonly #lessLanes: (() => void)[] = []
+  readonly #streamClosed: (() => void)[] = []
   #last = 0
   /** The bytes that the peer may still send on streams that we have closed. */
   #strayBytes = 0
@@ -84,8 +84,8 @@ export class Mux {
   }
 
   /** Resolves when a stream or the connection closes. */
-  lessLanes(): Promise<void> {
-    return new Promise((resolve) => this.#lessLanes.push(resolve))
+  streamClosed(): Promise<void> {
+    return new Promise((resolve) => this.#streamClosed.push(resolve))
   }
 
   /** Closes all streams and the connection. */
@@ -176,7 +176,7 @@ export class Mux {
     this.#lanes.set(stream, lane)
     lane.once('close', () => {
       this.#lanes.delete(stream)
-      this.#lessLanes.shift()?.()
+      this.#streamClosed.shift()?.()
       const strayBytes = this.#strayBytes + lane.leftOver + WINDOW_BYTES
       this.#strayBytes = Math.min(strayBytes, MAX_STRAY_BYTES)
       if (this.#wire.input.readableEnded && this.#lanes.size === 0) this.#wire.output.end()

@@ -21,11 +21,16 @@ export function operatorProof(secret: Uint8Array, nonce: string, member: NodeId)
 }
 
 /** `dateS`: the local time in seconds since 1970. It is raised to the trust store's lower bound. */
-export function isByOperator(call: Call, book: TrustStore, member: NodeId, dateS: number): boolean {
+export function isByOperator(
+  call: Call,
+  trustStore: TrustStore,
+  member: NodeId,
+  dateS: number,
+): boolean {
   const [key, signature] = [bytesOf(call.ask['operator']), bytesOf(call.ask['signature'])]
   if (key.length !== 32 || signature.length !== 64) return false
   return (
-    isOperator(key, book, Math.max(dateS, book.newestDate())) &&
+    isOperator(key, trustStore, Math.max(dateS, trustStore.newestDate())) &&
     suite.verify(key, signed(call.nonce, member), signature)
   )
 }
@@ -33,11 +38,11 @@ export function isByOperator(call: Call, book: TrustStore, member: NodeId, dateS
 /** Whether the key has an operator certificate valid on that date, and is not revoked. */
 export function isOperator(
   key: Uint8Array,
-  book: Pick<TrustStore, 'statements'>,
+  trustStore: Pick<TrustStore, 'statements'>,
   dateS: number,
 ): boolean {
   let isGood = false
-  for (const statement of book.statements()) {
+  for (const statement of trustStore.statements()) {
     if (statement.kind === 'operator') {
       const { operatorKey, notBefore, notAfter } = statement.body
       isGood ||= Buffer.compare(operatorKey, key) === 0 && notBefore <= dateS && dateS <= notAfter

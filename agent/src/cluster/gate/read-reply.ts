@@ -6,7 +6,7 @@ import type { Peers } from './client.ts'
 
 /** The largest response is a round's report, of at most 4 MiB. All normally arrive quickly. */
 const MAX_REPLY_BYTES = 5 * 1024 * 1024
-const SAID_LIMIT_MS = 10_000
+const REPLY_LIMIT_MS = 10_000
 
 /** Returns an empty string if the response is too large, and rejects on timeout. */
 export async function askText(peers: Peers, node: NodeId, question: object): Promise<string> {
@@ -21,5 +21,5 @@ export async function askText(peers: Peers, node: NodeId, question: object): Pro
     }
     return Buffer.concat(pieces).toString('utf8')
   })
-  return withLimit(systemClock, asked, SAID_LIMIT_MS, () => new Error('it takes too long'))
+  return withLimit(systemClock, asked, REPLY_LIMIT_MS, () => new Error('it takes too long'))
 }

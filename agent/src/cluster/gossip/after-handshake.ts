@@ -4,31 +4,31 @@
 import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RecordStatement, Statement } from '../protocol/statement.ts'
-import type { Inbox } from './dispatch.ts'
+import type { Dispatcher } from './dispatch.ts'
 import type { Admission } from './join/admission.ts'
 import type { Handshake } from './join/handshake.ts'
 import type { StatementMerger } from './merge.ts'
-import type { Sync } from './spread/anti-entropy.ts'
+import type { AntiEntropy } from './spread/anti-entropy.ts'
 import type { ReplyBudget } from './spread/reply-budget.ts'
 import type { BurstMode } from './state/burst-mode.ts'
-import type { Self } from './state/local-record.ts'
+import type { LocalRecord } from './state/local-record.ts'
 import { isHere, type Member, type MemberTable } from './state/member-table.ts'
 import type { Runtime } from './state/runtime.ts'
 import type { StatementStore } from './state/statement-store.ts'
 
 interface Parts {
   readonly runtime: Runtime
-  readonly self: Self
-  readonly roster: MemberTable
-  readonly greeter: Handshake
+  readonly self: LocalRecord
+  readonly memberTable: MemberTable
+  readonly handshake: Handshake
   readonly admission: Admission
   readonly answers: ReplyBudget
-  readonly holdings: StatementStore
-  readonly sync: Sync
-  readonly intake: StatementMerger
-  readonly inbox: Inbox
-  readonly book: TrustStore
-  readonly storm: BurstMode
+  readonly statementStore: StatementStore
+  readonly sync: AntiEntropy
+  readonly merger: StatementMerger
+  readonly inbox: Dispatcher
+  readonly trustStore: TrustStore
+  readonly burst: BurstMode
 }
 
 const isReceipt = ({ kind }: Statement): boolean => kind === 'receipt'
@@ -45,21 +45,21 @@ export class HandshakeFollowUp {
 
   met(record: RecordStatement, statements: readonly Statement[], isAnswer: boolean): void {
     const id = record.body.nodeId
-    const before = this.#parts.roster.get(id)
+    const before = this.#parts.memberTable.get(id)
     const wasHere = before !== undefined && isHere(before)
     const [, ...others] = statements
     const another = others.find((one) => this.#isOfAnother(one, id))
     for (const statement of others) {
-      if (statement !== another) this.#parts.intake.take(statement, record)
+      if (statement !== another) this.#parts.merger.take(statement, record)
     }
-    this.#parts.intake.take(record, record)
-    const member = this.#parts.roster.get(id)
+    this.#parts.merger.take(record, record)
+    const member = this.#parts.memberTable.get(id)
     if (member === undefined) return
     this.#parts.inbox.remind(member)
     if (before !== undefined && !wasHere) this.#giveReceipts(member, statements)
     if (!isAnswer) return
     // A new peer probably has state that we lack. The side that sent the request starts the sync.
-    const isFew = this.#parts.roster.count() <= 2
+    const isFew = this.#parts.memberTable.count() <= 2
     if (isFew && another?.kind === 'record' && this.#ask(another)) return
     if (!wasHere || isFew || id === this.#another) this.#parts.sync.begin(member)
     if (id === this.#another) this.#another = undefined
@@ -77,20 +77,20 @@ export class HandshakeFollowUp {
 
   /** During a burst of joins, picks a random other member to refer this one to. */
   recordOfAnother(id: NodeId): Statement[] {
-    const { admission, roster, runtime, storm } = this.#parts
-    if (!storm.isOn() || !admission.isMember(id)) return []
-    const others = roster.living().filter((member) => member.id !== id)
-    return runtime.dice.pick(others, 1).map(({ record }) => record)
+    const { admission, memberTable, runtime, burst } = this.#parts
+    if (!burst.isOn() || !admission.isMember(id)) return []
+    const others = memberTable.living().filter((member) => member.id !== id)
+    return runtime.prng.pick(others, 1).map(({ record }) => record)
   }
 
   /** The revocations that keep out a node with a valid chain. It cannot learn of them otherwise. */
   takenBack(id: NodeId): Statement[] {
-    const { admission, book, holdings } = this.#parts
-    const chain = book.chainOf(id)
+    const { admission, trustStore, statementStore } = this.#parts
+    const chain = trustStore.chainOf(id)
     if (chain === undefined || admission.isMember(id)) return []
     const { delegation, operator } = chain
     const keys = [delegation.body.admissionKey, operator.body.operatorKey]
-    return keys.flatMap((key) => holdings.revocationsOf(key))
+    return keys.flatMap((key) => statementStore.revocationsOf(key))
   }
 
   /** Whether this is the record of a third node: neither the sender nor ourselves. */
@@ -108,9 +108,9 @@ export class HandshakeFollowUp {
     const [address] = body.addresses
     if (this.#wasNamed || address === undefined) return false
     this.#wasNamed = true
-    this.#parts.storm.told()
+    this.#parts.burst.told()
     this.#another = body.nodeId
-    this.#parts.greeter.hello(address)
+    this.#parts.handshake.hello(address)
     return true
   }
 }

@@ -7,33 +7,33 @@ import { encodeMessages, type Message } from '../protocol/message.ts'
 import { tagKey } from '../protocol/session-keys.ts'
 import type { RecordStatement } from '../protocol/statement.ts'
 import { HandshakeFollowUp } from './after-handshake.ts'
-import { Inbox } from './dispatch.ts'
+import { Dispatcher } from './dispatch.ts'
 import { MemberEvents } from './failure/member-events.ts'
 import { Prober } from './failure/probe.ts'
 import { Suspicions } from './failure/suspicion.ts'
 import { Tombstones } from './failure/tombstones.ts'
 import { Admission } from './join/admission.ts'
 import { Beacons } from './join/beacons.ts'
-import { Discovery } from './join/discovery-cipher.ts'
+import { DiscoveryCipher } from './join/discovery-cipher.ts'
 import { Handshake } from './join/handshake.ts'
 import { Reconnector } from './join/reconnect.ts'
 import { Sessions } from './join/sessions.ts'
 import { StatementMerger } from './merge.ts'
-import { Sync } from './spread/anti-entropy.ts'
+import { AntiEntropy } from './spread/anti-entropy.ts'
 import { Broadcasts } from './spread/broadcast.ts'
 import { DetailsFetcher } from './spread/details-fetch.ts'
 import { ReplyBudget } from './spread/reply-budget.ts'
 import { BurstMode } from './state/burst-mode.ts'
 import { Traffic } from './state/counters.ts'
 import { LocalHealth } from './state/local-health.ts'
-import { Self, type SelfOptions } from './state/local-record.ts'
+import { LocalRecord, type SelfOptions } from './state/local-record.ts'
 import { addressOf, type Member, MemberTable } from './state/member-table.ts'
 import { Prng } from './state/prng.ts'
 import type { Runtime } from './state/runtime.ts'
 import { StatementStore } from './state/statement-store.ts'
 import { Timers } from './state/timers.ts'
 import type { Effect, Input, Link, LocalFields, MemberState, Moment } from './state/types.ts'
-import { isUnderstood } from './state/version.ts'
+import { isCompatible } from './state/version.ts'
 
 export interface GossipOptions extends SelfOptions {
   readonly suite: Suite
@@ -42,7 +42,7 @@ export interface GossipOptions extends SelfOptions {
   /** The 32-bit seed of the random number generator. */
   readonly seed: number
   readonly hints: readonly Address[]
-  readonly book: TrustStore
+  readonly trustStore: TrustStore
   /** How long dead members are remembered. The default is one day. */
   readonly deadRememberedMs?: number
 }
@@ -59,35 +59,35 @@ export interface Held {
   readonly noted: number
   readonly sessions: number
   /** Statements queued for broadcast. */
-  readonly rumours: number
+  readonly broadcasts: number
   readonly timers: number
 }
 
 export class Gossip {
-  readonly roster: MemberTable
+  readonly memberTable: MemberTable
   readonly #options: GossipOptions
   readonly #runtime: Runtime
-  readonly #agenda = new Timers()
-  readonly #self: Self
+  readonly #timers = new Timers()
+  readonly #self: LocalRecord
   readonly #sessions: Sessions
   readonly #tagKey: Uint8Array
-  readonly #holdings = new StatementStore()
+  readonly #statementStore = new StatementStore()
   readonly #answers: ReplyBudget
-  readonly #pace = new LocalHealth()
-  readonly #rumours: Broadcasts
+  readonly #localHealth = new LocalHealth()
+  readonly #broadcasts: Broadcasts
   readonly #suspicions: Suspicions
-  readonly #graves: Tombstones
+  readonly #tombstones: Tombstones
   readonly #prober: Prober
-  readonly #sync: Sync
-  readonly #greeter: Handshake
-  readonly #healer: Reconnector
+  readonly #sync: AntiEntropy
+  readonly #handshake: Handshake
+  readonly #reconnector: Reconnector
   readonly #beacons: Beacons
   readonly #admission: Admission
   readonly #reports: MemberEvents
-  readonly #intake: StatementMerger
+  readonly #merger: StatementMerger
   readonly #blobs: DetailsFetcher
-  readonly #inbox: Inbox
-  readonly #meetings: HandshakeFollowUp
+  readonly #dispatcher: Dispatcher
+  readonly #afterHandshake: HandshakeFollowUp
   readonly traffic = new Traffic()
   #moment: Moment
   #effects: Effect[] = []
@@ -95,73 +95,79 @@ export class Gossip {
   #isStarted = false
 
   constructor(options: GossipOptions, moment: Moment) {
-    const { suite, clusterId, discoverySecret, nodeId } = options
+    const { suite, clusterId, discoverySecret, nodeId, trustStore } = options
     this.#options = options
     this.#moment = moment
     this.#tagKey = tagKey(discoverySecret, clusterId, suite)
     const secrets = { ...options, tagKey: this.#tagKey }
     this.#runtime = this.#makeRuntime()
-    this.#self = new Self(options, suite)
+    this.#self = new LocalRecord(options, suite)
     const runtime = this.#runtime
-    this.roster = new MemberTable(nodeId, suite)
-    this.roster.merge(this.#self.record)
+    const members = new MemberTable(nodeId, suite)
+    this.memberTable = members
+    members.merge(this.#self.record)
     this.#sessions = new Sessions(secrets, suite, moment.nowMs)
-    const storm = new BurstMode(runtime, this.roster)
-    this.#rumours = new Broadcasts(runtime, this.roster, storm)
-    this.#suspicions = new Suspicions(runtime, this.roster, this.#pace, storm, nodeId, {
+    const burst = new BurstMode(runtime, members)
+    this.#broadcasts = new Broadcasts(runtime, members, burst)
+    this.#suspicions = new Suspicions(runtime, members, this.#localHealth, burst, nodeId, {
       dateS: () => this.#admission.dateS,
       confirm: (member) => this.#prober.confirm(member),
       died: (member) => this.#died(member),
       changed: (member) => this.#reports.touch(member),
     })
-    this.#prober = new Prober(runtime, this.roster, this.#pace, storm, {
+    this.#prober = new Prober(runtime, members, this.#localHealth, burst, {
       hello: (member) => this.#helloTo(member),
-      accuse: (member) => this.#intake.accuse(member),
+      accuse: (member) => this.#merger.accuse(member),
       view: () => this.#sync.view(),
     })
-    this.#graves = new Tombstones(runtime, this.#suspicions, options, () => this.#admission.dateS)
-    this.#answers = new ReplyBudget(runtime, this.roster, this.#holdings)
-    this.#sync = new Sync({
+    this.#tombstones = new Tombstones(
+      runtime,
+      this.#suspicions,
+      options,
+      () => this.#admission.dateS,
+    )
+    this.#answers = new ReplyBudget(runtime, members, this.#statementStore)
+    this.#sync = new AntiEntropy({
       runtime,
       answers: this.#answers,
-      roster: this.roster,
-      holdings: this.#holdings,
+      memberTable: members,
+      statementStore: this.#statementStore,
       suspicions: this.#suspicions,
-      graves: this.#graves,
-      storm,
-      pace: this.#pace,
+      tombstones: this.#tombstones,
+      burst,
+      localHealth: this.#localHealth,
     })
-    this.#greeter = this.#makeGreeter(new Discovery(secrets, suite))
-    this.#healer = new Reconnector(runtime, this.roster, storm, options.hints, {
-      beacon: (to) => runtime.emit({ kind: 'send', to, bytes: this.#greeter.beacon(true) }),
-      hello: (to) => this.#greeter.hello(to),
-      isDue: (member) => this.#graves.isDue(member),
-      forget: (member) => this.#intake.bury(member),
+    this.#handshake = this.#makeHandshake(new DiscoveryCipher(secrets, suite))
+    this.#reconnector = new Reconnector(runtime, members, burst, options.hints, {
+      beacon: (to) => runtime.emit({ kind: 'send', to, bytes: this.#handshake.beacon(true) }),
+      hello: (to) => this.#handshake.hello(to),
+      isDue: (member) => this.#tombstones.isDue(member),
+      forget: (member) => this.#merger.bury(member),
     })
     this.#beacons = new Beacons(runtime, ({ name }, to) =>
-      runtime.emit({ kind: 'beacon', link: name, to, bytes: this.#greeter.beacon(false) }),
+      runtime.emit({ kind: 'beacon', link: name, to, bytes: this.#handshake.beacon(false) }),
     )
-    this.#reports = new MemberEvents(runtime, this.roster, this.#suspicions)
-    this.#admission = new Admission(runtime, this.roster, this.#holdings, options, storm, {
-      isNew: (statement, from) => this.#intake.isNew(statement, from),
-      standingChanged: (id) => this.#intake.restand(id),
+    this.#reports = new MemberEvents(runtime, members, this.#suspicions)
+    this.#admission = new Admission(runtime, members, this.#statementStore, options, burst, {
+      isNew: (statement, from) => this.#merger.isNew(statement, from),
+      standingChanged: (id) => this.#merger.updateStatus(id),
       dropped: (id) => {
-        if (this.roster.get(id) === undefined) this.#sessions.forget(id)
+        if (members.get(id) === undefined) this.#sessions.forget(id)
       },
     })
-    this.#blobs = new DetailsFetcher(runtime, this.#answers, this.roster, (id) =>
+    this.#blobs = new DetailsFetcher(runtime, this.#answers, members, (id) =>
       runtime.emit({ kind: 'event', event: { kind: 'updated', id } }),
     )
     const parts = this.#parts()
-    this.#intake = new StatementMerger(parts)
-    this.#inbox = new Inbox({ ...parts, intake: this.#intake })
-    const taking = { intake: this.#intake, inbox: this.#inbox }
-    this.#meetings = new HandshakeFollowUp({ ...parts, ...taking, book: options.book, storm })
+    this.#merger = new StatementMerger(parts)
+    this.#dispatcher = new Dispatcher({ ...parts, merger: this.#merger })
+    const taking = { merger: this.#merger, inbox: this.#dispatcher }
+    this.#afterHandshake = new HandshakeFollowUp({ ...parts, ...taking, trustStore, burst })
   }
 
   /** Returns the effects of an input, in the order in which to perform them. */
   handle(input: Input, moment: Moment): readonly Effect[] {
-    this.#pace.passed(moment.nowMs, this.#agenda.nextMs())
+    this.#localHealth.passed(moment.nowMs, this.#timers.nextMs())
     this.#moment = moment
     this.#effects = []
     switch (input.kind) {
@@ -169,34 +175,34 @@ export class Gossip {
         this.#start()
         break
       case 'datagram':
-        this.#inbox.datagram(input.bytes, input.from)
+        this.#dispatcher.datagram(input.bytes, input.from)
         break
       case 'wake':
-        this.#agenda.runDue(moment.nowMs)
+        this.#timers.runDue(moment.nowMs)
         break
       case 'beat':
         this.#prober.beat()
-        this.#healer.beat()
+        this.#reconnector.beat()
         break
       case 'links':
         this.#setLinks(input.addresses, input.links)
         break
       case 'publish':
-        this.#particulars(input.particulars, input.details)
+        this.#localFields(input.localFields, input.details)
         break
       case 'statements':
-        for (const statement of input.statements) this.#intake.take(statement)
+        for (const statement of input.statements) this.#merger.take(statement)
         break
       case 'leave':
         this.#leave()
         break
       case 'tell': {
-        const member = this.roster.get(input.to)
+        const member = this.memberTable.get(input.to)
         if (member !== undefined) this.#runtime.tell(member, [input.message])
         break
       }
       case 'hold':
-        this.#intake.hold(input.statement, input.instead)
+        this.#merger.hold(input.statement, input.instead)
         break
     }
     this.#reports.report()
@@ -207,18 +213,18 @@ export class Gossip {
    * Whether a datagram is from outside the cluster and can be dropped. Calling this before `handle`
    * limits the cost of a flood to one tag check per datagram.
    */
-  isStrange(bytes: Uint8Array): boolean {
-    return this.#inbox.isStrange(bytes)
+  isForeign(bytes: Uint8Array): boolean {
+    return this.#dispatcher.isForeign(bytes)
   }
 
   /** Whether the last datagram handled came from `from` and was authenticated as a member's. */
   isMemberAt(from: Address): boolean {
-    return this.#inbox.provenSource === from
+    return this.#dispatcher.provenSource === from
   }
 
   /** When the next `wake` input is due, or undefined if no timer is set. */
   get wakeAtMs(): number | undefined {
-    return this.#agenda.nextMs()
+    return this.#timers.nextMs()
   }
 
   get record(): RecordStatement {
@@ -226,18 +232,18 @@ export class Gossip {
   }
 
   /** The fields that this node last published about itself. */
-  get particulars(): LocalFields {
-    return this.#self.particulars
+  get localFields(): LocalFields {
+    return this.#self.localFields
   }
 
   /** Whether this process stalled recently, which makes its timeouts unreliable. */
   get isTilted(): boolean {
-    return this.#pace.isTilted(this.#moment.nowMs)
+    return this.#localHealth.isTilted(this.#moment.nowMs)
   }
 
   /** The factor by which members' replies, or this process's probes, are slower than usual. */
   get slowness(): number {
-    return this.#pace.seenSlowness
+    return this.#localHealth.seenSlowness
   }
 
   get view(): bigint {
@@ -247,14 +253,14 @@ export class Gossip {
   /** Sizes of the state received from peers. Each is bounded, however much the peers send. */
   get held(): Held {
     return {
-      members: this.roster.size,
+      members: this.memberTable.size,
       pending: this.#admission.waiting,
       early: this.#admission.early,
-      statements: this.#holdings.size,
-      noted: this.#options.book.noted,
+      statements: this.#statementStore.size,
+      noted: this.#options.trustStore.noted,
       sessions: this.#sessions.size,
-      rumours: this.#rumours.size,
-      timers: this.#agenda.size,
+      broadcasts: this.#broadcasts.size,
+      timers: this.#timers.size,
     }
   }
 
@@ -265,16 +271,16 @@ export class Gossip {
       signer: this.#options,
       tagKey: this.#tagKey,
       self: this.#self,
-      roster: this.roster,
+      memberTable: this.memberTable,
       sessions: this.#sessions,
-      greeter: this.#greeter,
+      handshake: this.#handshake,
       admission: this.#admission,
-      holdings: this.#holdings,
+      statementStore: this.#statementStore,
       answers: this.#answers,
       prober: this.#prober,
-      rumours: this.#rumours,
+      broadcasts: this.#broadcasts,
       suspicions: this.#suspicions,
-      graves: this.#graves,
+      tombstones: this.#tombstones,
       sync: this.#sync,
       reports: this.#reports,
       blobs: this.#blobs,
@@ -283,15 +289,15 @@ export class Gossip {
     }
   }
 
-  #makeGreeter(discovery: Discovery): Handshake {
+  #makeHandshake(discovery: DiscoveryCipher): Handshake {
     const { clusterId, nodeId } = this.#options
-    return new Handshake(this.#runtime, this.roster, this.#self, clusterId, discovery, {
+    return new Handshake(this.#runtime, this.memberTable, this.#self, clusterId, discovery, {
       isRevoked: (id) => this.#admission.isRevoked(id),
       isOurs: (address) => this.#isOurs(address),
       ownStatements: () => this.#admission.statementsOf(nodeId),
-      takenBack: (id) => this.#meetings.takenBack(id),
-      recordOfAnother: (id) => this.#meetings.recordOfAnother(id),
-      met: (record, statements, isAnswer) => this.#meetings.met(record, statements, isAnswer),
+      takenBack: (id) => this.#afterHandshake.takenBack(id),
+      recordOfAnother: (id) => this.#afterHandshake.recordOfAnother(id),
+      met: (record, statements, isAnswer) => this.#afterHandshake.met(record, statements, isAnswer),
       beaconHeard: (id) => this.#beacons.heard(id),
     })
   }
@@ -300,8 +306,8 @@ export class Gossip {
     const moment = (): Moment => this.#moment
     return {
       suite: this.#options.suite,
-      dice: new Prng(this.#options.seed),
-      agenda: this.#agenda,
+      prng: new Prng(this.#options.seed),
+      timers: this.#timers,
       get moment() {
         return moment()
       },
@@ -326,35 +332,35 @@ export class Gossip {
     return this.#reports.stateOf(member)
   }
 
-  #particulars(particulars: LocalFields, blob: Uint8Array | undefined): void {
+  #localFields(localFields: LocalFields, blob: Uint8Array | undefined): void {
     const details = blob === undefined ? undefined : this.#blobs.setOwn(this.#self.id, blob)
-    const whole = details === undefined ? particulars : { ...particulars, details }
-    if (this.#self.setParticulars(whole)) this.#intake.publish()
+    const whole = details === undefined ? localFields : { ...localFields, details }
+    if (this.#self.setParticulars(whole)) this.#merger.publish()
   }
 
   #start(): void {
     if (this.#isStarted) return
     this.#isStarted = true
     this.#prober.start()
-    this.#healer.start()
-    for (const hint of this.#options.hints) if (!this.#isOurs(hint)) this.#greeter.hello(hint)
+    this.#reconnector.start()
+    for (const hint of this.#options.hints) if (!this.#isOurs(hint)) this.#handshake.hello(hint)
   }
 
   #setLinks(addresses: readonly Address[], links: readonly Link[]): void {
     this.#links = links
     const hasMoved = this.#self.setAddresses(addresses)
     if (hasMoved) {
-      this.#intake.publish()
-      this.#healer.linksChanged()
+      this.#merger.publish()
+      this.#reconnector.linksChanged()
     }
     this.#beacons.setLinks(links, hasMoved)
   }
 
   #leave(): void {
     this.#self.leave(this.#admission.dateS)
-    this.#intake.publish()
+    this.#merger.publish()
     // We will not be there to retransmit, so notify the members at once, in one bounded burst.
-    const hearers = this.#runtime.dice.pick(this.roster.living(), 64)
+    const hearers = this.#runtime.prng.pick(this.memberTable.living(), 64)
     for (const member of hearers) {
       this.#tell(member, [{ type: 'statements', statements: [this.#self.record] }], 0)
     }
@@ -363,13 +369,13 @@ export class Gossip {
   #tell(member: Member, messages: readonly Message[], turn: number): void {
     const to = addressOf(member, turn)
     // The recipient of a delayed message may have been revoked in the meantime.
-    const isListed = this.roster.get(member.id) === member
+    const isListed = this.memberTable.get(member.id) === member
     if (to === undefined || member.isSelf || !isListed) return
     this.#tellAt(member.record, to, messages)
   }
 
   #tellAt(record: RecordStatement, to: Address, messages: readonly Message[]): void {
-    if (!isUnderstood(record.body)) return
+    if (!isCompatible(record.body)) return
     const plain = encodeMessages(messages)
     const bytes = this.#sessions.seal(record, plain, this.#moment.nowMs)
     if (bytes === undefined) return
@@ -384,7 +390,7 @@ export class Gossip {
 
   #helloTo(member: Member): void {
     const to = addressOf(member, 0)
-    if (to !== undefined) this.#greeter.hello(to)
+    if (to !== undefined) this.#handshake.hello(to)
   }
 
   #isOurs(address: Address): boolean {

@@ -13,11 +13,11 @@ import type { Admission } from './join/admission.ts'
 import type { Handshake } from './join/handshake.ts'
 import type { Sessions } from './join/sessions.ts'
 import type { StatementMerger } from './merge.ts'
-import type { Sync } from './spread/anti-entropy.ts'
+import type { AntiEntropy } from './spread/anti-entropy.ts'
 import type { Broadcasts } from './spread/broadcast.ts'
 import type { DetailsFetcher } from './spread/details-fetch.ts'
 import type { ReplyBudget } from './spread/reply-budget.ts'
-import type { Self } from './state/local-record.ts'
+import type { LocalRecord } from './state/local-record.ts'
 import type { Member, MemberTable } from './state/member-table.ts'
 import { packed } from './state/packing.ts'
 import type { Runtime } from './state/runtime.ts'
@@ -25,26 +25,26 @@ import type { Runtime } from './state/runtime.ts'
 interface Parts {
   readonly runtime: Runtime
   readonly answers: ReplyBudget
-  readonly self: Self
+  readonly self: LocalRecord
   readonly tagKey: Uint8Array
-  readonly roster: MemberTable
+  readonly memberTable: MemberTable
   readonly sessions: Sessions
-  readonly greeter: Handshake
+  readonly handshake: Handshake
   readonly admission: Admission
   readonly prober: Prober
-  readonly rumours: Broadcasts
+  readonly broadcasts: Broadcasts
   readonly suspicions: Suspicions
-  readonly graves: Tombstones
-  readonly sync: Sync
-  readonly intake: StatementMerger
+  readonly tombstones: Tombstones
+  readonly sync: AntiEntropy
+  readonly merger: StatementMerger
   readonly blobs: DetailsFetcher
   /** Sends encrypted messages to a node that is not in the member table. */
   readonly tellAt: (record: RecordStatement, to: Address, messages: readonly Message[]) => void
 }
 
-export class Inbox {
+export class Dispatcher {
   readonly #parts: Parts
-  /** The last result of `isStrange`, so that `datagram` need not check the tag again. */
+  /** The last result of `isForeign`, so that `datagram` need not check the tag again. */
   #looked: { readonly bytes: Uint8Array; readonly opened: Opened | Refused } | undefined
 
   /** The `from` object of the last datagram, if that was authenticated as a member's. */
@@ -55,7 +55,7 @@ export class Inbox {
   }
 
   /** Whether the datagram fails the header and tag checks. If so, it is only counted. */
-  isStrange(bytes: Uint8Array): boolean {
+  isForeign(bytes: Uint8Array): boolean {
     const opened = openHeader(bytes, this.#parts.tagKey, this.#parts.runtime.suite)
     this.#looked = { bytes, opened }
     if (!isRefused(opened)) return false
@@ -72,8 +72,8 @@ export class Inbox {
         ? looked.opened
         : openHeader(bytes, this.#parts.tagKey, this.#parts.runtime.suite)
     if (isRefused(opened)) return this.#parts.runtime.ignore(opened.refused)
-    if (opened.header.form === 'discovery') return this.#parts.greeter.received(opened, from)
-    const member = this.#parts.roster.byShort(opened.header.short)
+    if (opened.header.form === 'discovery') return this.#parts.handshake.received(opened, from)
+    const member = this.#parts.memberTable.byShort(opened.header.short)
     const record = member?.record ?? this.#parts.admission.pending(opened.header.short)
     if (record === undefined) return this.#parts.runtime.ignore('unknown sender')
     if (this.#parts.admission.isRevoked(record.body.nodeId))
@@ -104,7 +104,7 @@ export class Inbox {
   #fromPending(record: RecordStatement, from: Address, messages: readonly Message[]): void {
     for (const message of messages) {
       if (message.type === 'statements') {
-        for (const statement of message.statements) this.#parts.intake.take(statement, record)
+        for (const statement of message.statements) this.#parts.merger.take(statement, record)
       } else if (message.type !== 'want') this.#parts.runtime.ignore('not admitted')
     }
     // Reply with one datagram at most, because the source address may be spoofed.
@@ -164,15 +164,15 @@ export class Inbox {
 
   /** Sends a live member the suspicions against it, so that it can refute them. */
   remind(member: Member): void {
-    const { graves, runtime, suspicions } = this.#parts
-    const statements = [...suspicions.against(member), ...graves.against(member)]
+    const { tombstones, runtime, suspicions } = this.#parts
+    const statements = [...suspicions.against(member), ...tombstones.against(member)]
     if (statements.length > 0) runtime.tell(member, [{ type: 'statements', statements }])
   }
 
   #statements(member: Member, statements: readonly Statement[]): void {
     for (const statement of statements) {
-      this.#parts.rumours.heard(statement, member.id)
-      this.#parts.intake.take(statement, member.record)
+      this.#parts.broadcasts.heard(statement, member.id)
+      this.#parts.merger.take(statement, member.record)
     }
     this.#parts.sync.gave(member)
   }

@@ -3,7 +3,7 @@
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import {
   type ElectionStatement,
-  isOfElections,
+  isElectionStatement,
   isSignedBy,
   makeStatement,
   type RecordStatement,
@@ -18,11 +18,11 @@ import type { Tombstones } from './failure/tombstones.ts'
 import type { Admission } from './join/admission.ts'
 import type { Handshake } from './join/handshake.ts'
 import type { Sessions } from './join/sessions.ts'
-import type { Sync } from './spread/anti-entropy.ts'
+import type { AntiEntropy } from './spread/anti-entropy.ts'
 import type { BroadcastPriority, Broadcasts } from './spread/broadcast.ts'
 import type { DetailsFetcher } from './spread/details-fetch.ts'
 import { CONFIRMING_PROBERS } from './state/config.ts'
-import type { Self } from './state/local-record.ts'
+import type { LocalRecord } from './state/local-record.ts'
 import { isEquivocal, isHere, type Member, type MemberTable } from './state/member-table.ts'
 import type { Runtime } from './state/runtime.ts'
 import type { StatementStore } from './state/statement-store.ts'
@@ -30,19 +30,19 @@ import type { StatementStore } from './state/statement-store.ts'
 export interface MergerParts {
   readonly runtime: Runtime
   readonly signer: Signer
-  readonly self: Self
-  readonly roster: MemberTable
+  readonly self: LocalRecord
+  readonly memberTable: MemberTable
   readonly admission: Admission
-  readonly holdings: StatementStore
-  readonly rumours: Broadcasts
+  readonly statementStore: StatementStore
+  readonly broadcasts: Broadcasts
   readonly suspicions: Suspicions
-  readonly graves: Tombstones
+  readonly tombstones: Tombstones
   readonly prober: Prober
-  readonly sync: Sync
+  readonly sync: AntiEntropy
   readonly reports: MemberEvents
   readonly blobs: DetailsFetcher
   readonly sessions: Sessions
-  readonly greeter: Handshake
+  readonly handshake: Handshake
 }
 
 export class StatementMerger {
@@ -55,14 +55,14 @@ export class StatementMerger {
   take(statement: Statement, from?: RecordStatement): void {
     if (statement.kind === 'record') this.#takeRecord(statement, from)
     else if (statement.kind === 'accusation') this.#takeAccusation(statement, from)
-    else if (isOfElections(statement)) this.#offer(statement, from)
+    else if (isElectionStatement(statement)) this.#offer(statement, from)
     else this.#parts.admission.take(statement, from)
   }
 
   /** Passes a statement to the election code to validate. A reset's signature is verified here. */
   #offer(statement: ElectionStatement, from?: RecordStatement): void {
-    const { admission, holdings, runtime } = this.#parts
-    if (holdings.get(statement.digest) !== undefined) return
+    const { admission, statementStore, runtime } = this.#parts
+    if (statementStore.get(statement.digest) !== undefined) return
     const id = from?.body.nodeId
     if (id !== undefined && !admission.isMember(id)) return runtime.ignore('not admitted')
     if (statement.kind === 'reset' && !admission.isByOperator(statement)) {
@@ -73,16 +73,16 @@ export class StatementMerger {
 
   /** Stores and broadcasts a validated election statement, and removes those that it replaces. */
   hold(statement: ElectionStatement, instead: readonly ElectionStatement[]): void {
-    const { holdings, rumours, sync } = this.#parts
-    for (const old of instead) holdings.remove(old)
-    if (!holdings.add(statement)) return
+    const { statementStore, broadcasts, sync } = this.#parts
+    for (const old of instead) statementStore.remove(old)
+    if (!statementStore.add(statement)) return
     sync.changed()
-    rumours.add(statement)
+    broadcasts.add(statement)
   }
 
   #takeRecord(record: RecordStatement, from?: RecordStatement): void {
     const { nodeId } = record.body
-    const held = this.#parts.roster.get(nodeId)
+    const held = this.#parts.memberTable.get(nodeId)
     if (held?.record.digest === record.digest) return
     if (this.#parts.admission.isRevoked(nodeId)) return this.#parts.runtime.ignore('revoked')
     const { suite } = this.#parts.runtime
@@ -100,28 +100,28 @@ export class StatementMerger {
   }
 
   #isForgotten(record: RecordStatement): boolean {
-    return this.#parts.graves.covers(record.body) || this.#parts.graves.isOver(record)
+    return this.#parts.tombstones.covers(record.body) || this.#parts.tombstones.isOver(record)
   }
 
   /** Ignores gossip about a forgotten node, but sends the node a hello in case it is back. */
   #passOver(record: RecordStatement, from?: RecordStatement): void {
-    const { graves, greeter, roster, runtime } = this.#parts
+    const { tombstones, handshake, memberTable, runtime } = this.#parts
     runtime.ignore('stale')
-    const by = from === undefined ? undefined : roster.get(from.body.nodeId)
-    const statements = graves.silenceOf(record.body)
+    const by = from === undefined ? undefined : memberTable.get(from.body.nodeId)
+    const statements = tombstones.silenceOf(record.body)
     if (by !== undefined && statements.length > 0) {
       runtime.tell(by, [{ type: 'statements', statements }])
     }
     const { addresses, status } = record.body
     const [address] = addresses
-    if (status === 'here' && address !== undefined && graves.mayAsk(record.body))
-      greeter.hello(address)
+    if (status === 'here' && address !== undefined && tombstones.mayAsk(record.body))
+      handshake.hello(address)
   }
 
   #merge(record: RecordStatement, from?: RecordStatement): void {
-    const held = this.#parts.roster.get(record.body.nodeId)
+    const held = this.#parts.memberTable.get(record.body.nodeId)
     if (held !== undefined && isEquivocal(record, held.record)) this.#parts.reports.equivocal(held)
-    const { merge, member } = this.#parts.roster.merge(record)
+    const { merge, member } = this.#parts.memberTable.merge(record)
     if (member === undefined || merge === 'bound') return this.#parts.runtime.ignore('bound')
     if (merge === 'same' || merge === 'older') {
       if (merge === 'older') this.#parts.runtime.ignore('stale')
@@ -134,7 +134,7 @@ export class StatementMerger {
     member.metMs ??= member.heardMs
     member.diedAtMs = record.body.status === 'left' ? this.#parts.runtime.moment.nowMs : undefined
     if (merge === 'new' && from?.body.nodeId !== member.id) this.#remember(member)
-    this.restand(member.id)
+    this.updateStatus(member.id)
     this.#parts.sync.changed()
     this.#spread(record, from, isRefutation ? 'urgent' : undefined)
     this.#parts.blobs.noticed(member)
@@ -143,9 +143,9 @@ export class StatementMerger {
 
   /** Marks a member dead again if it was forgotten too early. If it is back, it can refute that. */
   #remember(member: Member): void {
-    const forgotten = this.#parts.graves.forgottenTooSoon(member.record.body)
+    const forgotten = this.#parts.tombstones.forgottenTooSoon(member.record.body)
     if (forgotten === undefined || !isHere(member)) return
-    this.#parts.roster.setAgreed(member, 'dead')
+    this.#parts.memberTable.setAgreed(member, 'dead')
     member.diedAtMs = forgotten.diedAtMs
     this.#suspect(member, forgotten.accusation)
   }
@@ -159,13 +159,13 @@ export class StatementMerger {
     }
     this.publish()
     // Peers quarantine us on seeing this record. Do the same, so that our views agree.
-    if (answer === 'conflict') this.restand(record.body.nodeId)
+    if (answer === 'conflict') this.updateStatus(record.body.nodeId)
   }
 
   #takeAccusation(accusation: SuspicionStatement, from?: RecordStatement): void {
     const { accuser, subject, boot, incarnation } = accusation.body
-    const member = this.#parts.roster.get(subject)
-    const by = this.#parts.roster.get(accuser)
+    const member = this.#parts.memberTable.get(subject)
+    const by = this.#parts.memberTable.get(accuser)
     if (member === undefined && by !== undefined) this.#tellOfForgotten(by, accusation)
     // A self-accusation is ignored too: a node that can sign one is not dead.
     if (
@@ -201,10 +201,10 @@ export class StatementMerger {
 
   /** Sends the date of death to an accuser that missed it, for example while it was suspended. */
   #tellOfForgotten(by: Member, { body }: SuspicionStatement): void {
-    const { dice } = this.#parts.runtime
-    const statements = this.#parts.graves.answerTo(body)
+    const { prng } = this.#parts.runtime
+    const statements = this.#parts.tombstones.answerTo(body)
     if (statements.length === 0) return
-    if (dice.fraction() >= CONFIRMING_PROBERS / this.#parts.roster.count()) return
+    if (prng.fraction() >= CONFIRMING_PROBERS / this.#parts.memberTable.count()) return
     this.#parts.runtime.tell(by, [{ type: 'statements', statements }])
   }
 
@@ -212,8 +212,8 @@ export class StatementMerger {
     const isNew = this.#parts.suspicions.add(member, accusation)
     // Our own accusation is sent again: the member is still silent, and the first may be lost.
     if (!isNew && from !== undefined) return
-    const haste = this.#parts.suspicions.isSpare(member, accusation) ? 'idle' : 'urgent'
-    this.#parts.rumours.add(accusation, from?.body.nodeId, haste)
+    const priority = this.#parts.suspicions.isRedundant(member, accusation) ? 'idle' : 'urgent'
+    this.#parts.broadcasts.add(accusation, from?.body.nodeId, priority)
     // Notify the suspect directly, so that it can refute before others declare it dead.
     this.#parts.runtime.tell(member, [{ type: 'statements', statements: [accusation] }])
     if (from !== undefined) this.#second(member)
@@ -235,23 +235,27 @@ export class StatementMerger {
   }
 
   publish(isRefutation = false): void {
-    this.#parts.roster.merge(this.#parts.self.record)
+    this.#parts.memberTable.merge(this.#parts.self.record)
     this.#parts.sync.changed()
-    this.#parts.rumours.add(this.#parts.self.record, undefined, isRefutation ? 'urgent' : 'usual')
-    const self = this.#parts.roster.get(this.#parts.self.id)
+    this.#parts.broadcasts.add(
+      this.#parts.self.record,
+      undefined,
+      isRefutation ? 'urgent' : 'usual',
+    )
+    const self = this.#parts.memberTable.get(this.#parts.self.id)
     if (self !== undefined) this.#parts.reports.touch(self)
   }
 
   /** Replaces a dead member with a tombstone. */
   bury(member: Member): void {
-    this.#parts.graves.dig(member)
+    this.#parts.tombstones.dig(member)
     this.forget(member)
   }
 
   forget(member: Member): void {
     this.#parts.prober.seen(member)
     this.#parts.suspicions.clear(member)
-    this.#parts.roster.forget(member)
+    this.#parts.memberTable.forget(member)
     this.#parts.sessions.forget(member.id)
     this.#parts.reports.forget(member)
     this.#parts.blobs.forget(member.id)
@@ -259,8 +263,8 @@ export class StatementMerger {
   }
 
   /** Applies a node's admission status to the member table, after a new record or statement. */
-  restand(id: NodeId): void {
-    const member = this.#parts.roster.get(id)
+  updateStatus(id: NodeId): void {
+    const member = this.#parts.memberTable.get(id)
     const waiting = this.#parts.admission.release(id)
     if (member === undefined) {
       if (waiting !== undefined) this.#merge(waiting.record, waiting.from)
@@ -273,8 +277,8 @@ export class StatementMerger {
     }
     const isQuarantined =
       member.record.body.status === 'conflict' || this.#parts.admission.isQuarantined(id)
-    if (isQuarantined) this.#parts.roster.setAgreed(member, 'quarantined')
-    else if (member.agreed === 'quarantined') this.#parts.roster.setAgreed(member, 'good')
+    if (isQuarantined) this.#parts.memberTable.setAgreed(member, 'quarantined')
+    else if (member.agreed === 'quarantined') this.#parts.memberTable.setAgreed(member, 'good')
     this.#parts.reports.touch(member)
   }
 
@@ -287,9 +291,9 @@ export class StatementMerger {
   /**
    * Rebroadcasts a statement, unless it comes from our initial sync, when peers have it already.
    */
-  #spread(statement: Statement, from?: RecordStatement, haste?: BroadcastPriority): void {
+  #spread(statement: Statement, from?: RecordStatement, priority?: BroadcastPriority): void {
     const id = from?.body.nodeId
     if (id !== undefined && this.#parts.sync.catchesUpWith(id)) return
-    this.#parts.rumours.add(statement, id, haste)
+    this.#parts.broadcasts.add(statement, id, priority)
   }
 }

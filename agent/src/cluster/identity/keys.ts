@@ -1,6 +1,6 @@
 // Derives public keys, and strictly validates Ed25519 keys before they are certified.
 import { etc, Point } from '@noble/ed25519'
-import { publicHalf } from '../protocol/crypto/der.ts'
+import { derivePublicKey } from '../protocol/crypto/der.ts'
 import { isEdwardsKey } from '../protocol/crypto/point.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 
@@ -12,12 +12,12 @@ export const SEED_BYTES = 32
  */
 export function publicKeyOf(seed: Uint8Array): Uint8Array {
   if (seed.length !== SEED_BYTES) throw new Error(`a seed has ${seed.length} bytes`)
-  return publicHalf('ed25519', seed)
+  return derivePublicKey('ed25519', seed)
 }
 
 /** Derives the 32-byte public key from a 32-byte X25519 scalar. */
 export function exchangeKeyOf(scalar: Uint8Array): Uint8Array {
-  return publicHalf('x25519', scalar)
+  return derivePublicKey('x25519', scalar)
 }
 
 /**

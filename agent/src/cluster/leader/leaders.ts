@@ -152,7 +152,7 @@ export class Leaders {
           .members.filter(isPresent)
           .map(({ id }) => id),
       candidates: () => this.#viewOf(workOf())?.candidates ?? [],
-      voters: () => elections()?.core.electorate.current?.voters ?? [],
+      voters: () => elections()?.core.voterSets.current?.voters ?? [],
       nameOf: (id) => placement().members.find((each) => each.id === id)?.name ?? id.slice(0, 20),
     })
     const hasState = (): boolean => (workOf()?.service?.leader?.state.length ?? 0) > 0

@@ -78,7 +78,7 @@ const UNHEALTHY_MS = 60_000
  * Grace period before a starting service, or a wait for restarting nodes, is reported as a fault.
  */
 const QUIET_MS = 20_000
-const REST_MS = 3000
+const BACKOFF_MS = 3000
 const PREPARE_AGAIN_MS = 1000
 
 /** A dead leader is under suspicion by then, and a live one still has time to take the role back. */
@@ -116,7 +116,7 @@ export class Leadership {
   #term = 0
   #failoverAfterMs = 0
   #releasedTerm: number | undefined
-  #restUntilMs = 0
+  #backoffUntilMs = 0
   /** The claim for which the role was handed back, and since when. */
   #yielded: { readonly claim: string; readonly sinceMs: number } | undefined
   #published = ''
@@ -179,7 +179,7 @@ export class Leadership {
     const stage = this.#stage
     if (stage?.phase === 'starting') this.#stage = undefined
     else if (stage !== undefined) await (stage.stopped ??= this.#stop(stage))
-    this.#restUntilMs = this.#port.now() + REST_MS
+    this.#backoffUntilMs = this.#port.now() + BACKOFF_MS
     if (to !== undefined) this.#port.move(to)
     this.look()
   }
@@ -240,7 +240,7 @@ export class Leadership {
     const heldMs = nowMs - (this.#held?.sinceMs ?? nowMs)
     const incumbent = this.#incumbent(nowMs, view)
     const next = incumbent?.id ?? (view.candidates.includes(self) ? self : view.candidates[0])
-    if (next !== self || nowMs < this.#restUntilMs) {
+    if (next !== self || nowMs < this.#backoffUntilMs) {
       this.#stage = undefined
       const isEarly = (lease.wasMoved && heldMs < MOVED_PATIENCE_MS) || mayBeDead(incumbent, heldMs)
       if (next !== undefined && next !== self && !isEarly) move(next)
@@ -310,7 +310,7 @@ export class Leadership {
       if (stage.phase === 'stopping') return
       log(`the service has stopped here: ${how}`)
       this.#stage = undefined
-      this.#restUntilMs = now() + REST_MS
+      this.#backoffUntilMs = now() + BACKOFF_MS
       this.look()
     })
   }

@@ -44,7 +44,7 @@ const STANDBYS = 2
 const ANSWER_MS = 5000
 const TRANSFER_MS = 120_000
 /** A standby that has failed is not tried again for this long. */
-const REST_MS = 5000
+const BACKOFF_MS = 5000
 /** Longer than it takes to notice that a standby has died. */
 const WARN_AFTER_MS = 20_000
 const isSlow = (): Error => new Error('no answer')
@@ -53,7 +53,7 @@ export class Replication implements ServiceState {
   readonly #port: ReplicationPort
   /** By standby, the name of the last snapshot that it has stored. */
   readonly #stored = new Map<NodeId, string>()
-  readonly #restUntilMs = new Map<NodeId, number>()
+  readonly #backoffUntilMs = new Map<NodeId, number>()
   /** By voter, the holders that it has recorded. */
   readonly #recorded = new Map<NodeId, string>()
   #holders: Holders | undefined
@@ -248,7 +248,7 @@ export class Replication implements ServiceState {
     const { newest } = standby.snapshots
     if (newest === undefined) return
     const isUsable = (id: NodeId): boolean =>
-      id !== self && (this.#restUntilMs.get(id) ?? 0) <= clock.now()
+      id !== self && (this.#backoffUntilMs.get(id) ?? 0) <= clock.now()
     const candidates = this.#port.candidates()
     const kept = [...this.#stored.keys()].filter(
       (id) => candidates.includes(id) && present().includes(id),
@@ -280,7 +280,7 @@ export class Replication implements ServiceState {
       this.#pushFailure = `${named(id)} does not store the snapshots`
       if (this.#stored.delete(id))
         log(`cannot copy the state to ${named(id)} error=${String(error)}`)
-      this.#restUntilMs.set(id, clock.now() + REST_MS)
+      this.#backoffUntilMs.set(id, clock.now() + BACKOFF_MS)
     }
   }
 
@@ -292,13 +292,13 @@ export class Replication implements ServiceState {
     const text = JSON.stringify(holders)
     standby.record(holders)
     const due = [...new Set([...voters(), ...nodes])].filter((id) => {
-      const isResting = (this.#restUntilMs.get(id) ?? 0) > clock.now()
+      const isResting = (this.#backoffUntilMs.get(id) ?? 0) > clock.now()
       return id !== self && !isResting && this.#recorded.get(id) !== text && present().includes(id)
     })
     const tell = (id: NodeId): Promise<unknown> =>
       this.#ask(id, { holders }).then(
         () => this.#recorded.set(id, text),
-        () => this.#restUntilMs.set(id, clock.now() + REST_MS),
+        () => this.#backoffUntilMs.set(id, clock.now() + BACKOFF_MS),
       )
     await Promise.all(due.map(tell))
   }

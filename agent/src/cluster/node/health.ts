@@ -54,7 +54,7 @@ export class HealthMonitor {
   #failingDisks: readonly string[] = []
   #maintenance = isInMaintenance()
   /** The modification time of UNITS when systemd last reported no failed units. */
-  #wellMs: number | undefined
+  #noFailuresMs: number | undefined
   #isClockOff = false
   #clockMs = Number.NEGATIVE_INFINITY
   #lookMs: number
@@ -138,10 +138,10 @@ export class HealthMonitor {
     const isClockDue = this.#clock.now() >= this.#clockMs
     const unitsMs = fileStamp(UNITS)?.modifiedMs
     // Also ask with each clock check, because units such as timers fail without changing UNITS.
-    if (isClockDue || unitsMs === undefined || unitsMs !== this.#wellMs) {
+    if (isClockDue || unitsMs === undefined || unitsMs !== this.#noFailuresMs) {
       const failed = await said(['systemctl', 'list-units', '--failed', '--no-legend', '--plain'])
       this.#failedUnits = failed?.split('\n').filter((line) => line.trim() !== '').length ?? 0
-      this.#wellMs = failed?.trim() === '' ? unitsMs : undefined
+      this.#noFailuresMs = failed?.trim() === '' ? unitsMs : undefined
     }
     if (!isClockDue) return
     this.#clockMs = this.#clock.now() + CLOCK_EVERY_MS

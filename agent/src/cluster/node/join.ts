@@ -3,7 +3,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { entryAt, ownUid, readOnlyHint } from '../../shared/sys/durable-write.ts'
 import { fileKind, removeFile } from '../../shared/sys/files.ts'
 import type { Membership, Store } from '../identity/files/node-store.ts'
-import { joinBy, readSeed, type Seed } from '../identity/files/seed-file.ts'
+import { joinWithSeed, readSeed, type Seed } from '../identity/files/seed-file.ts'
 import { storedPeerAddresses, storePeerAddresses } from './peer-cache.ts'
 import type { AgentSettings } from './settings.ts'
 import { keepOwnState } from './state-owner.ts'
@@ -59,7 +59,7 @@ export function seedAt(file: string): Seed {
 export function seedFailure(store: Store, file: string): string | undefined {
   if (fileKind(file) !== 'file' || store.membership() === undefined) return undefined
   try {
-    joinBy(store, seedAt(file))
+    joinWithSeed(store, seedAt(file))
     return undefined
   } catch (error) {
     if (error instanceof ClusterError) return error.message
@@ -72,7 +72,7 @@ function usedSeed(store: Store, file: string, log: (line: string) => void): Seed
   const isMember = store.membership() !== undefined
   try {
     const seed = seedAt(file)
-    joinBy(store, seed)
+    joinWithSeed(store, seed)
     return seed
   } catch (error) {
     const isOfFile = error instanceof ClusterError && error.code !== 'IDENTITY'

@@ -4,7 +4,7 @@ import { ipv4Owners, type MeshNetwork } from '../gate/members.ts'
 import type { Gossip } from '../gossip/core.ts'
 import { type Member, twinAddresses } from '../gossip/state/member-table.ts'
 import type { MemberState } from '../gossip/state/types.ts'
-import { isUnderstood } from '../gossip/state/version.ts'
+import { isCompatible } from '../gossip/state/version.ts'
 import { meshIpv6 } from '../identity/mesh-address.ts'
 import { prefixText } from '../identity/mesh-prefix.ts'
 import type { TrustStore } from '../identity/trust/trust-store.ts'
@@ -56,7 +56,7 @@ const HEALTH_WORDS = {
 function memberView(
   member: Member,
   gossip: Gossip,
-  book: TrustStore,
+  trustStore: TrustStore,
   network: MeshNetwork,
   owners: ReadonlyMap<string, NodeId>,
 ): MemberView {
@@ -77,14 +77,14 @@ function memberView(
     addresses: body.addresses.map(addressKey),
     boot: body.boot,
     incarnation: body.incarnation,
-    roles: allowedRoles(body.roles, member.id, book),
-    mayCoordinate: book.mayCoordinate(member.id),
+    roles: allowedRoles(body.roles, member.id, trustStore),
+    mayCoordinate: trustStore.mayCoordinate(member.id),
     ...(twins.length === 0 ? {} : { twinAddresses: twins.map(addressKey) }),
     health: [
       ...words.map(([, word]) => word),
       ...(details?.maintenance === true ? ['in maintenance'] : []),
       ...(details?.cluster?.sleep?.isWaking === true ? ['catching up'] : []),
-      ...(isUnderstood(body) ? [] : ['other protocol version']),
+      ...(isCompatible(body) ? [] : ['other protocol version']),
     ],
     ...(owners.get(overlayIpv4) === member.id ? { overlayIpv4 } : {}),
     overlayIpv6: meshIpv6(network.clusterId, member.id),
@@ -96,16 +96,24 @@ function memberView(
 }
 
 /** Filters the roles that a node requests by those that its seed allows. */
-function allowedRoles(roles: readonly string[], id: NodeId, book: TrustStore): readonly string[] {
-  const allowed = book.rolesOf(id)
+function allowedRoles(
+  roles: readonly string[],
+  id: NodeId,
+  trustStore: TrustStore,
+): readonly string[] {
+  const allowed = trustStore.rolesOf(id)
   return allowed === undefined ? roles : roles.filter((role) => allowed.includes(role))
 }
 
 /** All members, by hostname and then by id. */
-export function memberViews(gossip: Gossip, book: TrustStore, network: MeshNetwork): MemberView[] {
-  const owners = ipv4Owners(gossip, book, network)
-  return [...gossip.roster.all()]
-    .map((member) => memberView(member, gossip, book, network, owners))
+export function memberViews(
+  gossip: Gossip,
+  trustStore: TrustStore,
+  network: MeshNetwork,
+): MemberView[] {
+  const owners = ipv4Owners(gossip, trustStore, network)
+  return [...gossip.memberTable.all()]
+    .map((member) => memberView(member, gossip, trustStore, network, owners))
     .toSorted((a, b) => compare(a.hostname, b.hostname) || compare(a.id, b.id))
 }
 
@@ -113,15 +121,15 @@ export const isPresent = ({ state }: Pick<MemberView, 'state'>): boolean =>
   state === 'alive' || state === 'suspect'
 
 /** The other members that are alive and not suspect. An isolated node soon has none. */
-export function heardMembers(gossip: Gossip): NodeId[] {
-  const heard = gossip.roster.living().filter((member) => gossip.stateOf(member) === 'alive')
+export function aliveMembers(gossip: Gossip): NodeId[] {
+  const heard = gossip.memberTable.living().filter((member) => gossip.stateOf(member) === 'alive')
   return heard.map(({ id }) => id)
 }
 
 /** Whether some other members are suspect or dead, and none is alive. */
 export function isCutOff(gossip: Gossip): boolean {
-  const states = new Set([...gossip.roster.all()].map((member) => gossip.stateOf(member)))
-  return (states.has('suspect') || states.has('dead')) && heardMembers(gossip).length === 0
+  const states = new Set([...gossip.memberTable.all()].map((member) => gossip.stateOf(member)))
+  return (states.has('suspect') || states.has('dead')) && aliveMembers(gossip).length === 0
 }
 
 function compare(a: string, b: string): number {

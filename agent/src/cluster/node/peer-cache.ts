@@ -16,7 +16,7 @@ import { type Address, addressKey, parseAddress } from '../protocol/encoding/add
 
 const DELAY_MS = 500
 /** The minimum interval between delayed writes. */
-const APART_MS = 5000
+const MIN_INTERVAL_MS = 5000
 /** Enough addresses to find the cluster again, even if some have changed. */
 const MAX_REMEMBERED = 64
 
@@ -37,7 +37,7 @@ export class PeerCache {
 
   /** Schedules a write. */
   changed(): void {
-    const delayMs = Math.max(DELAY_MS, this.#writtenMs + APART_MS - this.#clock.now())
+    const delayMs = Math.max(DELAY_MS, this.#writtenMs + MIN_INTERVAL_MS - this.#clock.now())
     this.#cancel ??= this.#clock.after(delayMs, () => {
       this.#cancel = undefined
       this.write()

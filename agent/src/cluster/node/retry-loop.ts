@@ -12,19 +12,19 @@ export interface RetryLoopPort {
   readonly onFailure: () => void
   readonly togetherMs: number
   /** The first retry delay. It doubles with each failure, up to `maxRetryMs`. */
-  readonly againMs: number
+  readonly retryMs: number
   readonly maxRetryMs: number
 }
 
 /** Further changes stop postponing a run after this many debounce delays. */
 const MAX_DEBOUNCES = 4
 /**
- * The debounce delay grows under constant change: it doubles for every RESTLESS_RUNS runs, and each
- * REST_MS of idle time cancels one run.
+ * The debounce delay grows under constant change: it doubles for every RUNS_PER_DOUBLING runs, and
+ * each IDLE_DECAY_MS of idle time cancels one run.
  */
-const RESTLESS_RUNS = 8
-const REST_MS = 10_000
-const MAX_RECENT_RUNS = 6 * RESTLESS_RUNS
+const RUNS_PER_DOUBLING = 8
+const IDLE_DECAY_MS = 10_000
+const MAX_RECENT_RUNS = 6 * RUNS_PER_DOUBLING
 
 export class RetryLoop {
   readonly #port: RetryLoopPort
@@ -34,7 +34,7 @@ export class RetryLoop {
   #failures = 0
   #isTold = false
   /** The number of runs that idle time has not yet cancelled. */
-  #restless = 0
+  #recentRuns = 0
   #endedMs = Number.NEGATIVE_INFINITY
   /** When the current debounce began. */
   #sinceMs = 0
@@ -91,13 +91,13 @@ export class RetryLoop {
   }
 
   get #togetherMs(): number {
-    const doublings = Math.floor(this.#restlessNow / RESTLESS_RUNS)
+    const doublings = Math.floor(this.#restlessNow / RUNS_PER_DOUBLING)
     return this.#port.togetherMs * 2 ** doublings
   }
 
   get #restlessNow(): number {
-    const rests = (this.#port.clock.now() - this.#endedMs) / REST_MS
-    return Math.max(0, this.#restless - rests)
+    const rests = (this.#port.clock.now() - this.#endedMs) / IDLE_DECAY_MS
+    return Math.max(0, this.#recentRuns - rests)
   }
 
   #in(delayMs: number): void {
@@ -110,18 +110,18 @@ export class RetryLoop {
   }
 
   async #run(): Promise<void> {
-    const { clock, wanted, run, onFailure, againMs, maxRetryMs } = this.#port
+    const { clock, wanted, run, onFailure, retryMs, maxRetryMs } = this.#port
     const what = wanted()
     if (what === undefined || what === this.#done) return
     this.#isRunning = true
-    this.#restless = Math.min(this.#restlessNow + 1, MAX_RECENT_RUNS)
+    this.#recentRuns = Math.min(this.#restlessNow + 1, MAX_RECENT_RUNS)
     this.#done = what
     const end = await run().catch(() => false)
     const isGood = end === true
     const isAskedAgain = this.#done === undefined
     this.#isRunning = false
     this.#endedMs = clock.now()
-    const delayMs = Math.min(againMs * 2 ** this.#failures, maxRetryMs)
+    const delayMs = Math.min(retryMs * 2 ** this.#failures, maxRetryMs)
     this.#failures = isGood ? 0 : this.#failures + 1
     this.#failed = isGood ? undefined : what
     if (!isGood) this.#done = undefined

@@ -45,10 +45,10 @@ export function rolesView(
   gossip: Gossip,
   pauseOf: (role: string) => number | undefined,
 ): RolesView {
-  const hostnameOf = (id: NodeId): string => gossip.roster.get(id)?.record.body.hostname ?? ''
-  const { current } = core.electorate
+  const hostnameOf = (id: NodeId): string => gossip.memberTable.get(id)?.record.body.hostname ?? ''
+  const { current } = core.voterSets
   const isThere = (id: NodeId): boolean => {
-    const member = gossip.roster.get(id)
+    const member = gossip.memberTable.get(id)
     return member !== undefined && isHere(member)
   }
   const voters = (current?.voters ?? []).map((id) => ({

@@ -49,7 +49,7 @@ export interface AgentSettings {
 }
 
 /** Where each role records what it has done on this machine. package/watch reads it too. */
-export const triedFolder = ({ state }: Pick<AgentSettings, 'state'>): string =>
+export const roleHistoryFolder = ({ state }: Pick<AgentSettings, 'state'>): string =>
   join(state, '../roles')
 
 type Reader<T> = (node: YamlNode, name: string) => T

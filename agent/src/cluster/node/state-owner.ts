@@ -8,7 +8,7 @@ import type { Membership, Store } from '../identity/files/node-store.ts'
 import { publicKeyOf } from '../identity/keys.ts'
 import { nodeIdOf, shortOf } from '../protocol/encoding/node-id.ts'
 import { tryTo } from './peer-cache.ts'
-import { triedFolder } from './settings.ts'
+import { roleHistoryFolder } from './settings.ts'
 
 /** The file that names the cluster and node that own the state. */
 const OWNER = 'owner'
@@ -45,10 +45,10 @@ function places(state: string, aside: string): [string, string][] {
   const names = new Set([...listFolder(state), ...listFolder(aside)])
   for (const name of [OWNER, LEFT, TRIED]) names.delete(name)
   const own = [...names].map((name): [string, string] => [join(state, name), join(aside, name)])
-  return [...own, [triedFolder({ state }), join(aside, TRIED)]]
+  return [...own, [roleHistoryFolder({ state }), join(aside, TRIED)]]
 }
 
-/** The archive name of `triedFolder`, whose own name is also used inside the state folder. */
+/** The archive name of `roleHistoryFolder`, whose own name is also used inside the state folder. */
 const TRIED = 'tried'
 
 function move(from: string, to: string): void {

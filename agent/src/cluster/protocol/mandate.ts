@@ -81,12 +81,12 @@ export interface ResetBody {
 
 export const role = checked(text(32), isRole, 'text')
 
-const isRising = (ids: readonly NodeId[]): boolean =>
+const isSorted = (ids: readonly NodeId[]): boolean =>
   ids.every((id, index) => index === 0 || (ids[index - 1] ?? '') < id)
 
 const voterIds: Codec<readonly NodeId[]> = checked(
   checked(list(MAX_VOTERS, nodeId), (ids) => ids.length % 2 === 1, 'bound'),
-  isRising,
+  isSorted,
   'order',
 )
 

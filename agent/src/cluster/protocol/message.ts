@@ -193,7 +193,7 @@ type Id = IdsMessage['ids'][number]
 
 const id: Codec<Id> = struct<Id>({ short: shortId, version: u32 })
 
-function isRising(ids: readonly Id[]): boolean {
+function isSorted(ids: readonly Id[]): boolean {
   return ids.every(({ short }, index) => index === 0 || (ids[index - 1]?.short ?? '') < short)
 }
 
@@ -223,7 +223,7 @@ const TYPES: { [T in MessageType]: TypeEntry<Extract<Message, { type: T }>> } = 
       bucket: checked(u8, (value) => value < BUCKETS, 'bound'),
       hasBefore: flag,
       hasMore: flag,
-      ids: checked(list(MAX_IDS, id), isRising, 'order'),
+      ids: checked(list(MAX_IDS, id), isSorted, 'order'),
     }),
   ),
   pull: pair(10, struct<PullMessage>({ type: constant('pull'), ids: list(MAX_IDS, shortId) })),

@@ -32,7 +32,7 @@ export interface Health {
 }
 
 /** Names a blob: the first 16 bytes of its SHA-256 in hexadecimal digits, its size in bytes. */
-export interface BlobName {
+export interface BlobRef {
   readonly digest: string
   readonly size: number
 }
@@ -62,7 +62,7 @@ interface Fields {
   readonly overlayIpv4?: string
   /** The first 16 bytes of the agent's SHA-256. */
   readonly agentDigest?: Uint8Array
-  readonly details?: BlobName
+  readonly details?: BlobRef
   readonly hostname?: string
   readonly wireguardPort?: number
   /** When it left, seconds since 1970. */
@@ -125,7 +125,7 @@ const FIELDS: {
   agentDigest: [7, raw(16)],
   details: [
     8,
-    struct<BlobName>({
+    struct<BlobRef>({
       digest: hex(16),
       size: checked(u32, (bytes) => bytes <= MAX_DETAILS_BYTES, 'bound'),
     }),

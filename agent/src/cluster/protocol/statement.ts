@@ -73,7 +73,7 @@ export type ResetStatement = StatementOf<'reset'>
 export type ConfigStatement = StatementOf<'config'>
 /** Statements that the election code validates. */
 export type ElectionStatement = QuorumCertificateStatement | VotersStatement | ResetStatement
-export const isOfElections = (statement: Statement): statement is ElectionStatement =>
+export const isElectionStatement = (statement: Statement): statement is ElectionStatement =>
   statement.kind === 'mandate' || statement.kind === 'voters' || statement.kind === 'reset'
 
 /** Statements that the trust store validates: credentials, revocations and the configuration. */
@@ -82,8 +82,8 @@ export type AdmissionStatement = Exclude<
   RecordStatement | SuspicionStatement | ElectionStatement
 >
 
-export const isOfAdmission = (statement: Statement): statement is AdmissionStatement =>
-  statement.kind !== 'record' && statement.kind !== 'accusation' && !isOfElections(statement)
+export const isAdmissionStatement = (statement: Statement): statement is AdmissionStatement =>
+  statement.kind !== 'record' && statement.kind !== 'accusation' && !isElectionStatement(statement)
 
 export type Statement = { [K in StatementKind]: StatementOf<K> }[StatementKind]
 

@@ -101,7 +101,7 @@ export interface RoleWork extends RoleSpec, Pick<PlaybookView, 'data'> {
   readonly after?: readonly string[]
 }
 
-export interface Able {
+export interface Capabilities {
   /** Undefined until its bundle is fetched and verified, or where the package lacks the service. */
   readonly ready: (role: DesiredRole) => InstalledRole | undefined
   /** The mesh is enabled on this node. */
@@ -113,7 +113,7 @@ export interface Able {
 /** The roles that are switched on and that this node can run. */
 export function roleWorks(
   { desired, version: config }: { readonly desired: Desired; readonly version: number },
-  able: Able,
+  able: Capabilities,
 ): readonly RoleWork[] {
   return [...desired.roles.values()].flatMap((entry): RoleWork[] => {
     const files = entry.isOff ? undefined : filesOf(entry, able)
@@ -125,7 +125,7 @@ export function roleWorks(
 }
 
 /** Includes roles whose bundle is still being fetched, so that they keep their coordinator. */
-export function electedRoles({ roles }: Desired, able: Able): readonly Role[] {
+export function electedRoles({ roles }: Desired, able: Capabilities): readonly Role[] {
   return [...roles.values()].flatMap((entry) => {
     if (entry.isOff) return []
     const files = filesOf(entry, able)
@@ -138,7 +138,7 @@ export function electedRoles({ roles }: Desired, able: Able): readonly Role[] {
 export function removalWork(
   entry: DesiredRole,
   desired: Desired,
-  able: Able,
+  able: Capabilities,
 ): RoleWork | undefined {
   const { watch: _, hasSecret: _secret, service, ...files } = filesOf(entry, able) ?? {}
   if (service?.remove === undefined) return undefined
@@ -169,7 +169,7 @@ function serviceOf(spec: ServiceSpec, folder: string, entry: DesiredRole): Servi
   return { ...service, leader: { ...resolved(spec.leader, 'ready'), ...own } }
 }
 
-function filesOf(entry: DesiredRole, { ready, isMeshed }: Able): Files | undefined {
+function filesOf(entry: DesiredRole, { ready, isMeshed }: Capabilities): Files | undefined {
   const { name, bundle, group } = entry
   const found = bundle === undefined && !isMeshed ? undefined : ready(entry)
   if (found !== undefined) {

@@ -26,7 +26,7 @@ export interface Secrecy {
   readonly without: string
 }
 
-export interface Bringing {
+export interface SecretSource {
   readonly by: NodeId
   /** The secret is for a dry run, and is not stored. */
   readonly isLent: boolean
@@ -94,7 +94,7 @@ export class RoleSecrets {
    * Accepts a secret from the role's coordinator. Throws GateRefusal if the sender is revoked, or
    * if the secret was made under other revocations, since a revoked node may then know it.
    */
-  take(role: string, secret: RoleSecret, { by, isLent }: Bringing): void {
+  take(role: string, secret: RoleSecret, { by, isLent }: SecretSource): void {
     const isLasting = secret.without === NEVER_ROTATED && role.includes('.')
     if (
       (secret.without !== this.#without && !isLasting) ||

@@ -4,7 +4,7 @@ import { type Desired, makeRole } from '../config/document.ts'
 import { isInGroup } from '../placement/groups.ts'
 import type { Placement } from '../placement/placement.ts'
 import {
-  type Able,
+  type Capabilities,
   type RoleWork,
   removalWork,
   roleWorks,
@@ -28,7 +28,7 @@ export interface Preview extends Pick<Placement, 'members' | 'groups'> {
 }
 
 export interface PreviewPort {
-  readonly able: Able
+  readonly able: Capabilities
   /** The roles that have run here. */
   readonly applied: readonly string[]
   readonly inputs: {

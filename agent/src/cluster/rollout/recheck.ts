@@ -7,7 +7,7 @@ import type { RoleSpec } from '../reconciler/assignment.ts'
 /** Changes with what the role's programs read. Undefined where that is not known. */
 export type Stamp = (work: Pick<RoleSpec, 'service'>) => string | undefined
 
-const LOOK_MS = 60_000
+const POLL_MS = 60_000
 const MAX_UNCHANGED_MS = 15 * 60_000
 
 /** systemd keeps this link while a service runs, and replaces it at each start. */
@@ -54,10 +54,10 @@ export class Recheck {
   whenDue(run: () => void): () => void {
     const look = (): void => {
       const isSame = this.#seen !== undefined && this.#seen === this.#stamp()
-      if (isSame && this.#clock.now() < this.#dueMs) cancel = this.#clock.after(LOOK_MS, look)
+      if (isSame && this.#clock.now() < this.#dueMs) cancel = this.#clock.after(POLL_MS, look)
       else run()
     }
-    let cancel = this.#clock.after(LOOK_MS, look)
+    let cancel = this.#clock.after(POLL_MS, look)
     return () => cancel()
   }
 }

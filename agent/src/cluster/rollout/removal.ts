@@ -47,7 +47,7 @@ export class Removals {
           run: () => run(role),
           onFailure: () => log(`${role}: removal failed; see: cluster-os runs`),
           togetherMs: 500,
-          againMs: 10_000,
+          retryMs: 10_000,
           maxRetryMs: 600_000,
         })
       this.#loops.set(role, loop)

@@ -6,7 +6,7 @@ import { str } from '../../shared/value/python.ts'
 import { Template } from '../../shared/value/value.ts'
 import { matchPattern } from '../inventory/inventory.ts'
 import type { Journal } from '../journal/journal.ts'
-import { Owed } from '../journal/pending-handlers.ts'
+import { PendingHandlers } from '../journal/pending-handlers.ts'
 import { escapeLine, escapeText } from '../output/escape.ts'
 import { INCLUDES } from '../playbook/builtin-actions.ts'
 import { listOf } from '../playbook/inherit.ts'
@@ -157,7 +157,7 @@ async function runAll(
     let exitCode = 0
     let isChanging = false
     for (const [playbookIndex, playbook] of playbooks.entries()) {
-      const owed = owedOf(playbook, flags, context, { journal, stop })
+      const owed = pendingHandlersOf(playbook, flags, context, { journal, stop })
       const own = { ...options, signal, owed, playbookIndex, report: report.report }
       const summary = await runPlaybook(playbook, own)
       if (failure !== undefined) throw failure
@@ -237,14 +237,14 @@ function nobodyToAsk(): ClusterError {
 }
 
 /** Handlers that earlier runs of the playbook left; a check neither runs nor forgets them. */
-function owedOf(
+function pendingHandlersOf(
   playbook: Playbook,
   flags: RunFlags,
   context: CommandContext,
   { journal, stop }: Pick<RunOptions, 'journal'> & { stop: (error: ClusterError) => void },
-): Owed | undefined {
+): PendingHandlers | undefined {
   if (context.stateFolder === undefined || flags.check === true) return undefined
-  const owed = new Owed(context.stateFolder, flags.play ?? playbook.file, stop)
+  const owed = new PendingHandlers(context.stateFolder, flags.play ?? playbook.file, stop)
   // A run that goes on has forgotten them when it began.
   if (flags.pendingHandlers === false && journal?.isNew !== false) owed.forget()
   return owed

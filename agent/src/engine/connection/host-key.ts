@@ -24,7 +24,7 @@ export function preferredAlgorithms(known: readonly KnownKey[]): string[] {
 export const isAmong = (known: readonly KnownKey[], key: Buffer): boolean =>
   known.some((entry) => entry.key === key.toString('base64'))
 
-export function judgeHostKey(
+export function verifyHostKey(
   options: SshOptions,
   known: readonly KnownKey[],
   key: Buffer,

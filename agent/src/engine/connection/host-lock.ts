@@ -75,7 +75,7 @@ export function leaseScript(request: HostLockRequest, isFollowing = true): strin
 }
 
 /** Whether the host is held; LEASE names who holds it instead. */
-export function judgeLease(answer: ShellAnswer): boolean {
+export function checkHostLock(answer: ShellAnswer): boolean {
   const [word = '', ...holder] = answer.stdout.toString('utf8').trim().split(' ')
   if (word === 'held') return true
   if (word !== 'busy') return false

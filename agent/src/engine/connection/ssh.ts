@@ -18,10 +18,10 @@ import { randomBelow } from '../../shared/sys/random.ts'
 import {
   changedKeyError,
   isAmong,
-  judgeHostKey,
   keysOf,
   preferredAlgorithms,
   remember,
+  verifyHostKey,
 } from './host-key.ts'
 import type { ShellStreams } from './shell.ts'
 import type { SshOptions } from './ssh-options.ts'
@@ -217,7 +217,7 @@ function connectConfig(options: SshOptions, socket: Duplex, verdict: Verdict): C
       ? { algorithms: { serverHostKey: preferred as ServerHostKeyAlgorithm[] } }
       : {}),
     hostVerifier: (key: Buffer) => {
-      const refusal = judgeHostKey(options, known, key)
+      const refusal = verifyHostKey(options, known, key)
       verdict.isOther = known.length > 0 && !isAmong(known, key)
       if (refusal !== undefined) verdict.refusal = refusal
       else if (known.length === 0 && options.hostKeyChecking === 'accept-new')

@@ -57,7 +57,7 @@ export class OverlayState {
   order = 0
 }
 
-export class OverlayHost implements Host {
+export class CheckModeHost implements Host {
   readonly name: string
   readonly isOverlay = true
   readonly #base: Host
@@ -219,12 +219,12 @@ export class OverlayHost implements Host {
     for (const effect of change.effects) {
       // A path may contain links, so record the effect under the real path.
       const isPath = effect.kind === 'file' || effect.kind === 'absent'
-      this.#believeEffect(isPath ? { ...effect, path: await this.#realPath(effect.path) } : effect)
+      this.#simulateEffect(isPath ? { ...effect, path: await this.#realPath(effect.path) } : effect)
     }
     return new Unknown(`planned: ${change.summary}`, this.name)
   }
 
-  #believeEffect(effect: Effect): void {
+  #simulateEffect(effect: Effect): void {
     this.#state.order += 1
     switch (effect.kind) {
       case 'file': {

@@ -5,8 +5,8 @@ import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 import {
+  checkHostLock,
   type HostLockRequest,
-  judgeLease,
   leaseLimitMs,
   leaseScript,
 } from '../connection/host-lock.ts'
@@ -174,7 +174,7 @@ async function hold(
   if (lease === undefined) return
   const limitMs = SHELL_START_LIMIT_MS + leaseLimitMs(lease.request)
   const script = leaseScript(lease.request, isFollowing)
-  if (judgeLease(await shell.run(script, limitMs))) lease.onHeld?.()
+  if (checkHostLock(await shell.run(script, limitMs))) lease.onHeld?.()
   else lease.onNone()
 }
 

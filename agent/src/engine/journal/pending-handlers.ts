@@ -13,7 +13,7 @@ interface Line {
   readonly handlers: readonly string[]
 }
 
-export class Owed {
+export class PendingHandlers {
   readonly #path: string
   readonly #isOfPlay: boolean
   readonly #lines = new Map<string, Line>()

@@ -14,7 +14,7 @@ import {
   type Module,
   type ModuleContext,
   type Outcome,
-  UnknownVerdict,
+  UnknownResult,
 } from '../modules/common/module.ts'
 import type { Task } from '../playbook/model.ts'
 import { defaultsOf, isGiven } from '../playbook/module-defaults.ts'
@@ -88,7 +88,7 @@ export async function runModule(run: ModuleRun): Promise<Attempt> {
     const told = context.isDiff ? outcome : { ...outcome, diffs: [] }
     return await carryOut(run, told, given, context.environment)
   } catch (error) {
-    if (error instanceof UnknownVerdict) {
+    if (error instanceof UnknownResult) {
       await taint(run, given, error.unknown)
       return { kind: 'unknown', unknown: error.unknown }
     }

@@ -3,7 +3,7 @@ import type { HostLockRequest } from '../connection/host-lock.ts'
 import type { SshWay } from '../connection/ssh-options.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import type { Journal } from '../journal/journal.ts'
-import type { Owed } from '../journal/pending-handlers.ts'
+import type { PendingHandlers } from '../journal/pending-handlers.ts'
 import type { Placed } from '../playbook/model.ts'
 import type { RunEvent } from './events/events.ts'
 import type { Watch } from './events/observer.ts'
@@ -51,7 +51,7 @@ export interface RunOptions {
   /** Records finished work for resuming; undefined if the run is not journalled. */
   readonly journal?: Journal | undefined
   /** Handlers that earlier runs of the playbook left. */
-  readonly owed?: Owed | undefined
+  readonly owed?: PendingHandlers | undefined
   /** Hosts are held while the run lasts; undefined where they are not. */
   readonly lease?: HostLockRequest | undefined
   /** Which of several playbooks of the command it is, from 0. */

@@ -140,7 +140,7 @@ class PlaybookRun {
     // Hosts that were lost keep their places in the batches, as in Ansible.
     const scope = playScope(this.#world, play, all)
     const batches = batchesOf(play, ordered(play, all, scope), scope)
-    const owed = await this.#debts(play, hosts)
+    const owed = await this.#pendingHandlers(play, hosts)
     journal?.beginPlay({ at: this.#id(play), batches, owed: Object.fromEntries(owed) })
     return { batches, owed, isNew: true }
   }
@@ -148,7 +148,7 @@ class PlaybookRun {
   /**
    * Reads pending handlers after locking their hosts: a concurrent run may be about to run them.
    */
-  async #debts(
+  async #pendingHandlers(
     play: Play,
     hosts: readonly string[],
   ): Promise<ReadonlyMap<string, readonly string[]>> {

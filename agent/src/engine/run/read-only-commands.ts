@@ -2,7 +2,7 @@
 // (`changed_when: false`) or the user, or known to be by their program. Their output is trusted
 // only while the run has planned no change to anything that they name.
 
-import { OverlayHost } from '../host/check-mode-host.ts'
+import { CheckModeHost } from '../host/check-mode-host.ts'
 import type { ExecRequest, ExecResult, Host } from '../host/host.ts'
 import { readOnly } from '../host/read-only.ts'
 import { wordsOf } from '../host/taint.ts'
@@ -18,7 +18,7 @@ export function lookOf(
   real: () => Promise<Host>,
   probes: Probes | undefined,
 ): Look | undefined {
-  if (probes === undefined || !(host instanceof OverlayHost)) return undefined
+  if (probes === undefined || !(host instanceof CheckModeHost)) return undefined
   // A job that is only predicted has no number to ask for.
   if (task.keywords.has('async')) return undefined
   const isSaid =

@@ -6,7 +6,7 @@ import { randomFraction } from '../../shared/sys/random.ts'
 import { fromPlain } from '../../shared/value/plain-json.ts'
 import { str } from '../../shared/value/python.ts'
 import { isDict, LazyDict, OMIT, Unknown, type Value } from '../../shared/value/value.ts'
-import { OverlayHost } from '../host/check-mode-host.ts'
+import { CheckModeHost } from '../host/check-mode-host.ts'
 import type { Host } from '../host/host.ts'
 import {
   groupsOf,
@@ -223,7 +223,7 @@ export class World {
       return overlay
     }
     // check_mode: true on a task of a real run predicts from what is there now.
-    return new OverlayHost(await this.links.real(reach))
+    return new CheckModeHost(await this.links.real(reach))
   }
 
   /** `scope` is of the host that is reached, `own` of the `owner`, for which the task is. */

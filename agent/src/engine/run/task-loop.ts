@@ -191,7 +191,7 @@ async function attemptOnce(
   const base =
     attempts === undefined ? bare : { ...bare, attempts, value: withAttempts(bare.value, attempts) }
   if (['unknown', 'unreachable', 'skipped'].includes(base.status)) return base
-  return environment.settle(() => applyVerdicts(environment, special, base))
+  return environment.settle(() => applyResultConditions(environment, special, base))
 }
 
 /** What went wrong on the host while the module ran is its result, which `until` may try again. */
@@ -221,7 +221,7 @@ async function bareAttempt(
 }
 
 /** changed_when and failed_when see the result under the register's name. */
-function applyVerdicts(
+function applyResultConditions(
   environment: TaskEnvironment,
   special: ReadonlyMap<string, Value>,
   base: TaskResult,

@@ -12,7 +12,7 @@ import {
   type Controller,
   type TemplateOptions,
   type TreeEntry,
-  UnknownVerdict,
+  UnknownResult,
 } from '../modules/common/module.ts'
 import type { AuthorFiles } from '../playbook/files/source-files.ts'
 import type { Task } from '../playbook/model.ts'
@@ -40,7 +40,7 @@ export function makeController(options: ControllerOptions): Controller {
     findFile: (name, kind) => {
       const found = search(name, folders(kind), task.at, sources)
       const doubt = sources.planned?.doubt(found)
-      if (doubt !== undefined) throw new UnknownVerdict(doubt)
+      if (doubt !== undefined) throw new UnknownResult(doubt)
       const influence = options.influence()
       sources.refuseEscape(name, found, { folders: task.searchFolders, at: task.at, influence })
       return found
@@ -126,7 +126,7 @@ function search(
   const found = tried.find((path) => files.kind(path) !== undefined)
   if (found !== undefined) return found
   const hope = planned?.hope(tried)
-  if (hope !== undefined) throw new UnknownVerdict(hope)
+  if (hope !== undefined) throw new UnknownResult(hope)
   throw new ClusterError('FILE_UNREADABLE', `could not find ${name} on the controller`, {
     where: at,
     hint: `looked for ${tried.join(', ')}`,

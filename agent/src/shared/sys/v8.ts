@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 
 /** The threads are usually asleep already, and the first check shows that without a pause. */
-const LOOK_MS = 1
+const POLL_MS = 1
 /** A second and more: threads that never come to rest are not to hold up an exit for ever. */
 const MAX_CHECKS = 1000
 
@@ -45,7 +45,7 @@ export function guardExit(): void {
     const never = new Int32Array(new SharedArrayBuffer(4))
     let before = engineThreads()
     for (let looks = 0; looks < MAX_CHECKS; looks++) {
-      Atomics.wait(never, 0, 0, looks === 0 ? 0 : LOOK_MS)
+      Atomics.wait(never, 0, 0, looks === 0 ? 0 : POLL_MS)
       // A sleeping thread may be waiting for garbage collection; the next poll then shows a change.
       const now = engineThreads()
       if (now === before && !/State:\t[RD]/.test(now)) return

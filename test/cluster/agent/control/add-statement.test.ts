@@ -8,13 +8,12 @@ import type { TrustStore } from '../../../../agent/src/cluster/identity/trust/tr
 import { suite as crypto } from '../../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { keyOf } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import {
-  isOfAdmission,
+  isAdmissionStatement,
   makeStatement,
   type Statement,
 } from '../../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../../harness.ts'
 import {
-  bookOf,
   CLUSTER_ID,
   DAY,
   delegation,
@@ -28,6 +27,7 @@ import {
   ROOT,
   receiptBy,
   secret,
+  trustStoreOf,
 } from '../../identity/cluster.ts'
 
 const test = suite('cluster/agent/control/add-statement')
@@ -36,14 +36,15 @@ const [self, other] = [member('self'), member('other')]
 const SECOND = secret('second operator')
 const second = operatorBy({ operatorKey: publicKeyOf(SECOND), name: 'second' })
 
-const bookHere = (): TrustStore => bookOf('self', [operator, delegation, self.certificate])
+const localTrustStore = (): TrustStore =>
+  trustStoreOf('self', [operator, delegation, self.certificate])
 
 const revoke = (by: Uint8Array, key: Uint8Array, date = NOW, kind: 'node' | 'operator' = 'node') =>
   makeRevocation(hand(by), { kind, key }, date, false)
 
-function add(statement: Pick<Statement, 'bytes'>, book = bookHere()): string {
-  return addStatement(statement.bytes, book, (one) => {
-    if (isOfAdmission(one)) book.add(one)
+function add(statement: Pick<Statement, 'bytes'>, trustStore = localTrustStore()): string {
+  return addStatement(statement.bytes, trustStore, (one) => {
+    if (isAdmissionStatement(one)) trustStore.add(one)
     return true
   })
 }
@@ -89,27 +90,28 @@ for (const [name, statement, said] of REFUSED) {
 }
 
 test('a revocation that counts is taken, and known the second time', () => {
-  const book = bookHere()
+  const trustStore = localTrustStore()
   const revocation = revoke(OPERATOR, keyOf(other.id))
-  assert.deepEqual([add(revocation, book), add(revocation, book)], ['taken', 'known'])
+  assert.deepEqual([add(revocation, trustStore), add(revocation, trustStore)], ['taken', 'known'])
 })
 
 test('a revocation by an operator who was revoked before has no effect, and that is said', () => {
-  const book = bookHere()
-  add(second, book)
-  assert.equal(add(revoke(ROOT, publicKeyOf(SECOND), NOW, 'operator'), book), 'taken')
+  const trustStore = localTrustStore()
+  add(second, trustStore)
+  assert.equal(add(revoke(ROOT, publicKeyOf(SECOND), NOW, 'operator'), trustStore), 'taken')
   const late = revoke(SECOND, keyOf(other.id), NOW + 1)
-  assert.match(add(late, book), /^without effect: /)
-  assert.match(add(late, book), /^without effect: /)
-  assert.equal(add(revoke(SECOND, keyOf(other.id), NOW - 1), book), 'taken')
+  assert.match(add(late, trustStore), /^without effect: /)
+  assert.match(add(late, trustStore), /^without effect: /)
+  assert.equal(add(revoke(SECOND, keyOf(other.id), NOW - 1), trustStore), 'taken')
 })
 
 test('what an agent that ends would tell nobody is refused, and what it holds is known', () => {
-  const book = bookHere()
-  const addEnding = ({ bytes }: Pick<Statement, 'bytes'>) => addStatement(bytes, book, () => false)
+  const trustStore = localTrustStore()
+  const addEnding = ({ bytes }: Pick<Statement, 'bytes'>) =>
+    addStatement(bytes, trustStore, () => false)
   const revocation = revoke(OPERATOR, keyOf(other.id))
   assert.match(addEnding(revocation), /^refused: this agent is stopping/)
-  assert.equal([...book.statements()].length, [...bookHere().statements()].length)
+  assert.equal([...trustStore.statements()].length, [...localTrustStore().statements()].length)
   assert.equal(addEnding(delegation), 'known')
 })
 

@@ -9,7 +9,6 @@ import {
 import { makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
 import { suite } from '../../../harness.ts'
 import {
-  bookOf,
   DAY,
   delegation,
   hand,
@@ -17,6 +16,7 @@ import {
   NOW,
   OPERATOR,
   operator,
+  trustStoreOf,
 } from '../../identity/cluster.ts'
 
 const test = suite('cluster/agent/control/doctor')
@@ -196,9 +196,9 @@ test('a node that is alone is told the port that it was given', () => {
 
 test('a node without credentials has no dates of a seed, and one with them has', () => {
   const { id, certificate } = member('a')
-  const bare = certificateSymptoms(bookOf('a'), id)
+  const bare = certificateSymptoms(trustStoreOf('a'), id)
   assert.deepEqual([bare.validFrom, bare.validTo, bare.isTakenBack], [undefined, undefined, false])
-  const whole = certificateSymptoms(bookOf('a', [operator, delegation, certificate]), id)
+  const whole = certificateSymptoms(trustStoreOf('a', [operator, delegation, certificate]), id)
   assert.deepEqual([whole.validFrom, whole.validTo], [NOW - DAY, NOW + 7 * DAY])
 })
 
@@ -206,7 +206,7 @@ test('a node whose seed was revoked knows it, whether it goes with its seed or n
   const { id, certificate } = member('a')
   for (const takesAdmitted of [false, true]) {
     const credentials = [operator, delegation, certificate, revocationBy(takesAdmitted)]
-    const found = certificateSymptoms(bookOf('a', credentials), id)
+    const found = certificateSymptoms(trustStoreOf('a', credentials), id)
     assert.equal(found.isTakenBack, true)
     assert.equal(found.standing, takesAdmitted ? 'revoked' : 'admitted')
   }

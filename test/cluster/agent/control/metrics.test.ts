@@ -20,7 +20,7 @@ const text = metricsText({
   statements: new Map([['record', 4]]),
   sentBytes: 1000,
   sentDatagrams: 10,
-  rumours: 0,
+  broadcasts: 0,
   risks: [{ source: 'web', what: 'full', fix: 'delete' }],
   lastGood: [{ role: 'web', kind: 'dump', atS: 900 }],
   nowS: 1000,

@@ -19,7 +19,7 @@ test('a date that is set after the start makes no agent older', () => {
     gossip,
     sent,
     services: { members: () => [], counters: new Counters() },
-    book: { statements: () => [] },
+    trustStore: { statements: () => [] },
   } as unknown as StatusSources)
   nowMs += 20_000
   wallMs = Date.UTC(2026, 0, 1)

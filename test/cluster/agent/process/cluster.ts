@@ -1,7 +1,7 @@
 // A cluster with unique keys, so that agents of concurrent test runs ignore each other.
 
 import { Store } from '../../../../agent/src/cluster/identity/files/node-store.ts'
-import { joinBy, type Seed } from '../../../../agent/src/cluster/identity/files/seed-file.ts'
+import { joinWithSeed, type Seed } from '../../../../agent/src/cluster/identity/files/seed-file.ts'
 import { makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
 import { publicKeyOf } from '../../../../agent/src/cluster/identity/keys.ts'
 import type { NodeId } from '../../../../agent/src/cluster/protocol/encoding/node-id.ts'
@@ -31,7 +31,7 @@ export function newCluster(nowS = Math.floor(Date.now() / 1000)): NewCluster {
   const seed = seedBy({ clusterId, discoverySecret, admissionSecret, operator, delegation })
   return {
     seed,
-    admit: (folder) => joinBy(new Store(folder), seed),
+    admit: (folder) => joinWithSeed(new Store(folder), seed),
     revoke: () => {
       const target = { kind: 'node', key: publicKeyOf(key()) } as const
       return makeRevocation({ clusterId, secret: operatorSecret }, target, nowS)

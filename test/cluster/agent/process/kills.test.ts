@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from '../../../harness.ts'
 import { seed } from '../../../seed.ts'
-import { tellTried } from '../../../tried.ts'
+import { reportCounts } from '../../../tried.ts'
 import { chanceOf } from '../../protocol/changes.ts'
 import { Lane, type Life } from './lane.ts'
 
@@ -117,7 +117,7 @@ test('an agent killed at a step of its work on its disk is a working member at t
       : { first: shuffled(pointsOf(steps.first)), later: shuffled(pointsOf(steps.later)) }
   await Promise.all(lanes.map((lane) => killAll(lane, points, total)))
   const { kills, working, missed, failures } = total
-  tellTried({
+  reportCounts({
     kills,
     working,
     missed: missed.length,

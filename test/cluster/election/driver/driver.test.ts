@@ -32,7 +32,7 @@ function electionsOn(stage: Stage, folder: string) {
     clusterId: CLUSTER_ID,
     sign: () => new Uint8Array(64),
     clock: { now: () => 0, wall: () => NOW * 1000, after: () => () => undefined },
-    book: stage.bookOf(0),
+    trustStore: stage.trustStoreOf(0),
     gossip,
     isInvited: false,
     folder,
@@ -97,7 +97,7 @@ test('a handover to a node that cannot take the role is refused with a reason', 
   stage.pass(30_000)
   assert.match(elections.move('mesh', gone.id) ?? '', /is dead and cannot take mesh$/)
   assert.equal(elections.move('mesh', well.id), 'mesh has no coordinator')
-  stage.bookOf(0).mayCoordinate = () => false
+  stage.trustStoreOf(0).mayCoordinate = () => false
   assert.match(elections.move('mesh', well.id) ?? '', /may not coordinate/)
 })
 

@@ -68,7 +68,7 @@ test('a resumed node finds its peers at once, even if all addresses have changed
   world.resume(sleeper)
   stage.pass(2000)
   assert.deepEqual([stage.listed(0), stage.listed(2)], [3, 3])
-  const held = sleeper.gossip?.roster.get(stage.node(0).id)
+  const held = sleeper.gossip?.memberTable.get(stage.node(0).id)
   assert.deepEqual(held?.record.body.addresses, [stage.node(0).address])
 })
 
@@ -89,9 +89,9 @@ test("a node's certificate is sent before its other statements", () => {
   const world = new World({ seed: 3, nodes: 3 })
   const certificate = certificateOf(world, world.node(1).id)
   const receipts = [0, 2].map((by) => receiptOf(world, world.node(by).machine.seed, certificate))
-  const holdings = new StatementStore()
-  for (const statement of [...receipts, certificate]) holdings.add(statement)
-  const told = [...holdings.about(world.node(1).id.slice(8, 24))]
+  const statementStore = new StatementStore()
+  for (const statement of [...receipts, certificate]) statementStore.add(statement)
+  const told = [...statementStore.about(world.node(1).id.slice(8, 24))]
   assert.deepEqual(told, [certificate, ...receipts])
 })
 

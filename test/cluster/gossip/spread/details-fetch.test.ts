@@ -25,8 +25,10 @@ class BlobBench extends Bench {
 
   constructor() {
     super(3, (index) => ({ details: { digest: digestOf(blobOf(index)), size: SIZE } }))
-    const answers = new ReplyBudget(this.runtime, this.roster, new StatementStore())
-    this.blobs = new DetailsFetcher(this.runtime, answers, this.roster, (id) => this.come.push(id))
+    const answers = new ReplyBudget(this.runtime, this.memberTable, new StatementStore())
+    this.blobs = new DetailsFetcher(this.runtime, answers, this.memberTable, (id) =>
+      this.come.push(id),
+    )
     for (const index of [1, 2]) this.blobs.noticed(this.member(index))
   }
 

@@ -18,7 +18,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Store } from '../../../../agent/src/cluster/identity/files/node-store.ts'
-import { joinBy } from '../../../../agent/src/cluster/identity/files/seed-file.ts'
+import { joinWithSeed } from '../../../../agent/src/cluster/identity/files/seed-file.ts'
 import { ClusterError } from '../../../../agent/src/shared/errors.ts'
 import { type Disk, disk } from '../../../../agent/src/shared/sys/durable-write.ts'
 import { suite } from '../../../harness.ts'
@@ -108,11 +108,11 @@ test('the boot counter is the old or the next value, never lower or torn', () =>
       store.seed()
       store.keepBoot(0xffff)
     },
-    (store) => void store.raiseBoot(),
+    (store) => void store.incrementBoot(),
     (store, isDone) => {
       const boot = store.boot()
       assert.ok(boot === 0x1_0000 || (!isDone && boot === 0xffff))
-      assert.equal(store.raiseBoot(), boot + 1)
+      assert.equal(store.incrementBoot(), boot + 1)
     },
   )
   assert.equal(steps, 6)
@@ -177,10 +177,10 @@ test('the cluster file never exists without the credentials', () => {
 test('a join killed at any step completes at the next start, with one identity', () => {
   const steps = killedAtEach(
     () => undefined,
-    (store) => void joinBy(store, seedBy()),
+    (store) => void joinWithSeed(store, seedBy()),
     (store) => {
       const before = store.hasIdentity() ? store.seed() : undefined
-      joinBy(store, seedBy())
+      joinWithSeed(store, seedBy())
       assert.deepEqual(store.seed(), before ?? store.seed())
       assert.deepEqual(store.membership(), MEMBERSHIP)
       assert.equal(store.statements().length, 3)
@@ -214,7 +214,7 @@ test('a full disk is reported, and the previous file is intact', () => {
   }
   new Store(folder).seed()
   new Store(folder).keepBoot(7)
-  const error = thrown(() => new Store(folder, full).raiseBoot())
+  const error = thrown(() => new Store(folder, full).incrementBoot())
   assert.match(error.message, /cannot write .*boot: no space left/)
   assert.match(error.hint ?? '', /free space/)
   assert.equal(new Store(folder).boot(), 7)
@@ -228,7 +228,7 @@ test('a read-only disk is reported with a hint on letting the service write', ()
     },
   }
   new Store(folder).seed()
-  const error = thrown(() => new Store(folder, readOnly).raiseBoot())
+  const error = thrown(() => new Store(folder, readOnly).incrementBoot())
   assert.match(error.hint ?? '', new RegExp(`\\[Service\\] ReadWritePaths=${folder}, see`))
 })
 
@@ -244,8 +244,8 @@ function thrown(act: () => unknown): ClusterError {
 
 function whole(): Store {
   const store = new Store(folder)
-  joinBy(store, seedBy())
-  store.raiseBoot()
+  joinWithSeed(store, seedBy())
+  store.incrementBoot()
   return store
 }
 
@@ -258,7 +258,7 @@ test('files are for their owner alone, whatever the umask', () => {
     assert.deepEqual(files.toSorted(), ['boot', 'cluster', 'papers', 'seed'])
     for (const file of files) assert.equal(statSync(join(folder, file)).mode & 0o777, 0o600)
     process.umask(0o777)
-    whole().raiseBoot()
+    whole().incrementBoot()
     assert.equal(statSync(join(folder, 'boot')).mode & 0o777, 0o600)
   } finally {
     process.umask(before)
@@ -352,7 +352,7 @@ test('a temporary file left by a kill is overwritten, even if it is a link', () 
   const store = whole()
   symlinkSync('/etc/passwd', join(folder, '.boot.new'))
   const before = readFileSync('/etc/passwd')
-  assert.equal(store.raiseBoot(), 2)
+  assert.equal(store.incrementBoot(), 2)
   assert.deepEqual(readFileSync('/etc/passwd'), before)
 })
 

@@ -13,7 +13,6 @@ import type {
 import { suite } from '../../../harness.ts'
 import {
   ADMISSION,
-  bookOf,
   DAY,
   delegation,
   delegationBy,
@@ -24,8 +23,9 @@ import {
   operator,
   receiptBy,
   secret,
+  trustStoreOf,
 } from '../cluster.ts'
-import { a, b, base, bookWithA, c, digests, onNode } from '../members.ts'
+import { a, b, base, c, digests, onNode, trustStoreWithA } from '../members.ts'
 
 const test = suite('cluster/identity/trust/certificates')
 
@@ -50,15 +50,18 @@ const [low, high] = pairOf()
 const lowNode = { ...node, certificate: low }
 const highNode = { ...node, certificate: high }
 
-function held(book: TrustStore): string[] {
-  return digests([...book.statements()])
+function held(trustStore: TrustStore): string[] {
+  return digests([...trustStore.statements()])
 }
 
 test('certificates from expired seeds, sent in advance, do not lock a node out', () => {
-  const book = bookWithA(...over, ...over.slice(0, 4).map((by) => member('node', by).certificate))
-  assert.equal(book.add(node.certificate).kind, 'new')
-  assert.ok(book.judge(node.id, NOW))
-  assert.equal(book.certificateOf(node.id)?.digest, node.certificate.digest)
+  const trustStore = trustStoreWithA(
+    ...over,
+    ...over.slice(0, 4).map((by) => member('node', by).certificate),
+  )
+  assert.equal(trustStore.add(node.certificate).kind, 'new')
+  assert.ok(trustStore.judge(node.id, NOW))
+  assert.equal(trustStore.certificateOf(node.id)?.digest, node.certificate.digest)
 })
 
 test('certificates from revoked seeds with a later expiry do not lock a node out', () => {
@@ -77,9 +80,9 @@ test('certificates from revoked seeds with a later expiry do not lock a node out
     [...taken, ...words, ...forged],
     [...taken, ...forged, ...words],
   ]) {
-    const book = bookWithA(...order)
-    assert.equal(book.add(node.certificate).kind, 'new')
-    assert.ok(book.judge(node.id, NOW))
+    const trustStore = trustStoreWithA(...order)
+    assert.equal(trustStore.add(node.certificate).kind, 'new')
+    assert.ok(trustStore.judge(node.id, NOW))
   }
 })
 
@@ -88,9 +91,9 @@ test('one certificate per node and seed is stored, regardless of arrival order',
     [low, high],
     [high, low],
   ]) {
-    const book = bookWithA()
-    for (const statement of order) book.add(statement)
-    const own = [...book.statements()].filter(
+    const trustStore = trustStoreWithA()
+    for (const statement of order) trustStore.add(statement)
+    const own = [...trustStore.statements()].filter(
       (each) => each.kind === 'certificate' && each.body.nodeId === node.id,
     )
     assert.deepEqual(digests(own), [low.digest])
@@ -98,25 +101,25 @@ test('one certificate per node and seed is stored, regardless of arrival order',
 })
 
 test('an evicted certificate is reported, and its replacement keeps the node a member', () => {
-  const book = bookWithA(high)
-  assert.ok(book.judge(node.id, NOW))
-  const added = book.add(low)
+  const trustStore = trustStoreWithA(high)
+  assert.ok(trustStore.judge(node.id, NOW))
+  const added = trustStore.add(low)
   assert.ok(added.kind === 'new')
   assert.deepEqual(digests(added.dropped), [high.digest])
-  book.add(onNode(b))
-  assert.equal(book.standing(node.id), 'admitted')
-  assert.equal(book.certificateOf(node.id)?.digest, low.digest)
+  trustStore.add(onNode(b))
+  assert.equal(trustStore.standing(node.id), 'admitted')
+  assert.equal(trustStore.certificateOf(node.id)?.digest, low.digest)
 })
 
 test('a certificate that a receipt names wins over one with a lower digest', () => {
   const receipt = receiptBy(a, highNode)
-  const book = bookWithA(low)
-  assert.deepEqual(book.add(high), { kind: 'refused', reason: 'bound' })
-  assert.deepEqual(book.add(receipt), { kind: 'missing', digests: [high.digest] })
-  assert.equal(book.add(high).kind, 'new')
-  assert.equal(book.add(receipt).kind, 'new')
-  assert.deepEqual(book.add(low), { kind: 'refused', reason: 'bound' })
-  assert.equal(book.certificateOf(node.id)?.digest, high.digest)
+  const trustStore = trustStoreWithA(low)
+  assert.deepEqual(trustStore.add(high), { kind: 'refused', reason: 'bound' })
+  assert.deepEqual(trustStore.add(receipt), { kind: 'missing', digests: [high.digest] })
+  assert.equal(trustStore.add(high).kind, 'new')
+  assert.equal(trustStore.add(receipt).kind, 'new')
+  assert.deepEqual(trustStore.add(low), { kind: 'refused', reason: 'bound' })
+  assert.equal(trustStore.certificateOf(node.id)?.digest, high.digest)
 })
 
 test('an untrusted receipt gives a certificate no priority', () => {
@@ -126,28 +129,28 @@ test('an untrusted receipt gives a certificate no priority', () => {
     receiptBy(liar, highNode),
     receiptBy(a, highNode, NOW + 8 * DAY),
   ]) {
-    const book = bookWithA(low)
-    assert.notEqual(book.add(receipt).kind, 'new')
-    assert.deepEqual(book.add(high), { kind: 'refused', reason: 'bound' })
+    const trustStore = trustStoreWithA(low)
+    assert.notEqual(trustStore.add(receipt).kind, 'new')
+    assert.deepEqual(trustStore.add(high), { kind: 'refused', reason: 'bound' })
   }
 })
 
 test('a joining node adopts the certificate that its acceptor has for it', () => {
   const own = { ...node, certificate: high }
-  const book = bookOf('node', [...base, low, a.certificate])
+  const trustStore = trustStoreOf('node', [...base, low, a.certificate])
   const receipt = receiptBy(a, own)
-  assert.equal(book.add(receipt).kind, 'missing')
-  assert.equal(book.add(high).kind, 'new')
-  assert.equal(book.add(receipt).kind, 'new')
-  assert.equal(book.standing(a.id), 'admitted')
+  assert.equal(trustStore.add(receipt).kind, 'missing')
+  assert.equal(trustStore.add(high).kind, 'new')
+  assert.equal(trustStore.add(receipt).kind, 'new')
+  assert.equal(trustStore.standing(a.id), 'admitted')
 })
 
 test('a stored certificate is restored even if one with a lower digest precedes it', () => {
   const receipts = [receiptBy(a, member('me')), receiptBy(a, highNode)]
   const credentials = [low, high, ...receipts, member('me').certificate, a.certificate]
-  const book = bookOf('me', [...credentials, ...base.toReversed()])
-  assert.equal(book.standing(node.id), 'admitted')
-  assert.equal(book.certificateOf(node.id)?.digest, high.digest)
+  const trustStore = trustStoreOf('me', [...credentials, ...base.toReversed()])
+  assert.equal(trustStore.standing(node.id), 'admitted')
+  assert.equal(trustStore.certificateOf(node.id)?.digest, high.digest)
 })
 
 /** Two certificates per seed for one node, receipts for several, and revocations of acceptors. */
@@ -179,13 +182,13 @@ const STORY: readonly AdmissionStatement[] = (() => {
 
 /** Like gossip, offers rejected statements again until nothing changes. */
 function settled(order: readonly AdmissionStatement[]): AdmissionStatement[] {
-  const book = bookOf('watcher', [...base, a.certificate])
-  assert.ok(book.judge(a.id, NOW))
-  for (let before = ''; before !== held(book).join(); ) {
-    before = held(book).join()
-    for (const statement of [...order, ...order]) book.add(statement)
+  const trustStore = trustStoreOf('watcher', [...base, a.certificate])
+  assert.ok(trustStore.judge(a.id, NOW))
+  for (let before = ''; before !== held(trustStore).join(); ) {
+    before = held(trustStore).join()
+    for (const statement of [...order, ...order]) trustStore.add(statement)
   }
-  return [...book.statements()]
+  return [...trustStore.statements()]
 }
 
 function inAnyOrder(
@@ -204,7 +207,7 @@ test('the same certificates are stored in every arrival order', () => {
 test('a reloaded trust store has the same statements, in any order on disk', () => {
   const kept = settled(STORY)
   // This node has checked no validity period but its own.
-  inAnyOrder(kept, (order) => assert.deepEqual(held(bookOf('a', order)), digests(kept)))
+  inAnyOrder(kept, (order) => assert.deepEqual(held(trustStoreOf('a', order)), digests(kept)))
 })
 
 test.run()

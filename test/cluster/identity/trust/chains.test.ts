@@ -19,7 +19,6 @@ import {
 import { suite } from '../../../harness.ts'
 import {
   ADMISSION,
-  bookOf,
   CLUSTER_ID,
   DAY,
   delegation,
@@ -33,6 +32,7 @@ import {
   ROOT,
   receiptBy,
   secret,
+  trustStoreOf,
 } from '../cluster.ts'
 import { digests } from '../members.ts'
 
@@ -65,7 +65,7 @@ function withBytes(
 }
 
 function added(statement: AdmissionStatement): string {
-  const verdict = bookOf('me', base).add(statement)
+  const verdict = trustStoreOf('me', base).add(statement)
   return verdict.kind === 'refused' ? verdict.reason : verdict.kind
 }
 
@@ -173,31 +173,34 @@ test('the slow key validation is skipped for statements with a bad signature', (
 })
 
 test('missing dependencies are reported by digest', () => {
-  const book = bookOf('me')
-  assert.deepEqual(book.add(node.certificate), { kind: 'missing', digests: [delegation.digest] })
-  assert.deepEqual(book.add(delegation), { kind: 'missing', digests: [operator.digest] })
+  const trustStore = trustStoreOf('me')
+  assert.deepEqual(trustStore.add(node.certificate), {
+    kind: 'missing',
+    digests: [delegation.digest],
+  })
+  assert.deepEqual(trustStore.add(delegation), { kind: 'missing', digests: [operator.digest] })
 })
 
 test('a receipt that its acceptor did not sign is refused', () => {
-  const book = bookOf('me', base)
-  assert.ok(book.judge(friend.id, NOW))
+  const trustStore = trustStoreOf('me', base)
+  assert.ok(trustStore.judge(friend.id, NOW))
   const liar = { ...node, secret: secret('me'), id: friend.id }
-  assert.deepEqual(book.add(receiptBy(liar, node)), { kind: 'refused', reason: 'signature' })
+  assert.deepEqual(trustStore.add(receiptBy(liar, node)), { kind: 'refused', reason: 'signature' })
 })
 
 test('after a rotation both root keys certify operators, and another can follow', () => {
-  const book = bookOf('me', [rotation, sworn])
+  const trustStore = trustStoreOf('me', [rotation, sworn])
   const kinds = [ROOT, other, secret('third')].map((root, index) => {
     const operatorKey = publicKeyOf(secret(`ada ${index}`))
-    return book.add(operatorBy({ operatorKey }, root)).kind
+    return trustStore.add(operatorBy({ operatorKey }, root)).kind
   })
   assert.deepEqual(kinds, ['new', 'new', 'new'])
 })
 
 test('a second rotation of one number is refused: a root has one successor', () => {
-  const book = bookOf('me', [rotation])
+  const trustStore = trustStoreOf('me', [rotation])
   const rival = makeRotation(hand(ROOT), secret('rival'), 1)
-  assert.deepEqual(book.add(rival), { kind: 'refused', reason: 'bound' })
+  assert.deepEqual(trustStore.add(rival), { kind: 'refused', reason: 'bound' })
 })
 
 test('at most four certificates per node are stored, from the seeds that expire last', () => {
@@ -206,17 +209,17 @@ test('at most four certificates per node are stored, from the seeds that expire 
   )
   const certificates = delegations.map((by) => member('node', by).certificate)
   for (const order of [certificates, certificates.toReversed()]) {
-    const book = bookOf('me', [operator, ...delegations, ...order])
-    const held = [...book.statements()].filter(({ kind }) => kind === 'certificate')
+    const trustStore = trustStoreOf('me', [operator, ...delegations, ...order])
+    const held = [...trustStore.statements()].filter(({ kind }) => kind === 'certificate')
     assert.deepEqual(digests(held), digests(certificates.slice(2)))
   }
 })
 
 test('nobody accepts a node with a key of mixed order', () => {
-  const book = bookOf('me', [operator, delegation])
+  const trustStore = trustStoreOf('me', [operator, delegation])
   const certificate = makeCertificate(hand(ADMISSION), delegation, nodeIdOf(mixed))
-  assert.equal(book.add(certificate).kind, 'new')
-  assert.equal(book.judge(nodeIdOf(mixed), delegation.body.notBefore), false)
+  assert.equal(trustStore.add(certificate).kind, 'new')
+  assert.equal(trustStore.judge(nodeIdOf(mixed), delegation.body.notBefore), false)
 })
 
 test('a rotation to a key of mixed order is refused', () => {
@@ -227,22 +230,22 @@ test('a rotation to a key of mixed order is refused', () => {
 
 test('an operator makes 1024 seeds at most, and leaves room for those of others', () => {
   const ada = operatorBy({ operatorKey: otherId, name: 'ada' })
-  const book = bookOf('me', [operator, ada])
+  const trustStore = trustStoreOf('me', [operator, ada])
   const kinds = Array.from({ length: 1025 }, (_, index) => {
-    return book.add(delegationBy({ name: `seed ${index}` })).kind
+    return trustStore.add(delegationBy({ name: `seed ${index}` })).kind
   })
   assert.equal(kinds.indexOf('refused'), 1024)
   // A second certificate for the same operator key does not raise the limit.
   const again = operatorBy({ name: 'again' })
-  assert.equal(book.add(again).kind, 'new')
-  assert.equal(book.add(delegationBy({ name: 'more' }, again)).kind, 'refused')
-  assert.equal(book.add(delegationBy({}, ada, other)).kind, 'new')
+  assert.equal(trustStore.add(again).kind, 'new')
+  assert.equal(trustStore.add(delegationBy({ name: 'more' }, again)).kind, 'refused')
+  assert.equal(trustStore.add(delegationBy({}, ada, other)).kind, 'new')
 })
 
 test('there are 256 operators at most', () => {
-  const book = bookOf('me')
+  const trustStore = trustStoreOf('me')
   const kinds = Array.from({ length: 257 }, (_, index) => {
-    return book.add(operatorBy({ name: `operator ${index}` })).kind
+    return trustStore.add(operatorBy({ name: `operator ${index}` })).kind
   })
   assert.equal(kinds.indexOf('refused'), 256)
 })

@@ -2,16 +2,16 @@
 // trust store is built from the statements on one node's disk.
 import assert from 'node:assert/strict'
 import { suite } from '../../../harness.ts'
-import { bookOf, receiptBy } from '../cluster.ts'
+import { receiptBy, trustStoreOf } from '../cluster.ts'
 import { a, b, base, c, me } from '../members.ts'
 
 const test = suite('cluster/identity/trust/restore')
 
 test("a node's acceptors are still members after it restarts", () => {
   const held = [...base, me.certificate, a.certificate, b.certificate]
-  const book = bookOf('me', [...held, receiptBy(a, me), receiptBy(b, me)])
+  const trustStore = trustStoreOf('me', [...held, receiptBy(a, me), receiptBy(b, me)])
   assert.deepEqual(
-    [a, b].map(({ id }) => book.standing(id)),
+    [a, b].map(({ id }) => trustStore.standing(id)),
     ['admitted', 'admitted'],
   )
 })
@@ -19,9 +19,9 @@ test("a node's acceptors are still members after it restarts", () => {
 test('stored statements are restored in any order', () => {
   const held = [receiptBy(b, c), receiptBy(a, b), receiptBy(a, me), ...base.toReversed()]
   const certificates = [a, b, c, me].map(({ certificate }) => certificate)
-  const book = bookOf('me', [...held, ...certificates])
+  const trustStore = trustStoreOf('me', [...held, ...certificates])
   assert.deepEqual(
-    [a, b, c].map(({ id }) => book.standing(id)),
+    [a, b, c].map(({ id }) => trustStore.standing(id)),
     ['admitted', 'admitted', 'admitted'],
   )
 })
@@ -29,9 +29,9 @@ test('stored statements are restored in any order', () => {
 test('nodes that have receipts only from each other are members after a restart', () => {
   const certificates = [a, b, c, me].map(({ certificate }) => certificate)
   const receipts = [receiptBy(a, me), receiptBy(b, c), receiptBy(c, b)]
-  const book = bookOf('me', [...base, ...certificates, ...receipts])
+  const trustStore = trustStoreOf('me', [...base, ...certificates, ...receipts])
   assert.deepEqual(
-    [a, b, c].map(({ id }) => book.standing(id)),
+    [a, b, c].map(({ id }) => trustStore.standing(id)),
     ['admitted', 'admitted', 'admitted'],
   )
 })

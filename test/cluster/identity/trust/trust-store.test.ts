@@ -9,7 +9,6 @@ import type { AdmissionStatement } from '../../../../agent/src/cluster/protocol/
 import { suite } from '../../../harness.ts'
 import {
   ADMISSION,
-  bookOf,
   DAY,
   delegation,
   delegationBy,
@@ -22,23 +21,24 @@ import {
   ROOT,
   receiptBy,
   secret,
+  trustStoreOf,
 } from '../cluster.ts'
-import { a, b, base, bookWithA, c, d, digests, me, onNode, onOperator } from '../members.ts'
+import { a, b, base, c, d, digests, me, onNode, onOperator, trustStoreWithA } from '../members.ts'
 
 const test = suite('cluster/identity/trust/trust-store')
 
 test('a node is unknown, then unjudged, then admitted', () => {
-  const book = bookOf('me', base)
-  assert.equal(book.standing(a.id), 'unknown')
-  book.add(a.certificate)
-  assert.equal(book.standing(a.id), 'unjudged')
-  assert.ok(book.judge(a.id, NOW))
-  assert.equal(book.standing(a.id), 'admitted')
-  assert.ok(!book.judge(a.id, NOW))
+  const trustStore = trustStoreOf('me', base)
+  assert.equal(trustStore.standing(a.id), 'unknown')
+  trustStore.add(a.certificate)
+  assert.equal(trustStore.standing(a.id), 'unjudged')
+  assert.ok(trustStore.judge(a.id, NOW))
+  assert.equal(trustStore.standing(a.id), 'admitted')
+  assert.ok(!trustStore.judge(a.id, NOW))
 })
 
 test('a node admits itself without a receipt', () => {
-  assert.equal(bookOf('me', [...base, me.certificate]).standing(me.id), 'admitted')
+  assert.equal(trustStoreOf('me', [...base, me.certificate]).standing(me.id), 'admitted')
 })
 
 const operatorEnds = operatorBy({ notAfter: NOW + DAY })
@@ -55,17 +55,17 @@ const DATES: [what: string, date: number, isGood: boolean, by?: typeof delegatio
 for (const [what, date, isGood, by = delegation] of DATES) {
   test(`a node whose dates are checked ${what} is ${isGood ? '' : 'not '}admitted`, () => {
     const node = member('node', by)
-    const book = bookOf('me', [operator, operatorEnds, by, node.certificate])
-    assert.equal(book.judge(node.id, date), isGood)
-    assert.equal(book.standing(node.id), isGood ? 'admitted' : 'unjudged')
+    const trustStore = trustStoreOf('me', [operator, operatorEnds, by, node.certificate])
+    assert.equal(trustStore.judge(node.id, date), isGood)
+    assert.equal(trustStore.standing(node.id), isGood ? 'admitted' : 'unjudged')
   })
 }
 
 test("setting the clock back behind an operator's signed date revives no seed", () => {
-  const book = bookOf('me', [...base, a.certificate])
-  book.add(onNode(b, NOW + 8 * DAY))
-  assert.equal(book.newestDate(), NOW + 8 * DAY)
-  assert.ok(!book.judge(a.id, NOW))
+  const trustStore = trustStoreOf('me', [...base, a.certificate])
+  trustStore.add(onNode(b, NOW + 8 * DAY))
+  assert.equal(trustStore.newestDate(), NOW + 8 * DAY)
+  assert.ok(!trustStore.judge(a.id, NOW))
 })
 
 test("an operator's dates are capped at its certificate's expiry, in any order", () => {
@@ -78,7 +78,7 @@ test("an operator's dates are capped at its certificate's expiry, in any order",
     [shortCertificate, wrong, longCertificate],
     [longCertificate, shortCertificate, wrong],
   ]) {
-    assert.equal(bookOf('me', order).newestDate(), NOW + 6 * DAY)
+    assert.equal(trustStoreOf('me', order).newestDate(), NOW + 6 * DAY)
   }
 })
 
@@ -91,62 +91,66 @@ test('a wrong year in a root revocation shortens each seed by at most a day', ()
     [fresh, node.certificate, wrong],
     [wrong, fresh, node.certificate],
   ]) {
-    const book = bookOf('me', [...base, ...order])
-    assert.equal(book.newestDate(), NOW + DAY)
-    assert.ok(book.judge(node.id, NOW))
+    const trustStore = trustStoreOf('me', [...base, ...order])
+    assert.equal(trustStore.newestDate(), NOW + DAY)
+    assert.ok(trustStore.judge(node.id, NOW))
   }
   // The cap moves with the dates that operators and members sign later.
-  const book = bookOf('me', [...base, wrong, onNode(b, NOW + 3 * DAY)])
-  assert.equal(book.newestDate(), NOW + 4 * DAY)
+  const trustStore = trustStoreOf('me', [...base, wrong, onNode(b, NOW + 3 * DAY)])
+  assert.equal(trustStore.newestDate(), NOW + 4 * DAY)
 })
 
 test('no single member can advance the time floor with its receipts', () => {
   const far = NOW + 6 * DAY
-  const book = bookWithA(receiptBy(a, b, far), receiptBy(a, c, far + 1))
-  assert.equal(book.newestDate(), 0)
-  book.add(receiptBy(b, a, NOW + 5))
-  assert.equal(book.newestDate(), NOW + 5)
+  const trustStore = trustStoreWithA(receiptBy(a, b, far), receiptBy(a, c, far + 1))
+  assert.equal(trustStore.newestDate(), 0)
+  trustStore.add(receiptBy(b, a, NOW + 5))
+  assert.equal(trustStore.newestDate(), NOW + 5)
 })
 
 test("a member's dates stop counting once it is revoked as of an earlier date", () => {
   const far = NOW + 6 * DAY
-  const book = bookWithA(receiptBy(a, b, NOW), receiptBy(a, c, far), receiptBy(b, c, far))
-  assert.equal(book.newestDate(), far)
-  book.add(onNode(a, NOW + 1))
-  book.add(onNode(b, NOW + 1))
-  assert.equal(book.newestDate(), NOW + 1)
+  const trustStore = trustStoreWithA(
+    receiptBy(a, b, NOW),
+    receiptBy(a, c, far),
+    receiptBy(b, c, far),
+  )
+  assert.equal(trustStore.newestDate(), far)
+  trustStore.add(onNode(a, NOW + 1))
+  trustStore.add(onNode(b, NOW + 1))
+  assert.equal(trustStore.newestDate(), NOW + 1)
 })
 
 test("a receipt dated outside its chain's validity period is invalid", () => {
   for (const date of [NOW - 3650 * DAY, NOW + 8 * DAY]) {
-    const book = bookWithA()
-    assert.deepEqual(book.add(receiptBy(a, b, date)), { kind: 'refused', reason: 'rights' })
-    assert.equal(book.standing(b.id), 'unjudged')
+    const trustStore = trustStoreWithA()
+    assert.deepEqual(trustStore.add(receiptBy(a, b, date)), { kind: 'refused', reason: 'rights' })
+    assert.equal(trustStore.standing(b.id), 'unjudged')
   }
 })
 
 test("a member's receipt admits a node regardless of the current date", () => {
-  const book = bookWithA(receiptBy(a, b))
-  assert.equal(book.standing(b.id), 'admitted')
-  assert.equal(book.receipts(b.id), 1)
+  const trustStore = trustStoreWithA(receiptBy(a, b))
+  assert.equal(trustStore.standing(b.id), 'admitted')
+  assert.equal(trustStore.receipts(b.id), 1)
 })
 
 test('acceptance is transitive', () => {
-  const book = bookWithA(receiptBy(a, b), receiptBy(b, c))
-  assert.equal(book.standing(c.id), 'admitted')
+  const trustStore = trustStoreWithA(receiptBy(a, b), receiptBy(b, c))
+  assert.equal(trustStore.standing(c.id), 'admitted')
 })
 
 test('a receipt for a certificate that is not stored waits for it', () => {
   const other = member('b', delegationBy({ name: 'other' }))
-  const verdict = bookWithA().add(receiptBy(a, other))
+  const verdict = trustStoreWithA().add(receiptBy(a, other))
   assert.deepEqual(verdict, { kind: 'missing', digests: [other.certificate.digest] })
 })
 
 test('two nodes that vouch for each other admit nobody', () => {
-  const book = bookOf('me', [...base, a.certificate, b.certificate])
-  assert.equal(book.add(receiptBy(a, b)).kind, 'missing')
-  assert.equal(book.add(receiptBy(b, a)).kind, 'missing')
-  assert.equal(book.standing(a.id), 'unjudged')
+  const trustStore = trustStoreOf('me', [...base, a.certificate, b.certificate])
+  assert.equal(trustStore.add(receiptBy(a, b)).kind, 'missing')
+  assert.equal(trustStore.add(receiptBy(b, a)).kind, 'missing')
+  assert.equal(trustStore.standing(a.id), 'unjudged')
 })
 
 test('the three earliest receipts are stored, in any arrival order', () => {
@@ -154,22 +158,26 @@ test('the three earliest receipts are stored, in any arrival order', () => {
   const node = member('node')
   const receipts = names.map((acceptor, index) => receiptBy(acceptor, node, NOW + index))
   for (const order of [receipts, receipts.toReversed()]) {
-    const book = bookOf('me', [...base, node.certificate, ...names.map((each) => each.certificate)])
-    for (const { id } of names) book.judge(id, NOW)
-    for (const receipt of order) book.add(receipt)
-    const held = [...book.statements()].filter(({ kind }) => kind === 'receipt')
+    const trustStore = trustStoreOf('me', [
+      ...base,
+      node.certificate,
+      ...names.map((each) => each.certificate),
+    ])
+    for (const { id } of names) trustStore.judge(id, NOW)
+    for (const receipt of order) trustStore.add(receipt)
+    const held = [...trustStore.statements()].filter(({ kind }) => kind === 'receipt')
     assert.deepEqual(held.map(({ digest }) => digest).toSorted(), digests(receipts.slice(0, 3)))
-    assert.deepEqual(book.add(receipts[5] as AdmissionStatement), refused('bound'))
+    assert.deepEqual(trustStore.add(receipts[5] as AdmissionStatement), refused('bound'))
   }
 })
 
 test('a member has one receipt for a node, the earliest', () => {
-  const book = bookWithA(receiptBy(a, b, NOW + 5))
-  assert.deepEqual(book.add(receiptBy(a, b, NOW + 6)), refused('bound'))
-  const verdict = book.add(receiptBy(a, b, NOW))
+  const trustStore = trustStoreWithA(receiptBy(a, b, NOW + 5))
+  assert.deepEqual(trustStore.add(receiptBy(a, b, NOW + 6)), refused('bound'))
+  const verdict = trustStore.add(receiptBy(a, b, NOW))
   assert.ok(verdict.kind === 'new')
   assert.deepEqual(digests(verdict.dropped), digests([receiptBy(a, b, NOW + 5)]))
-  assert.equal(book.receipts(b.id), 1)
+  assert.equal(trustStore.receipts(b.id), 1)
 })
 
 function refused(reason: string) {
@@ -178,42 +186,45 @@ function refused(reason: string) {
 
 test('a joining node trusts its acceptor and the nodes that it accepted', () => {
   const credentials = [...base, me.certificate, a.certificate, b.certificate]
-  const book = bookOf('me', credentials)
-  assert.equal(book.add(receiptBy(a, me)).kind, 'new')
-  assert.equal(book.standing(a.id), 'admitted')
-  assert.equal(book.add(receiptBy(a, b)).kind, 'new')
-  assert.equal(book.standing(b.id), 'admitted')
+  const trustStore = trustStoreOf('me', credentials)
+  assert.equal(trustStore.add(receiptBy(a, me)).kind, 'new')
+  assert.equal(trustStore.standing(a.id), 'admitted')
+  assert.equal(trustStore.add(receiptBy(a, b)).kind, 'new')
+  assert.equal(trustStore.standing(b.id), 'admitted')
 })
 
 test('a joining node trusts only the first unknown acceptor', () => {
-  const book = bookOf('me', [...base, me.certificate, a.certificate, b.certificate])
-  book.add(receiptBy(a, me))
-  assert.equal(book.add(receiptBy(b, me)).kind, 'missing')
-  assert.equal(book.standing(b.id), 'unjudged')
+  const trustStore = trustStoreOf('me', [...base, me.certificate, a.certificate, b.certificate])
+  trustStore.add(receiptBy(a, me))
+  assert.equal(trustStore.add(receiptBy(b, me)).kind, 'missing')
+  assert.equal(trustStore.standing(b.id), 'unjudged')
 })
 
 test('a node that already has a receipt does not trust an unknown acceptor', () => {
   const held = [...base, me.certificate, a.certificate, b.certificate, receiptBy(a, me)]
-  const book = bookOf('me', held)
-  assert.equal(book.standing(a.id), 'admitted')
-  assert.equal(book.add(receiptBy(b, me)).kind, 'missing')
-  assert.equal(book.standing(b.id), 'unjudged')
+  const trustStore = trustStoreOf('me', held)
+  assert.equal(trustStore.standing(a.id), 'admitted')
+  assert.equal(trustStore.add(receiptBy(b, me)).kind, 'missing')
+  assert.equal(trustStore.standing(b.id), 'unjudged')
 })
 
 test('a certificate can deny the right to coordinate even if the seed has no limit', () => {
   const meek = makeCertificate(hand(ADMISSION), delegation, d.id, false)
-  const book = bookWithA(meek, receiptBy(a, { ...d, certificate: meek }))
-  assert.equal(book.standing(d.id), 'admitted')
-  assert.deepEqual([book.mayCoordinate(a.id), book.mayCoordinate(d.id)], [true, false])
+  const trustStore = trustStoreWithA(meek, receiptBy(a, { ...d, certificate: meek }))
+  assert.equal(trustStore.standing(d.id), 'admitted')
+  assert.deepEqual([trustStore.mayCoordinate(a.id), trustStore.mayCoordinate(d.id)], [true, false])
 })
 
 test('only a member that accepted us can vouch for others', () => {
-  const book = bookOf('me', [...base, ...[a, b, c, me].map(({ certificate }) => certificate)])
-  assert.ok(!book.believe(a.id, b.id, NOW))
-  for (const receipt of [receiptBy(a, me), receiptBy(a, c)]) book.add(receipt)
-  assert.ok(!book.believe(c.id, b.id, NOW))
-  assert.ok(book.believe(a.id, b.id, NOW))
-  assert.equal(book.standing(b.id), 'admitted')
+  const trustStore = trustStoreOf('me', [
+    ...base,
+    ...[a, b, c, me].map(({ certificate }) => certificate),
+  ])
+  assert.ok(!trustStore.believe(a.id, b.id, NOW))
+  for (const receipt of [receiptBy(a, me), receiptBy(a, c)]) trustStore.add(receipt)
+  assert.ok(!trustStore.believe(c.id, b.id, NOW))
+  assert.ok(trustStore.believe(a.id, b.id, NOW))
+  assert.equal(trustStore.standing(b.id), 'admitted')
 })
 
 for (const [when, date, standing] of [
@@ -222,10 +233,14 @@ for (const [when, date, standing] of [
 ] as const) {
   test(`if its voucher is revoked from a date ${when}, a node is ${standing}`, () => {
     const certificates = [a, b, me].map(({ certificate }) => certificate)
-    const book = bookOf('me', [...base, ...certificates, receiptBy(a, me, NOW - DAY / 2)])
-    assert.ok(book.believe(a.id, b.id, NOW))
-    book.add(onNode(a, date))
-    assert.equal(book.standing(b.id), standing)
+    const trustStore = trustStoreOf('me', [
+      ...base,
+      ...certificates,
+      receiptBy(a, me, NOW - DAY / 2),
+    ])
+    assert.ok(trustStore.believe(a.id, b.id, NOW))
+    trustStore.add(onNode(a, date))
+    assert.equal(trustStore.standing(b.id), standing)
   })
 }
 
@@ -235,23 +250,32 @@ test('the newest joins beyond the limit are quarantined, in any arrival order', 
   const nodes = Array.from({ length: 6 }, (_, index) => member(`node ${index}`, three))
   const receipts = nodes.map((node, index) => receiptBy(a, node, NOW + index))
   for (const order of [receipts, receipts.toReversed()]) {
-    const book = bookWithA(three, ...nodes.map(({ certificate }) => certificate), ...order)
-    const standings = nodes.map(({ id }) => book.standing(id))
+    const trustStore = trustStoreWithA(
+      three,
+      ...nodes.map(({ certificate }) => certificate),
+      ...order,
+    )
+    const standings = nodes.map(({ id }) => trustStore.standing(id))
     const [good, bad] = ['admitted', 'quarantined']
     assert.deepEqual(standings, [good, good, good, bad, bad, bad])
-    assert.ok(!book.mayCoordinate(nodes[3]?.id ?? ''))
+    assert.ok(!trustStore.mayCoordinate(nodes[3]?.id ?? ''))
   }
 })
 
 test('both nodes are reported as affected when an earlier join displaces a later', () => {
   const one = delegationBy({ mostJoins: 1, name: 'one' })
   const [later, earlier] = [member('later', one), member('earlier', one)]
-  const book = bookWithA(one, later.certificate, receiptBy(a, later, NOW + 1), earlier.certificate)
-  assert.equal(book.standing(later.id), 'admitted')
-  const added = book.add(receiptBy(a, earlier, NOW))
+  const trustStore = trustStoreWithA(
+    one,
+    later.certificate,
+    receiptBy(a, later, NOW + 1),
+    earlier.certificate,
+  )
+  assert.equal(trustStore.standing(later.id), 'admitted')
+  const added = trustStore.add(receiptBy(a, earlier, NOW))
   assert.ok(added.kind === 'new')
   assert.deepEqual(added.affected.toSorted(), [earlier.id, later.id].toSorted())
-  assert.equal(book.standing(later.id), 'quarantined')
+  assert.equal(trustStore.standing(later.id), 'quarantined')
 })
 
 test('the lower digest wins between two nodes accepted in the same second', () => {
@@ -260,22 +284,22 @@ test('the lower digest wins between two nodes accepted in the same second', () =
   const receipts = [receiptBy(a, x), receiptBy(a, y)]
   const [first] = receipts.toSorted((p, q) => (p.digest < q.digest ? -1 : 1))
   for (const order of [receipts, receipts.toReversed()]) {
-    const book = bookWithA(one, x.certificate, y.certificate, ...order)
+    const trustStore = trustStoreWithA(one, x.certificate, y.certificate, ...order)
     for (const { id } of [x, y]) {
       const isFirst = first?.body.nodeId === id
-      assert.equal(book.standing(id), isFirst ? 'admitted' : 'quarantined')
+      assert.equal(trustStore.standing(id), isFirst ? 'admitted' : 'quarantined')
     }
   }
 })
 
 test('of two hundred identities from one seed three have rights', () => {
   const many = Array.from({ length: 200 }, (_, index) => member(`flood ${index}`, three))
-  const book = bookWithA(three)
+  const trustStore = trustStoreWithA(three)
   for (const [index, node] of many.entries()) {
-    book.add(node.certificate)
-    book.add(receiptBy(a, node, NOW + index))
+    trustStore.add(node.certificate)
+    trustStore.add(receiptBy(a, node, NOW + index))
   }
-  assert.equal(many.filter(({ id }) => book.standing(id) === 'admitted').length, 3)
+  assert.equal(many.filter(({ id }) => trustStore.standing(id) === 'admitted').length, 3)
 })
 
 test('a node with certificates from two seeds counts against the accepted one', () => {
@@ -294,9 +318,9 @@ test('a node with certificates from two seeds counts against the accepted one', 
     [...credentials, ...receipts],
     [x.certificate, y.certificate, ...receipts, second],
   ]) {
-    const book = bookWithA(one, delegation, ...order)
-    assert.equal(book.certificateOf(x.id)?.digest, x.certificate.digest)
-    assert.equal(book.standing(y.id), 'quarantined')
+    const trustStore = trustStoreWithA(one, delegation, ...order)
+    assert.equal(trustStore.certificateOf(x.id)?.digest, x.certificate.digest)
+    assert.equal(trustStore.standing(y.id), 'quarantined')
   }
 })
 
@@ -306,29 +330,29 @@ test('the date check chooses the unexpired one of two certificates', () => {
   )
   const old = over.find((by) => member('a', by).certificate.digest < a.certificate.digest)
   assert.ok(old)
-  const book = bookOf('me', [...base, old, member('a', old).certificate, a.certificate])
-  assert.ok(book.judge(a.id, NOW))
-  assert.equal(book.certificateOf(a.id)?.digest, a.certificate.digest)
+  const trustStore = trustStoreOf('me', [...base, old, member('a', old).certificate, a.certificate])
+  assert.ok(trustStore.judge(a.id, NOW))
+  assert.equal(trustStore.certificateOf(a.id)?.digest, a.certificate.digest)
 })
 
 test("the certificate grants the right to coordinate, within its seed's limit", () => {
   const two = delegationBy({ mostCoordinators: 1, name: 'two' })
   const meek = makeCertificate(hand(ADMISSION), two, member('meek').id, false)
   const [x, y] = [member('x', two), member('y', two)]
-  const book = bookWithA(two, meek, x.certificate, y.certificate)
-  book.add({ ...receiptBy(a, { ...member('meek'), certificate: meek }, NOW) })
-  book.add(receiptBy(a, x, NOW + 1))
-  book.add(receiptBy(a, y, NOW + 2))
-  const may = [member('meek'), x, y].map(({ id }) => book.mayCoordinate(id))
+  const trustStore = trustStoreWithA(two, meek, x.certificate, y.certificate)
+  trustStore.add({ ...receiptBy(a, { ...member('meek'), certificate: meek }, NOW) })
+  trustStore.add(receiptBy(a, x, NOW + 1))
+  trustStore.add(receiptBy(a, y, NOW + 2))
+  const may = [member('meek'), x, y].map(({ id }) => trustStore.mayCoordinate(id))
   assert.deepEqual(may, [false, true, false])
 })
 
 test('the delegation limits the roles, and an empty list allows all', () => {
   const web = delegationBy({ roles: ['web'], name: 'web' })
   const x = member('x', web)
-  const book = bookWithA(web, x.certificate)
-  assert.deepEqual(book.rolesOf(x.id), ['web'])
-  assert.equal(book.rolesOf(a.id), undefined)
+  const trustStore = trustStoreWithA(web, x.certificate)
+  assert.deepEqual(trustStore.rolesOf(x.id), ['web'])
+  assert.equal(trustStore.rolesOf(a.id), undefined)
 })
 
 /** A cluster's whole history, ending in conflicting statements. */
@@ -358,17 +382,21 @@ const STORY: readonly AdmissionStatement[] = (() => {
 
 /** Like gossip, offers rejected statements again until nothing changes. */
 function settled(order: readonly AdmissionStatement[]): unknown {
-  const book = bookOf('watcher', [...base, a.certificate])
-  assert.ok(book.judge(a.id, NOW))
-  const held = () => digests([...book.statements()])
+  const trustStore = trustStoreOf('watcher', [...base, a.certificate])
+  assert.ok(trustStore.judge(a.id, NOW))
+  const held = () => digests([...trustStore.statements()])
   for (let before = ''; before !== held().join(); ) {
     before = held().join()
-    for (const statement of order) book.add(statement)
+    for (const statement of order) trustStore.add(statement)
   }
   const ids = new Set(
     STORY.flatMap((statement) => (statement.kind === 'certificate' ? [statement.body.nodeId] : [])),
   )
-  const of = (id: string) => [book.standing(id), book.mayCoordinate(id), book.receipts(id)]
+  const of = (id: string) => [
+    trustStore.standing(id),
+    trustStore.mayCoordinate(id),
+    trustStore.receipts(id),
+  ]
   return { held: held(), standings: [...ids].toSorted().map(of) }
 }
 
@@ -382,11 +410,11 @@ test('the same statements give the same members in every order', () => {
 })
 
 test('adding all statements again changes nothing', () => {
-  const book = bookOf('watcher', [...base, a.certificate])
-  book.judge(a.id, NOW)
-  for (const statement of [...STORY, ...STORY, ...STORY]) book.add(statement)
+  const trustStore = trustStoreOf('watcher', [...base, a.certificate])
+  trustStore.judge(a.id, NOW)
+  for (const statement of [...STORY, ...STORY, ...STORY]) trustStore.add(statement)
   for (const statement of STORY) {
-    assert.notEqual(book.add(statement).kind, 'new', statement.kind)
+    assert.notEqual(trustStore.add(statement).kind, 'new', statement.kind)
   }
 })
 

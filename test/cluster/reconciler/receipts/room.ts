@@ -53,12 +53,12 @@ export class Room {
   interrupted = 0
   rounds = 0
   readonly scheduler: RoundScheduler
-  readonly #dice: Prng
+  readonly #prng: Prng
   #term = 0
   #states: string[] = []
 
   constructor(size: number, seed = 1) {
-    this.#dice = new Prng(seed)
+    this.#prng = new Prng(seed)
     for (let count = 0; count < size; count++) this.join()
     const mandate = () => ({ body: { term: this.#term, coordinator: LEADER }, bytes: [] })
     const core = { mandates: { of: mandate }, leaseUntilMs: () => 1 } as unknown as Election
@@ -128,7 +128,7 @@ export class Room {
     this.#states = this.members.map(({ state }) => state)
     for (const node of this.nodes.values()) node.isChanged = true
     for (let ms = 0; ms < 1000 * seconds; ms += STEP_MS) {
-      if (ms < 1000 * flappingS && this.#dice.below(5) === 0) this.loseLeases()
+      if (ms < 1000 * flappingS && this.#prng.below(5) === 0) this.loseLeases()
       for (const node of this.nodes.values()) this.#gossip(node)
       this.scheduler.membersChanged()
       await this.clock.pass(STEP_MS)
@@ -140,7 +140,7 @@ export class Room {
     const { id, receipts, inFlight, reports } = node
     for (const role of node.isChanged ? Object.keys(READS) : []) {
       const { report } = receipts.update(this.#work(id, role), !this.unready.has(`${id} ${role}`))
-      inFlight.push([this.clock.now() + this.#dice.below(3000), role, report])
+      inFlight.push([this.clock.now() + this.#prng.below(3000), role, report])
     }
     node.isChanged = false
     for (let next = inFlight[0]; next && next[0] <= this.clock.now(); next = inFlight[0]) {
@@ -189,7 +189,7 @@ export class Room {
     if (reasons.length === 0) return
     const endVisit = receipts.of(role).beginVisit()
     receipts.take(this.#work(id, role), { version: '', state: 'applying' })
-    await pause(this.clock, 500 + this.#dice.below(2000))
+    await pause(this.clock, 500 + this.#prng.below(2000))
     if (term === this.#term) {
       const receipt = { inputs, reads: READS[role]?.(id), isDry: false }
       const state = this.failing.has(id) ? 'failed' : 'ok'

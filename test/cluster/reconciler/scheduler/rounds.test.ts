@@ -111,7 +111,7 @@ class Bench {
   }
 
   /** A member reports drift. Returns the reason if the report is refused. */
-  async cries(from: NodeId, role: unknown, isLate?: true): Promise<string> {
+  async reportDrift(from: NodeId, role: unknown, isLate?: true): Promise<string> {
     assert.ok(this.#drifted?.for === 'members')
     const call = { from, nonce: '', ask: { role, isLate }, lane: { begin: () => undefined } }
     try {
@@ -218,7 +218,7 @@ test('a round knows when the next one is due', async () => {
   bench.round = () => ending.promise
   await bench.elected('web')
   assert.equal(bench.coordinating.work('web')?.isMoreDue, false)
-  await bench.cries(OTHER, 'web')
+  await bench.reportDrift(OTHER, 'web')
   assert.equal(bench.coordinating.work('web')?.isMoreDue, true)
 })
 
@@ -226,12 +226,12 @@ test('a member that finishes late gets another round, but does not hurry the run
   const ending = Promise.withResolvers<RoundEnd>()
   bench.round = () => ending.promise
   await bench.elected('web')
-  assert.equal(await bench.cries(OTHER, 'web', true), 'heard')
+  assert.equal(await bench.reportDrift(OTHER, 'web', true), 'heard')
   assert.equal(bench.coordinating.work('web')?.isMoreDue, false)
   ending.resolve('done')
   await bench.clock.pass(60_000)
   assert.deepEqual(bench.units, ['web runs', 'web runs'])
-  await bench.cries(THIRD, 'web', true)
+  await bench.reportDrift(THIRD, 'web', true)
   assert.equal(bench.units.length, 3)
 })
 
@@ -305,7 +305,7 @@ test('a member that cries drift all the time is heard once in ten seconds', asyn
   await bench.elected('web')
   const said: string[] = []
   for (let second = 0; second < 20; second++) {
-    said.push(await bench.cries(OTHER, 'web'))
+    said.push(await bench.reportDrift(OTHER, 'web'))
     await bench.clock.pass(500)
   }
   assert.equal(said.filter((word) => word === 'heard').length, 2)
@@ -315,16 +315,16 @@ test('a member that cries drift all the time is heard once in ten seconds', asyn
 test('who cries keeps nobody else from being heard, nor itself for another role', async () => {
   await bench.elected('web', 'db')
   bench.units.length = 0
-  assert.equal(await bench.cries(OTHER, 'web'), 'heard')
-  assert.equal(await bench.cries(OTHER, 'db'), 'heard')
-  assert.equal(await bench.cries(THIRD, 'web'), 'heard')
+  assert.equal(await bench.reportDrift(OTHER, 'web'), 'heard')
+  assert.equal(await bench.reportDrift(OTHER, 'db'), 'heard')
+  assert.equal(await bench.reportDrift(THIRD, 'web'), 'heard')
   assert.deepEqual(bench.units, ['web runs', 'db runs', 'web runs'])
 })
 
 test('nobody has a round of a role that this node does not coordinate', async () => {
   await bench.elected('web')
   for (const role of ['db', '__proto__', ['web'], undefined]) {
-    assert.equal(await bench.cries(OTHER, role), 'fenced')
+    assert.equal(await bench.reportDrift(OTHER, role), 'fenced')
   }
   assert.equal(bench.units.length, 1)
 })

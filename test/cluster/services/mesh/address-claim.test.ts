@@ -32,13 +32,13 @@ function claimed(own: string | undefined, ...others: readonly Other[]): string {
     agreed: 'good',
     record: { body: { nodeId: id, status: 'here', overlayIpv4: claims } },
   }))
-  const gossip = { record: members[0]?.record, roster: { all: () => members } }
-  const book = {
+  const gossip = { record: members[0]?.record, memberTable: { all: () => members } }
+  const trustStore = {
     standing: () => 'admitted',
     statementsOf: (id: string) =>
       all.filter((one) => one.id === id).map((one) => receipt(one.since)),
   }
-  return claimIpv4(own, gossip as unknown as Gossip, book as unknown as TrustStore, NETWORK)
+  return claimIpv4(own, gossip as unknown as Gossip, trustStore as unknown as TrustStore, NETWORK)
 }
 
 test('a node claims a hash of its id, and goes on with what it has', () => {

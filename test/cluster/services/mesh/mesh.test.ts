@@ -18,7 +18,7 @@ function bench(isGood = () => true, known: readonly string[] = []) {
   const revoked = new Set<string>()
   const runs: number[] = []
   const logged: string[] = []
-  const roster = {
+  const memberTable = {
     get: (id: string) => members.get(id),
     all: () =>
       [...members].map(([id, change]) => ({
@@ -32,7 +32,7 @@ function bench(isGood = () => true, known: readonly string[] = []) {
   const mesh = makeMesh({
     clock,
     ipv4Owners: () => owners,
-    gossip: { roster, record: { body: OWN } } as unknown as Gossip,
+    gossip: { memberTable, record: { body: OWN } } as unknown as Gossip,
     log: (line) => logged.push(line),
     mode: () => mode,
     isRevoked: (id) => revoked.has(id),

@@ -2,7 +2,7 @@
 // in-memory host without programs, under an overlay that simulates the planned changes.
 import assert from 'node:assert/strict'
 import type { Effect } from '../../../../agent/src/engine/host/change.ts'
-import { UnknownVerdict } from '../../../../agent/src/engine/modules/common/module.ts'
+import { UnknownResult } from '../../../../agent/src/engine/modules/common/module.ts'
 import { findProgram } from '../../../../agent/src/engine/modules/common/require-program.ts'
 import { Unknown } from '../../../../agent/src/shared/value/value.ts'
 import { suite } from '../../../harness.ts'
@@ -27,13 +27,13 @@ test('the first program that is there is found', async () => {
 test('a planned package may bring it', async () => {
   const state = { name: 'cron', version: '3' }
   const host = await believing([{ kind: 'package', name: 'cron', state }])
-  await assert.rejects(findProgram(host, ['crontab']), UnknownVerdict)
+  await assert.rejects(findProgram(host, ['crontab']), UnknownResult)
 })
 
 test('a task of unknown verdict about packages may bring it', async () => {
   const reason = new Unknown('not run', 'memory')
   const host = await believing([{ kind: 'taint', words: ['apt'], reason }])
-  await assert.rejects(findProgram(host, ['crontab']), UnknownVerdict)
+  await assert.rejects(findProgram(host, ['crontab']), UnknownResult)
 })
 
 test.run()

@@ -21,7 +21,7 @@ export const NOT_STORED = 'in force, and gone once this machine stops'
  */
 export function addStatement(
   bytes: Uint8Array,
-  book: TrustStore,
+  trustStore: TrustStore,
   take: (statement: Statement) => boolean,
 ): string {
   const statement = decodeStatement(bytes, suite)
@@ -33,18 +33,18 @@ export function addStatement(
     return `refused: voters sign a ${statement.kind}, and not an operator`
   }
   if (statement.kind === 'reset') {
-    if (!book.orders.isByOperator(statement)) return `refused: ${MISSING.revocation}`
+    if (!trustStore.orders.isByOperator(statement)) return `refused: ${MISSING.revocation}`
     return take(statement) ? 'taken' : 'refused: this agent is stopping; use another member'
   }
-  const isKnown = book.holds(statement)
+  const isKnown = trustStore.holds(statement)
   if (!isKnown && !take(statement)) return 'refused: this agent is stopping; use another member'
   // Adding again changes nothing for an accepted statement, and yields the reason for a refused
   // one.
-  const added = book.add(statement)
+  const added = trustStore.add(statement)
   if (added.kind === 'refused' || added.kind === 'missing') {
     return `refused: ${reasonOf(statement, added)}`
   }
-  if (statement.kind === 'revocation' && !book.counts(statement)) {
+  if (statement.kind === 'revocation' && !trustStore.counts(statement)) {
     return 'without effect: its signer was revoked before that date'
   }
   return isKnown ? 'known' : 'taken'

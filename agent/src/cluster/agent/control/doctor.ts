@@ -3,7 +3,7 @@
 
 import { utcText } from '../../identity/dates.ts'
 import { FIRST_SEED } from '../../identity/issue.ts'
-import type { Standing, TrustStore } from '../../identity/trust/trust-store.ts'
+import type { AdmissionStatus, TrustStore } from '../../identity/trust/trust-store.ts'
 import { isOurs } from '../../node/interfaces.ts'
 import type { AgentSettings } from '../../node/settings.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
@@ -18,7 +18,7 @@ export interface Symptoms {
   /** Names of the members that this node considers dead. */
   readonly dead: readonly string[]
   readonly isConflict: boolean
-  readonly standing: Standing
+  readonly standing: AdmissionStatus
   readonly receipts: number
   /** The cluster was made on this machine. */
   readonly isFirst: boolean
@@ -71,19 +71,19 @@ type CertificateSymptoms = Pick<
 >
 
 /** The symptoms that come from the trust store. */
-export function certificateSymptoms(book: TrustStore, id: NodeId): CertificateSymptoms {
-  const chain = book.chainOf(id)
+export function certificateSymptoms(trustStore: TrustStore, id: NodeId): CertificateSymptoms {
+  const chain = trustStore.chainOf(id)
   const bodies = chain === undefined ? [] : [chain.delegation.body, chain.operator.body]
   const isThere = bodies.length > 0
   return {
-    standing: book.standing(id),
-    receipts: book.receipts(id),
+    standing: trustStore.standing(id),
+    receipts: trustStore.receipts(id),
     isFirst: chain?.delegation.body.name === FIRST_SEED,
-    allowedRoles: book.rolesOf(id),
-    isTakenBack: book.isTakenBack(id),
+    allowedRoles: trustStore.rolesOf(id),
+    isTakenBack: trustStore.isTakenBack(id),
     validFrom: isThere ? Math.max(...bodies.map(({ notBefore }) => notBefore)) : undefined,
     validTo: isThere ? Math.min(...bodies.map(({ notAfter }) => notAfter)) : undefined,
-    newestDateS: book.newestDate(),
+    newestDateS: trustStore.newestDate(),
   }
 }
 

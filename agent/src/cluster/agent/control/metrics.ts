@@ -15,7 +15,7 @@ export interface Metrics {
   readonly statements: ReadonlyMap<string, number>
   readonly sentBytes: number
   readonly sentDatagrams: number
-  readonly rumours: number
+  readonly broadcasts: number
   readonly uptimeMs: number
   readonly counters: Counters
 }
@@ -42,7 +42,7 @@ export function metricsText(figures: Metrics): string {
       ['', figures.sentDatagrams],
     ]),
     ...metric('news_waiting', 'gauge', 'Statements queued for broadcast', '', [
-      ['', figures.rumours],
+      ['', figures.broadcasts],
     ]),
     ...metric('uptime_seconds', 'gauge', 'Since the agent started', '', [
       ['', Math.floor(figures.uptimeMs / 1000)],

@@ -5,7 +5,7 @@ import type { Clock } from '../../../shared/sys/clock.ts'
 /** About ten beacons from each neighbour (BEACON_INTERVAL_MS). */
 export const RECENT_MS = 5 * 60_000
 /** The sampling interval, and so the precision of the window. */
-const APART_MS = 30_000
+const MIN_INTERVAL_MS = 30_000
 
 type Counts = ReadonlyMap<string, number>
 
@@ -24,7 +24,7 @@ export class RecentCounts {
   note(): void {
     const atMs = this.#clock.now()
     const last = this.#samples.at(-1)
-    if (last !== undefined && atMs - last.atMs < APART_MS) return
+    if (last !== undefined && atMs - last.atMs < MIN_INTERVAL_MS) return
     this.#samples.push({ atMs, counts: new Map(this.#read()) })
     while ((this.#samples[1]?.atMs ?? atMs) <= atMs - RECENT_MS) this.#samples.shift()
   }

@@ -31,7 +31,7 @@ export interface TracesPort {
 }
 
 /** Rate limit, because each request starts several processes. */
-const APART_MS = 1000
+const MIN_INTERVAL_MS = 1000
 const LIMIT_MS = 10_000
 /** Listing WireGuard peers needs privileges that the agent lacks, so it runs in a root unit. */
 const TUNNELS = rootUnit(
@@ -42,7 +42,7 @@ const TUNNELS = rootUnit(
 
 /** The request is `{ node }`; the answer is a line of JSON. */
 export function answerTraces(calls: Calls, port: TracesPort): void {
-  const asked = new RateLimit(port.clock, APART_MS)
+  const asked = new RateLimit(port.clock, MIN_INTERVAL_MS)
   let isAsked = false
   calls.add('traces', {
     for: 'members',
@@ -107,8 +107,8 @@ async function look(argv: readonly [string, ...string[]]): Promise<Found> {
   try {
     const { code, stdout, stderr } = await runProgram(argv, { timeoutMs: LIMIT_MS })
     // pgrep exits with 1 and no message if nothing matches.
-    const hasLooked = code === 0 || (code === 1 && stderr === '')
-    if (!hasLooked) return failed(stderr.trim() || `it ended with ${code}`)
+    const hasChecked = code === 0 || (code === 1 && stderr === '')
+    if (!hasChecked) return failed(stderr.trim() || `it ended with ${code}`)
     return { words: stdout.split(/\s+/).filter((word) => word !== '') }
   } catch (error) {
     return failed(error instanceof Error ? error.message : String(error))

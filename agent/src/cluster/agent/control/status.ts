@@ -11,10 +11,10 @@ import type { Gossip } from '../../gossip/core.ts'
 import type { Membership, Store } from '../../identity/files/node-store.ts'
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { seedFailure } from '../../node/join.ts'
-import { heardMembers, isCutOff, type MemberView } from '../../node/member-view.ts'
+import { aliveMembers, isCutOff, type MemberView } from '../../node/member-view.ts'
 import type { PeerCache } from '../../node/peer-cache.ts'
 import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
-import { type AgentSettings, triedFolder } from '../../node/settings.ts'
+import { type AgentSettings, roleHistoryFolder } from '../../node/settings.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
 import type { Counters } from '../../reconciler/counters.ts'
@@ -32,7 +32,7 @@ import { failuresOf, versionWarnings, warningsOf } from './warnings.ts'
 export interface StatusSources {
   readonly clock: Clock
   readonly store: Store
-  readonly book: TrustStore
+  readonly trustStore: TrustStore
   readonly gossip: Gossip
   readonly memory: PeerCache
   readonly membership: Membership
@@ -145,15 +145,15 @@ export class Overview {
       statements: gossip.traffic.sentStatements,
       sentBytes: bytes,
       sentDatagrams: datagrams,
-      rumours: gossip.held.rumours,
+      broadcasts: gossip.held.broadcasts,
       uptimeMs: this.#uptimeMs(),
       counters: this.#parts.services.counters,
     })
   }
 
   async doctor(): Promise<Diagnosis[]> {
-    const { book, clock, gate, gossip, memory, settings, store } = this.#parts
-    const others = heardMembers(gossip)
+    const { trustStore, clock, gate, gossip, memory, settings, store } = this.#parts
+    const others = aliveMembers(gossip)
     const datesElsewhereS = await peerClockTimes(others, gate.peers, clock)
     const { nodeId, addresses, status, roles, hostname } = gossip.record.body
     const run = this.roles().roles.flatMap(({ role }) => (role === VOTERS ? [] : [role]))
@@ -165,7 +165,7 @@ export class Overview {
       others: others.length,
       dead: members.filter(({ state }) => state === 'dead').map(nameOf),
       isConflict: status === 'conflict',
-      ...certificateSymptoms(book, nodeId),
+      ...certificateSymptoms(trustStore, nodeId),
       hostname,
       roles,
       rolesOfAll: [...run, ...members.flatMap((member) => member.roles)],
@@ -189,10 +189,10 @@ export class Overview {
   }
 
   #risks(members: readonly MemberView[]): Risk[] {
-    const { book, clock } = this.#parts
-    const operators = [...book.statements()]
+    const { trustStore, clock } = this.#parts
+    const operators = [...trustStore.statements()]
       .flatMap((each) => (each.kind === 'operator' ? [each.body] : []))
-      .filter(({ operatorKey }) => !book.orders.isRevoked(operatorKey))
+      .filter(({ operatorKey }) => !trustStore.orders.isRevoked(operatorKey))
     return [...memberRisks(members), ...keyRisks(operators, clock.wall() / 1000)]
   }
 
@@ -214,8 +214,8 @@ export class Overview {
       figuresFailure: figuresFailure(),
       gateFailure: gate.failure,
       configWarning: desired.warning,
-      versionWarnings: versionWarnings(gossip.roster.all()),
-      roleWarnings: [...bundles.warnings, ...failuresOf(triedFolder(own), names)],
+      versionWarnings: versionWarnings(gossip.memberTable.all()),
+      roleWarnings: [...bundles.warnings, ...failuresOf(roleHistoryFolder(own), names)],
       roles,
     })
   }

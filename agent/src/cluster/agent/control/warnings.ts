@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { fileKind } from '../../../shared/sys/files.ts'
 import type { Member } from '../../gossip/state/member-table.ts'
-import { isUnderstood, PROTOCOL } from '../../gossip/state/version.ts'
+import { isCompatible, PROTOCOL } from '../../gossip/state/version.ts'
 import { type RolesView, votersWarning } from '../../node/role-view.ts'
 import type { RecordBody } from '../../protocol/record.ts'
 import { readRunHistory } from '../../reconciler/backoff.ts'
@@ -37,7 +37,7 @@ export function failuresOf(folder: string, roles: readonly string[]): string[] {
 /** Warnings for members that share no protocol version with this agent. */
 export function versionWarnings(members: Iterable<Member>): string[] {
   return [...members].flatMap(({ id, record: { body } }) => {
-    if (isUnderstood(body)) return []
+    if (isCompatible(body)) return []
     const theirs = `${body.hostname ?? id} speaks ${versions(body.protocol)} of the protocol`
     return [`${theirs}, and this agent ${versions(PROTOCOL)}: install the newer package on both`]
   })
@@ -46,9 +46,9 @@ export function versionWarnings(members: Iterable<Member>): string[] {
 const versions = ({ lowest, highest }: RecordBody['protocol']): string =>
   lowest === highest ? `version ${lowest}` : `versions ${lowest} to ${highest}`
 
-export function warningsOf(worries: WarningInputs): string[] {
-  const { record, seed, seedFailure, roles, roleWarnings } = worries
-  const { figuresFailure, gateFailure, configWarning } = worries
+export function warningsOf(inputs: WarningInputs): string[] {
+  const { record, seed, seedFailure, roles, roleWarnings } = inputs
+  const { figuresFailure, gateFailure, configWarning } = inputs
   const { addresses, status } = record
   const cutOff = 'no other member answers any more; why: cluster-os doctor'
   const isOfSeed =
@@ -58,13 +58,13 @@ export function warningsOf(worries: WarningInputs): string[] {
   const noVoters = votersWarning(roles)
   return [
     ...(addresses.length === 0 ? ['no network address that others could use'] : []),
-    ...(worries.isCutOff ? [cutOff] : []),
+    ...(inputs.isCutOff ? [cutOff] : []),
     ...(status === 'conflict' ? ['this identity is in use on another machine'] : []),
     ...(fileKind(seed) === 'file' ? [`the seed ${seed} is still there, and ${isOfSeed}`] : []),
     ...(figuresFailure === undefined ? [] : [`metrics are not served: ${figuresFailure}`]),
     ...(gateFailure === undefined ? [] : [`members cannot connect over SSH: ${gateFailure}`]),
     ...(configWarning === undefined ? [] : [configWarning]),
-    ...worries.versionWarnings,
+    ...inputs.versionWarnings,
     ...roleWarnings,
     ...(noVoters === undefined ? [] : [noVoters]),
   ]

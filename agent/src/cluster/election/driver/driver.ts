@@ -8,7 +8,7 @@ import { Alarm } from '../../../shared/sys/timer.ts'
 import type { Gossip } from '../../gossip/core.ts'
 import { isHere } from '../../gossip/state/member-table.ts'
 import type { Input as GossipInput } from '../../gossip/state/types.ts'
-import { isUnderstood } from '../../gossip/state/version.ts'
+import { isCompatible } from '../../gossip/state/version.ts'
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
@@ -19,7 +19,7 @@ import { formerVoteFile, readVoteFile, writeVoteFile } from './vote-file.ts'
 
 export interface ElectionsPort extends Signer {
   readonly clock: Clock
-  readonly book: TrustStore
+  readonly trustStore: TrustStore
   readonly gossip: Gossip
   /** Whether this node was given another member's address. */
   readonly isInvited: boolean
@@ -37,7 +37,7 @@ export interface ElectionsPort extends Signer {
 }
 
 /** The debounce delay for membership changes. */
-const TOGETHER_MS = 500
+const DEBOUNCE_MS = 500
 /** The resolution of the clock that includes suspend. */
 const ROUNDING_MS = 10
 /** How long a busy new member may take to bring up its tunnels and its gate. */
@@ -75,8 +75,8 @@ export class Elections {
     const wake = (): void => port.afterReading(() => this.input({ kind: 'wake' }))
     this.#alarm = new Alarm(port.clock, wake, sinceBoot)
     this.#self = port.gossip.record.body.nodeId
-    const { book, folder, clusterId } = port
-    const delegation = book.chainOf(this.#self)?.delegation.body
+    const { trustStore, folder, clusterId } = port
+    const delegation = trustStore.chainOf(this.#self)?.delegation.body
     this.core = new Election(
       {
         suite,
@@ -107,7 +107,7 @@ export class Elections {
   }
 
   membersChanged(): void {
-    this.#cancelLook ??= this.#port.clock.after(TOGETHER_MS, () => {
+    this.#cancelLook ??= this.#port.clock.after(DEBOUNCE_MS, () => {
       this.#cancelLook = undefined
       this.#look()
     })
@@ -126,13 +126,13 @@ export class Elections {
     to: NodeId,
     handOver = (): void => this.input({ kind: 'move', role, to }),
   ): string | undefined {
-    const { gossip, book } = this.#port
-    const member = gossip.roster.get(to)
+    const { gossip, trustStore } = this.#port
+    const member = gossip.memberTable.get(to)
     if (member === undefined || !isHere(member)) {
       const state = member === undefined ? 'no member' : gossip.stateOf(member)
       return `${this.#nameOf(to)} is ${state} and cannot take ${role}`
     }
-    if (!book.mayCoordinate(to)) {
+    if (!trustStore.mayCoordinate(to)) {
       return `${this.#nameOf(to)} may not coordinate: its seed does not allow it`
     }
     const isOurs = this.core.leaseUntilMs(role) !== undefined
@@ -147,7 +147,7 @@ export class Elections {
   }
 
   #nameOf(id: NodeId): string {
-    return this.#port.gossip.roster.get(id)?.record.body.hostname || id
+    return this.#port.gossip.memberTable.get(id)?.record.body.hostname || id
   }
 
   /**
@@ -184,23 +184,23 @@ export class Elections {
   }
 
   #look(): void {
-    const { gossip, book } = this.#port
+    const { gossip, trustStore } = this.#port
     const nowMs = sinceBoot()
     const peers: Peer[] = []
-    for (const member of gossip.roster.all()) {
+    for (const member of gossip.memberTable.all()) {
       const { id, record } = member
       // A member with no common protocol version can neither vote nor coordinate for us.
-      const isThere = isHere(member) && isUnderstood(record.body)
+      const isThere = isHere(member) && isCompatible(record.body)
       const before = this.#since.get(id)
       const since = before?.isHere === isThere ? before : { isHere: isThere, sinceMs: nowMs }
       this.#since.set(id, since)
       const { health, roles } = record.body
       const isShort = health?.isShortOfMemory === true || health?.isShortOfDisk === true
       const isHealthy = health?.isUnhealthy !== true && !isShort
-      peers.push({ id, ...since, mayCoordinate: book.mayCoordinate(id), isHealthy, roles })
+      peers.push({ id, ...since, mayCoordinate: trustStore.mayCoordinate(id), isHealthy, roles })
     }
     for (const id of this.#since.keys()) {
-      if (gossip.roster.get(id) === undefined) this.#since.delete(id)
+      if (gossip.memberTable.get(id) === undefined) this.#since.delete(id)
     }
     this.input({ kind: 'peers', peers })
   }

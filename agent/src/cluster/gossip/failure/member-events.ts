@@ -29,15 +29,15 @@ const YOUNG_MS = 60_000
 
 export class MemberEvents {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
+  readonly #memberTable: MemberTable
   readonly #suspicions: Suspicions
   readonly #startedMs: number
   readonly #reported = new Map<NodeId, Reported>()
   readonly #touched = new Map<Member, 'updated' | undefined>()
 
-  constructor(runtime: Runtime, roster: MemberTable, suspicions: Suspicions) {
+  constructor(runtime: Runtime, memberTable: MemberTable, suspicions: Suspicions) {
     this.#runtime = runtime
-    this.#roster = roster
+    this.#memberTable = memberTable
     this.#suspicions = suspicions
     this.#startedMs = runtime.moment.nowMs
   }
@@ -54,7 +54,7 @@ export class MemberEvents {
   stateOf(member: Member): MemberState {
     if (member.agreed === 'quarantined') return 'quarantined'
     if (member.record.body.status === 'left') return 'left'
-    if (member.agreed === 'dead' || member.isLoneDead) return 'dead'
+    if (member.agreed === 'dead' || member.isLocallyDead) return 'dead'
     return this.#suspicions.isSuspect(member) ? 'suspect' : 'alive'
   }
 
@@ -74,7 +74,7 @@ export class MemberEvents {
   forget(member: Member): void {
     this.#reported.delete(member.id)
     this.#touched.delete(member)
-    this.#runtime.agenda.cancel(`probation ${member.id}`)
+    this.#runtime.timers.cancel(`probation ${member.id}`)
   }
 
   /** Emits events for all changes since the last call. */
@@ -92,7 +92,7 @@ export class MemberEvents {
       this.#emit(member, undefined, state)
       return
     }
-    if (reported.state === 'dead' && isThere(state) && this.#mustProve(reported, boot)) {
+    if (reported.state === 'dead' && isThere(state) && this.#needsProbation(reported, boot)) {
       this.#watch(member, reported)
       this.#updated(member)
       return
@@ -117,13 +117,13 @@ export class MemberEvents {
     this.#endProbation(member, reported)
     reported.state = state
     reported.boot = member.record.body.boot
-    // Not cleared on recovery, because #mustProve counts the members that died together.
+    // Not cleared on recovery, because #needsProbation counts the members that died together.
     if (state === 'dead') reported.deadSinceMs = this.#runtime.moment.nowMs
     this.#emit(member, before, state)
   }
 
   /** Whether probation applies. It does not after a restart, a long absence or a partition. */
-  #mustProve(reported: Reported, boot: number): boolean {
+  #needsProbation(reported: Reported, boot: number): boolean {
     const { nowMs } = this.#runtime.moment
     if (boot !== reported.boot || reported.deadSinceMs === undefined) return false
     if (reported.probationMs !== undefined) return true
@@ -134,14 +134,14 @@ export class MemberEvents {
       if (deadSinceMs === undefined) continue
       if (Math.abs(deadSinceMs - reported.deadSinceMs) < AT_ONE_TIME_MS) together++
     }
-    return together <= Math.max(MAX_ALONE, SPLIT_SHARE * this.#roster.size)
+    return together <= Math.max(MAX_ALONE, SPLIT_SHARE * this.#memberTable.size)
   }
 
   #watch(member: Member, reported: Reported): void {
     if (reported.probationMs !== undefined) return
     const endMs = this.#runtime.moment.nowMs + PROBATION_MS
     reported.probationMs = endMs
-    this.#runtime.agenda.set(`probation ${member.id}`, endMs, () => {
+    this.#runtime.timers.set(`probation ${member.id}`, endMs, () => {
       const state = this.stateOf(member)
       if (state !== reported.state) this.#change(member, reported, state)
       reported.probationMs = undefined
@@ -153,7 +153,7 @@ export class MemberEvents {
     reported.probationMs = undefined
     // The member may have died again during probation, so measure its absence from now.
     reported.deadSinceMs = this.#runtime.moment.nowMs
-    this.#runtime.agenda.cancel(`probation ${member.id}`)
+    this.#runtime.timers.cancel(`probation ${member.id}`)
   }
 
   #emit(member: Member, before: MemberState | undefined, state: MemberState): void {

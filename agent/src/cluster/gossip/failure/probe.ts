@@ -17,7 +17,7 @@ import {
 import type { LocalHealth } from '../state/local-health.ts'
 import { isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
-import { isUnderstood } from '../state/version.ts'
+import { isCompatible } from '../state/version.ts'
 
 interface Probe {
   readonly member: Member
@@ -66,9 +66,9 @@ export interface ProbePort {
 
 export class Prober {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
-  readonly #pace: LocalHealth
-  readonly #storm: BurstMode
+  readonly #memberTable: MemberTable
+  readonly #localHealth: LocalHealth
+  readonly #burst: BurstMode
   readonly #port: ProbePort
   /** Outstanding probes, by the sequence number of their first ping. */
   readonly #probes = new Map<number, Probe>()
@@ -82,36 +82,36 @@ export class Prober {
 
   constructor(
     runtime: Runtime,
-    roster: MemberTable,
-    pace: LocalHealth,
-    storm: BurstMode,
+    memberTable: MemberTable,
+    localHealth: LocalHealth,
+    burst: BurstMode,
     port: ProbePort,
   ) {
     this.#runtime = runtime
-    this.#roster = roster
-    this.#pace = pace
-    this.#storm = storm
+    this.#memberTable = memberTable
+    this.#localHealth = localHealth
+    this.#burst = burst
     this.#port = port
-    this.#sequence = runtime.dice.below(SEQUENCES)
+    this.#sequence = runtime.prng.below(SEQUENCES)
   }
 
   start(): void {
-    const { agenda, dice, moment } = this.#runtime
+    const { timers, prng, moment } = this.#runtime
     // Jitter, so that nodes that start together do not probe in lockstep.
-    const firstMs = moment.nowMs + dice.below(PROBE_INTERVAL_MS)
-    agenda.set('probe', firstMs, () => this.#next(firstMs))
+    const firstMs = moment.nowMs + prng.below(PROBE_INTERVAL_MS)
+    timers.set('probe', firstMs, () => this.#next(firstMs))
   }
 
   /** Runs a probe that is nearly due, to share this wakeup. Probes drift later until one aligns. */
   beat(): void {
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     this.#beatMs = moment.nowMs
-    if (agenda.isDueBy('probe', moment.nowMs + BEAT_EARLY_MS)) this.#next(moment.nowMs)
+    if (timers.isDueBy('probe', moment.nowMs + BEAT_EARLY_MS)) this.#next(moment.nowMs)
   }
 
   /** Inserts a new member at a random position in the current round. */
   add(member: Member): void {
-    const at = this.#runtime.dice.below(this.#order.length + 1)
+    const at = this.#runtime.prng.below(this.#order.length + 1)
     this.#order.splice(at, 0, member.id)
   }
 
@@ -131,7 +131,7 @@ export class Prober {
     const attempt = this.#tries.get(sequence)
     if (attempt === undefined || attempt.probe.member !== member) return
     this.#tries.delete(sequence)
-    this.#pace.answered(member.id, this.#runtime.moment.nowMs - attempt.sentMs)
+    this.#localHealth.answered(member.id, this.#runtime.moment.nowMs - attempt.sentMs)
     // A late ack also ends any probe of this member that has started since.
     this.seen(member)
   }
@@ -151,7 +151,7 @@ export class Prober {
 
   /** Handles a ping-req. */
   help(asker: Member, askedSequence: number, short: ShortId): void {
-    const target = this.#roster.byShort(short)
+    const target = this.#memberTable.byShort(short)
     if (target === undefined || target.isSelf) return
     const held = [...this.#helps.values()]
     const own = held.filter((help) => help.asker === asker)
@@ -161,20 +161,21 @@ export class Prober {
     const sequence = this.#nextSequence()
     this.#helps.set(sequence, { asker, askedSequence, target })
     this.#ping(target, sequence, 0)
-    const { agenda, moment } = this.#runtime
-    agenda.set(`help ${sequence}`, moment.nowMs + HELP_TIMEOUT_MS, () => {
+    const { timers, moment } = this.#runtime
+    timers.set(`help ${sequence}`, moment.nowMs + HELP_TIMEOUT_MS, () => {
       this.#helps.delete(sequence)
       this.#runtime.tell(asker, [{ type: 'nack', sequence: askedSequence }])
     })
   }
 
   #next(dueMs: number): void {
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     // Schedule from the due time, so that a late wakeup does not lengthen the period.
-    const periodMs = PROBE_INTERVAL_MS * Math.max(this.#pace.ownSlowness, this.#storm.periods)
+    const periodMs =
+      PROBE_INTERVAL_MS * Math.max(this.#localHealth.ownSlowness, this.#burst.periods)
     const slackMs = moment.nowMs - this.#beatMs <= PROBE_INTERVAL_MS ? BEAT_LATE_MS : 0
     const nextMs = Math.max(dueMs + periodMs + slackMs, moment.nowMs + periodMs / 2)
-    agenda.set('probe', nextMs, () => this.#next(nextMs))
+    timers.set('probe', nextMs, () => this.#next(nextMs))
     this.#forgetTries()
     const member = this.#draw()
     if (member !== undefined) this.#begin(member, false)
@@ -182,13 +183,13 @@ export class Prober {
 
   #draw(): Member | undefined {
     const seen = new Set<NodeId>()
-    for (let left = this.#order.length + this.#roster.count(); left > 0; left--) {
+    for (let left = this.#order.length + this.#memberTable.count(); left > 0; left--) {
       if (this.#order.length === 0) {
-        this.#order = this.#runtime.dice.shuffled(this.#roster.living().map(({ id }) => id))
+        this.#order = this.#runtime.prng.shuffled(this.#memberTable.living().map(({ id }) => id))
       }
       const id = this.#order.pop()
       if (id === undefined) return undefined
-      const member = this.#roster.get(id)
+      const member = this.#memberTable.get(id)
       const isBusy = [...this.#probes.values()].some((probe) => probe.member.id === id)
       if (member !== undefined && isHere(member) && !member.isSelf && !isBusy) return member
       if (seen.has(id)) return undefined
@@ -199,18 +200,18 @@ export class Prober {
 
   #begin(member: Member, isLast: boolean): void {
     // With no common protocol version it cannot answer. Members that share one will probe it.
-    if (!isUnderstood(member.record.body)) return
+    if (!isCompatible(member.record.body)) return
     const sequence = this.#nextSequence()
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     const { nowMs } = moment
-    const slowness = Math.max(this.#pace.slowness, this.#storm.slowness)
+    const slowness = Math.max(this.#localHealth.slowness, this.#burst.slowness)
     const begun = { member, sequence, startMs: nowMs, slowness, isLast }
     this.#probes.set(sequence, { ...begun, asked: new Set() })
     this.#try(sequence, 0)
     const indirectMs = nowMs + INDIRECT_AT_MS * slowness
-    agenda.set(`indirect ${sequence}`, indirectMs, () => this.#ask(sequence))
+    timers.set(`indirect ${sequence}`, indirectMs, () => this.#ask(sequence))
     const strikeMs = nowMs + PROBE_TIMEOUT_MS * slowness
-    agenda.set(`strike ${sequence}`, strikeMs, () => this.#strike(sequence, strikeMs))
+    timers.set(`strike ${sequence}`, strikeMs, () => this.#strike(sequence, strikeMs))
   }
 
   #try(sequence: number, turn: number): void {
@@ -222,11 +223,11 @@ export class Prober {
     // A member that does not know us ignores pings. Repeat the hello, because it may be lost.
     if (probe.isLast && turn % 2 === 0) this.#port.hello(probe.member)
     this.#ping(probe.member, own, turn)
-    if (turn > 0) this.#pace.lost()
+    if (turn > 0) this.#localHealth.lost()
     const nextMs = TRY_AT_MS[turn + 1]
     if (nextMs === undefined) return
     const atMs = probe.startMs + nextMs * probe.slowness
-    this.#runtime.agenda.set(`try ${sequence}`, atMs, () => this.#try(sequence, turn + 1))
+    this.#runtime.timers.set(`try ${sequence}`, atMs, () => this.#try(sequence, turn + 1))
   }
 
   #ping(member: Member, sequence: number, turn: number): void {
@@ -236,8 +237,8 @@ export class Prober {
   #ask(sequence: number): void {
     const probe = this.#probes.get(sequence)
     if (probe === undefined) return
-    const others = this.#roster.living().filter((member) => member !== probe.member)
-    for (const other of this.#runtime.dice.pick(others, ASKED_TO_PING)) {
+    const others = this.#memberTable.living().filter((member) => member !== probe.member)
+    for (const other of this.#runtime.prng.pick(others, ASKED_TO_PING)) {
       probe.asked.add(other)
       this.#runtime.tell(other, [{ type: 'ping-req', sequence, target: probe.member.short }])
     }
@@ -250,7 +251,7 @@ export class Prober {
     if (!isHere(probe.member)) return
     const { nowMs } = this.#runtime.moment
     // If we stalled or are running late, the ack may be waiting unread, so probe again.
-    const isOurs = this.#pace.isTilted(nowMs) || nowMs - dueMs > LATE_STRIKE_MS
+    const isOurs = this.#localHealth.isTilted(nowMs) || nowMs - dueMs > LATE_STRIKE_MS
     if (isOurs && this.#probes.size >= PROBES_MANY) return
     if (isOurs) this.#begin(probe.member, probe.isLast)
     else if (probe.isLast) this.#port.accuse(probe.member)
@@ -258,9 +259,9 @@ export class Prober {
   }
 
   #end(sequence: number): void {
-    const { agenda } = this.#runtime
+    const { timers } = this.#runtime
     this.#probes.delete(sequence)
-    for (const name of ['try', 'indirect', 'strike']) agenda.cancel(`${name} ${sequence}`)
+    for (const name of ['try', 'indirect', 'strike']) timers.cancel(`${name} ${sequence}`)
   }
 
   /** Expires old pings. The map is in sending order. */
@@ -274,7 +275,7 @@ export class Prober {
 
   #endHelp(sequence: number): void {
     this.#helps.delete(sequence)
-    this.#runtime.agenda.cancel(`help ${sequence}`)
+    this.#runtime.timers.cancel(`help ${sequence}`)
   }
 
   /** The next unused sequence number. If all are in use, one is reused. */

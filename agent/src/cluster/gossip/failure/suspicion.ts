@@ -42,25 +42,25 @@ const MAX_ACCUSERS = 2 * MIN_SUSPECTERS
 
 export class Suspicions {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
-  readonly #pace: LocalHealth
+  readonly #memberTable: MemberTable
+  readonly #localHealth: LocalHealth
   readonly #port: SuspicionPort
-  readonly #storm: BurstMode
+  readonly #burst: BurstMode
   readonly #self: NodeId
   readonly #suspicions = new Map<NodeId, Suspicion>()
 
   constructor(
     runtime: Runtime,
-    roster: MemberTable,
-    pace: LocalHealth,
-    storm: BurstMode,
+    memberTable: MemberTable,
+    localHealth: LocalHealth,
+    burst: BurstMode,
     self: NodeId,
     port: SuspicionPort,
   ) {
     this.#runtime = runtime
-    this.#roster = roster
-    this.#pace = pace
-    this.#storm = storm
+    this.#memberTable = memberTable
+    this.#localHealth = localHealth
+    this.#burst = burst
     this.#self = self
     this.#port = port
   }
@@ -117,7 +117,7 @@ export class Suspicions {
   }
 
   /** Whether the accusation is redundant: enough others exist with dates that are no later. */
-  isSpare(member: Member, { body }: SuspicionStatement): boolean {
+  isRedundant(member: Member, { body }: SuspicionStatement): boolean {
     const suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined || this.#accusers(suspicion) <= MIN_SUSPECTERS) return false
     const dates = [...suspicion.accusations.values()].map((one) => one.body.since)
@@ -137,7 +137,7 @@ export class Suspicions {
   sinceS(member: Member): number | undefined {
     const accusations = this.#suspicions.get(member.id)?.accusations.values() ?? []
     const dates = [...accusations].map(({ body }) => body.since).toSorted((a, b) => a - b)
-    const since = dates[1] ?? (member.isLoneDead ? dates[0] : undefined)
+    const since = dates[1] ?? (member.isLocallyDead ? dates[0] : undefined)
     return since === undefined ? undefined : Math.min(since, this.#port.dateS())
   }
 
@@ -146,52 +146,54 @@ export class Suspicions {
    */
   clear(member: Member): boolean {
     if (!this.#suspicions.delete(member.id)) return false
-    this.#runtime.agenda.cancel(`suspicion ${member.id}`)
+    this.#runtime.timers.cancel(`suspicion ${member.id}`)
     this.#port.changed(member)
     return true
   }
 
   #confirmPerhaps(member: Member, accuser: NodeId): void {
     if (accuser === this.#self || member.isSelf || !isHere(member)) return
-    const chance = CONFIRMING_PROBERS / this.#roster.count()
-    if (this.#runtime.dice.fraction() < chance) this.#port.confirm(member)
+    const chance = CONFIRMING_PROBERS / this.#memberTable.count()
+    if (this.#runtime.prng.fraction() < chance) this.#port.confirm(member)
   }
 
   #schedule(member: Member): void {
     if (member.isSelf) return
     const suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined) return
-    const windowMs = this.#pace.windowMs(this.#roster.count()) * this.#patience(member)
+    const windowMs = this.#localHealth.windowMs(this.#memberTable.count()) * this.#patience(member)
     const { sinceMs, secondedMs = sinceMs } = suspicion
     const { nowMs } = this.#runtime.moment
     const atMs = Math.max(sinceMs + windowMs, secondedMs + SECONDED_SHARE * windowMs, nowMs)
-    this.#runtime.agenda.set(`suspicion ${member.id}`, atMs, () => this.#decide(member))
+    this.#runtime.timers.set(`suspicion ${member.id}`, atMs, () => this.#decide(member))
   }
 
   /** The timeout factor. A node that just joined in a burst has a backlog, and refutes late. */
   #patience({ metMs }: Member): number {
     const isNew = metMs !== undefined && this.#runtime.moment.nowMs - metMs < MET_LATELY_MS
-    if (!isNew || !this.#storm.areBusy()) return 1
-    return this.#storm.areMany() ? this.#pace.slowness : this.#pace.seenSlowness
+    if (!isNew || !this.#burst.areBusy()) return 1
+    return this.#burst.areMany() ? this.#localHealth.slowness : this.#localHealth.seenSlowness
   }
 
   #decide(member: Member): void {
     const suspicion = this.#suspicions.get(member.id)
     if (suspicion === undefined || member.agreed !== 'good') return
     const { nowMs } = this.#runtime.moment
-    const { agenda } = this.#runtime
-    if (this.#pace.isTilted(nowMs)) {
-      agenda.set(`suspicion ${member.id}`, this.#pace.tiltedUntilMs, () => this.#decide(member))
+    const { timers } = this.#runtime
+    if (this.#localHealth.isTilted(nowMs)) {
+      timers.set(`suspicion ${member.id}`, this.#localHealth.tiltedUntilMs, () =>
+        this.#decide(member),
+      )
       return
     }
     if (this.#accusers(suspicion) >= MIN_SUSPECTERS) {
-      this.#roster.setAgreed(member, 'dead')
+      this.#memberTable.setAgreed(member, 'dead')
       this.#died(member)
       return
     }
     // Keep checking after a local decision: other accusers may return and make it cluster-wide.
-    if (!member.isLoneDead && this.#isAlone(member, suspicion)) {
-      this.#roster.setLoneDead(member, true)
+    if (!member.isLocallyDead && this.#isAlone(member, suspicion)) {
+      this.#memberTable.setLoneDead(member, true)
       this.#died(member)
     }
     const isOwn = suspicion.accusations.has(this.#self)
@@ -199,7 +201,7 @@ export class Suspicions {
       this.clear(member)
       return
     }
-    agenda.set(`suspicion ${member.id}`, nowMs + RECHECK_MS, () => this.#decide(member))
+    timers.set(`suspicion ${member.id}`, nowMs + RECHECK_MS, () => this.#decide(member))
   }
 
   /**
@@ -226,7 +228,7 @@ export class Suspicions {
 
   /** An accuser counts if it is this node or is alive in our view. */
   #counts(id: NodeId): boolean {
-    const accuser = this.#roster.get(id)
+    const accuser = this.#memberTable.get(id)
     return id === this.#self || (accuser !== undefined && isHere(accuser))
   }
 
@@ -237,7 +239,9 @@ export class Suspicions {
   #isAlone(member: Member, suspicion: Suspicion): boolean {
     if (!suspicion.accusations.has(this.#self)) return false
     const { nowMs } = this.#runtime.moment
-    const others = this.#roster.living().some((other) => other !== member && !this.#isOurs(other))
+    const others = this.#memberTable
+      .living()
+      .some((other) => other !== member && !this.#isOurs(other))
     if (others) {
       suspicion.aloneSinceMs = undefined
       return false

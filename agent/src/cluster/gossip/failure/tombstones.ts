@@ -24,7 +24,7 @@ interface Life {
   readonly incarnation: number
 }
 
-interface Grave extends Life {
+interface Tombstone extends Life {
   readonly id: NodeId
   /** When it died, in seconds since 1970. */
   readonly sinceS: number
@@ -41,7 +41,7 @@ interface Grave extends Life {
   accusation: SuspicionStatement | undefined
 }
 
-interface GravesOptions extends Signer {
+interface TombstoneOptions extends Signer {
   readonly nodeId: NodeId
   readonly deadRememberedMs?: number
 }
@@ -49,17 +49,17 @@ interface GravesOptions extends Signer {
 export class Tombstones {
   readonly #runtime: Runtime
   readonly #suspicions: Suspicions
-  readonly #options: GravesOptions
+  readonly #options: TombstoneOptions
   readonly #rememberedMs: number
   readonly #dateS: () => number
   /** The oldest first. */
-  readonly #graves = new Map<NodeId, Grave>()
-  readonly #byShort = new Map<ShortId, Grave>()
+  readonly #tombstones = new Map<NodeId, Tombstone>()
+  readonly #byShort = new Map<ShortId, Tombstone>()
 
   constructor(
     runtime: Runtime,
     suspicions: Suspicions,
-    options: GravesOptions,
+    options: TombstoneOptions,
     dateS: () => number,
   ) {
     this.#runtime = runtime
@@ -100,13 +100,13 @@ export class Tombstones {
     const { boot, incarnation } = record.body
     const { nowMs } = this.#runtime.moment
     this.#drop(id)
-    for (const [oldest, { endMs }] of this.#graves) {
-      if (endMs > nowMs && this.#graves.size < MAX_TOMBSTONES) break
+    for (const [oldest, { endMs }] of this.#tombstones) {
+      if (endMs > nowMs && this.#tombstones.size < MAX_TOMBSTONES) break
       this.#drop(oldest)
     }
     const word = partWord(part)
     const sinceS = this.#sinceS(member) ?? this.#latestS()
-    const grave = {
+    const tombstone = {
       id,
       boot,
       incarnation,
@@ -118,38 +118,38 @@ export class Tombstones {
       askedMs: Number.NEGATIVE_INFINITY,
       accusation: undefined,
     }
-    this.#graves.set(id, grave)
-    this.#byShort.set(short, grave)
+    this.#tombstones.set(id, tombstone)
+    this.#byShort.set(short, tombstone)
   }
 
   /** Whether a tombstone exists for this incarnation or a later one. */
   covers(life: Life & { readonly nodeId: NodeId }): boolean {
-    const grave = this.#get(life.nodeId)
-    if (grave === undefined) return false
-    if (life.boot !== grave.boot) return life.boot < grave.boot
-    return life.incarnation <= grave.incarnation
+    const tombstone = this.#get(life.nodeId)
+    if (tombstone === undefined) return false
+    if (life.boot !== tombstone.boot) return life.boot < tombstone.boot
+    return life.incarnation <= tombstone.incarnation
   }
 
   /** Whether a version difference of `word` means only that the peer has yet to forget the node. */
   isOf(short: ShortId, word: number): boolean {
-    const grave = this.#byShort.get(short)
-    return grave?.word === word && this.#isKept(grave)
+    const tombstone = this.#byShort.get(short)
+    return tombstone?.word === word && this.#isKept(tombstone)
   }
 
   /** Rate-limits hellos to a forgotten node. Returning true starts the next interval. */
   mayAsk({ nodeId }: { readonly nodeId: NodeId }): boolean {
-    const grave = this.#get(nodeId)
+    const tombstone = this.#get(nodeId)
     const { nowMs } = this.#runtime.moment
-    if (grave === undefined || nowMs - grave.askedMs < ASK_FORGOTTEN_MS) return false
-    grave.askedMs = nowMs
+    if (tombstone === undefined || nowMs - tombstone.askedMs < ASK_FORGOTTEN_MS) return false
+    tombstone.askedMs = nowMs
     return true
   }
 
   /** Our accusation of exactly this incarnation, if it has a tombstone. */
   about({ subject, boot, incarnation }: Life & { readonly subject: NodeId }): SuspicionStatement[] {
-    const grave = this.#get(subject)
-    const isSame = grave?.boot === boot && grave.incarnation === incarnation
-    return isSame ? [this.#accusation(grave)] : []
+    const tombstone = this.#get(subject)
+    const isSame = tombstone?.boot === boot && tombstone.incarnation === incarnation
+    return isSame ? [this.#accusation(tombstone)] : []
   }
 
   /** The reply to an accuser that does not know that the node has been dead for a day. */
@@ -165,11 +165,11 @@ export class Tombstones {
 
   /** If this incarnation was forgotten too early, returns its time of death and our accusation. */
   forgottenTooSoon({ nodeId, boot, incarnation }: Life & { readonly nodeId: NodeId }) {
-    const grave = this.#graves.get(nodeId)
-    const isSame = grave?.boot === boot && grave.incarnation === incarnation
-    if (!isSame || this.#isPast(grave.diedAtMs, grave.sinceS)) return undefined
-    const { diedAtMs, sinceS } = grave
-    return { diedAtMs, accusation: this.#accuse(grave, sinceS) }
+    const tombstone = this.#tombstones.get(nodeId)
+    const isSame = tombstone?.boot === boot && tombstone.incarnation === incarnation
+    if (!isSame || this.#isPast(tombstone.diedAtMs, tombstone.sinceS)) return undefined
+    const { diedAtMs, sinceS } = tombstone
+    return { diedAtMs, accusation: this.#accuse(tombstone, sinceS) }
   }
 
   /** The accusation that a returning member must refute, if it still has its old incarnation. */
@@ -183,29 +183,29 @@ export class Tombstones {
     return Math.max(this.#dateS() - Math.ceil(this.#rememberedMs / 1000), 0)
   }
 
-  #accusation(grave: Grave): SuspicionStatement {
-    grave.accusation ??= this.#accuse(grave, Math.min(grave.sinceS, this.#latestS()))
-    return grave.accusation
+  #accusation(tombstone: Tombstone): SuspicionStatement {
+    tombstone.accusation ??= this.#accuse(tombstone, Math.min(tombstone.sinceS, this.#latestS()))
+    return tombstone.accusation
   }
 
-  #accuse({ id, boot, incarnation }: Grave, since: number): SuspicionStatement {
+  #accuse({ id, boot, incarnation }: Tombstone, since: number): SuspicionStatement {
     const body = { accuser: this.#options.nodeId, subject: id, boot, incarnation, since }
     return makeStatement('accusation', body, this.#options, this.#runtime.suite)
   }
 
-  #get(id: NodeId): Grave | undefined {
-    const grave = this.#graves.get(id)
-    return grave !== undefined && this.#isKept(grave) ? grave : undefined
+  #get(id: NodeId): Tombstone | undefined {
+    const tombstone = this.#tombstones.get(id)
+    return tombstone !== undefined && this.#isKept(tombstone) ? tombstone : undefined
   }
 
   /**
    * A tombstone stops blocking gossip once it expires, or a clock correction shows it was early.
    */
-  #isKept({ endMs, diedAtMs, sinceS }: Grave): boolean {
+  #isKept({ endMs, diedAtMs, sinceS }: Tombstone): boolean {
     return endMs > this.#runtime.moment.nowMs && this.#isPast(diedAtMs, sinceS)
   }
 
   #drop(id: NodeId): void {
-    if (this.#graves.delete(id)) this.#byShort.delete(shortOf(id))
+    if (this.#tombstones.delete(id)) this.#byShort.delete(shortOf(id))
   }
 }

@@ -16,7 +16,7 @@ import { MAX_PENDING } from '../state/config.ts'
 import { type MemberTable, pointOf } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { StatementStore } from '../state/statement-store.ts'
-import { EarlyReceipts } from './pending-receipts.ts'
+import { PendingReceipts } from './pending-receipts.ts'
 
 export interface AdmissionPort {
   isNew(statement: Statement, from?: RecordStatement): void
@@ -52,29 +52,29 @@ const QUIET_WAIT_MS = 5000
 /** The limit on that wait, because a cluster may never be quiet. */
 const MAX_QUIET_WAIT_MS = 60_000
 /**
- * Receipts for nodes that joined together are spread over `APART_PER_PAIR_MS * members^2`, at most
+ * Receipts for nodes that joined together are spread over `INTERVAL_PER_PAIR_MS * members^2`, at most
  * MAX_INTERVAL_MS, because every member has to process every receipt.
  */
-const APART_PER_PAIR_MS = 8
+const INTERVAL_PER_PAIR_MS = 8
 const MAX_INTERVAL_MS = 90_000
 /** A node signs no receipts for this long after it starts, while it learns which ones exist. */
 const SETTLED_AFTER_MS = 4000
 
 export class Admission {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
-  readonly #holdings: StatementStore
-  readonly #book: TrustStore
+  readonly #memberTable: MemberTable
+  readonly #statementStore: StatementStore
+  readonly #trustStore: TrustStore
   readonly #signer: Signer
   readonly #self: NodeId
-  readonly #storm: BurstMode
+  readonly #burst: BurstMode
   readonly #port: AdmissionPort
   readonly #settledMs: number
   /** When a node was last admitted here. */
   #admittedMs = Number.NEGATIVE_INFINITY
   /** Records of nodes that are not admitted, oldest first. */
   readonly #pending = new Map<NodeId, Waiting>()
-  readonly #early = new EarlyReceipts()
+  readonly #early = new PendingReceipts()
   /** Nodes with new statements, whose early receipts must be retried. */
   readonly #renewed: NodeId[] = []
   #isTakingEarly = false
@@ -83,54 +83,54 @@ export class Admission {
 
   constructor(
     runtime: Runtime,
-    roster: MemberTable,
-    holdings: StatementStore,
-    options: Signer & { readonly book: TrustStore; readonly nodeId: NodeId },
-    storm: BurstMode,
+    memberTable: MemberTable,
+    statementStore: StatementStore,
+    options: Signer & { readonly trustStore: TrustStore; readonly nodeId: NodeId },
+    burst: BurstMode,
     port: AdmissionPort,
   ) {
     this.#runtime = runtime
-    this.#roster = roster
-    this.#holdings = holdings
-    this.#book = options.book
+    this.#memberTable = memberTable
+    this.#statementStore = statementStore
+    this.#trustStore = options.trustStore
     this.#signer = options
     this.#self = options.nodeId
-    this.#storm = storm
+    this.#burst = burst
     this.#port = port
-    for (const statement of this.#book.statements()) this.#holdings.add(statement)
+    for (const statement of this.#trustStore.statements()) this.#statementStore.add(statement)
     this.#settledMs = runtime.moment.nowMs + SETTLED_AFTER_MS
   }
 
   /** This node always counts as a member, even if nobody has accepted it. */
   isMember(id: NodeId): boolean {
     if (id === this.#self) return true
-    const standing = this.#book.standing(id)
+    const standing = this.#trustStore.standing(id)
     return standing === 'admitted' || standing === 'quarantined'
   }
 
   /** The local time in seconds since 1970, but never before the trust store's lower bound. */
   get dateS(): number {
-    return Math.max(this.#runtime.moment.dateS, this.#book.newestDate())
+    return Math.max(this.#runtime.moment.dateS, this.#trustStore.newestDate())
   }
 
   isRevoked(id: NodeId): boolean {
-    return this.#book.standing(id) === 'revoked'
+    return this.#trustStore.standing(id) === 'revoked'
   }
 
   isByOperator(reset: ResetStatement): boolean {
-    return this.#book.orders.isByOperator(reset)
+    return this.#trustStore.orders.isByOperator(reset)
   }
 
   isQuarantined(id: NodeId): boolean {
-    return this.#book.standing(id) === 'quarantined'
+    return this.#trustStore.standing(id) === 'quarantined'
   }
 
   statementsOf(id: NodeId): readonly Statement[] {
-    return this.#book.statementsOf(id)
+    return this.#trustStore.statementsOf(id)
   }
 
   wanted(digests: ReadonlySet<string>): Statement[] {
-    return [...digests].flatMap((digest) => this.#holdings.get(digest) ?? [])
+    return [...digests].flatMap((digest) => this.#statementStore.get(digest) ?? [])
   }
 
   /** The number of pending records. */
@@ -168,22 +168,22 @@ export class Admission {
     }
     this.#pending.set(nodeId, { record, from, holder })
     if (from?.body.nodeId === nodeId && this.#judge(nodeId, true)) return
-    if (this.#book.standing(nodeId) === 'unjudged') return this.#judgeLater(nodeId)
+    if (this.#trustStore.standing(nodeId) === 'unjudged') return this.#judgeLater(nodeId)
     this.#runtime.ignore('not admitted')
     if (from !== undefined && from.body.nodeId !== nodeId) this.#askLater(from, nodeId)
   }
 
   #holder(from?: RecordStatement): NodeId | undefined {
     const id = from?.body.nodeId
-    return id !== undefined && this.#book.hasReceipt(this.#self, id) ? id : undefined
+    return id !== undefined && this.#trustStore.hasReceipt(this.#self, id) ? id : undefined
   }
 
   /** Asks `from` for the node's credentials after a delay, because they are usually in transit. */
   #askLater(from: RecordStatement, id: NodeId): void {
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     if (this.#toAsk.size < MAX_PENDING && !this.#toAsk.has(id)) this.#toAsk.set(id, from)
-    if (agenda.has('credentials')) return
-    agenda.set('credentials', moment.nowMs + RECEIPT_AFTER_MS, () => {
+    if (timers.has('credentials')) return
+    timers.set('credentials', moment.nowMs + RECEIPT_AFTER_MS, () => {
       for (const [one, knows] of this.#toAsk) {
         if (this.#lacksCredentials(one)) this.#ask(knows, [], shortOf(one))
       }
@@ -192,8 +192,8 @@ export class Admission {
   }
 
   #lacksCredentials(id: NodeId): boolean {
-    if (this.#pending.has(id) && this.#book.standing(id) === 'unknown') return true
-    return this.#early.certificates(id).some((one) => this.#holdings.get(one) === undefined)
+    if (this.#pending.has(id) && this.#trustStore.standing(id) === 'unknown') return true
+    return this.#early.certificates(id).some((one) => this.#statementStore.get(one) === undefined)
   }
 
   /** Removes and returns a pending record once its node is a member. */
@@ -221,9 +221,9 @@ export class Admission {
   }
 
   #take(statement: AdmissionStatement, from?: RecordStatement): void {
-    const isBrought =
+    const isSelfPresented =
       statement.kind === 'certificate' && from?.body.nodeId === statement.body.nodeId
-    const added = this.#book.add(statement, isBrought)
+    const added = this.#trustStore.add(statement, isSelfPresented)
     switch (added.kind) {
       case 'known':
         return
@@ -239,8 +239,8 @@ export class Admission {
       case 'new':
         break
     }
-    for (const dropped of added.dropped) this.#holdings.remove(dropped)
-    if (!this.#holdings.add(statement)) return
+    for (const dropped of added.dropped) this.#statementStore.remove(dropped)
+    if (!this.#statementStore.add(statement)) return
     this.#runtime.emit({ kind: 'keep', statements: [statement] })
     this.#port.isNew(statement, from)
     for (const id of added.affected) this.#affected(id)
@@ -256,7 +256,7 @@ export class Admission {
 
   #affected(id: NodeId): void {
     this.#renewed.push(id)
-    if (this.#book.standing(id) === 'unjudged') this.#judgeLater(id)
+    if (this.#trustStore.standing(id) === 'unjudged') this.#judgeLater(id)
     else {
       this.#port.standingChanged(id)
       this.#secondPerhaps(id)
@@ -268,10 +268,10 @@ export class Admission {
    * receipt now. Any other has probably got one from the member that it contacted.
    */
   #judge(id: NodeId, isHere: boolean): boolean {
-    if (this.#book.standing(id) !== 'unjudged' || id === this.#self) return false
+    if (this.#trustStore.standing(id) !== 'unjudged' || id === this.#self) return false
     const { nowMs, dateS } = this.#runtime.moment
-    if (!this.#book.judge(id, dateS, isHere)) return this.#believe(id)
-    const isFirst = isHere && this.#book.receipts(id) === 0
+    if (!this.#trustStore.judge(id, dateS, isHere)) return this.#believe(id)
+    const isFirst = isHere && this.#trustStore.receipts(id) === 0
     if (isFirst && nowMs >= Math.max(this.#settledMs, this.#quietAtMs(id))) this.#sign(id)
     else this.#signInTurn(id)
     this.#admittedMs = nowMs
@@ -284,7 +284,7 @@ export class Admission {
    */
   #believe(id: NodeId): boolean {
     const holder = this.#pending.get(id)?.holder
-    if (holder === undefined || !this.#book.believe(holder, id, this.dateS)) return false
+    if (holder === undefined || !this.#trustStore.believe(holder, id, this.dateS)) return false
     this.#isAdmitted(id)
     return true
   }
@@ -301,12 +301,12 @@ export class Admission {
    * spreads sooner.
    */
   #judgeLater(id: NodeId): void {
-    const { agenda, dice, moment } = this.#runtime
+    const { timers, prng, moment } = this.#runtime
     const name = `judge ${id}`
-    if (agenda.has(name)) return
-    if (this.#storm.isOn()) return void this.#judge(id, false)
-    const atMs = moment.nowMs + RECEIPT_AFTER_MS + dice.below(RECEIPT_AFTER_MS)
-    agenda.set(name, atMs, () => this.#judge(id, false))
+    if (timers.has(name)) return
+    if (this.#burst.isOn()) return void this.#judge(id, false)
+    const atMs = moment.nowMs + RECEIPT_AFTER_MS + prng.below(RECEIPT_AFTER_MS)
+    timers.set(name, atMs, () => this.#judge(id, false))
   }
 
   /** The delay until our turn to sign, by the XOR distance of ids, on which all members agree. */
@@ -315,7 +315,7 @@ export class Admission {
     const distance = (other: number): number => (other ^ point) >>> 0
     const own = distance(pointOf(shortOf(this.#self)))
     let turn = 0
-    for (const member of this.#roster.living()) {
+    for (const member of this.#memberTable.living()) {
       if (member.id !== id && distance(member.point) < own) turn++
       if (turn === TURNS) break
     }
@@ -324,9 +324,9 @@ export class Admission {
   }
 
   #sign(id: NodeId): void {
-    const certificate = this.#book.certificateOf(id)
-    if (certificate === undefined || this.#book.receipts(id) >= this.#wanted()) return
-    if (!this.#book.hasKey(id)) return this.#runtime.ignore('key')
+    const certificate = this.#trustStore.certificateOf(id)
+    if (certificate === undefined || this.#trustStore.receipts(id) >= this.#wanted()) return
+    if (!this.#trustStore.hasKey(id)) return this.#runtime.ignore('key')
     const body = {
       nodeId: id,
       certificate: certificate.digest,
@@ -339,28 +339,28 @@ export class Admission {
 
   /** Schedules a second receipt, which a node should have in a cluster of four or more. */
   #secondPerhaps(id: NodeId): void {
-    const isOne = this.#book.receipts(id) === 1
+    const isOne = this.#trustStore.receipts(id) === 1
     if (id !== this.#self && isOne && this.#wanted() > 1) this.#signInTurn(id)
   }
 
   #signInTurn(id: NodeId): void {
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     const name = `receipt ${id}`
-    if (agenda.has(name) || this.#book.hasReceipt(id, this.#self)) return
+    if (timers.has(name) || this.#trustStore.hasReceipt(id, this.#self)) return
     const startMs = Math.max(moment.nowMs, this.#settledMs)
     const inTurn = (): void => {
       const { nowMs } = this.#runtime.moment
       const quietMs = Math.min(this.#quietAtMs(id), startMs + MAX_QUIET_WAIT_MS)
       const fromMs = quietMs > startMs ? quietMs + this.#apartMs(id) : startMs
       const atMs = fromMs + this.#turnMs(id)
-      if (nowMs < atMs) agenda.set(name, atMs, inTurn)
+      if (nowMs < atMs) timers.set(name, atMs, inTurn)
       else if (this.isMember(id)) this.#sign(id)
     }
     inTurn()
   }
 
   #oneTurnMs(): number {
-    return Math.max(MIN_TURN_MS, TURN_PER_MEMBER_MS * this.#roster.count())
+    return Math.max(MIN_TURN_MS, TURN_PER_MEMBER_MS * this.#memberTable.count())
   }
 
   /**
@@ -368,26 +368,27 @@ export class Admission {
    * transit. First receipts for a seed with limits do not wait, since they decide who exceeds them.
    */
   #quietAtMs(id: NodeId): number {
-    const { mostJoins = 0, mostCoordinators = 0 } = this.#book.chainOf(id)?.delegation.body ?? {}
+    const { mostJoins = 0, mostCoordinators = 0 } =
+      this.#trustStore.chainOf(id)?.delegation.body ?? {}
     const isBounded = mostJoins + mostCoordinators > 0
-    if (isBounded && this.#book.receipts(id) === 0) return Number.NEGATIVE_INFINITY
-    if (this.#storm.isOn()) return this.#runtime.moment.nowMs + QUIET_WAIT_MS
+    if (isBounded && this.#trustStore.receipts(id) === 0) return Number.NEGATIVE_INFINITY
+    if (this.#burst.isOn()) return this.#runtime.moment.nowMs + QUIET_WAIT_MS
     return this.#admittedMs + this.#oneTurnMs()
   }
 
   /** The node's offset in the signing period. It comes from the id, so all members agree on it. */
   #apartMs(id: NodeId): number {
-    const wholeMs = Math.min(APART_PER_PAIR_MS * this.#roster.count() ** 2, MAX_INTERVAL_MS)
+    const wholeMs = Math.min(INTERVAL_PER_PAIR_MS * this.#memberTable.count() ** 2, MAX_INTERVAL_MS)
     return (wholeMs * pointOf(shortOf(id))) / 2 ** 32
   }
 
   #wanted(): number {
-    return this.#roster.count() < TWO_RECEIPTS_FROM ? 1 : 2
+    return this.#memberTable.count() < TWO_RECEIPTS_FROM ? 1 : 2
   }
 
   /** Requests statements by digest, or all statements about the subject `short`. */
   #ask(from: RecordStatement | undefined, digests: readonly string[], short?: ShortId): void {
-    const member = from === undefined ? undefined : this.#roster.get(from.body.nodeId)
+    const member = from === undefined ? undefined : this.#memberTable.get(from.body.nodeId)
     if (member === undefined) return this.#runtime.ignore('not admitted')
     if (short !== undefined) this.#runtime.tell(member, [{ type: 'pull', ids: [short] }])
     if (digests.length > 0)

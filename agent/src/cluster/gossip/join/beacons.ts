@@ -22,19 +22,19 @@ export class Beacons {
    * sends on all: the peers' may have changed too, as after a suspend, leaving no known address.
    */
   setLinks(links: readonly Link[], hasMoved: boolean): void {
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     const names = new Set(links.map(({ name }) => name))
     for (const name of this.#links.keys()) {
       if (names.has(name)) continue
       this.#links.delete(name)
-      agenda.cancel(`beacon ${name}`)
+      timers.cancel(`beacon ${name}`)
     }
     for (const link of links) {
       const held = this.#links.get(link.name)
       const isSame = JSON.stringify(held?.link.beacons) === JSON.stringify(link.beacons)
       if (held !== undefined && isSame && !hasMoved) continue
       this.#links.set(link.name, { link, round: 0, heard: new Set() })
-      agenda.set(`beacon ${link.name}`, moment.nowMs, () => this.#round(link.name))
+      timers.set(`beacon ${link.name}`, moment.nowMs, () => this.#round(link.name))
     }
   }
 
@@ -50,12 +50,12 @@ export class Beacons {
     if (isNeeded) for (const to of held.link.beacons) this.#send(held.link, to)
     held.heard.clear()
     held.round++
-    const { agenda, dice, moment } = this.#runtime
+    const { timers, prng, moment } = this.#runtime
     const before = BEACON_AT_MS[held.round - 1] ?? 0
     const next = BEACON_AT_MS[held.round]
     // Wait 0.5 to 1.5 intervals, so that the nodes that send vary.
-    const jitterMs = BEACON_INTERVAL_MS / 2 + dice.below(BEACON_INTERVAL_MS)
+    const jitterMs = BEACON_INTERVAL_MS / 2 + prng.below(BEACON_INTERVAL_MS)
     const delayMs = next === undefined ? jitterMs : next - before
-    agenda.set(`beacon ${name}`, moment.nowMs + delayMs, () => this.#round(name))
+    timers.set(`beacon ${name}`, moment.nowMs + delayMs, () => this.#round(name))
   }
 }

@@ -18,7 +18,7 @@ export interface DiscoverySecrets {
 /** Size of the cache of keys and replay windows by salt. Filling it takes the discovery secret. */
 const MAX_SALTS = 4096
 
-export class Discovery {
+export class DiscoveryCipher {
   readonly #secrets: DiscoverySecrets
   readonly #suite: Suite
   readonly #ownKey: Uint8Array

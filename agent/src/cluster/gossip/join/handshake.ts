@@ -12,10 +12,10 @@ import {
 } from '../../protocol/hello.ts'
 import { type BeaconMessage, decodeMessages, encodeMessages } from '../../protocol/message.ts'
 import { isSignedBy, type RecordStatement, type Statement } from '../../protocol/statement.ts'
-import type { Self } from '../state/local-record.ts'
+import type { LocalRecord } from '../state/local-record.ts'
 import { compareRecords, isHere, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
-import type { Discovery } from './discovery-cipher.ts'
+import type { DiscoveryCipher } from './discovery-cipher.ts'
 
 export interface HandshakePort {
   isRevoked(id: NodeId): boolean
@@ -52,22 +52,22 @@ const NO_ECHO = new Uint8Array(16)
 
 export class Handshake {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
-  readonly #self: Self
+  readonly #memberTable: MemberTable
+  readonly #self: LocalRecord
   readonly #clusterId: Uint8Array
-  readonly #discovery: Discovery
+  readonly #discovery: DiscoveryCipher
   readonly #port: HandshakePort
 
   constructor(
     runtime: Runtime,
-    roster: MemberTable,
-    self: Self,
+    memberTable: MemberTable,
+    self: LocalRecord,
     clusterId: Uint8Array,
-    discovery: Discovery,
+    discovery: DiscoveryCipher,
     port: HandshakePort,
   ) {
     this.#runtime = runtime
-    this.#roster = roster
+    this.#memberTable = memberTable
     this.#self = self
     this.#clusterId = clusterId
     this.#discovery = discovery
@@ -114,15 +114,15 @@ export class Handshake {
     if (!isAmong(from, addresses)) return this.#runtime.ignore('other source')
     if (!asksAnswer) this.#port.beaconHeard(nodeId)
     const isNew = (): boolean => {
-      const held = this.#roster.get(nodeId)
+      const held = this.#memberTable.get(nodeId)
       if (held === undefined || !isHere(held) || held.record.body.boot < boot) return true
       return !isAmong(from, held.record.body.addresses)
     }
     if (!asksAnswer && !isNew()) return
-    const { agenda, dice, moment } = this.#runtime
-    if (!asksAnswer && dice.fraction() >= ANSWERERS / this.#roster.count()) return
-    const atMs = moment.nowMs + dice.below(ANSWER_WITHIN_MS)
-    agenda.set(`answer ${nodeId}`, atMs, () => {
+    const { timers, prng, moment } = this.#runtime
+    if (!asksAnswer && prng.fraction() >= ANSWERERS / this.#memberTable.count()) return
+    const atMs = moment.nowMs + prng.below(ANSWER_WITHIN_MS)
+    timers.set(`answer ${nodeId}`, atMs, () => {
       if (!this.#port.isRevoked(nodeId) && (asksAnswer || isNew())) this.hello(from)
     })
   }
@@ -132,7 +132,7 @@ export class Handshake {
     const reason = this.#reasonAgainst(message, record, salt)
     if (reason !== undefined) return this.#runtime.ignore(reason)
     const ours = record as RecordStatement
-    const held = this.#roster.get(ours.body.nodeId)
+    const held = this.#memberTable.get(ours.body.nodeId)
     const known = held?.record.body.boot ?? -1
     // After a disk rollback, the node needs our newer record of it to raise its boot counter.
     const isBehind = held !== undefined && compareRecords(ours, held.record) < 0
@@ -162,7 +162,7 @@ export class Handshake {
     if (Buffer.compare(record.body.salt, salt) !== 0) return 'other key'
     if (this.#port.isRevoked(nodeId)) return 'revoked'
     const { suite } = this.#runtime
-    const isHeld = this.#roster.get(nodeId)?.record.digest === record.digest
+    const isHeld = this.#memberTable.get(nodeId)?.record.digest === record.digest
     if (!isHeld && !isSignedBy(record, keyOf(nodeId), this.#clusterId, suite)) return 'signature'
     return undefined
   }

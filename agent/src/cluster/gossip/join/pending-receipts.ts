@@ -11,7 +11,7 @@ export interface Early {
   readonly from: RecordStatement
 }
 
-export class EarlyReceipts {
+export class PendingReceipts {
   /** By digest, the oldest first. */
   readonly #early = new Map<string, Early>()
   /** For each node, the digests of the receipts that wait for a statement about it. */

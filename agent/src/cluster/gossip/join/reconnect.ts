@@ -14,11 +14,11 @@ const DEAD_FIRST = 16
  * The addresses to try after a restart, the most useful first. Includes dead members, because after
  * a power cut during a partition no other record of the far side remains.
  */
-export function addressesOfMembers(roster: MemberTable): Address[] {
-  const dead = [...roster.all()].filter(
+export function addressesOfMembers(memberTable: MemberTable): Address[] {
+  const dead = [...memberTable.all()].filter(
     (member) => !member.isSelf && !isHere(member) && member.record.body.status === 'here',
   )
-  const order = [...dead.slice(-DEAD_FIRST), ...roster.living(), ...dead.slice(0, -DEAD_FIRST)]
+  const order = [...dead.slice(-DEAD_FIRST), ...memberTable.living(), ...dead.slice(0, -DEAD_FIRST)]
   return order.flatMap(({ via, record }) => via ?? record.body.addresses[0] ?? [])
 }
 
@@ -32,8 +32,8 @@ export interface ReconnectorPort {
 
 export class Reconnector {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
-  readonly #storm: BurstMode
+  readonly #memberTable: MemberTable
+  readonly #burst: BurstMode
   readonly #port: ReconnectorPort
   readonly #hints: readonly Address[]
   #turn = 0
@@ -42,27 +42,27 @@ export class Reconnector {
 
   constructor(
     runtime: Runtime,
-    roster: MemberTable,
-    storm: BurstMode,
+    memberTable: MemberTable,
+    burst: BurstMode,
     hints: readonly Address[],
     port: ReconnectorPort,
   ) {
     this.#runtime = runtime
-    this.#roster = roster
-    this.#storm = storm
+    this.#memberTable = memberTable
+    this.#burst = burst
     this.#hints = hints
     this.#port = port
   }
 
   start(): void {
-    const { agenda, dice, moment } = this.#runtime
-    agenda.set('heal', moment.nowMs + dice.below(HEAL_INTERVAL_MS), () => this.#round())
+    const { timers, prng, moment } = this.#runtime
+    timers.set('heal', moment.nowMs + prng.below(HEAL_INTERVAL_MS), () => this.#round())
   }
 
   /** Like Prober.beat, which must be called first. */
   beat(): void {
-    const { agenda, moment } = this.#runtime
-    if (agenda.isDueBy('heal', moment.nowMs + BEAT_EARLY_MS)) this.#round()
+    const { timers, moment } = this.#runtime
+    if (timers.isDueBy('heal', moment.nowMs + BEAT_EARLY_MS)) this.#round()
   }
 
   /** Restarts the backoff, because a cable may have been plugged in. */
@@ -71,18 +71,18 @@ export class Reconnector {
   }
 
   #round(): void {
-    const { agenda, dice, moment } = this.#runtime
+    const { timers, prng, moment } = this.#runtime
     // Slow down during a burst, when members are busy and reconnecting is not urgent.
-    const nextMs = moment.nowMs + HEAL_INTERVAL_MS * this.#storm.periods
+    const nextMs = moment.nowMs + HEAL_INTERVAL_MS * this.#burst.periods
     // Share a wakeup with the next probe if it is due at about the same time.
-    const probeMs = agenda.dueMs('probe') ?? nextMs
+    const probeMs = timers.dueMs('probe') ?? nextMs
     const isNear = Math.abs(probeMs - nextMs) <= HEAL_INTERVAL_MS / 2
-    agenda.set('heal', isNear ? probeMs : nextMs, () => this.#round())
+    timers.set('heal', isNear ? probeMs : nextMs, () => this.#round())
     this.#forgetOld()
     this.#rounds++
-    if (this.#roster.size === 1 && this.#rounds <= NEWCOMER_ROUNDS) return this.#askHint()
-    if (dice.fraction() >= HEAL_CONTACTS / this.#roster.count()) return
-    const [address] = dice.pick(this.#addresses(), 1)
+    if (this.#memberTable.size === 1 && this.#rounds <= NEWCOMER_ROUNDS) return this.#askHint()
+    if (prng.fraction() >= HEAL_CONTACTS / this.#memberTable.count()) return
+    const [address] = prng.pick(this.#addresses(), 1)
     if (address !== undefined) this.#port.beacon(address)
   }
 
@@ -94,7 +94,7 @@ export class Reconnector {
   #askHint(): void {
     const doublings = Math.log2(this.#rounds)
     if (!Number.isInteger(doublings)) return
-    const [address] = this.#runtime.dice.pick(this.#addresses(), 1)
+    const [address] = this.#runtime.prng.pick(this.#addresses(), 1)
     if (address === undefined) return
     if (doublings % 2 === 0) this.#port.hello(address)
     else this.#port.beacon(address)
@@ -105,11 +105,11 @@ export class Reconnector {
     const living = new Set<string>()
     const addresses: Address[] = []
     this.#turn++
-    for (const member of this.#roster.all()) {
+    for (const member of this.#memberTable.all()) {
       if (member.isSelf || isHere(member)) {
         for (const address of member.record.body.addresses) living.add(addressKey(address))
         if (member.via !== undefined) living.add(addressKey(member.via))
-      } else if (member.agreed === 'dead' || member.isLoneDead) {
+      } else if (member.agreed === 'dead' || member.isLocallyDead) {
         const address = addressOf(member, this.#turn)
         if (address !== undefined) addresses.push(address)
       }
@@ -119,7 +119,7 @@ export class Reconnector {
   }
 
   #forgetOld(): void {
-    for (const member of this.#roster.all()) {
+    for (const member of this.#memberTable.all()) {
       if (this.#port.isDue(member)) this.#port.forget(member)
     }
   }

@@ -42,30 +42,30 @@ const IDS_AT_ONCE = 256
 /** The limit on `ids` messages handled per datagram, which has at most two for each bucket. */
 const MAX_LISTS = 2 * BUCKETS
 /** A node that lacks this many entries keeps syncing without backoff. */
-const MUCH = 16
+const FAR_BEHIND = 16
 /** The time allowed for validating and merging received statements. */
 const TAKEN_MS = 350
 
 interface Parts {
   readonly runtime: Runtime
   readonly answers: ReplyBudget
-  readonly roster: MemberTable
-  readonly holdings: StatementStore
+  readonly memberTable: MemberTable
+  readonly statementStore: StatementStore
   readonly suspicions: Suspicions
-  readonly graves: Tombstones
-  readonly storm: BurstMode
-  readonly pace: LocalHealth
+  readonly tombstones: Tombstones
+  readonly burst: BurstMode
+  readonly localHealth: LocalHealth
 }
 
-export class Sync {
+export class AntiEntropy {
   readonly #parts: Parts
   #changedMs = Number.NEGATIVE_INFINITY
   /** When the current run of changes began. */
   #changingMs = Number.NEGATIVE_INFINITY
   #askedMs = Number.NEGATIVE_INFINITY
-  /** The peer that we sync with until our views are equal. #againMs is the delay between rounds. */
+  /** The peer that we sync with until our views are equal. #retryMs is the delay between rounds. */
   #partner: NodeId | undefined
-  #againMs = SYNC_AGAIN_MS
+  #retryMs = SYNC_AGAIN_MS
   /** How long the last answer took. */
   #answerMs = Number.POSITIVE_INFINITY
   #isAnswered = false
@@ -82,7 +82,7 @@ export class Sync {
   }
 
   view(): bigint {
-    return this.#parts.roster.sums.total ^ this.#parts.holdings.sums.total
+    return this.#parts.memberTable.sums.total ^ this.#parts.statementStore.sums.total
   }
 
   /** Call whenever the state covered by the view checksum changes. */
@@ -90,40 +90,40 @@ export class Sync {
     const { nowMs } = this.#parts.runtime.moment
     if (nowMs - this.#changedMs >= SYNC_AFTER_MS) this.#changingMs = nowMs
     this.#changedMs = nowMs
-    const { runtime, storm } = this.#parts
-    if (!runtime.agenda.has('quiet') && storm.isOn()) this.#lookWhenQuiet()
+    const { runtime, burst } = this.#parts
+    if (!runtime.timers.has('quiet') && burst.isOn()) this.#lookWhenQuiet()
   }
 
   /** Syncs when updates pause during a burst, because the peers may have stopped broadcasting. */
   #lookWhenQuiet(): void {
-    const { roster, runtime, storm } = this.#parts
-    const { agenda, dice, moment } = runtime
+    const { memberTable, runtime, burst } = this.#parts
+    const { timers, prng, moment } = runtime
     const atMs = Math.max(this.#changedMs, this.#askedMs) + SYNC_QUIET_MS
-    if (moment.nowMs < atMs) return agenda.set('quiet', atMs, () => this.#lookWhenQuiet())
-    const [other] = storm.isOn() ? dice.pick(roster.living(), 1) : []
+    if (moment.nowMs < atMs) return timers.set('quiet', atMs, () => this.#lookWhenQuiet())
+    const [other] = burst.isOn() ? prng.pick(memberTable.living(), 1) : []
     if (other !== undefined) this.begin(other)
   }
 
   /** Handles the view checksum in a member's ping or ack. */
   compare(member: Member, view: bigint): void {
     if (view === this.view()) return
-    const { agenda, moment } = this.#parts.runtime
+    const { timers, moment } = this.#parts.runtime
     const { nowMs } = moment
     if (nowMs - this.#changedMs < SYNC_AFTER_MS) {
       const sinceMs = nowMs - Math.max(this.#askedMs, this.#changingMs)
       if (sinceMs >= this.#restMs()) this.begin(member)
       return
     }
-    if (nowMs - this.#askedMs < SYNC_INTERVAL_MS || agenda.has('compare')) return
+    if (nowMs - this.#askedMs < SYNC_INTERVAL_MS || timers.has('compare')) return
     // Wait first, because the broadcast that explains the difference may be in transit.
-    agenda.set('compare', nowMs + SYNC_DIFFERS_MS, () => {
+    timers.set('compare', nowMs + SYNC_DIFFERS_MS, () => {
       if (this.#changedMs < nowMs) this.begin(member)
     })
   }
 
   /** Starts a sync now, with a new peer or one whose view is known to differ. */
   begin(member: Member): void {
-    this.#againMs = SYNC_AGAIN_MS
+    this.#retryMs = SYNC_AGAIN_MS
     this.#ask(member)
   }
 
@@ -136,8 +136,8 @@ export class Sync {
   gave(from: Member): void {
     if (this.#asked?.id !== from.id) return
     this.#asked.hasGiven = true
-    const minMs = this.#isMuch || this.#parts.storm.isOn() ? TAKEN_MS : 0
-    this.#againAfter(Math.max(this.#againMs, minMs))
+    const minMs = this.#isMuch || this.#parts.burst.isOn() ? TAKEN_MS : 0
+    this.#againAfter(Math.max(this.#retryMs, minMs))
   }
 
   #ask(member: Member): void {
@@ -159,7 +159,7 @@ export class Sync {
       .filter((bucket) => own[bucket] !== sums[bucket])
     const lists: Ids[] = []
     let count = 0
-    for (const bucket of this.#parts.runtime.dice.shuffled(differing)) {
+    for (const bucket of this.#parts.runtime.prng.shuffled(differing)) {
       const pieces = this.#pieces(bucket)
       count += pieces.reduce((sum, { ids }) => sum + ids.length, 0)
       if (count > IDS_AT_ONCE && lists.length > 0) break
@@ -177,19 +177,21 @@ export class Sync {
   ids(from: Member, lists: readonly Ids[]): void {
     const differing = lists.slice(0, MAX_LISTS).map((list) => this.#differing(list))
     const lacking = new Set(differing.flatMap((one) => one.wanted))
-    const unknown = [...lacking].filter((short) => this.#parts.roster.byShort(short) === undefined)
+    const unknown = [...lacking].filter(
+      (short) => this.#parts.memberTable.byShort(short) === undefined,
+    )
     const isPartner = from.id === this.#partner
     if (isPartner && !this.#isAnswered) {
       this.#isAnswered = true
       this.#answerMs = this.#parts.runtime.moment.nowMs - this.#askedMs
     }
-    const isBehind = isPartner && !this.#hasCaughtUp() && unknown.length >= MUCH
+    const isBehind = isPartner && !this.#hasCaughtUp() && unknown.length >= FAR_BEHIND
     const pulls = packedBy(isBehind ? unknown : lacking, () => SHORT_ID_BYTES, MAX_IDS)
     for (const ids of pulls) this.#parts.runtime.tell(from, [{ type: 'pull', ids }])
     const given = new Set(isBehind ? [] : differing.flatMap((one) => one.given))
     if (given.size > 0) this.#parts.answers.giveStatements(from, this.#statementsOf(given))
     if (!isPartner) return
-    const isMuch = lacking.size >= MUCH
+    const isMuch = lacking.size >= FAR_BEHIND
     this.#catchUp(from.id, isMuch)
     if (lacking.size + given.size > 0) this.#goOn(from.id, isMuch, lacking.size > 0)
   }
@@ -210,7 +212,7 @@ export class Sync {
     // Ignore a difference that is only the record of a member that we have forgotten.
     const isSame = (short: ShortId): boolean => {
       const word = ((own.get(short) ?? 0) ^ (theirs.get(short) ?? 0)) >>> 0
-      return word === 0 || this.#parts.graves.isOf(short, word)
+      return word === 0 || this.#parts.tombstones.isOf(short, word)
     }
     const wanted = [...theirs.keys()].filter((short) => !isSame(short))
     // A partial list says nothing about ids outside its range.
@@ -227,38 +229,38 @@ export class Sync {
    * if little is missing, because the rest may be in transit.
    */
   #goOn(id: NodeId, isMuch: boolean, isAsked: boolean): void {
-    if (!isMuch) this.#againMs = this.#laterMs()
+    if (!isMuch) this.#retryMs = this.#laterMs()
     this.#asked = isAsked ? { id, hasGiven: false } : undefined
     this.#isMuch = isMuch
-    this.#againAfter(isAsked ? SYNC_PATIENCE_MS : this.#againMs)
+    this.#againAfter(isAsked ? SYNC_PATIENCE_MS : this.#retryMs)
   }
 
   #laterMs(): number {
-    const laterMs = Math.min(2 * this.#againMs, SYNC_INTERVAL_MS)
-    return this.#parts.storm.isOn() ? Math.max(laterMs, this.#restMs()) : laterMs
+    const laterMs = Math.min(2 * this.#retryMs, SYNC_INTERVAL_MS)
+    return this.#parts.burst.isOn() ? Math.max(laterMs, this.#restMs()) : laterMs
   }
 
   /** The interval between syncs while updates keep arriving. */
   #restMs(): number {
-    const { pace, roster, storm } = this.#parts
-    const members = roster.count()
-    if (!storm.isOn()) return syncLatestMs(members)
+    const { localHealth, memberTable, burst } = this.#parts
+    const members = memberTable.count()
+    if (!burst.isOn()) return syncLatestMs(members)
     const wantedMs = Math.max(minSyncBurstMs(members), SYNC_BURST_ANSWERS * this.#answerMs)
-    const slowness = Math.min(pace.seenSlowness, SYNC_BURST_SLOWNESS)
+    const slowness = Math.min(localHealth.seenSlowness, SYNC_BURST_SLOWNESS)
     return Math.min(wantedMs, maxSyncBurstMs(members)) * slowness
   }
 
   #againAfter(delayMs: number): void {
-    const { agenda, dice, moment } = this.#parts.runtime
-    agenda.set('sync again', moment.nowMs + delayMs, () => {
+    const { timers, prng, moment } = this.#parts.runtime
+    timers.set('sync again', moment.nowMs + delayMs, () => {
       // Stop once our view is stable. Pings and acks will reveal any remaining difference.
       const sinceMs = this.#parts.runtime.moment.nowMs - this.#changedMs
-      if (sinceMs > 2 * syncLatestMs(this.#parts.roster.count())) return this.#end()
+      if (sinceMs > 2 * syncLatestMs(this.#parts.memberTable.count())) return this.#end()
       const partner =
-        this.#partner === undefined ? undefined : this.#parts.roster.get(this.#partner)
+        this.#partner === undefined ? undefined : this.#parts.memberTable.get(this.#partner)
       // After a partition only the far side has what we lack, so stay. A newcomer can ask anyone.
       const stays = this.#isMuch && this.#hasCaughtUp() && this.#asked?.hasGiven !== false
-      const [other] = stays ? [] : dice.pick(this.#parts.roster.living(), 1)
+      const [other] = stays ? [] : prng.pick(this.#parts.memberTable.living(), 1)
       const next = other ?? partner
       if (next !== undefined) this.#ask(next)
     })
@@ -279,8 +281,8 @@ export class Sync {
 
   /** All statements about a subject: its credentials, its record and any accusations. */
   #statements(short: ShortId): Statement[] {
-    const member = this.#parts.roster.byShort(short)
-    const admission = [...this.#parts.holdings.about(short)]
+    const member = this.#parts.memberTable.byShort(short)
+    const admission = [...this.#parts.statementStore.about(short)]
     if (member === undefined) return admission
     return [...admission, member.record, ...this.#parts.suspicions.against(member)]
   }
@@ -300,8 +302,8 @@ export class Sync {
   }
 
   #versions(bucket: number): Map<ShortId, number> {
-    const versions = new Map(this.#parts.roster.sums.words(bucket))
-    for (const [short, word] of this.#parts.holdings.sums.words(bucket)) {
+    const versions = new Map(this.#parts.memberTable.sums.words(bucket))
+    for (const [short, word] of this.#parts.statementStore.sums.words(bucket)) {
       versions.set(short, ((versions.get(short) ?? 0) ^ word) >>> 0)
     }
     return versions
@@ -311,7 +313,8 @@ export class Sync {
     return Array.from(
       { length: BUCKETS },
       (_, bucket) =>
-        this.#parts.roster.sums.bucket(bucket) ^ this.#parts.holdings.sums.bucket(bucket),
+        this.#parts.memberTable.sums.bucket(bucket) ^
+        this.#parts.statementStore.sums.bucket(bucket),
     )
   }
 }

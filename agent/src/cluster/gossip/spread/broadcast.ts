@@ -22,9 +22,9 @@ import type { Runtime } from '../state/runtime.ts'
 /** When a statement waits to be batched: `urgent` never, `usual` in a burst, `idle` always. */
 export type BroadcastPriority = 'urgent' | 'usual' | 'idle'
 
-interface Rumour {
+interface Broadcast {
   readonly statement: Statement
-  readonly haste: BroadcastPriority
+  readonly priority: BroadcastPriority
   sent: number
   rounds: number
   dueMs: number
@@ -50,77 +50,77 @@ const MAX_DATAGRAMS = 4
 
 export class Broadcasts {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
-  readonly #storm: BurstMode
-  readonly #rumours = new Map<string, Rumour>()
+  readonly #memberTable: MemberTable
+  readonly #burst: BurstMode
+  readonly #broadcasts = new Map<string, Broadcast>()
 
-  constructor(runtime: Runtime, roster: MemberTable, storm: BurstMode) {
+  constructor(runtime: Runtime, memberTable: MemberTable, burst: BurstMode) {
     this.#runtime = runtime
-    this.#roster = roster
-    this.#storm = storm
+    this.#memberTable = memberTable
+    this.#burst = burst
   }
 
   get size(): number {
-    return this.#rumours.size
+    return this.#broadcasts.size
   }
 
   /** Queues a new statement for broadcast to members other than `from`. */
-  add(statement: Statement, from?: NodeId, haste = hasteOf(statement)): void {
+  add(statement: Statement, from?: NodeId, priority = hasteOf(statement)): void {
     const slot = slotOf(statement)
-    if (!QUIET.has(statement.kind)) this.#storm.note(slot)
-    this.#rumours.delete(slot)
-    if (this.#rumours.size >= MAX_SPREAD) {
-      const oldest = this.#rumours.keys().next().value
-      if (oldest !== undefined) this.#rumours.delete(oldest)
+    if (!QUIET.has(statement.kind)) this.#burst.note(slot)
+    this.#broadcasts.delete(slot)
+    if (this.#broadcasts.size >= MAX_SPREAD) {
+      const oldest = this.#broadcasts.keys().next().value
+      if (oldest !== undefined) this.#broadcasts.delete(oldest)
     }
     const { nowMs } = this.#runtime.moment
     const heardFrom = new Set(from === undefined ? [] : [from])
     const sentTo = new Map<NodeId, number>()
-    const rumour = { statement, haste, sent: 0, rounds: 0, dueMs: nowMs, heardFrom, sentTo }
-    this.#rumours.set(slot, rumour)
-    rumour.dueMs = this.#together(rumour, nowMs + (SPREAD_AT_MS[0] ?? 0))
-    this.#schedule(rumour.dueMs)
+    const broadcast = { statement, priority, sent: 0, rounds: 0, dueMs: nowMs, heardFrom, sentTo }
+    this.#broadcasts.set(slot, broadcast)
+    broadcast.dueMs = this.#together(broadcast, nowMs + (SPREAD_AT_MS[0] ?? 0))
+    this.#schedule(broadcast.dueMs)
   }
 
   /** Notes that `from` has the statement, so that we need not send it there. */
   heard(statement: Statement, from: NodeId): void {
-    const rumour = this.#rumours.get(slotOf(statement))
-    if (rumour?.statement.digest === statement.digest) rumour.heardFrom.add(from)
+    const broadcast = this.#broadcasts.get(slotOf(statement))
+    if (broadcast?.statement.digest === statement.digest) broadcast.heardFrom.add(from)
   }
 
   /** Schedules a round, unless an earlier one is scheduled. */
   #schedule(atMs: number): void {
-    const { agenda } = this.#runtime
-    const nextMs = agenda.dueMs('spread')
-    if (nextMs === undefined || atMs < nextMs) agenda.set('spread', atMs, () => this.#round())
+    const { timers } = this.#runtime
+    const nextMs = timers.dueMs('spread')
+    if (nextMs === undefined || atMs < nextMs) timers.set('spread', atMs, () => this.#round())
   }
 
   #round(): void {
     const { nowMs } = this.#runtime.moment
     this.#dropKnown()
     // Include broadcasts that are due within 5 ms, to save a datagram.
-    const due = [...this.#rumours.values()].filter(({ dueMs }) => dueMs <= nowMs + 5)
+    const due = [...this.#broadcasts.values()].filter(({ dueMs }) => dueMs <= nowMs + 5)
     for (const target of this.#targets(due)) this.#tell(target, due)
-    const limit = spreadLimit(this.#roster.count())
-    for (const rumour of due) {
-      rumour.rounds++
-      const next = SPREAD_AT_MS[rumour.rounds]
-      const before = SPREAD_AT_MS[rumour.rounds - 1] ?? 0
+    const limit = spreadLimit(this.#memberTable.count())
+    for (const broadcast of due) {
+      broadcast.rounds++
+      const next = SPREAD_AT_MS[broadcast.rounds]
+      const before = SPREAD_AT_MS[broadcast.rounds - 1] ?? 0
       const waitMs = next === undefined ? SPREAD_INTERVAL_MS : next - before
-      rumour.dueMs = this.#together(rumour, nowMs + waitMs)
-      const most = this.#mayWait(rumour) ? BURST_FANOUT : limit
-      const isOver = rumour.sent >= most || rumour.rounds > most
-      if (isOver) this.#rumours.delete(slotOf(rumour.statement))
+      broadcast.dueMs = this.#together(broadcast, nowMs + waitMs)
+      const most = this.#mayWait(broadcast) ? BURST_FANOUT : limit
+      const isOver = broadcast.sent >= most || broadcast.rounds > most
+      if (isOver) this.#broadcasts.delete(slotOf(broadcast.statement))
     }
     let nextMs = Number.POSITIVE_INFINITY
-    for (const { dueMs } of this.#rumours.values()) nextMs = Math.min(nextMs, dueMs)
+    for (const { dueMs } of this.#broadcasts.values()) nextMs = Math.min(nextMs, dueMs)
     if (nextMs < Number.POSITIVE_INFINITY) this.#schedule(nextMs)
   }
 
   /** Drops widely known statements. Anti-entropy delivers them to the rest without duplicates. */
   #dropKnown(): void {
-    for (const [slot, rumour] of this.#rumours) {
-      if (this.#isKnown(rumour)) this.#rumours.delete(slot)
+    for (const [slot, broadcast] of this.#broadcasts) {
+      if (this.#isKnown(broadcast)) this.#broadcasts.delete(slot)
     }
   }
 
@@ -129,29 +129,29 @@ export class Broadcasts {
    * burst one sender is enough, so nothing is relayed. The exceptions are small clusters, and
    * receipts, which other members would otherwise sign again.
    */
-  #isKnown(rumour: Rumour): boolean {
-    const areMany = this.#roster.count() > BURST_FEW
-    const isToldOnce = areMany && rumour.haste !== 'idle' && this.#storm.isOn()
-    return this.#mayWait(rumour) && rumour.heardFrom.size >= (isToldOnce ? 1 : KNOWN_FROM)
+  #isKnown(broadcast: Broadcast): boolean {
+    const areMany = this.#memberTable.count() > BURST_FEW
+    const isToldOnce = areMany && broadcast.priority !== 'idle' && this.#burst.isOn()
+    return this.#mayWait(broadcast) && broadcast.heardFrom.size >= (isToldOnce ? 1 : KNOWN_FROM)
   }
 
   /** Rounds the due time up to a batch boundary if the statement may wait, to fill datagrams. */
-  #together(rumour: Rumour, dueMs: number): number {
-    return this.#mayWait(rumour) ? Math.ceil(dueMs / STEP_MS) * STEP_MS : dueMs
+  #together(broadcast: Broadcast, dueMs: number): number {
+    return this.#mayWait(broadcast) ? Math.ceil(dueMs / STEP_MS) * STEP_MS : dueMs
   }
 
-  #mayWait({ haste }: Rumour): boolean {
-    return haste === 'idle' || (haste === 'usual' && this.#storm.isOn())
+  #mayWait({ priority }: Broadcast): boolean {
+    return priority === 'idle' || (priority === 'usual' && this.#burst.isOn())
   }
 
   /** Picks random targets, preferring those that may lack the first statement and got it least. */
-  #targets(due: readonly Rumour[]): Member[] {
-    const living = this.#roster.living()
-    const { dice } = this.#runtime
+  #targets(due: readonly Broadcast[]): Member[] {
+    const living = this.#memberTable.living()
+    const { prng } = this.#runtime
     const [first] = due
     if (first === undefined) return []
     if (living.length <= FANOUT) return [...living]
-    const drawn = dice.pick(living, FANOUT + first.heardFrom.size + first.sentTo.size)
+    const drawn = prng.pick(living, FANOUT + first.heardFrom.size + first.sentTo.size)
     const lacking = drawn.filter(({ id }) => !first.heardFrom.has(id))
     const order = (lacking.length > 0 ? lacking : drawn).toSorted(
       (a, b) => (first.sentTo.get(a.id) ?? 0) - (first.sentTo.get(b.id) ?? 0),
@@ -159,17 +159,17 @@ export class Broadcasts {
     return order.slice(0, this.#mayWait(first) ? BURST_FANOUT : FANOUT)
   }
 
-  #tell(target: Member, due: readonly Rumour[]): void {
+  #tell(target: Member, due: readonly Broadcast[]): void {
     const news = due.filter(({ heardFrom }) => !heardFrom.has(target.id))
     const batches = packed(news.map(({ statement }) => statement)).slice(0, MAX_DATAGRAMS)
     const sent = new Set(batches.flat())
     for (const statements of batches) {
       this.#runtime.tell(target, [{ type: 'statements', statements }])
     }
-    for (const rumour of news) {
-      if (!sent.has(rumour.statement)) continue
-      rumour.sent++
-      rumour.sentTo.set(target.id, (rumour.sentTo.get(target.id) ?? 0) + 1)
+    for (const broadcast of news) {
+      if (!sent.has(broadcast.statement)) continue
+      broadcast.sent++
+      broadcast.sentTo.set(target.id, (broadcast.sentTo.get(target.id) ?? 0) + 1)
     }
   }
 }

@@ -5,7 +5,7 @@
 import type { Suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { type BlobPartMessage, MAX_BLOB_PART_BYTES } from '../../protocol/message.ts'
-import { type BlobName, MAX_DETAILS_BYTES } from '../../protocol/record.ts'
+import { type BlobRef, MAX_DETAILS_BYTES } from '../../protocol/record.ts'
 import { isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { ReplyBudget } from './reply-budget.ts'
@@ -18,7 +18,7 @@ const MAX_TRIES = 5
  */
 const TRIES_OF_PART = 2
 /** The delay before a failed fetch is retried. */
-const AGAIN_MS = 30_000
+const RETRY_MS = 30_000
 
 interface Fetching {
   readonly member: Member
@@ -33,7 +33,7 @@ interface Fetching {
 export class DetailsFetcher {
   readonly #runtime: Runtime
   readonly #answers: ReplyBudget
-  readonly #roster: MemberTable
+  readonly #memberTable: MemberTable
   readonly #onBlob: (id: NodeId) => void
   /** The latest details of each member, including this node. */
   readonly #held = new Map<NodeId, { digest: string; bytes: Uint8Array }>()
@@ -43,17 +43,17 @@ export class DetailsFetcher {
   constructor(
     runtime: Runtime,
     answers: ReplyBudget,
-    roster: MemberTable,
+    memberTable: MemberTable,
     onBlob: (id: NodeId) => void,
   ) {
     this.#runtime = runtime
     this.#answers = answers
-    this.#roster = roster
+    this.#memberTable = memberTable
     this.#onBlob = onBlob
   }
 
   /** Stores our own details, and returns the reference to put in our record. */
-  setOwn(self: NodeId, bytes: Uint8Array): BlobName {
+  setOwn(self: NodeId, bytes: Uint8Array): BlobRef {
     if (bytes.length > MAX_DETAILS_BYTES) throw new Error(`a blob has ${bytes.length} bytes`)
     const digest = blobDigest(bytes, this.#runtime.suite)
     this.#held.set(self, { digest, bytes })
@@ -122,7 +122,7 @@ export class DetailsFetcher {
   #next(): void {
     if (this.#fetching !== undefined) return
     for (const id of this.#wanted) {
-      const member = this.#roster.get(id)
+      const member = this.#memberTable.get(id)
       const details = member?.record.body.details
       this.#wanted.delete(id)
       if (member === undefined || details === undefined || !isHere(member)) continue
@@ -137,16 +137,16 @@ export class DetailsFetcher {
 
   #ask(fetching: Fetching): void {
     const { member, digest, offset, tries } = fetching
-    const { agenda, moment } = this.#runtime
+    const { timers, moment } = this.#runtime
     if (tries >= MAX_TRIES || moment.nowMs >= fetching.untilMs) {
       this.#end(fetching)
-      const atMs = moment.nowMs + AGAIN_MS
-      agenda.set(`blob ${member.id}`, atMs, () => this.noticed(member))
+      const atMs = moment.nowMs + RETRY_MS
+      timers.set(`blob ${member.id}`, atMs, () => this.noticed(member))
       return
     }
     fetching.tries++
     this.#runtime.tell(member, [{ type: 'blob-get', digest, offset }], tries)
-    agenda.set('blob', moment.nowMs + TRY_MS, () => this.#ask(fetching))
+    timers.set('blob', moment.nowMs + TRY_MS, () => this.#ask(fetching))
   }
 
   #complete(fetching: Fetching): void {
@@ -161,7 +161,7 @@ export class DetailsFetcher {
 
   #end(fetching: Fetching): void {
     if (this.#fetching === fetching) this.#fetching = undefined
-    this.#runtime.agenda.cancel('blob')
+    this.#runtime.timers.cancel('blob')
     this.#next()
   }
 }

@@ -17,15 +17,15 @@ interface Budget {
 
 export class ReplyBudget {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
-  readonly #holdings: StatementStore
+  readonly #memberTable: MemberTable
+  readonly #statementStore: StatementStore
   /** Weak, so that a budget disappears with its member. */
   readonly #budgets = new WeakMap<Member, Budget>()
 
-  constructor(runtime: Runtime, roster: MemberTable, holdings: StatementStore) {
+  constructor(runtime: Runtime, memberTable: MemberTable, statementStore: StatementStore) {
     this.#runtime = runtime
-    this.#roster = roster
-    this.#holdings = holdings
+    this.#memberTable = memberTable
+    this.#statementStore = statementStore
   }
 
   /** Sends as many of the statements as the budget and the limit per reply allow. */
@@ -46,7 +46,7 @@ export class ReplyBudget {
   }
 
   #leftOf(member: Member, nowMs: number): number {
-    const most = maxAnswers(this.#roster.size + this.#holdings.size)
+    const most = maxAnswers(this.#memberTable.size + this.#statementStore.size)
     const { left, atMs } = this.#budgets.get(member) ?? { left: most, atMs: nowMs }
     return Math.min(most, left + (most * (nowMs - atMs)) / ANSWERS_REFILL_MS)
   }

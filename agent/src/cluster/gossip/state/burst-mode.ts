@@ -18,7 +18,7 @@ const MAX_NOTED = 2048
 
 export class BurstMode {
   readonly #runtime: Runtime
-  readonly #roster: MemberTable
+  readonly #memberTable: MemberTable
   /** The times of the most recent updates. */
   readonly #newestMs: number[] = []
   /** When the current run of updates began. Peers count as busy with it until #busyUntilMs. */
@@ -32,14 +32,14 @@ export class BurstMode {
   /** When each broadcast slot was last counted, oldest first. */
   readonly #notedMs = new Map<string, number>()
 
-  constructor(runtime: Runtime, roster: MemberTable) {
+  constructor(runtime: Runtime, memberTable: MemberTable) {
     this.#runtime = runtime
-    this.#roster = roster
+    this.#memberTable = memberTable
   }
 
   isOn(): boolean {
     const { nowMs } = this.#runtime.moment
-    const from = burstFrom(this.#roster.count())
+    const from = burstFrom(this.#memberTable.count())
     if (this.#areNew(from)) this.#wholeMs = nowMs
     // An overloaded node reads updates slowly, so a lower rate sustains a burst for a while.
     const goesOn = nowMs - this.#wholeMs < BURST_GOES_ON_MS
@@ -64,7 +64,7 @@ export class BurstMode {
 
   /** Whether the cluster is large enough for a burst to slow down replies. */
   areMany(): boolean {
-    return this.#isTold() || this.#roster.count() > MAX_BURST_FAST
+    return this.#isTold() || this.#memberTable.count() > MAX_BURST_FAST
   }
 
   #isTold(): boolean {

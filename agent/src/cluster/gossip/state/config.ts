@@ -176,7 +176,7 @@ export const ASK_FORGOTTEN_MS = 10_000
 /** A timer that fires later than this means that the process stalled. */
 export const GAP_MS = 2000
 /** After a stall, this node accuses nobody for this long. */
-export const TILT_MS = 2 * PROBE_INTERVAL_MS
+export const STALL_GRACE_MS = 2 * PROBE_INTERVAL_MS
 
 /** A node that died alone and returns within this time goes on probation: its link is unstable. */
 export const FLAP_DEAD_MS = 30_000

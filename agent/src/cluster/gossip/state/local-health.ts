@@ -1,7 +1,7 @@
 // Estimates round-trip time, packet loss and this process's own delays, in order to scale the
 // failure detector's timeouts.
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import { GAP_MS, MIN_SUSPICION_MS, PROBE_TIMEOUT_MS, TILT_MS } from './config.ts'
+import { GAP_MS, MIN_SUSPICION_MS, PROBE_TIMEOUT_MS, STALL_GRACE_MS } from './config.ts'
 
 /** Weight of the newest measurement; as TCP's estimate of round trips (RFC 6298). */
 const GAIN = 1 / 8
@@ -38,7 +38,7 @@ export class LocalHealth {
   answered(by: NodeId, lastMs: number): void {
     this.#answers++
     this.#loss += GAIN * (0 - this.#loss) * 0.5
-    const roundTripMs = this.#middleOf(by, lastMs)
+    const roundTripMs = this.#medianOf(by, lastMs)
     const deviationMs = Math.abs(roundTripMs - this.#roundTripMs)
     // As in Linux's TCP, a falling round-trip time should not raise the timeout.
     const isFaster = roundTripMs < this.#roundTripMs - this.#deviationMs
@@ -47,7 +47,7 @@ export class LocalHealth {
   }
 
   /** The lower median of the latest round trips of several members. */
-  #middleOf(by: NodeId, roundTripMs: number): number {
+  #medianOf(by: NodeId, roundTripMs: number): number {
     this.#newest.delete(by)
     this.#newest.set(by, roundTripMs)
     const oldest = this.#newest.keys().next().value
@@ -65,7 +65,7 @@ export class LocalHealth {
     const wasDueMs = dueMs ?? nowMs
     this.#behindMs = Math.max(nowMs - wasDueMs, this.#behindMs * BEHIND_DECAY)
     const lateMs = nowMs - Math.max(wasDueMs, this.#lastMs ?? wasDueMs)
-    if (this.#lastMs !== undefined && lateMs > GAP_MS) this.#tiltedUntilMs = nowMs + TILT_MS
+    if (this.#lastMs !== undefined && lateMs > GAP_MS) this.#tiltedUntilMs = nowMs + STALL_GRACE_MS
     this.#lastMs = nowMs
   }
 

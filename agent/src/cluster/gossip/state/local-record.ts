@@ -18,7 +18,7 @@ export interface SelfOptions {
   readonly salt: Uint8Array
   /** The boot counter, already incremented and persisted. */
   readonly boot: number
-  readonly particulars: LocalFields
+  readonly localFields: LocalFields
   sign(message: Uint8Array): Uint8Array
 }
 
@@ -28,7 +28,7 @@ export type Contradiction = 'none' | 'raised' | 'conflict'
 /** A stolen key can claim any boot counter, so half the range is reserved for later starts. */
 const MAX_BOOT_RAISED = 2 ** 47
 
-export class Self {
+export class LocalRecord {
   readonly #options: SelfOptions
   readonly #suite: Suite
   #boot: number
@@ -36,7 +36,7 @@ export class Self {
   #status: RecordBody['status'] = 'here'
   #leftAt: number | undefined
   #addresses: readonly Address[] = []
-  #particulars: LocalFields
+  #localFields: LocalFields
   #record: RecordStatement
   /**
    * Salts of the processes whose boot counter we have overtaken. A second time means a conflict.
@@ -47,7 +47,7 @@ export class Self {
     this.#options = options
     this.#suite = suite
     this.#boot = options.boot
-    this.#particulars = options.particulars
+    this.#localFields = options.localFields
     this.#record = this.#make()
   }
 
@@ -71,8 +71,8 @@ export class Self {
     return this.#status
   }
 
-  get particulars(): LocalFields {
-    return this.#particulars
+  get localFields(): LocalFields {
+    return this.#localFields
   }
 
   get addresses(): readonly Address[] {
@@ -90,8 +90,8 @@ export class Self {
     return this.#remake()
   }
 
-  setParticulars(particulars: LocalFields): boolean {
-    this.#particulars = particulars
+  setParticulars(localFields: LocalFields): boolean {
+    this.#localFields = localFields
     return this.#remake()
   }
 
@@ -152,7 +152,7 @@ export class Self {
   #body(): RecordBody {
     const { nodeId, gossipKey, salt } = this.#options
     const body: RecordBody = {
-      ...this.#particulars,
+      ...this.#localFields,
       nodeId,
       boot: this.#boot,
       incarnation: Math.max(this.#incarnation, 0),

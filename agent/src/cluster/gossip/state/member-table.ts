@@ -29,7 +29,7 @@ export interface Member {
   /** The boot in which it was last reported for signing two records with the same version. */
   equivocalBoot: number | undefined
   /** Declared dead by this node alone, without a second accuser. */
-  isLoneDead: boolean
+  isLocallyDead: boolean
   diedAtMs: number | undefined
   /** When its first record arrived. */
   metMs: number | undefined
@@ -101,8 +101,8 @@ export class MemberTable {
 
   /** Marks a member dead locally, without the cluster's agreement. */
   setLoneDead(member: Member, isDead: boolean): void {
-    if (member.isLoneDead === isDead) return
-    member.isLoneDead = isDead
+    if (member.isLocallyDead === isDead) return
+    member.isLocallyDead = isDead
     this.#placeLiving(member)
   }
 
@@ -130,7 +130,7 @@ export class MemberTable {
       via: undefined,
       before: [],
       equivocalBoot: undefined,
-      isLoneDead: false,
+      isLocallyDead: false,
       diedAtMs: undefined,
       metMs: undefined,
       heardMs: undefined,
@@ -146,7 +146,7 @@ export class MemberTable {
     this.sums.remove(member.short, member.part)
     member.agreed = agreed
     member.part = this.#partOf(member.record, agreed)
-    if (agreed === 'good') member.isLoneDead = false
+    if (agreed === 'good') member.isLocallyDead = false
     this.sums.add(member.short, member.part)
     this.#placeLiving(member)
   }
@@ -174,7 +174,7 @@ export function pointOf(short: ShortId): number {
 
 /** Whether the member is alive or suspect. */
 export function isHere(member: Member): boolean {
-  return member.agreed === 'good' && !member.isLoneDead && member.record.body.status === 'here'
+  return member.agreed === 'good' && !member.isLocallyDead && member.record.body.status === 'here'
 }
 
 /** Positive when `a` is newer. Two records of one boot and incarnation: the lower digest wins. */

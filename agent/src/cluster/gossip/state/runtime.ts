@@ -10,8 +10,8 @@ import type { Effect, Ignored, Moment } from './types.ts'
 
 export interface Runtime {
   readonly suite: Suite
-  readonly dice: Prng
-  readonly agenda: Timers
+  readonly prng: Prng
+  readonly timers: Timers
   /** The time of the input being handled. */
   readonly moment: Moment
   emit(effect: Effect): void

@@ -53,7 +53,7 @@ export type Input =
   /** `details`: a blob of at most 16 KiB that peers fetch separately. */
   | {
       readonly kind: 'publish'
-      readonly particulars: LocalFields
+      readonly localFields: LocalFields
       readonly details?: Uint8Array
     }
   /** Statements submitted by an operator, such as revocations and operator certificates. */

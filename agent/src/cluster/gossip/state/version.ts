@@ -5,5 +5,5 @@ import type { RecordBody } from '../../protocol/record.ts'
 export const PROTOCOL = { lowest: 1, highest: 1 } as const
 
 /** Whether the peer shares a protocol version with us. Without one we cannot communicate. */
-export const isUnderstood = ({ protocol }: Pick<RecordBody, 'protocol'>): boolean =>
+export const isCompatible = ({ protocol }: Pick<RecordBody, 'protocol'>): boolean =>
   protocol.lowest <= PROTOCOL.highest && protocol.highest >= PROTOCOL.lowest

@@ -20,7 +20,7 @@ import { isRefused } from '../../protocol/encoding/decode-error.ts'
 import {
   type AdmissionStatement,
   decodeStatement,
-  isOfAdmission,
+  isAdmissionStatement,
 } from '../../protocol/statement.ts'
 import { SEED_BYTES } from '../keys.ts'
 
@@ -76,7 +76,7 @@ export function decodeCertificates(
     const statement = decodeStatement(bytes.slice(at + 2, at + 2 + length), by)
     at += 2 + length
     if (isRefused(statement)) continue
-    if (isOfAdmission(statement)) statements.push(statement)
+    if (isAdmissionStatement(statement)) statements.push(statement)
   }
   return statements
 }
@@ -116,7 +116,7 @@ export class Store {
   }
 
   /** Increments the boot counter, and persists it before returning. */
-  raiseBoot(): number {
+  incrementBoot(): number {
     const boot = this.boot() + 1
     this.keepBoot(boot)
     return boot

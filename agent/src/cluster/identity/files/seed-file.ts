@@ -191,7 +191,7 @@ export function seedText(seed: Seed): string {
  * already. The admission secret is not stored. Expiry is left to the members to check, because a
  * new machine's clock may be wrong.
  */
-export function joinBy(store: Store, seed: Seed): NodeId {
+export function joinWithSeed(store: Store, seed: Seed): NodeId {
   const membership = store.membership()
   if (membership !== undefined) {
     if (Buffer.compare(membership.clusterId, seed.clusterId) !== 0) throw otherCluster(store)

@@ -52,14 +52,14 @@ export class Certificates {
     return this.#byNode.keys()
   }
 
-  /** A cheap check to run before the signature's. `isBrought`: the node itself presented it. */
-  mayKeep(statement: CertificateStatement, isBrought: boolean): boolean {
+  /** A cheap check to run before the signature's. `isSelfPresented`: the node itself presented it. */
+  mayKeep(statement: CertificateStatement, isSelfPresented: boolean): boolean {
     const { nodeId, delegation } = statement.body
     const held = this.of(nodeId)
     const isFull = this.#madeBy(delegation) >= MAX_CERTIFICATES_PER_DELEGATION
     if (isFull && held.every(({ body }) => body.delegation !== delegation)) {
-      if (!isBrought && !this.#preference.isNamed(statement)) return false
-      if (this.#oldestIdle(delegation) === undefined) return false
+      if (!isSelfPresented && !this.#preference.isNamed(statement)) return false
+      if (this.#oldestUnused(delegation) === undefined) return false
     }
     return this.#due([...held, statement]).includes(statement)
   }
@@ -72,7 +72,7 @@ export class Certificates {
     this.#made.set(delegation, this.#madeBy(delegation) + 1)
     const dropped = this.trim(nodeId)
     if (this.#madeBy(delegation) <= MAX_CERTIFICATES_PER_DELEGATION) return dropped
-    const idle = this.#oldestIdle(delegation, nodeId)
+    const idle = this.#oldestUnused(delegation, nodeId)
     if (idle === undefined) return dropped
     this.#drop(idle)
     return [...dropped, idle]
@@ -102,7 +102,7 @@ export class Certificates {
   }
 
   /** The delegation's oldest certificate for an unadmitted node other than `but`. */
-  #oldestIdle(delegation: string, but?: NodeId): CertificateStatement | undefined {
+  #oldestUnused(delegation: string, but?: NodeId): CertificateStatement | undefined {
     if (this.#usedUp.has(delegation)) return undefined
     for (const [id, held] of this.#byNode) {
       if (id === but || this.#preference.isAdmitted(id)) continue

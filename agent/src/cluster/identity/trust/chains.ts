@@ -44,13 +44,13 @@ export type Verdict =
   | NotAccepted
 
 /** Trust store state that decides which chains are preferred. Empty when verifying a file. */
-export interface Others {
+export interface TrustContext {
   isNamed(certificate: CertificateStatement, chain: Chain): boolean
   isTakenBack(chain: Omit<Chain, 'certificate'>): boolean
   isAdmitted(id: NodeId): boolean
 }
 
-const NOBODY: Others = {
+const NOBODY: TrustContext = {
   isNamed: () => false,
   isTakenBack: () => false,
   isAdmitted: () => false,
@@ -82,12 +82,12 @@ export class Chains {
   readonly #operators = new Map<string, OperatorStatement>()
   readonly #delegations = new Map<string, DelegationStatement>()
   readonly #certificates: Certificates
-  #newestBeginning = 0
+  #latestNotBefore = 0
   /** The number of stored delegations per operator key. */
   readonly #made = new Map<string, number>()
   /** Digests of the missing delegations of certificates that their own nodes presented. */
-  readonly #lacked = new Set<string>()
-  readonly #others: Others
+  readonly #missingDelegations = new Set<string>()
+  readonly #others: TrustContext
 
   constructor(authority: Authority, others = NOBODY) {
     this.#authority = authority
@@ -109,15 +109,15 @@ export class Chains {
     })
   }
 
-  /** `isBrought`: the statement is a certificate presented by its own node. */
-  add(statement: ChainStatement, isBrought = false): Verdict {
+  /** `isSelfPresented`: the statement is a certificate presented by its own node. */
+  add(statement: ChainStatement, isSelfPresented = false): Verdict {
     switch (statement.kind) {
       case 'operator':
         return this.#addOperator(statement)
       case 'delegation':
         return this.#addDelegation(statement)
       case 'certificate':
-        return this.#addCertificate(statement, isBrought)
+        return this.#addCertificate(statement, isSelfPresented)
       case 'rotation':
         return this.#addRotation(statement)
     }
@@ -175,8 +175,8 @@ export class Chains {
   }
 
   /** The latest `notBefore` of all operators and delegations. */
-  get newestBeginning(): number {
-    return this.#newestBeginning
+  get latestNotBefore(): number {
+    return this.#latestNotBefore
   }
 
   isBy(statement: Pick<Statement, 'bytes'>, key: Uint8Array): boolean {
@@ -188,7 +188,7 @@ export class Chains {
     if (!this.#roots.some((root) => this.isBy(statement, root))) return refused('signature')
     if (!this.#authority.isKey(statement.body.operatorKey)) return refused('key')
     this.#operators.set(statement.digest, statement)
-    this.#newestBeginning = Math.max(this.#newestBeginning, statement.body.notBefore)
+    this.#latestNotBefore = Math.max(this.#latestNotBefore, statement.body.notBefore)
     return NEW
   }
 
@@ -199,13 +199,15 @@ export class Chains {
     const maker = Buffer.from(operator.body.operatorKey).toString('hex')
     const isFull = this.#madeBy(maker) >= MAX_DELEGATIONS
     const idle =
-      isFull && this.#lacked.has(statement.digest) ? this.#oldestIdle(operator) : undefined
+      isFull && this.#missingDelegations.has(statement.digest)
+        ? this.#oldestUnused(operator)
+        : undefined
     if (isFull && idle === undefined) return refused('bound')
     if (!this.isBy(statement, operator.body.operatorKey)) return refused('signature')
     if (!this.#authority.isKey(admissionKey)) return refused('key')
-    this.#lacked.delete(statement.digest)
+    this.#missingDelegations.delete(statement.digest)
     this.#delegations.set(statement.digest, statement)
-    this.#newestBeginning = Math.max(this.#newestBeginning, statement.body.notBefore)
+    this.#latestNotBefore = Math.max(this.#latestNotBefore, statement.body.notBefore)
     if (idle === undefined) {
       this.#made.set(maker, this.#madeBy(maker) + 1)
       return NEW
@@ -215,7 +217,7 @@ export class Chains {
   }
 
   /** The operator key's oldest delegation that has admitted no member. */
-  #oldestIdle({ body: { operatorKey } }: OperatorStatement): DelegationStatement | undefined {
+  #oldestUnused({ body: { operatorKey } }: OperatorStatement): DelegationStatement | undefined {
     const used = new Set<string>()
     for (const id of this.nodes()) {
       if (!this.#others.isAdmitted(id)) continue
@@ -228,20 +230,21 @@ export class Chains {
   }
 
   #lack(digest: string): void {
-    this.#lacked.add(digest)
-    const [oldest] = this.#lacked
-    if (this.#lacked.size > MAX_MISSING && oldest !== undefined) this.#lacked.delete(oldest)
+    this.#missingDelegations.add(digest)
+    const [oldest] = this.#missingDelegations
+    if (this.#missingDelegations.size > MAX_MISSING && oldest !== undefined)
+      this.#missingDelegations.delete(oldest)
   }
 
-  #addCertificate(statement: CertificateStatement, isBrought: boolean): Verdict {
+  #addCertificate(statement: CertificateStatement, isSelfPresented: boolean): Verdict {
     const { delegation: digest, mayCoordinate } = statement.body
     const delegation = this.#delegations.get(digest)
     if (delegation === undefined) {
-      if (isBrought) this.#lack(digest)
+      if (isSelfPresented) this.#lack(digest)
       return missing(digest)
     }
     if (mayCoordinate && !delegation.body.mayCoordinate) return refused('rights')
-    if (!this.#certificates.mayKeep(statement, isBrought)) return refused('bound')
+    if (!this.#certificates.mayKeep(statement, isSelfPresented)) return refused('bound')
     if (!this.isBy(statement, delegation.body.admissionKey)) return refused('signature')
     return { kind: 'new', dropped: this.#certificates.keep(statement) }
   }
@@ -265,7 +268,7 @@ export class Chains {
 }
 
 /** Whether both the delegation and its operator are valid on `date` (seconds since 1970). */
-export function isGoodOn({ delegation, operator }: Chain, date: number): boolean {
+export function isValidOn({ delegation, operator }: Chain, date: number): boolean {
   return [delegation, operator].every(({ body }) => date >= body.notBefore && date <= body.notAfter)
 }
 

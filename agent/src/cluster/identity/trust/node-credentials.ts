@@ -2,7 +2,7 @@
 // this node has checked or another member has vouched for.
 import type { ReceiptBody } from '../../protocol/admission.ts'
 import { keyOf, type NodeId } from '../../protocol/encoding/node-id.ts'
-import { type Chain, type Chains, isGoodOn } from './chains.ts'
+import { type Chain, type Chains, isValidOn } from './chains.ts'
 import type { Receipts } from './receipts.ts'
 import type { Revocations } from './revocations.ts'
 
@@ -53,7 +53,7 @@ export class NodeCredentials {
   /** An unrevoked chain that is valid on `date` (seconds since 1970). */
   goodOn(id: NodeId, date: number): Chain | undefined {
     return this.good(id).find(
-      (chain) => !this.#revocations.isTakenBack(chain) && isGoodOn(chain, date),
+      (chain) => !this.#revocations.isTakenBack(chain) && isValidOn(chain, date),
     )
   }
 

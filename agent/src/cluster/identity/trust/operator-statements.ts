@@ -69,7 +69,7 @@ export class OperatorStatements {
   /**
    * Call after a revocation. Drops and returns the active configuration if its signer is revoked.
    */
-  reckon(): ConfigStatement[] {
+  recompute(): ConfigStatement[] {
     const [config, other] = [this.#config, this.#other]
     if (other !== undefined && this.isRevoked(other.body.signer)) {
       this.#other = undefined

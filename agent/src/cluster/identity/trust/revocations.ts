@@ -42,7 +42,7 @@ export class Revocations {
     if (!isByRoot && this.#byOperators >= MAX_REVOCATIONS) return false
     if (!isByRoot) this.#byOperators++
     this.#statements.push(statement)
-    if (statement.body.target.kind === 'operator') this.#reckon()
+    if (statement.body.target.kind === 'operator') this.#recompute()
     else this.#apply(statement)
     return true
   }
@@ -87,7 +87,7 @@ export class Revocations {
   }
 
   /** Rebuilds the index, because revoking an operator may void that operator's revocations. */
-  #reckon(): void {
+  #recompute(): void {
     this.#revoked.clear()
     this.#newestDates.clear()
     for (const statement of this.#statements.filter(isOfOperator)) this.#apply(statement)

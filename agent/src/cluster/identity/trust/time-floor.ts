@@ -26,7 +26,7 @@ export function newestDate(chains: Chains, revocations: Revocations, counting: S
     .filter(({ isRoot }) => !isRoot)
     .map(({ date, end }) => Math.min(date, end))
   const others = Math.max(counting.newestDate(), ...ofOperators)
-  const most = Math.max(others, chains.newestBeginning) + MAX_ROOT_S
+  const most = Math.max(others, chains.latestNotBefore) + MAX_ROOT_S
   const ofRoot = signers.filter(({ isRoot }) => isRoot).map(({ date }) => Math.min(date, most))
   return Math.max(others, ...ofRoot)
 }

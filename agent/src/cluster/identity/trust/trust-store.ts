@@ -14,7 +14,7 @@ import {
   type Chain,
   type ChainStatement,
   Chains,
-  isGoodOn,
+  isValidOn,
   missing,
   type NotAccepted,
   refused,
@@ -38,7 +38,7 @@ export type Added =
   | NotAccepted
 
 /** `unjudged`: the chain is valid, but no trusted member has checked its validity period. */
-export type Standing = 'unknown' | 'unjudged' | 'admitted' | 'quarantined' | 'revoked'
+export type AdmissionStatus = 'unknown' | 'unjudged' | 'admitted' | 'quarantined' | 'revoked'
 
 export interface TrustStoreOptions extends Authority {
   readonly self: NodeId
@@ -63,7 +63,7 @@ export class TrustStore {
   readonly #admitted = new Set<NodeId>()
   readonly #counting = new SeedQuota()
   /** Caches each node's status, which is looked up for every datagram. */
-  readonly #standings = new Map<NodeId, Standing>()
+  readonly #standings = new Map<NodeId, AdmissionStatus>()
   /** True until our first receipt, whose signer is trusted as a member of the cluster we join. */
   #isJoining = true
   /** True while loading statements from disk, all of which were accepted before. */
@@ -78,7 +78,7 @@ export class TrustStore {
         this.#receipts.of(nodeId).some(({ body }) => body.certificate === digest) ||
         this.#receipts
           .expected(nodeId, digest)
-          .some((receipt) => this.#isHeeded(receipt) && !this.#isForNothing(receipt, chain)),
+          .some((receipt) => this.#hasTrustedAcceptor(receipt) && !this.#isVoid(receipt, chain)),
       isTakenBack: (chain) => this.#revocations.isTakenBack(chain),
       isAdmitted: (id) => this.#admitted.has(id),
     })
@@ -102,15 +102,15 @@ export class TrustStore {
 
   holds = ({ digest }: AdmissionStatement): boolean => this.#held.has(digest)
 
-  /** `isBrought`: the statement came from the node that it is about. */
-  add(statement: AdmissionStatement, isBrought = false): Added {
+  /** `isSelfPresented`: the statement came from the node that it is about. */
+  add(statement: AdmissionStatement, isSelfPresented = false): Added {
     if (this.holds(statement)) return KNOWN
     if (statement.kind === 'receipt') return this.#addReceipt(statement)
     if (statement.kind === 'revocation') return this.#addRevocation(statement)
-    return this.#addChain(statement, isBrought)
+    return this.#addChain(statement, isSelfPresented)
   }
 
-  standing(id: NodeId): Standing {
+  standing(id: NodeId): AdmissionStatus {
     const standing = this.#standings.get(id) ?? this.#look(id)
     // Unknown ids are not cached, or a peer could fill memory by inventing them.
     if (standing !== 'unknown') this.#standings.set(id, standing)
@@ -122,7 +122,7 @@ export class TrustStore {
     return this.#standings.size + this.#receipts.expecting
   }
 
-  #look(id: NodeId): Standing {
+  #look(id: NodeId): AdmissionStatus {
     if (this.#isRevoked(id)) return 'revoked'
     if (this.chainOf(id) === undefined) return 'unknown'
     if (!this.#admitted.has(id)) return 'unjudged'
@@ -224,9 +224,11 @@ export class TrustStore {
     return [chain.certificate, chain.delegation, chain.operator, ...this.#receipts.of(id)]
   }
 
-  #addChain(statement: ChainStatement | ConfigStatement, isBrought: boolean): Added {
+  #addChain(statement: ChainStatement | ConfigStatement, isSelfPresented: boolean): Added {
     const isOrder = statement.kind === 'config'
-    const verdict = isOrder ? this.orders.add(statement) : this.#chains.add(statement, isBrought)
+    const verdict = isOrder
+      ? this.orders.add(statement)
+      : this.#chains.add(statement, isSelfPresented)
     if (verdict.kind !== 'new') return verdict
     if (statement.kind !== 'certificate') return this.#taken(statement, [], verdict.dropped)
     const { nodeId } = statement.body
@@ -243,11 +245,11 @@ export class TrustStore {
     const chain = this.#chains.chain(nodeId, digest)
     // Nobody vouches for itself.
     if (acceptor === nodeId || this.#credentials.isLate(statement.body)) return refused('rights')
-    if (chain !== undefined && this.#isForNothing(statement, chain)) return refused('rights')
+    if (chain !== undefined && this.#isVoid(statement, chain)) return refused('rights')
     if (!this.#receipts.mayKeep(statement)) return refused('bound')
     const lacking = chain === undefined ? [digest] : []
     // The acceptor's credentials may still be in transit.
-    if (!this.#isHeeded(statement)) return missing(...lacking)
+    if (!this.#hasTrustedAcceptor(statement)) return missing(...lacking)
     if (!this.#receipts.isExpected(statement) && !this.#chains.isBy(statement, keyOf(acceptor))) {
       return refused('signature')
     }
@@ -263,7 +265,7 @@ export class TrustStore {
   }
 
   /** Whether the acceptor is a member, or is a certified node that accepts us as we join. */
-  #isHeeded({ body: { nodeId, acceptor } }: ReceiptStatement): boolean {
+  #hasTrustedAcceptor({ body: { nodeId, acceptor } }: ReceiptStatement): boolean {
     if (this.#admitted.has(acceptor)) return true
     const isWelcome = nodeId === this.#self && (this.#isJoining || this.#isReading)
     return isWelcome && this.chainOf(acceptor) !== undefined
@@ -278,7 +280,7 @@ export class TrustStore {
     if (!this.#chains.isBy(statement, signer)) return refused('signature')
     if (!this.#revocations.add(statement, isByRoot)) return refused('bound')
     const before = [...this.#chains.nodes()].map((id) => [id, this.standing(id)] as const)
-    const dropped = [...this.#reckon(), ...this.orders.reckon()]
+    const dropped = [...this.#recompute(), ...this.orders.recompute()]
     this.#standings.clear()
     const affected = before.filter(([id, was]) => this.#isRevoked(id) || was !== this.standing(id))
     const own = target.kind === 'node' ? [nodeIdOf(target.key)] : []
@@ -309,7 +311,7 @@ export class TrustStore {
     const affected: NodeId[] = []
     const waiting = [start]
     for (let id = waiting.pop(); id !== undefined; id = waiting.pop()) {
-      if (this.#admitted.has(id) || !this.#mayBe(id)) continue
+      if (this.#admitted.has(id) || !this.#qualifies(id)) continue
       this.#admitted.add(id)
       this.#standings.delete(id)
       affected.push(id, ...this.#count(id))
@@ -319,7 +321,7 @@ export class TrustStore {
   }
 
   /** True also for a node revoked since, so that the nodes it accepted earlier stay members. */
-  #mayBe(id: NodeId): boolean {
+  #qualifies(id: NodeId): boolean {
     if (this.chainOf(id) === undefined) return false
     if (this.#credentials.isJudged(id)) return true
     const receipts = this.#receipts.of(id)
@@ -332,15 +334,15 @@ export class TrustStore {
     const { nodeId, acceptor, certificate: digest } = receipt.body
     if (!this.#admitted.has(acceptor) || this.#credentials.isLate(receipt.body)) return false
     const chain = this.#chains.chain(nodeId, digest)
-    return chain !== undefined && !this.#isForNothing(receipt, chain)
+    return chain !== undefined && !this.#isVoid(receipt, chain)
   }
 
   /**
    * Whether the receipt's chain is revoked, or was not valid on the receipt's date. The latter
    * means that the acceptor's clock is wrong, so its date check is worthless.
    */
-  #isForNothing({ body: { date } }: ReceiptStatement, chain: Chain): boolean {
-    return this.#revocations.takes(chain) || !isGoodOn(chain, date)
+  #isVoid({ body: { date } }: ReceiptStatement, chain: Chain): boolean {
+    return this.#revocations.takes(chain) || !isValidOn(chain, date)
   }
 
   #noteAcceptor(acceptor: NodeId, nodeId: NodeId): NodeId[] {
@@ -355,7 +357,7 @@ export class TrustStore {
    * Drops and returns the receipts that became invalid and the certificates that only they named,
    * which a member receiving them now would reject too.
    */
-  #reckon(): AdmissionStatement[] {
+  #recompute(): AdmissionStatement[] {
     const dropped: AdmissionStatement[] = []
     for (let before = -1; dropped.length > before; ) {
       before = dropped.length

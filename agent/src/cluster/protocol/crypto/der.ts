@@ -32,7 +32,7 @@ export const publicKey =
   }
 
 /** Derives the 32-byte public key from a 32-byte secret. */
-export function publicHalf(curve: Curve, secret: Uint8Array): Uint8Array {
+export function derivePublicKey(curve: Curve, secret: Uint8Array): Uint8Array {
   const spki = createPublicKey(secretKey(curve)(secret)).export({ format: 'der', type: 'spki' })
   return new Uint8Array(spki.subarray(spki.length - 32))
 }

@@ -60,14 +60,14 @@ export interface ApplyRequest {
 /** After this long, stop waiting for a member if another round is due. */
 const PATIENCE_MS = 30_000
 /** How often to check whether a member is still worth waiting for. */
-const LOOK_MS = 3000
+const POLL_MS = 3000
 /**
  * How long transient refusals are retried: many times the gossip delay, and enough for a busy
  * member to stop its previous run.
  */
 const AGREE_LIMIT_MS = 15_000
-const AGAIN_MS = 500
-const PASSING = ['differs', 'busy', 'fenced', 'unproven', 'starting', 'paused']
+const RETRY_MS = 500
+const TRANSIENT = ['differs', 'busy', 'fenced', 'unproven', 'starting', 'paused']
 /** Lines with diffs are the longest; see cluster/reconciler/reports/member-report.ts. */
 export const MAX_LINE = 256 * 1024
 
@@ -80,14 +80,14 @@ export async function requestApply(options: ApplyRequest): Promise<ApplyRequestE
   const untilMs = clock.now() + AGREE_LIMIT_MS
   for (;;) {
     const end = await once(options)
-    const isPassing = 'refused' in end && PASSING.includes(end.refused)
+    const isPassing = 'refused' in end && TRANSIENT.includes(end.refused)
     if (!('refused' in end)) return end
     if (end.refused === 'waiting') return { waiting: end.message }
     const isNew = end.refused === LATER.refused
     if ((isNew || end.refused === 'working') && !isCheck) return { isWorking: true, isNew }
     const isOver = clock.now() > untilMs && end.isJoining !== true
     if (!isPassing || isOver) return { lost: end.message, isCut: end.isCut === true }
-    await pause(clock, AGAIN_MS)
+    await pause(clock, RETRY_MS)
   }
 }
 
@@ -174,11 +174,11 @@ function lookAgain(
     // If this node has lost the role, the next request finds that out.
     const seen = await view().catch(() => undefined)
     if (isOver) return
-    cancel = clock.after(LOOK_MS, () => void look())
+    cancel = clock.after(POLL_MS, () => void look())
     if (seen?.nodes.has(node) === false) found.gone()
     else if (seen?.isMoreDue === true && clock.now() >= dueMs) found.later()
   }
-  let cancel = clock.after(LOOK_MS, () => void look())
+  let cancel = clock.after(POLL_MS, () => void look())
   return () => {
     isOver = true
     cancel()

@@ -78,7 +78,7 @@ export async function coordinateCommand(
   const report = isCheck
     ? writtenReport(beginOf(first), context.write)
     : openReport(beginOf(first), peers, members)
-  const stages = await stagesTold(first, context, report, isCheck)
+  const stages = await loadStages(first, context, report, isCheck)
   if (stages === undefined) {
     peers.close()
     return EXIT_CODES.failed
@@ -134,7 +134,7 @@ function beginOf({ work, token }: Seen): ReportBegin {
  * because users read reports rather than its journal. A dry run also lists host patterns that match
  * nothing, since they may be typos.
  */
-async function stagesTold(
+async function loadStages(
   view: View,
   context: CommandContext,
   report: Report,

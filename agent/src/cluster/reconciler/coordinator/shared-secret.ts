@@ -26,7 +26,7 @@ const ASKED_AT_ONCE = 20
 const ANSWER_MS = 3000
 /** Long enough for new members, whose gates open only after their tunnels are up. */
 const LIMIT_MS = 45_000
-const AGAIN_MS = 500
+const RETRY_MS = 500
 
 /** Throws UNREACHABLE if no node answers. */
 export async function chooseSharedSecret(agreeing: SharedSecretInputs): Promise<RoleSecret> {
@@ -51,7 +51,7 @@ export async function chooseSharedSecret(agreeing: SharedSecretInputs): Promise<
         },
       )
     }
-    await pause(clock, AGAIN_MS)
+    await pause(clock, RETRY_MS)
   }
 }
 

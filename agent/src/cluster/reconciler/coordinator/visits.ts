@@ -38,12 +38,12 @@ export const EXIT_CODES = {
   working: 0,
   waiting: 0,
 } as const
-type Fate = keyof typeof EXIT_CODES
+type DropReason = keyof typeof EXIT_CODES
 
 export class Round {
   readonly #options: RoundOptions
   /** Hosts that take no further part. */
-  readonly #lost = new Map<string, Fate>()
+  readonly #lost = new Map<string, DropReason>()
   #isAborted = false
 
   constructor(options: RoundOptions) {
@@ -158,7 +158,7 @@ export class Round {
   }
 }
 
-function fateOf(end: ApplyRequestEnd): Fate | undefined {
+function fateOf(end: ApplyRequestEnd): DropReason | undefined {
   if ('lost' in end) return end.isCut ? 'cut' : 'lost'
   if ('isWorking' in end) return 'working'
   if ('waiting' in end) return 'waiting'

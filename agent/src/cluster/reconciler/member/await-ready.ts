@@ -7,7 +7,7 @@ import { OVERDUE_MS } from '../../rollout/readiness.ts'
 import type { ApplyEvent } from '../reports/member-report.ts'
 
 const PROBE_LIMIT_MS = 20_000
-const AGAIN_MS = 1000
+const RETRY_MS = 1000
 
 type Say = (event: ApplyEvent) => void
 
@@ -35,7 +35,7 @@ export async function convergeUntilReady(
     const reason = await whyNotReady(program)
     if (reason === undefined) return say(end)
     if (clock.now() >= untilMs) return say({ ...end, failure: brief(`not ready: ${reason}`) })
-    await pause(clock, AGAIN_MS)
+    await pause(clock, RETRY_MS)
   }
 }
 

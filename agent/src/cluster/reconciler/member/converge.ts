@@ -8,7 +8,7 @@ import { sourceOptionsOf } from '../../../engine/api/run-flags.ts'
 import type { Draft } from '../../../engine/inventory/builder.ts'
 import { LIVE } from '../../../engine/inventory/inventory.ts'
 import { digestOf, type Journal } from '../../../engine/journal/journal.ts'
-import { Owed } from '../../../engine/journal/pending-handlers.ts'
+import { PendingHandlers } from '../../../engine/journal/pending-handlers.ts'
 import { Runs } from '../../../engine/journal/store.ts'
 import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import type { RunEvent } from '../../../engine/run/events/events.ts'
@@ -125,7 +125,7 @@ export class Convergence {
     isHere = false,
   }: ConvergeMode): Promise<void> {
     const { work, basis, ownBasis, folder, say } = this.#options
-    if (!isCheck && !isHere) this.#untold.retell()
+    if (!isCheck && !isHere) this.#untold.resend()
     const play = String(this.#options.play)
     const tried = readRunHistory(folder)
     // If a run cannot be resumed, the next starts over.
@@ -139,7 +139,8 @@ export class Convergence {
       return say({ event: 'settled', did: 'rested', ...end })
     }
     // A play that has never succeeded here needs no dry run: assume that it changes something.
-    const isKnown = tried.good[play] !== undefined && left === undefined && !this.#owes()
+    const isKnown =
+      tried.good[play] !== undefined && left === undefined && !this.#hasPendingHandlers()
     const reasons = hasReceipts(work) ? work.reasons : undefined
     if (isCheck || (isKnown && (reasons?.every(isSuspicion) ?? true))) {
       const areInputsSame = reasons !== undefined || tried.good[play] === ownBasis
@@ -233,9 +234,9 @@ export class Convergence {
     }
   }
 
-  #owes(): boolean {
+  #hasPendingHandlers(): boolean {
     const { folder, play } = this.#options
-    return !new Owed(folder, play).isEmpty
+    return !new PendingHandlers(folder, play).isEmpty
   }
 
   /** Resumes the stopped run, or starts again if its files have changed. */

@@ -27,7 +27,7 @@ export class UnreportedChanges {
   }
 
   /** Begins a coordinator's visit: resends the stored changes, and starts storing new ones. */
-  retell(): void {
+  resend(): void {
     const changes = this.#before.filter(({ status }) => status === 'changed')
     for (const change of changes) this.#say({ ...change, restored: true })
     this.#retold = new Set(changes.map(keyOf))

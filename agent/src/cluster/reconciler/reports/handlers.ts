@@ -43,7 +43,7 @@ function signedOf(text: string): Uint8Array {
 }
 
 /** The idle timeout. It is long, because a coordinator may wait for a long task. */
-const STILL_MS = 24 * 3_600_000
+const IDLE_TIMEOUT_MS = 24 * 3_600_000
 const PIECE_BYTES = 64 * 1024
 
 export interface ReportsPort {
@@ -52,13 +52,16 @@ export interface ReportsPort {
 }
 
 export function answerReports(calls: Calls, port: ReportsPort): void {
-  calls.add('report', { for: 'members', answer: (call) => keepReport(call, port) })
+  calls.add('report', { for: 'members', answer: (call) => storeReport(call, port) })
   calls.add('reports', { for: 'members', answer: (call) => listReports(call, port) })
   calls.add('reported', { for: 'members', answer: (call) => showReport(call, port) })
 }
 
 /** The request is `{ run }`, followed by the report's lines. */
-async function keepReport({ from, ask, lane }: Call, { files, clock }: ReportsPort): Promise<void> {
+async function storeReport(
+  { from, ask, lane }: Call,
+  { files, clock }: ReportsPort,
+): Promise<void> {
   const run = runIn(ask['run'])
   if (!isRunOf(from, run)) {
     throw new GateRefusal({ refused: 'rights', message: 'that is a run of another member' })
@@ -68,7 +71,7 @@ async function keepReport({ from, ask, lane }: Call, { files, clock }: ReportsPo
     lane.begin({ from: draft.from })
     const pieces = lane.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>
     for (;;) {
-      const { done, value } = await withLimit(clock, pieces.next(), STILL_MS, isStill)
+      const { done, value } = await withLimit(clock, pieces.next(), IDLE_TIMEOUT_MS, isStill)
       if (done === true) return await draft.finish()
       await draft.add(value)
     }

@@ -29,7 +29,7 @@ const MAX_PLAY = 1000
  */
 const UNREAD_MS = 60_000
 /** How long to wait for the coordinator to acknowledge the last line. */
-const HEARD_MS = 5000
+const ACK_TIMEOUT_MS = 5000
 /**
  * After this, remind a disconnected coordinator. It retries by itself, but with a growing backoff
  * while other members fail.
@@ -89,7 +89,7 @@ export function answerApplyRequests(calls: Calls, port: ApplyHandlerPort): void 
       endVisit()
       port.secrets.giveBack(role)
       if (isLeft(call.lane) && !call.fenced.aborted) port.onLate(role)
-      else if (call.lane.destroyed && hasUntold(call, port)) {
+      else if (call.lane.destroyed && hasUnreported(call, port)) {
         port.clock.after(UNVISITED_MS, () => last.get(role) === own && port.onLate(role))
       }
     }
@@ -135,7 +135,8 @@ async function act(call: CoordinatorCall, port: Parts): Promise<void> {
   } finally {
     endTurn?.()
   }
-  if (hasUntold(call, port) && (await isHeard(lane, port.clock))) removeFile(untoldOf(call, port))
+  if (hasUnreported(call, port) && (await isHeard(lane, port.clock)))
+    removeFile(unreportedPath(call, port))
 }
 
 const isAgreed = ({ ask }: CoordinatorCall, work: Work | undefined): boolean =>
@@ -152,7 +153,8 @@ function answerWithoutUnit(call: CoordinatorCall, port: Parts, work: Work): Appl
   if (!isAgreed(call, work)) return differs(work.agreement, agreement)
   // One play of several may read what another has done elsewhere.
   const isOnlyPlay = play === 0 && more !== true && work.service?.isSerialStrict !== true
-  if (!isOnlyPlay || check === true || pressing === true || hasUntold(call, port)) return undefined
+  if (!isOnlyPlay || check === true || pressing === true || hasUnreported(call, port))
+    return undefined
   const isFresh = work.isApplied && port.isReady(work) && port.receipt(role).ageMs < FRESH_MS
   return (hasReceipts(work) || isFresh) && reasons?.length === 0 ? UP_TO_DATE : undefined
 }
@@ -186,18 +188,18 @@ async function playByUnit(
   if (end !== 'ended with 0') throw new GateRefusal({ refused: 'failed', message: end })
 }
 
-const untoldOf = ({ token, ask }: CoordinatorCall, { folder }: ApplyHandlerPort): string =>
+const unreportedPath = ({ token, ask }: CoordinatorCall, { folder }: ApplyHandlerPort): string =>
   unreportedFile(join(folder, token.role), Number(ask['play']))
 
 /** Whether changes await acknowledgement; see cluster/reconciler/member/unreported-changes.ts. */
-const hasUntold = (call: CoordinatorCall, port: ApplyHandlerPort): boolean =>
-  call.ask['check'] !== true && fileKind(untoldOf(call, port)) !== undefined
+const hasUnreported = (call: CoordinatorCall, port: ApplyHandlerPort): boolean =>
+  call.ask['check'] !== true && fileKind(unreportedPath(call, port)) !== undefined
 
 /** Waits for the coordinator to acknowledge the result. It does not acknowledge a refusal. */
 function isHeard(lane: GateStream, clock: Clock): Promise<boolean> {
   if (lane.destroyed) return Promise.resolve(false)
   return new Promise((resolve) => {
-    const cancel = clock.after(HEARD_MS, () => resolve(false))
+    const cancel = clock.after(ACK_TIMEOUT_MS, () => resolve(false))
     const end = (word?: Buffer): void => {
       cancel()
       resolve(word !== undefined)

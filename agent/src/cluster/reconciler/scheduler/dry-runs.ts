@@ -15,9 +15,9 @@ export const BUSY: Refusal = {
   message: 'its coordinator is busy: cluster-os logs -f',
 }
 /** Rate limit: a dry run occupies all members, so no caller may request them continuously. */
-const APART_MS = 3000
+const MIN_INTERVAL_MS = 3000
 /** A round's normal exit codes. Failed or unreachable members are already in its output. */
-const IS_TOLD = /^ended with [0246]\b/
+const NORMAL_EXIT = /^ended with [0246]\b/
 
 export class DryRuns {
   readonly #port: DryRunsPort
@@ -26,7 +26,7 @@ export class DryRuns {
 
   constructor(calls: Calls, port: DryRunsPort) {
     this.#port = port
-    this.#asked = new RateLimit(port.clock, APART_MS)
+    this.#asked = new RateLimit(port.clock, MIN_INTERVAL_MS)
     calls.add('plan', { for: 'members', answer: (call) => this.#answer(call) })
   }
 
@@ -41,7 +41,7 @@ export class DryRuns {
       lane.begin({})
       const words = ['coordinate', role, '--check']
       const end = await answerByUnit(lane, `cluster-os-plan-${role}`, words, this.#port)
-      if (!IS_TOLD.test(end)) throw new GateRefusal({ refused: 'failed', message: end })
+      if (!NORMAL_EXIT.test(end)) throw new GateRefusal({ refused: 'failed', message: end })
     } finally {
       this.#lanes.delete(role)
     }

@@ -5,7 +5,7 @@ import { reportOf } from '../../placement/placement.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 
 /** A member that stays due after its visit gets another after this, doubled each time. */
-const AGAIN_MS = 4000
+const RETRY_MS = 4000
 const MAX_RETRY_MS = 10 * 60_000
 /** Caps the extra delay after a slow round, when members' results also spread slowly. */
 const MAX_BACKOFF_MS = 30_000
@@ -14,7 +14,7 @@ interface Visit {
   readonly stamp: string
   readonly count: number
   /** Undefined while its round runs. */
-  againMs?: number
+  retryMs?: number
 }
 
 export class DueMembers {
@@ -70,8 +70,8 @@ export class DueMembers {
   roundEnded(tookMs: number): void {
     const restMs = Math.min(tookMs / 2, MAX_BACKOFF_MS)
     for (const visit of this.#visits.values()) {
-      const delayMs = Math.min(AGAIN_MS * 2 ** visit.count, MAX_RETRY_MS)
-      visit.againMs ??= this.#clock.now() + Math.max(delayMs, restMs)
+      const delayMs = Math.min(RETRY_MS * 2 ** visit.count, MAX_RETRY_MS)
+      visit.retryMs ??= this.#clock.now() + Math.max(delayMs, restMs)
     }
     this.#wake()
   }
@@ -114,7 +114,7 @@ export class DueMembers {
     for (const [id, stamp] of stamps) {
       const last = this.#visits.get(id)
       if (last?.stamp !== stamp) due.set(id, { stamp, count: 0 })
-      else if (last.againMs !== undefined && last.againMs <= this.#clock.now()) {
+      else if (last.retryMs !== undefined && last.retryMs <= this.#clock.now()) {
         due.set(id, { stamp, count: last.count + 1 })
       }
     }
@@ -124,7 +124,7 @@ export class DueMembers {
   #wake(): void {
     this.#cancel()
     const delays = [...this.#visits.values()]
-      .map(({ againMs = 0 }) => againMs - this.#clock.now())
+      .map(({ retryMs = 0 }) => retryMs - this.#clock.now())
       .filter((delayMs) => delayMs > 0)
     if (delays.length === 0) return
     this.#cancel = this.#clock.after(Math.min(...delays), () => {

@@ -49,16 +49,16 @@ export interface RoundSchedulerPort {
   }
 }
 
-const TOGETHER_MS = 200
+const DEBOUNCE_MS = 200
 /**
  * The mesh's rounds can wait: members set up their own tunnels at once, and the coordinator only
  * follows up. When nodes join or leave, the other roles need the CPU more.
  */
 const MESH_TOGETHER_MS = 8000
-const HEARD_MS = 10_000
+const REPORT_INTERVAL_MS = 10_000
 /** How long to wait for a quorum before running a role without a coordinator. */
 const LONELY_MS = 15_000
-const AGAIN_MS = 2000
+const RETRY_MS = 2000
 const MAX_RETRY_MS = 10 * 60_000
 /** The interval of full checks, which catch drift that no watcher has noticed. */
 const AUDIT_MS = 15 * 60_000
@@ -71,7 +71,7 @@ export class RoundScheduler {
   readonly #rounds = new Map<string, RetryLoop>()
   readonly #due = new Map<string, DueMembers>()
   /** Runs the roles with `scope: node` locally while there is no quorum. */
-  readonly #lonely = new Map<string, RetryLoop>()
+  readonly #localRuns = new Map<string, RetryLoop>()
   /** By role: the number of drift reports received. */
   readonly #drifts = new Map<string, number>()
   /** Roles that get another round once the running one has ended by itself. */
@@ -92,7 +92,7 @@ export class RoundScheduler {
 
   constructor(port: RoundSchedulerPort) {
     this.#port = port
-    this.#heard = new RateLimit(port.clock, HEARD_MS)
+    this.#heard = new RateLimit(port.clock, REPORT_INTERVAL_MS)
     port.gate.calls.add('drifted', {
       for: 'members',
       answer: async (call) => this.#hear(call),
@@ -173,9 +173,9 @@ export class RoundScheduler {
     for (const round of this.#rounds.values()) round.lookIfChanged()
     for (const { role, scope } of this.#port.work()) {
       if (scope !== 'node' || role === MESH) continue
-      const lonely = this.#lonely.get(role) ?? this.#makeLonely(role)
-      this.#lonely.set(role, lonely)
-      lonely.lookIfChanged()
+      const localRuns = this.#localRuns.get(role) ?? this.#makeLonely(role)
+      this.#localRuns.set(role, localRuns)
+      localRuns.lookIfChanged()
     }
   }
 
@@ -187,7 +187,7 @@ export class RoundScheduler {
       run: () => this.#told(role, units.runHere(role)),
       onFailure: () => log(`${role}: this node has not converged; see: cluster-os runs`),
       togetherMs: LONELY_MS,
-      againMs: AGAIN_MS,
+      retryMs: RETRY_MS,
       maxRetryMs: MAX_RETRY_MS,
     })
   }
@@ -204,7 +204,7 @@ export class RoundScheduler {
   ): Promise<string | undefined> {
     const { gate, elections } = this.#port
     const coordinator = elections()?.core.mandates.of(role)?.body.coordinator
-    if (!this.#port.canElect()) this.#lonely.get(role)?.again()
+    if (!this.#port.canElect()) this.#localRuns.get(role)?.again()
     if (coordinator === undefined) return `${role} has no coordinator`
     try {
       const { lane } = await gate.peers.ask(coordinator, { kind, role, isLate })
@@ -330,8 +330,8 @@ export class RoundScheduler {
         }
       },
       onFailure: () => log(`${role}: not all members have converged; see: cluster-os runs`),
-      togetherMs: role === MESH ? MESH_TOGETHER_MS : TOGETHER_MS,
-      againMs: AGAIN_MS,
+      togetherMs: role === MESH ? MESH_TOGETHER_MS : DEBOUNCE_MS,
+      retryMs: RETRY_MS,
       maxRetryMs: MAX_RETRY_MS,
     })
     this.#rounds.set(role, round)
@@ -404,6 +404,6 @@ export class RoundScheduler {
     this.#cancelAudit()
     this.#cancelPause()
     for (const role of this.#rounds.keys()) this.#end(role)
-    for (const lonely of this.#lonely.values()) lonely.close()
+    for (const localRuns of this.#localRuns.values()) localRuns.close()
   }
 }

@@ -10,14 +10,14 @@ import type { TrustStore } from '../../identity/trust/trust-store.ts'
 export function claimIpv4(
   own: string | undefined,
   gossip: Gossip,
-  book: TrustStore,
+  trustStore: TrustStore,
   network: MeshNetwork,
 ): string {
   const self = gossip.record.body.nodeId
-  const owners = ipv4Owners(gossip, book, network)
+  const owners = ipv4Owners(gossip, trustStore, network)
   const isTaken = (address: string): boolean => {
     const owner = owners.get(address)
-    return owner !== undefined && isOlder(owner, self, book)
+    return owner !== undefined && isOlder(owner, self, trustStore)
   }
   if (own !== undefined && isMeshIpv4(network, own) && !isTaken(own)) return own
   for (let place = 0; ; place++) {

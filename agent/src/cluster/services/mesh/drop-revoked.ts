@@ -7,14 +7,14 @@ import { rootUnit } from '../../node/transient-unit.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 
 export interface CutOffPort {
-  readonly gossip: Pick<Gossip, 'roster'>
+  readonly gossip: Pick<Gossip, 'memberTable'>
   readonly isRevoked: (id: NodeId) => boolean
   /** Removes the WireGuard peer with this base64 key. */
   readonly cut: (key: string) => Promise<void>
   readonly log: (line: string) => void
 }
 
-export class CutOff {
+export class RevokedTunnels {
   readonly #port: CutOffPort
   /** Members' WireGuard keys, cached because a revoked node is no longer in the member table. */
   readonly #keys = new Map<NodeId, Uint8Array>()
@@ -35,13 +35,13 @@ export class CutOff {
         )
         continue
       }
-      const { wireguardKey } = gossip.roster.get(id)?.record.body ?? {}
+      const { wireguardKey } = gossip.memberTable.get(id)?.record.body ?? {}
       if (wireguardKey !== undefined) this.#keys.set(id, wireguardKey)
     }
   }
 
   #all(): ReadonlySet<NodeId> {
-    const members = [...this.#port.gossip.roster.all()].map(({ id }) => id)
+    const members = [...this.#port.gossip.memberTable.all()].map(({ id }) => id)
     return new Set([...this.#keys.keys(), ...members])
   }
 }

@@ -34,33 +34,33 @@ export interface MeshPort {
   readonly more?: () => unknown
 }
 
-const TOGETHER_MS = 500
+const DEBOUNCE_MS = 500
 /** A run that failed, as no package archive could be reached for instance, is tried again. */
-const AGAIN_MS = 60_000
+const RETRY_MS = 60_000
 
 /** A member not seen this long after startup counts as gone, so the mesh is checked again then. */
-export const HEARD_MS = 10_000
+export const DISCOVERY_MS = 10_000
 
 export function makeMesh(port: MeshPort): RetryLoop {
   const { clock, gossip, ipv4Owners, log, mode, isRevoked, known, run } = port
   const startMs = clock.now()
-  const areHeard = (): boolean =>
-    clock.now() - startMs >= HEARD_MS ||
-    known.every((id) => gossip.roster.get(id) !== undefined || isRevoked(id))
+  const areDiscovered = (): boolean =>
+    clock.now() - startMs >= DISCOVERY_MS ||
+    known.every((id) => gossip.memberTable.get(id) !== undefined || isRevoked(id))
   /**
    * Nodes that may have a tunnel here. At startup, any may have been revoked since the last run.
    */
   const peers = new Set(known)
   const wanted = (): string | undefined => {
     const now = run === undefined ? 'off' : mode()
-    if (now === 'off' || !areHeard()) return undefined
+    if (now === 'off' || !areDiscovered()) return undefined
     const { nodeId, overlayIpv4 = '' } = gossip.record.body
     const owners = ipv4Owners()
     // An older member owns this node's address; this node claims another within seconds.
     if ((owners.get(overlayIpv4) ?? nodeId) !== nodeId) return undefined
     if (now === 'on') peers.clear()
     // Also while paused, because the run after a revocation creates tunnels to all other members.
-    for (const { id } of gossip.roster.all()) peers.add(id)
+    for (const { id } of gossip.memberTable.all()) peers.add(id)
     if (now === 'on') return `${tunnelsOf(gossip, owners)} ${JSON.stringify(port.more?.())}`
     const revoked = [...peers].filter(isRevoked)
     return revoked.length === 0 ? undefined : `without ${revoked.join(' ')}`
@@ -70,15 +70,15 @@ export function makeMesh(port: MeshPort): RetryLoop {
     wanted,
     run: run ?? (() => Promise.resolve(false)),
     onFailure: () => log('mesh: could not be set up; see journalctl -u cluster-os-mesh'),
-    togetherMs: TOGETHER_MS,
-    againMs: AGAIN_MS,
-    maxRetryMs: AGAIN_MS,
+    togetherMs: DEBOUNCE_MS,
+    retryMs: RETRY_MS,
+    maxRetryMs: RETRY_MS,
   })
 }
 
 /** A digest of the member data that the playbook uses. */
 function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): string {
-  const rows = [...gossip.roster.all()].map(({ id, agreed, record }) => {
+  const rows = [...gossip.memberTable.all()].map(({ id, agreed, record }) => {
     const { status, wireguardKey, overlayIpv4 = '', addresses } = record.body
     const isOut = status !== 'here' || agreed === 'quarantined'
     const key = Buffer.from(wireguardKey ?? []).toString('hex')

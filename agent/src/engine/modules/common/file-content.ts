@@ -5,7 +5,7 @@ import { dirname } from 'node:path'
 import { LARGE_FILE_BYTES } from '../../../shared/sys/large-files.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import type { Change } from '../../host/change.ts'
-import { OverlayHost } from '../../host/check-mode-host.ts'
+import { CheckModeHost } from '../../host/check-mode-host.ts'
 import { type Content, makeFolder, setAttributes, writeFile } from '../../host/file-changes.ts'
 import type { FileState, Host } from '../../host/host.ts'
 import {
@@ -254,7 +254,7 @@ export async function stage(
   changes: readonly Change[],
 ): Promise<ModuleContext> {
   if (changes.length === 0) return context
-  const host = new OverlayHost(context.host)
+  const host = new CheckModeHost(context.host)
   for (const change of changes) await host.apply(change)
   return { ...context, host }
 }

@@ -210,7 +210,7 @@ export function defineModule<S extends z.ZodObject>(spec: ModuleSpec<S>): Module
 }
 
 /** Thrown by `known` and caught by the runner: the result cannot be predicted. */
-export class UnknownVerdict extends Error {
+export class UnknownResult extends Error {
   readonly unknown: Unknown
   constructor(unknown: Unknown) {
     super(unknown.reason)
@@ -220,6 +220,6 @@ export class UnknownVerdict extends Error {
 
 /** Returns a known answer. An Unknown ends the probe with an unknown result. */
 export function known<T>(answer: T | Unknown): T {
-  if (answer instanceof Unknown) throw new UnknownVerdict(answer)
+  if (answer instanceof Unknown) throw new UnknownResult(answer)
   return answer
 }

@@ -2,15 +2,15 @@
 // local tasks would write.
 
 import { Unknown } from '../../../shared/value/value.ts'
-import type { OverlayHost } from '../../host/check-mode-host.ts'
+import type { CheckModeHost } from '../../host/check-mode-host.ts'
 
 export class PlannedFiles {
   readonly #contents = new Map<string, Buffer | undefined>()
   /** Hosts with `connection: local`: their files are the controller's. */
-  readonly #machines = new Map<string, OverlayHost>()
+  readonly #machines = new Map<string, CheckModeHost>()
 
   /** Users of one machine share what is planned, so that any of its hosts will do. */
-  async addMachine(host: OverlayHost): Promise<void> {
+  async addMachine(host: CheckModeHost): Promise<void> {
     const isNew = !this.#machines.has(host.name)
     this.#machines.set(host.name, host)
     if (isNew) for (const path of this.#contents.keys()) await doubtOn(host, path)
@@ -42,7 +42,7 @@ export class PlannedFiles {
 }
 
 /** Tasks on this machine see what is planned for it as something that may be there. */
-function doubtOn(host: OverlayHost, path: string): Promise<unknown> {
+function doubtOn(host: CheckModeHost, path: string): Promise<unknown> {
   const effects = [{ kind: 'taint', words: [path], reason: reason(path) } as const]
   return host.apply({ summary: 'unknown', script: ':', effects })
 }

@@ -42,7 +42,7 @@ export interface Judged {
  * Whether the losses so far end the play, and at which task. It ends when a fatal one has taken
  * every host along. A share of exactly the limit does not end it.
  */
-export function judgeLosses(judged: Judged): Judgement {
+export function evaluateFailures(judged: Judged): Judgement {
   const { front, maxFailPercentage: limit, batchSize, hostCount } = judged
   const failed = new Set<string>()
   const taken = new Set<string>()

@@ -9,7 +9,7 @@ import { ONCE_ACTIONS, OWN_META } from '../../playbook/builtin-actions.ts'
 import { Handlers, handlerKey, isDue, type Notified } from '../../playbook/handlers.ts'
 import { comparePaths, type Item, type Task } from '../../playbook/model.ts'
 import type { Effect, EndReason, Input, Outcome, Policy } from '../../playbook/steps.ts'
-import { judgeLosses, type Loss, type Verdict } from './failure-limits.ts'
+import { evaluateFailures, type Loss, type Verdict } from './failure-limits.ts'
 import { Cursor } from './host-cursor.ts'
 import { isFlush, isSame, sharedOutcome } from './task-rules.ts'
 
@@ -327,7 +327,7 @@ export class Iteration<R> {
 
   /** Whether the failures so far end the play. */
   #judge(front: readonly number[] | undefined): Verdict | undefined {
-    const { verdict, taken, isFatal } = judgeLosses({
+    const { verdict, taken, isFatal } = evaluateFailures({
       losses: this.#hosts.flatMap(({ losses }) => losses),
       hostCount: this.#hosts.length,
       front,

@@ -6,7 +6,7 @@ import type { HostLockRequest } from '../../connection/host-lock.ts'
 import type { ShellStreams } from '../../connection/shell.ts'
 import type { SshRequest, SshWay } from '../../connection/ssh-options.ts'
 import type { Become, Transport } from '../../connection/transport.ts'
-import { OverlayHost, OverlayState } from '../../host/check-mode-host.ts'
+import { CheckModeHost, OverlayState } from '../../host/check-mode-host.ts'
 import type { Host } from '../../host/host.ts'
 import { NearHost } from '../../host/local-host.ts'
 import { RealHost } from '../../host/remote-host.ts'
@@ -152,13 +152,13 @@ export class Links {
   }
 
   /** The host as this run predicts it; users share what is predicted. `seen` stands beneath. */
-  async overlay(reach: Reach, seen = (host: Host): Host => host): Promise<OverlayHost> {
+  async overlay(reach: Reach, seen = (host: Host): Host => host): Promise<CheckModeHost> {
     let state = this.#overlays.get(reach.host)
     if (state === undefined) {
       state = new OverlayState()
       this.#overlays.set(reach.host, state)
     }
-    return new OverlayHost(seen(await this.real(reach)), state)
+    return new CheckModeHost(seen(await this.real(reach)), state)
   }
 
   /** Drops the connections of a host; the next task reconnects. */
@@ -254,7 +254,7 @@ export function awaitedHost(name: string, isCheck: boolean): Host {
   const refuse = () => Promise.reject(unreached(name))
   const shell = { run: refuse, transfer: refuse, retire: () => undefined }
   const host = new RealHost(shell, name)
-  return isCheck ? new OverlayHost(host) : host
+  return isCheck ? new CheckModeHost(host) : host
 }
 
 function closeLink(link: Link): void {

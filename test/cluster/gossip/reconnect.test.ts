@@ -7,27 +7,33 @@ import { makeAddress } from '../../../agent/src/cluster/protocol/encoding/addres
 import { suite } from '../../harness.ts'
 import { Bench } from './bench.ts'
 
-const test = suite('cluster/gossip/healer')
+const test = suite('cluster/gossip/reconnect')
 
 /**
  * Times of the attempts in 30 s with beats `beatMs` apart. With two members every round has one.
  */
 function lookedAt(beatMs: number): number[] {
   const bench = new Bench(2)
-  const { runtime, roster } = bench
+  const { runtime, memberTable } = bench
   const times: number[] = []
   const hint = makeAddress('192.0.2.1', 7946)
   assert.ok(hint)
-  const healer = new Reconnector(runtime, roster, new BurstMode(runtime, roster), [hint], {
-    beacon: () => times.push(runtime.moment.nowMs),
-    hello: () => undefined,
-    isDue: () => false,
-    forget: () => undefined,
-  })
-  healer.start()
+  const reconnector = new Reconnector(
+    runtime,
+    memberTable,
+    new BurstMode(runtime, memberTable),
+    [hint],
+    {
+      beacon: () => times.push(runtime.moment.nowMs),
+      hello: () => undefined,
+      isDue: () => false,
+      forget: () => undefined,
+    },
+  )
+  reconnector.start()
   while (runtime.moment.nowMs < 30_000) {
     bench.pass(10)
-    if (runtime.moment.nowMs % beatMs === 0) healer.beat()
+    if (runtime.moment.nowMs % beatMs === 0) reconnector.beat()
   }
   return times
 }

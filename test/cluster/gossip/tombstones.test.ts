@@ -18,7 +18,7 @@ import { Bench } from './bench.ts'
 import { certificateOf, delegationOf, recordOf, signerOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/forgetting')
+const test = suite('cluster/gossip/tombstones')
 
 const DAY_MS = 600_000
 const DAY_S = DAY_MS / 1000
@@ -36,7 +36,9 @@ function up(stage: Stage): SimNode[] {
 /** The members that list a node, dead or alive. */
 function holders(stage: Stage, index: number): number[] {
   const { id } = stage.node(index)
-  return up(stage).flatMap((one) => (one.gossip?.roster.get(id) === undefined ? [] : [one.index]))
+  return up(stage).flatMap((one) =>
+    one.gossip?.memberTable.get(id) === undefined ? [] : [one.index],
+  )
 }
 
 function areViewsEqual(stage: Stage): boolean {
@@ -105,7 +107,7 @@ function withQuarantined(): Stage {
     stage.pass(3000)
   }
   stage.pass(FOUND_MS)
-  assert.equal(stage.node(0).gossip?.roster.get(stage.node(DEAD).id)?.agreed, 'quarantined')
+  assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(DEAD).id)?.agreed, 'quarantined')
   return stage
 }
 
@@ -164,12 +166,12 @@ test('a node that forgot early because of a wrong clock relearns the member as d
   stage.pass(FOUND_MS)
   stage.world.setClock(wrong, 1, 365 * 86_400)
   stage.pass(FOUND_MS)
-  assert.equal(stage.node(1).gossip?.roster.size, NODES - 2)
+  assert.equal(stage.node(1).gossip?.memberTable.size, NODES - 2)
   stage.world.setClock(wrong, 1, 0)
   const rightMs = stage.world.nowMs
   stage.pass(FOUND_MS)
   assert.ok(areViewsEqual(stage))
-  assert.equal(stage.node(1).gossip?.roster.size, NODES)
+  assert.equal(stage.node(1).gossip?.memberTable.size, NODES)
   assert.deepEqual(states(stage, 1, 7, rightMs), ['dead'])
   assert.deepEqual(states(stage, 1, 6, rightMs), ['left'])
 })
@@ -180,7 +182,7 @@ test('a live member that was forgotten too early refutes its death, even indirec
   stage.pass(FOUND_MS)
   stage.world.setClock(stage.node(1), 1, 365 * 86_400)
   stage.pass(5000)
-  assert.equal(stage.node(1).gossip?.roster.size, 1)
+  assert.equal(stage.node(1).gossip?.memberTable.size, 1)
   stage.world.setClock(stage.node(1), 1, 0)
   stage.world.network.heal()
   stage.world.network.split([1], [7])
@@ -238,7 +240,7 @@ test('a node that slept through a death does not revive the member, and forgets 
   stage.pass(5000)
   stage.world.kill(dead)
   stage.pass(1.3 * DAY_MS)
-  assert.equal(sleeper.gossip?.roster.get(dead.id)?.agreed, 'good')
+  assert.equal(sleeper.gossip?.memberTable.get(dead.id)?.agreed, 'good')
   const awakeMs = stage.world.nowMs
   stage.world.thaw(sleeper)
   stage.pass(60_000)
@@ -282,7 +284,7 @@ for (const [name, since] of [
     const stage = dieWithDate(since)
     stage.pass(DAY_MS - 3 * FOUND_MS)
     assert.equal(holders(stage, DEAD).length, NODES - 1)
-    assert.equal(stage.node(0).gossip?.roster.get(stage.node(DEAD).id)?.agreed, 'dead')
+    assert.equal(stage.node(0).gossip?.memberTable.get(stage.node(DEAD).id)?.agreed, 'dead')
     stage.pass(3 * FOUND_MS)
     assert.deepEqual(holders(stage, DEAD), [])
   })
@@ -296,12 +298,12 @@ function dateToldAfter(...dates: readonly number[]): number | undefined {
   const subject = bench.member(7)
   const { boot, incarnation } = subject.record.body
   const said: SuspicionStatement[] = []
-  const storm = new BurstMode(bench.runtime, bench.roster)
+  const burst = new BurstMode(bench.runtime, bench.memberTable)
   const suspicions = new Suspicions(
     bench.runtime,
-    bench.roster,
+    bench.memberTable,
     new LocalHealth(),
-    storm,
+    burst,
     bench.member(0).id,
     {
       dateS: () => 1000,
@@ -322,7 +324,7 @@ function dateToldAfter(...dates: readonly number[]): number | undefined {
     self: { id: bench.member(0).id },
     admission: { dateS: 1000 },
     suspicions,
-    rumours: { add: (statement: SuspicionStatement) => said.push(statement) },
+    broadcasts: { add: (statement: SuspicionStatement) => said.push(statement) },
   }
   new StatementMerger(parts as unknown as MergerParts).accuse(subject)
   return said[0]?.body.since

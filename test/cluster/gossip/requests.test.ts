@@ -7,7 +7,7 @@ import { identity, takenOver } from './floods.ts'
 import { Mouth, recordOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/demands')
+const test = suite('cluster/gossip/requests')
 
 /** How many statements of a kind the first node has sent. */
 function told(stage: Stage, kind: 'operator' | 'record'): number {
@@ -91,7 +91,7 @@ test('replies to a flood of requests stay within a budget that refills over time
 test('hellos forged with the discovery secret do not keep a dead member alive', () => {
   const stage = new Stage()
   const dead = stage.node(1)
-  const record = stage.node(0).gossip?.roster.get(dead.id)?.record
+  const record = stage.node(0).gossip?.memberTable.get(dead.id)?.record
   assert.ok(record)
   stage.world.kill(dead)
   const mouth = new Mouth(stage.world, record.body.salt)

@@ -10,7 +10,7 @@ import { suite } from '../../harness.ts'
 import { rowOf, storyOf } from '../../lab/trial.ts'
 import { runLocal } from './local.ts'
 
-const test = suite('engine/playbook/verdicts')
+const test = suite('engine/playbook/host-errors')
 
 const IMPOSSIBLE = { copy: { content: 'x', dest: '/proc/none' } }
 

@@ -12,7 +12,7 @@ import { World } from '../sim/world.ts'
 import { Bench } from './bench.ts'
 import { signerOf } from './forge.ts'
 
-const test = suite('cluster/gossip/patience')
+const test = suite('cluster/gossip/suspicion-timeout')
 
 const noted = (): void => undefined
 
@@ -23,13 +23,14 @@ function diesAfter(metMs: number, isStorm: boolean, betweenMs = 0): number {
   const subject = bench.member(11)
   bench.pass(metMs)
   subject.metMs = 0
-  const pace = new LocalHealth()
-  for (const index of [1, 2, 3, 4, 5, 6, 7, 8, 9]) pace.answered(bench.member(index).id, 2000)
-  const storm = new BurstMode(bench.runtime, bench.roster)
-  for (let slot = isStorm ? 20 : 0; slot > 0; slot--) storm.note(`record ${slot}`)
+  const localHealth = new LocalHealth()
+  for (const index of [1, 2, 3, 4, 5, 6, 7, 8, 9])
+    localHealth.answered(bench.member(index).id, 2000)
+  const burst = new BurstMode(bench.runtime, bench.memberTable)
+  for (let slot = isStorm ? 20 : 0; slot > 0; slot--) burst.note(`record ${slot}`)
   const port = { dateS: () => 1000, confirm: noted, died: noted, changed: noted }
   const own = bench.member(0).id
-  const suspicions = new Suspicions(bench.runtime, bench.roster, pace, storm, own, port)
+  const suspicions = new Suspicions(bench.runtime, bench.memberTable, localHealth, burst, own, port)
   const { boot, incarnation } = subject.record.body
   for (const index of [1, 2]) {
     const accuser = bench.member(index).id
@@ -66,7 +67,7 @@ test('a death in a small, just started cluster is detected at normal speed', () 
     world.kill(lost)
     world.run(17_000)
     for (const { gossip } of others) {
-      assert.equal(gossip?.roster.get(lost.id)?.agreed, 'dead', `one of ${nodes}`)
+      assert.equal(gossip?.memberTable.get(lost.id)?.agreed, 'dead', `one of ${nodes}`)
     }
   }
 })
@@ -84,7 +85,7 @@ test('a node that restarted alone detects a death when the others do', () => {
     world.run(32_000)
     world.kill(lost)
     const isDead = ({ gossip }: typeof again): boolean =>
-      gossip?.roster.get(lost.id)?.agreed === 'dead'
+      gossip?.memberTable.get(lost.id)?.agreed === 'dead'
     while (!others.every(isDead)) world.run(world.nowMs + 100)
     world.run(world.nowMs + 300)
     assert.ok(isDead(again), `one of ${nodes}`)

@@ -13,27 +13,27 @@ import { Bench } from './bench.ts'
 import { revocationOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/news', {
+const test = suite('cluster/gossip/broadcast', {
   covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
 })
 
 const NODES = 60
 
 class RumourBench extends Bench {
-  readonly rumours: Broadcasts
+  readonly broadcasts: Broadcasts
 
   constructor() {
     super(NODES)
-    this.rumours = new Broadcasts(
+    this.broadcasts = new Broadcasts(
       this.runtime,
-      this.roster,
-      new BurstMode(this.runtime, this.roster),
+      this.memberTable,
+      new BurstMode(this.runtime, this.memberTable),
     )
   }
 
   /** Starts a burst by broadcasting the records of all but the first twenty members. */
-  storm(): void {
-    for (const { record } of this.members.slice(20)) this.rumours.add(record)
+  burst(): void {
+    for (const { record } of this.members.slice(20)) this.broadcasts.add(record)
   }
 
   /** How often a member's record was sent. */
@@ -66,7 +66,7 @@ function startLate(seed: number): Late {
   world.start(late)
   const startMs = world.nowMs
   world.run(startMs + 500)
-  assert.equal(late.gossip?.roster.living().length, NODES - 1)
+  assert.equal(late.gossip?.memberTable.living().length, NODES - 1)
   const datagrams = late.sentDatagrams
   world.run(startMs + 1000)
   const receipts = world.nodes.map((node, at) => receiptsTold(node) - (before[at] ?? 0))
@@ -92,9 +92,9 @@ function comparisons({ nodes }: World): number {
 
 test('in a burst updates are batched, but a refutation is not', () => {
   const bench = new RumourBench()
-  bench.storm()
-  bench.rumours.add(bench.member(1).record)
-  bench.rumours.add(bench.member(2).record, undefined, 'urgent')
+  bench.burst()
+  bench.broadcasts.add(bench.member(1).record)
+  bench.broadcasts.add(bench.member(2).record, undefined, 'urgent')
   bench.pass(20)
   assert.equal(bench.timesTold(1), 0)
   assert.ok(bench.timesTold(2) > 0)
@@ -104,11 +104,11 @@ test('in a burst updates are batched, but a refutation is not', () => {
 
 test('in a burst a revocation is sent at once and relayed', () => {
   const bench = new RumourBench()
-  bench.storm()
+  bench.burst()
   const { credentials } = bench.world.cluster
   const target = { kind: 'node', key: keyOf(bench.member(1).id) } as const
   const revocation = revocationOf(bench.world, credentials.operatorSecret, target)
-  bench.rumours.add(revocation, bench.member(2).id)
+  bench.broadcasts.add(revocation, bench.member(2).id)
   bench.pass(20)
   assert.ok(
     bench.told.some(
@@ -128,35 +128,35 @@ test('a revocation reaches all members at once during a mass start', () => {
   const revocation = revocationOf(world, world.cluster.credentials.operatorSecret, target)
   world.input(first, { kind: 'statements', statements: [revocation] })
   world.run(1650)
-  const isOut = ({ gossip }: SimNode): boolean => gossip?.roster.get(lost.id) === undefined
+  const isOut = ({ gossip }: SimNode): boolean => gossip?.memberTable.get(lost.id) === undefined
   assert.equal(others.filter(isOut).length, others.length)
 })
 
 test('a low rate of updates sustains a burst', () => {
   const bench = new RumourBench()
-  bench.storm()
+  bench.burst()
   bench.pass(3000)
-  for (const index of [1, 2, 3, 4]) bench.rumours.add(bench.member(index).record)
+  for (const index of [1, 2, 3, 4]) bench.broadcasts.add(bench.member(index).record)
   bench.pass(3010)
-  bench.rumours.add(bench.member(5).record)
+  bench.broadcasts.add(bench.member(5).record)
   bench.pass(20)
   assert.equal(bench.timesTold(5), 0)
 })
 
 test('a refutation does not wait for the next batch', () => {
   const bench = new RumourBench()
-  bench.storm()
+  bench.burst()
   bench.pass(300)
-  bench.rumours.add(bench.member(2).record, undefined, 'urgent')
+  bench.broadcasts.add(bench.member(2).record, undefined, 'urgent')
   bench.pass(20)
   assert.ok(bench.timesTold(2) > 0)
 })
 
 test('in a burst only the originator broadcasts a statement', () => {
   const bench = new RumourBench()
-  bench.storm()
-  bench.rumours.add(bench.member(1).record, bench.member(1).id)
-  bench.rumours.add(bench.member(2).record)
+  bench.burst()
+  bench.broadcasts.add(bench.member(1).record, bench.member(1).id)
+  bench.broadcasts.add(bench.member(2).record)
   bench.pass(2000)
   assert.equal(bench.timesTold(1), 0)
   assert.equal(bench.timesTold(2), 3)
@@ -192,10 +192,10 @@ test('no sync starts over a difference that a broadcast in transit will resolve'
   world.run(120_000)
   const before = comparisons(world)
   for (const subject of world.nodes.slice(0, 10)) {
-    world.input(subject, { kind: 'publish', particulars: { roles: ['new'] } })
+    world.input(subject, { kind: 'publish', localFields: { roles: ['new'] } })
     world.run(world.nowMs + 5000)
     for (const { gossip } of world.nodes) {
-      assert.deepEqual(gossip?.roster.get(subject.id)?.record.body.roles, ['new'])
+      assert.deepEqual(gossip?.memberTable.get(subject.id)?.record.body.roles, ['new'])
     }
   }
   assert.equal(comparisons(world), before)
@@ -208,11 +208,11 @@ test.campaign('updates missed in a burst are mostly requested a second after it'
     world.run(300)
     const [subject, missed] = [world.node(0), world.node(NODES - 1)]
     world.network.deaf.set(missed.index, 1)
-    world.input(subject, { kind: 'publish', particulars: { roles: ['new'] } })
+    world.input(subject, { kind: 'publish', localFields: { roles: ['new'] } })
     world.run(600)
     world.network.heal()
     world.run(2000)
-    return missed.gossip?.roster.get(subject.id)?.record.body.roles[0] === 'new'
+    return missed.gossip?.memberTable.get(subject.id)?.record.body.roles[0] === 'new'
   })
   assert.ok(knowing.length > 4, `only seeds ${knowing.join()}`)
 })
@@ -254,7 +254,7 @@ test('a flapping node is usable at once, but reported alive only after probation
     return new Set(observers).size
   }
   for (const { gossip } of [0, 1, 2, 3].map((index) => stage.node(index))) {
-    const member = gossip?.roster.get(flapping.id)
+    const member = gossip?.memberTable.get(flapping.id)
     assert.equal(member && gossip?.stateOf(member), 'alive')
   }
   // Without `updated` events, coordinators and members would disagree on a play's hosts.
@@ -285,10 +285,10 @@ test('a node that keeps alternating 20 s up and 20 s deaf is reported dead once'
 })
 
 test('rescheduling a timer repeatedly does not grow the heap', () => {
-  const agenda = new Timers()
-  for (let at = 0; at < 10_000; at++) agenda.set('moved', 20_000 - at, () => undefined)
-  assert.ok(agenda.size < 100, `${agenda.size} entries`)
-  assert.equal(agenda.nextMs(), 10_001)
+  const timers = new Timers()
+  for (let at = 0; at < 10_000; at++) timers.set('moved', 20_000 - at, () => undefined)
+  assert.ok(timers.size < 100, `${timers.size} entries`)
+  assert.equal(timers.nextMs(), 10_001)
 })
 
 test.run()

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { Suspicions } from '../../../agent/src/cluster/gossip/failure/suspicion.ts'
 import { Tombstones } from '../../../agent/src/cluster/gossip/failure/tombstones.ts'
-import { Sync } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
+import { AntiEntropy } from '../../../agent/src/cluster/gossip/spread/anti-entropy.ts'
 import { ReplyBudget } from '../../../agent/src/cluster/gossip/spread/reply-budget.ts'
 import { BurstMode } from '../../../agent/src/cluster/gossip/state/burst-mode.ts'
 import { LocalHealth } from '../../../agent/src/cluster/gossip/state/local-health.ts'
@@ -12,28 +12,37 @@ import { suite } from '../../harness.ts'
 import { Bench } from './bench.ts'
 import { signerOf } from './forge.ts'
 
-const test = suite('cluster/gossip/comparing')
+const test = suite('cluster/gossip/anti-entropy')
 
 const nothing = (): void => undefined
 const dateS = (): number => 1000
 
 /** A newcomer among 100 new members whose replies take `answersMs`. */
-function newcomer(answersMs: number): { readonly bench: Bench; readonly sync: Sync } {
+function newcomer(answersMs: number): { readonly bench: Bench; readonly sync: AntiEntropy } {
   const bench = new Bench(100)
-  const { runtime, roster } = bench
-  const pace = new LocalHealth()
-  for (const { id } of roster.living().slice(0, 16)) pace.answered(id, answersMs)
-  const storm = new BurstMode(runtime, roster)
-  for (let slot = 0; slot < 50; slot++) storm.note(`record ${slot}`)
+  const { runtime, memberTable } = bench
+  const localHealth = new LocalHealth()
+  for (const { id } of memberTable.living().slice(0, 16)) localHealth.answered(id, answersMs)
+  const burst = new BurstMode(runtime, memberTable)
+  for (let slot = 0; slot < 50; slot++) burst.note(`record ${slot}`)
   const nodeId = bench.member(0).id
   const signer = signerOf(bench.world, bench.world.node(0).machine.seed)
   const port = { dateS, confirm: nothing, died: nothing, changed: nothing }
-  const suspicions = new Suspicions(runtime, roster, pace, storm, nodeId, port)
-  const holdings = new StatementStore()
-  const answers = new ReplyBudget(runtime, roster, holdings)
-  const graves = new Tombstones(runtime, suspicions, { nodeId, ...signer }, dateS)
-  const parts = { runtime, answers, roster, holdings, suspicions, graves, storm, pace }
-  return { bench, sync: new Sync(parts) }
+  const suspicions = new Suspicions(runtime, memberTable, localHealth, burst, nodeId, port)
+  const statementStore = new StatementStore()
+  const answers = new ReplyBudget(runtime, memberTable, statementStore)
+  const tombstones = new Tombstones(runtime, suspicions, { nodeId, ...signer }, dateS)
+  const parts = {
+    runtime,
+    answers,
+    memberTable,
+    statementStore,
+    suspicions,
+    tombstones,
+    burst,
+    localHealth,
+  }
+  return { bench, sync: new AntiEntropy(parts) }
 }
 
 /** The seconds at which it syncs during 8 s of continuous updates. */

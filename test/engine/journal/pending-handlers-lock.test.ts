@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises'
 import { runOptions, sourceOptionsOf } from '../../../agent/src/engine/api/run-flags.ts'
 import type { HostLockRequest } from '../../../agent/src/engine/connection/host-lock.ts'
 import { loadInventory } from '../../../agent/src/engine/inventory/inventory.ts'
-import { Owed } from '../../../agent/src/engine/journal/pending-handlers.ts'
+import { PendingHandlers } from '../../../agent/src/engine/journal/pending-handlers.ts'
 import { makePaint } from '../../../agent/src/engine/output/color.ts'
 import { loadPlaybook } from '../../../agent/src/engine/playbook/load.ts'
 import type { RunEvent } from '../../../agent/src/engine/run/events/events.ts'
@@ -17,7 +17,7 @@ import { Secrets } from '../../../agent/src/engine/vault/redaction.ts'
 import { suite } from '../../harness.ts'
 import { lines, type Place, placesOf } from './run.ts'
 
-const test = suite('engine/journal/owedlease')
+const test = suite('engine/journal/pending-handlers-lock')
 
 const place = placesOf(test)
 
@@ -55,7 +55,7 @@ async function run(tried: Place, name: string, waitSeconds: number): Promise<Run
   const since = '2024-01-02T03:04:05Z'
   const request = { run: name, process: name, turn: 1, who: 'a@b', since, waitSeconds }
   const lease: HostLockRequest = { ...request, folder }
-  const owed = new Owed(tried.state, playbook.file)
+  const owed = new PendingHandlers(tried.state, playbook.file)
   const events: RunEvent[] = []
   const report = (event: RunEvent): void => void events.push(event)
   const options = await runOptions(flags, UNUSED, inventory, keyring)
@@ -72,7 +72,7 @@ async function live(): Promise<{ tried: Place; ended: Promise<RunEvent[]>; go: (
   process.env['HOME'] = join(tried.folder, 'lease')
   const ended = run(tried, 'one', 0)
   const file = join(tried.folder, 'play.yml')
-  while (new Owed(tried.state, file).of('a', ['a']).size === 0) await setImmediate()
+  while (new PendingHandlers(tried.state, file).of('a', ['a']).size === 0) await setImmediate()
   return { tried, ended, go: () => writeFileSync(join(tried.folder, 'go'), '') }
 }
 
@@ -91,7 +91,10 @@ test('a run that is refused tells and forgets nothing that the other owes', asyn
   const { tried, ended, go } = await live()
   const events = await run(tried, 'two', 0)
   assert.ok(!events.some(isOwed))
-  assert.equal(new Owed(tried.state, join(tried.folder, 'play.yml')).of('a', ['a']).size, 1)
+  assert.equal(
+    new PendingHandlers(tried.state, join(tried.folder, 'play.yml')).of('a', ['a']).size,
+    1,
+  )
   go()
   await ended
   assert.deepEqual(lines(tried, 'log'), ['restart'])
