@@ -181,7 +181,7 @@ test('a copied disk is named on both machines, and a seed of its own ends it', a
   const read = 'tar -C /var/lib -c cluster-os || test $? = 1'
   await $`docker exec ${from} sh -c ${read} | docker exec -i ${to} tar -C /var/lib -x`
   await node(4).read('systemctl start cluster-os')
-  const words = 'identity: is in use on another machine too addresses='
+  const words = 'identity: duplicate detected addresses='
   await Promise.all([
     untilLogged(node(3), sinceS, `${words}.*${node(4).ipv4}`),
     untilLogged(node(4), sinceS, `${words}.*${node(3).ipv4}`),

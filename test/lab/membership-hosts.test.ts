@@ -181,7 +181,7 @@ test('a member whose disk is full stays one and says so', async () => {
   // What an operator says is written down by all.
   await put(other, operator.revoke(['seed', 'revoke', 'unused']), '/root/unused.statement')
   await other.read('cluster-os statement add /root/unused.statement')
-  await untilLogged(one, sinceS, 'state: cannot be written .*no space left')
+  await untilLogged(one, sinceS, 'state: write failed .*no space left')
   assert.match(await one.read('cluster-os doctor || true'), /cannot write its state/)
   await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
   assert.equal((await loggedSince(one, sinceS, 'Started')).length, 0)

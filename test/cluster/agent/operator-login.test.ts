@@ -64,7 +64,7 @@ test('an operator speaks with a server that lets in its key, and it is told', as
   assert.equal(Buffer.concat(said).toString(), 'hello')
   assert.deepEqual(keys, [KEY])
   assert.deepEqual(logged, [
-    `gate: an operator logs in operator=bWU= from=${memberAt(52).member.id}`,
+    `gate: operator logged in operator=bWU= from=${memberAt(52).member.id}`,
   ])
 })
 

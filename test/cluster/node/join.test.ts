@@ -103,7 +103,7 @@ for (const [what, text, why] of USELESS) {
     const file = join(folder, 'seed.yml')
     writeFileSync(file, text, { mode: 0o600 })
     const [line = ''] = joinHere()
-    assert.match(line, /^seed: is not used/)
+    assert.match(line, /^seed: ignored/)
     assert.match(line, why)
     assert.match(seedFailure(new Store(join(folder, 'identity')), file) ?? '', why)
   })

@@ -38,7 +38,7 @@ async function login(call: Call, port: LoginsPort): Promise<void> {
   }
   // Re-encoded for the log, because base64 decoding skips any invalid characters in the input.
   const operator = Buffer.from(String(ask['operator']), 'base64').toString('base64')
-  port.log(`gate: an operator logs in operator=${operator} from=${from}`)
+  port.log(`gate: operator logged in operator=${operator} from=${from}`)
   lane.begin({})
   const { input, output, ending } = streamProgram(port.command(key))
   const look = (): void => {

@@ -77,7 +77,7 @@ function usedSeed(store: Store, file: string, log: (line: string) => void): Seed
   } catch (error) {
     const isOfFile = error instanceof ClusterError && error.code !== 'IDENTITY'
     if (!isMember || !isOfFile) throw error
-    log(`seed: is not used, and this node stays a member error=${error.message}; ${error.hint}`)
+    log(`seed: ignored, and this node stays a member error=${error.message}; ${error.hint}`)
     return undefined
   }
 }

@@ -62,7 +62,7 @@ export class PeerCache {
       this.#failure = undefined
     } catch (error) {
       this.#failure = error instanceof Error ? error.message : String(error)
-      this.#log(`state: cannot be written error=${String(error)}`)
+      this.#log(`state: write failed error=${String(error)}`)
     }
     return this.#failure
   }

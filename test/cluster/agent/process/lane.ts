@@ -124,7 +124,7 @@ export class Lane {
       for (const { id } of await membersAt(this.#stays)) {
         assert.ok(this.#ids.has(id), `nobody is ${id}`)
       }
-      assert.doesNotMatch(running.said(), /is in use on another machine|cannot be written/)
+      assert.doesNotMatch(running.said(), /duplicate detected|write failed|cannot be written/)
     } finally {
       running.end('SIGTERM')
       if (hasIdentity(node)) this.#ids.add(idIn(node.folder))

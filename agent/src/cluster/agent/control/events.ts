@@ -15,7 +15,7 @@ export function logLine(event: GossipEvent): string | undefined {
       return `member: has signed two records of one version id=${event.id}`
     case 'conflict': {
       const other = event.other.body.addresses.map(addressKey).join()
-      return `identity: is in use on another machine too addresses=${other}`
+      return `identity: duplicate detected addresses=${other}`
     }
   }
 }

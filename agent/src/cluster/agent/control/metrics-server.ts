@@ -18,7 +18,7 @@ export class MetricsServer {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       this.#failure = `${error.message}; ${error.hint}`
-      log(`metrics: are not served; ${this.#failure}`)
+      log(`metrics: cannot listen; ${this.#failure}`)
     }
   }
 

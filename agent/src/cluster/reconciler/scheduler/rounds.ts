@@ -357,7 +357,7 @@ export class RoundScheduler {
     this.#due.delete(role)
     if (!round.isRunning) return
     this.#port.units.stop(role).catch((error: unknown) => {
-      this.#port.log(`${role}: its round does not end error=${String(error)}`)
+      this.#port.log(`${role}: cannot stop the round error=${String(error)}`)
     })
   }
 

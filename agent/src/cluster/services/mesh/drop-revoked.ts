@@ -31,7 +31,7 @@ export class RevokedTunnels {
       if (key !== undefined && isRevoked(id)) {
         this.#keys.delete(id)
         cut(Buffer.from(key).toString('base64')).catch((error: unknown) =>
-          log(`mesh: cannot cut off id=${id} error=${String(error)}`),
+          log(`mesh: cannot remove the peer id=${id} error=${String(error)}`),
         )
         continue
       }
