@@ -1,0 +1,93 @@
+// Finds the wrong values and the unknown names among a configuration's variables.
+import { isDeepStrictEqual } from 'node:util'
+import { nearest } from '../../shared/value/did-you-mean.ts'
+import type { Desired } from '../config/document.ts'
+import { type Catalog, operatorNames } from './catalog.ts'
+import { mistakesIn, TEMPLATE } from './check-value.ts'
+import { findSetting } from './declaration.ts'
+
+export interface Finding {
+  readonly kind: 'value' | 'name'
+  /** As `config set` takes it. */
+  readonly key: string
+  /** The role whose settings explain it. */
+  readonly role: string
+  readonly message: string
+}
+
+interface Variable {
+  readonly key: string
+  readonly name: string
+  readonly value: unknown
+  /** Undefined in the top-level `vars`. */
+  readonly role: string | undefined
+}
+
+/** With `before`, only the findings that the change from it introduces. */
+export function checkSettings(desired: Desired, catalog: Catalog, before?: Desired): Finding[] {
+  const stored = new Map((before ? variablesOf(before) : []).map((each) => [each.key, each]))
+  const variables = variablesOf(desired)
+  const inTemplates = new Set(variables.flatMap(({ value }) => templateWords(value)))
+  return variables.flatMap((variable) => {
+    const old = stored.get(variable.key)
+    const seen = new Set(old && wrongValues(old, desired, catalog).map(({ message }) => message))
+    const wrong = wrongValues(variable, desired, catalog).filter(
+      ({ message }) => !seen.has(message) && seen.add(message),
+    )
+    const isExempt = inTemplates.has(variable.name) || isDeepStrictEqual(old, variable)
+    return isExempt ? wrong : [...wrong, ...unknownName(variable, catalog)]
+  })
+}
+
+function variablesOf({ vars, roles }: Desired): Variable[] {
+  return [{ name: undefined, vars }, ...roles.values()].flatMap(({ name: role, vars: own }) =>
+    Object.entries(own).map(([name, value]) => ({
+      key: role === undefined ? `vars.${name}` : `roles.${role}.vars.${name}`,
+      name,
+      value,
+      role,
+    })),
+  )
+}
+
+function templateWords(value: unknown): string[] {
+  if (typeof value === 'string') return TEMPLATE.test(value) ? value.split(/\W+/) : []
+  return typeof value === 'object' && value !== null
+    ? Object.values(value).flatMap(templateWords)
+    : []
+}
+
+/** A top-level variable reaches the roles that are on and have no value of their own. */
+function wrongValues(
+  { key, name, value, role }: Variable,
+  { roles }: Desired,
+  catalog: Catalog,
+): Finding[] {
+  const readers = [...roles.values()].filter((each) =>
+    role === undefined ? !each.isOff && !Object.hasOwn(each.vars, name) : each.name === role,
+  )
+  return readers.flatMap((reader) => {
+    const setting = findSetting(catalog.get(reader.name)?.settings, name)
+    const mistakes = setting === undefined ? [] : mistakesIn(value, setting, key)
+    return mistakes.map((message) => ({ kind: 'value' as const, key, role: reader.name, message }))
+  })
+}
+
+function unknownName({ key, name, role }: Variable, catalog: Catalog): Finding[] {
+  const readers = [...catalog].filter(([each]) => role === undefined || each === role)
+  if (readers.some(([, { settings, mayRead }]) => findSetting(settings, name) ?? mayRead?.(name)))
+    return []
+  const ownerOf = (wanted: string) =>
+    [...catalog].find(([, { settings }]) => findSetting(settings, wanted))?.[0]
+  const names = readers.flatMap(([, { settings }]) => operatorNames(settings))
+  const close = nearest(name, names) ?? (role && nearest(`${role}_${name}`, names))
+  if (close !== undefined) {
+    const message = `${key} is not a known setting; did you mean ${close}?`
+    return [{ kind: 'name', key, role: role ?? ownerOf(close) ?? '', message }]
+  }
+  // A top-level name that resembles no setting is the site's own.
+  if (role === undefined || catalog.get(role)?.settings === undefined) return []
+  const owner = ownerOf(name)
+  const message = `${key} is not a setting of ${role}${owner ? `, but of ${owner}` : ''}`
+  return [{ kind: 'name', key, role, message }]
+}

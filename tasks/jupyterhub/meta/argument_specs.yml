@@ -1,0 +1,87 @@
+# The role's settings: docs/extend/roles.md#declaring-settings. Run `make docs` after a change.
+argument_specs:
+  main:
+    options:
+      jupyterhub_port:
+        description: The hub's port on every node.
+        type: int
+        default: 30443
+        context: {min: 30000, max: 32767}
+      jupyterhub_names:
+        description: DNS names for the certificate, besides the nodes' names and addresses.
+        type: list
+        context: {strict: true, takes: 'a list such as [hub.example.org]'}
+      jupyterhub_admins:
+        description: >-
+          Users who may open everybody's notebooks, and see use and backups. One who is taken off the list stays admin
+          until the page "Admin" says otherwise, or the account ends.
+        type: list
+        context: {takes: 'a list of users, such as [ada]', strict: true, also: [null]}
+      jupyterhub_sizes:
+        description: The start form's sizes. The first is preselected.
+        type: list
+        default:
+          - {name: Small, cpus: 1, memory: 1}
+          - {name: Medium, cpus: 2, memory: 4}
+          - {name: Large, cpus: 4, memory: 16}
+          - {name: GPU, cpus: 4, memory: 16, gpus: 1}
+        elements: dict
+        options:
+          name: {type: str, required: true, context: {strict: true}}
+          cpus: {type: float, context: {min: 0.5, max: 1024}}
+          memory: {type: float, context: {unit: GiB, min: 0.5, max: 65536}}
+          gpus: {type: int, context: {min: 0, max: 64}}
+        context:
+          strict: true
+          max_items: 20
+          takes: 'a list of up to 20 sizes, each with name, cpus, memory in GiB and gpus'
+          default_text: 'Small, Medium, Large, GPU'
+      jupyterhub_limits:
+        description: For all notebooks of one user together. `notebooks` limits their number, which is at most 4.
+        type: dict
+        options:
+          notebooks: {type: float, context: {min: 0}}
+          cpus: {type: float, context: {min: 0}}
+          memory: {type: float, context: {unit: GiB, min: 0}}
+          gpus: {type: float, context: {min: 0}}
+        context:
+          strict: true
+          default_text: '`{cpus: 8, memory: 32, gpus: 2}`; none in a cluster that was created without `monitoring`'
+      jupyterhub_max_hours:
+        description: The longest time that a user may ask for.
+        type: float
+        default: 24
+        context: {unit: hours, min: 1}
+      jupyterhub_idle_minutes:
+        description: An idle notebook stops after this time; 0 for never.
+        type: float
+        default: 60
+        context: {unit: minutes, min: 0}
+      jupyterhub_vscode:
+        description: Offers VS Code, which is the environment `role.vscode`, of about 430 MB on each node.
+        type: bool
+        default: true
+      jupyterhub_vscode_marketplace:
+        description: Lets VS Code install extensions from open-vsx.org.
+        type: bool
+        default: false
+      jupyterhub_domain:
+        description: A DNS name with a wildcard below it. Each user's notebooks get a subdomain.
+        type: str
+        context:
+          pattern: '([a-z0-9]([a-z0-9-]*[a-z0-9])?[.])+[a-z][a-z0-9-]*'
+          takes: 'a DNS name in lowercase, such as hub.example.org'
+      jupyterhub_oidc:
+        description: The site's login. It needs `issuer`, `client_id` and the role's secret `oidc_secret`.
+        type: dict
+        options:
+          issuer: {type: str, required: true, context: {pattern: 'https://.*', takes: an https URL}}
+          client_id: {type: str, required: true, context: {strict: true}}
+          name: {type: str, context: {strict: true}}
+          claim: {type: str, context: {strict: true}}
+          ca: {type: str, context: {strict: true}}
+        context: {strict: true, also: [null]}
+      jupyterhub_oidc_trust_email:
+        description: Accepts an address that comes without `email_verified`.
+        type: bool
+        default: false

@@ -1,0 +1,32 @@
+# The settings that several roles share: docs/extend/roles.md#declaring-settings. Run `make docs` after a change.
+argument_specs:
+  main:
+    options:
+      user_limits:
+        description: Switches on the default limits of each user's jobs, logins and builds.
+        type: bool
+        default: false
+        context:
+          read_by: [users, slurm, environments]
+          default_text: '`true`; `false` in a cluster from an earlier release or from `cluster init --services none`'
+      kubernetes_share:
+        description: >-
+          The cores and memory for Kubernetes on a node that also runs SLURM; at least one core and 1.5 GiB.
+        type: float
+        default: 25
+        context: {unit: percent, min: 1, max: 90, read_by: [slurm, kubernetes]}
+      lan_address:
+        description: >-
+          A free address of the nodes' network, outside the DHCP range, which the role `apps` keeps on a live node.
+        type: str
+        context:
+          pattern: '(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](?!$)|$)){4})?'
+          takes: an IPv4 address such as 192.168.1.240
+          read_by: [apps, jupyterhub]
+      lan_name:
+        description: The cluster's name, answered by mDNS.
+        type: str
+        context:
+          pattern: '([a-z0-9][a-z0-9-]{0,62}[.]local)?'
+          takes: a name such as cluster.local
+          read_by: [apps, jupyterhub]

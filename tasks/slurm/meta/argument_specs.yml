@@ -1,0 +1,106 @@
+# The role's settings: docs/extend/roles.md#declaring-settings. Run `make docs` after a change.
+argument_specs:
+  main:
+    options:
+      slurm_mpi_network:
+        description: >-
+          Any value but `mesh` sends the data of MPI, UCX, libfabric, gloo and NCCL outside the mesh: faster, but
+          **not encrypted**. With `lan`, all but Open MPI take the node's first interface.
+        type: str
+        default: mesh
+        context:
+          pattern: 'mesh|lan|[0-9.]{7,15}/[0-9]{1,2}'
+          takes: 'mesh, lan, or a network such as 192.168.1.0/24'
+      slurm_memory_per_cpu:
+        description: The memory for each CPU of a job that asks for none.
+        type: raw
+        default: 512
+        context:
+          unit: MiB
+          pattern: '[0-9]+[kK]?|unlimited|UNLIMITED|infinite|INFINITE'
+          takes: a whole number of MiB
+      slurm_reserved_mb:
+        description: The memory of each node that jobs do not get.
+        type: float
+        context: {unit: MiB, default_text: '5 %, at least 256'}
+      slurm_max_nodes:
+        description: The most nodes that can register.
+        type: raw
+        default: 1024
+        context: {pattern: '[0-9]+[kK]?|unlimited|UNLIMITED|infinite|INFINITE', takes: a whole number}
+      slurm_user_jobs:
+        description: A user's jobs that wait, run, or ended in the last five minutes. Each task of an array counts.
+        type: int
+        context:
+          min: 1
+          max: 99999999
+          also: [unlimited]
+          default_text: 'half of `MaxJobCount` (5000) with `user_limits`, else `unlimited`'
+      slurm_settings:
+        description: >-
+          More lines for `slurm.conf`, such as `{MaxArraySize: 4000}`. They override the role's.
+        type: dict
+      slurm_tmp_disk:
+        description: >-
+          A local folder, such as `/scratch`. Jobs get their `$TMPDIR` in its `job-tmp`, which is emptied at boot.
+        type: str
+        default: /var/lib/slurm
+        context:
+          pattern: '(?!/shared\b)(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+'
+          takes: 'an absolute path outside /shared, without spaces or a last slash'
+      slurm_compute_group:
+        description: On nodes of this group, SSH admits only users who have a job there.
+        type: str
+        context: {pattern: '\S+', takes: the name of a group}
+      slurm_sleep_after:
+        description: A node that is idle for this time powers off.
+        type: str
+        default: 'off'
+        context:
+          also: [false, 0, '']
+          pattern: 'off|[1-9][0-9]{0,3}[smh]'
+          takes: 'off, or one number with s, m or h, such as 30m'
+      slurm_wake_timeout:
+        description: The time that a node has to wake and catch up.
+        type: str
+        default: 10m
+        context: {pattern: '[1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m|1h', takes: '10s to 999s, 1m to 60m, or 1h'}
+      slurm_chrony:
+        description: Nodes follow the leader's clock; `false` leaves the clock alone.
+        type: bool
+        default: true
+        context: {read_by: [system]}
+      slurm_mail_relay:
+        description: The SMTP server for job mail. The port is 25, or 587 with a login; 465 uses TLS from the start.
+        type: str
+        context: {pattern: '([A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?)?', takes: 'HOST or HOST:PORT'}
+      slurm_mail_from:
+        description: The sender's address; required with a relay.
+        type: str
+        context: {pattern: '([A-Za-z0-9._+-]+@[A-Za-z0-9.-]+)?', takes: a mail address}
+      slurm_mail_domain:
+        description: Added to a recipient without one, so that mail goes to `USER@DOMAIN` by default.
+        type: str
+        context: {pattern: '[A-Za-z0-9.-]{0,253}', takes: a domain such as example.org}
+      slurm_mail_user:
+        description: >-
+          The login, if the relay needs one. Its password is the role's secret `mail_password`, and is sent only over
+          TLS with a valid certificate.
+        type: str
+        context: {pattern: '.*', takes: one line of text}
+      slurm_controller_address:
+        description: Where nodes reach the controller.
+        type: str
+        context: {set_by: the inventory, default_text: 'its `ansible_host`'}
+      slurm_partitions:
+        description: Inventory groups that become partitions.
+        type: list
+        context: {set_by: the inventory}
+      slurm_mail_password:
+        description: The password of `slurm_mail_user`; keep it in a vault.
+        type: str
+        context: {set_by: the inventory}
+      slurm_munge_key:
+        description: At least 32 characters; keep it in a vault.
+        type: str
+        context: {set_by: the inventory, default_text: 'from the controller''s own key'}
