@@ -1,9 +1,10 @@
-// Writes docs/reference/modules, docs/reference/actions, docs/reference/keywords.md and
-// docs/reference/lint.md from the tables of the code, so that a page cannot disagree with the code.
+// Writes the generated pages of docs/reference from the tables of the code and the roles' declared
+// settings, so that a page cannot disagree with them.
 // `make docs` runs it; with --check it only names pages that are stale.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { settingsPage } from './src/cli/role-settings/page.ts'
 import { actionPage, keywordsPage, modulePage } from './src/cli/tools/doc.ts'
 import { lintPage } from './src/cli/tools/lint.ts'
 import { MODULES } from './src/engine/modules/index.ts'
@@ -31,6 +32,7 @@ export function pages(): readonly Page[] {
     ...actions,
     { path: `${DOCS}/reference/keywords.md`, text: keywordsPage() },
     { path: `${DOCS}/reference/lint.md`, text: lintPage() },
+    { path: `${DOCS}/reference/role-settings.md`, text: settingsPage() },
   ]
 }
 

@@ -57,8 +57,8 @@ test('a time that is not one is refused', async () => {
   const { exitCode, stderr } = await operator.operate(
     'config set roles.slurm.vars.slurm_sleep_after soon',
   )
-  assert.equal(exitCode, 2)
-  assert.match(stderr, /slurm_sleep_after cannot be "soon"; it takes off, or one number/)
+  assert.equal(exitCode, 65)
+  assert.match(stderr, /slurm_sleep_after takes off, or one number .*, not "soon"/)
 })
 
 test('idle workers go to sleep without an alarm; voters and a node with a login stay up', async () => {

@@ -270,7 +270,7 @@ function addAuthoring(
   )
   add(
     'schema [kind]',
-    'Print the JSON schema of playbooks or tasks, for editors',
+    'Print the JSON schema of playbooks, tasks or config, for editors',
     [],
     async (words) => (await load.schema()).schemaCommand(words[0], context),
   )

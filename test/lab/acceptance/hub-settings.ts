@@ -116,8 +116,8 @@ function notebookSettingTests(test: Suite, lab: ServicesLab): void {
   test.campaign('settings: a mistake is named, and the defaults return', async () => {
     const set = "config set roles.jupyterhub.vars.jupyterhub_sizes '[{name: A, cpu: 1}]'"
     const { exitCode, stderr } = await lab.operator.operate(set)
-    assert.match(stderr, /jupyterhub_sizes takes sizes such as/)
-    assert.equal(exitCode, 2)
+    assert.match(stderr, /jupyterhub_sizes has no key cpu; did you mean cpus/)
+    assert.equal(exitCode, 65)
     await lab.operator.operated("config set roles.jupyterhub '{}'")
   })
 

@@ -89,7 +89,9 @@ test("with it, users' ports answer members and SSH tunnels only, also in a flood
 })
 
 test('lan_ports opens a port, and doctor reports a wrong entry', async () => {
-  await configure(`user_ports: members, lan_ports: [7000-7002, 7000-7002/udp, "7003 accept; }"]`)
+  // As a template, it passes the check before signing.
+  const wrong = '"7003 accept; } {{ 1 }}"'
+  await configure(`user_ports: members, lan_ports: [7000-7002, 7000-7002/udp, ${wrong}]`)
   await assertOpen(7000, 7001, 7002)
   const { exitCode, stdout } = await node.sh('cluster-os doctor')
   assert.equal(exitCode, 1)

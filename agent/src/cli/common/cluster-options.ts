@@ -175,7 +175,7 @@ export const CLUSTER_OPTIONS = {
   config: [
     ...SIGNING,
     ['--replaces <version>', 'apply: the active version, if no local agent is running'],
-    ['--json', 'show, history: print JSON'],
+    ['--json', 'show, settings, history: print JSON'],
     ['-C, --check', 'apply, set, unset, edit, revert: show the difference only'],
     ['-D, --diff', 'history: show each change; with --check: also the changes on each node'],
     ['--same-person', 'removed users who return get their uids and files back'],

@@ -20,6 +20,7 @@ export const VAULT_ACTIONS = [
 export const CLUSTER_ACTIONS = ['init', 'rotate-root'] as const
 export const CONFIG_ACTIONS = [
   'show',
+  'settings',
   'set',
   'unset',
   'enable',
@@ -37,7 +38,7 @@ export const BUNDLE_ACTIONS = ['build', 'sign', 'push', 'list'] as const
 export const SEED_ACTIONS = ['create', 'list', 'revoke'] as const
 
 /** What schema can be asked for. */
-export const SCHEMAS = ['playbook', 'tasks'] as const
+export const SCHEMAS = ['playbook', 'tasks', 'config'] as const
 
 export const INVENTORY: readonly Option[] = [
   ['-i, --inventory <source>', 'inventory file, folder, script or host list; may be repeated'],

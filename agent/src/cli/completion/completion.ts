@@ -31,6 +31,7 @@ import {
   VAULT_ACTIONS,
 } from '../common/options.ts'
 import { withSettings } from '../common/settings.ts'
+import { configCandidates } from '../role-settings/complete.ts'
 import { INTERNAL } from '../tools/help-topics.ts'
 import { namesNearby } from './local-vars.ts'
 import { type Typed, typedWords } from './tokenize.ts'
@@ -224,7 +225,8 @@ async function positional(
   const words = plainWords(row, before)
   if (command === 'explain' && words.length === 2 && words[1] === 'var')
     return variableNames(before, context)
-  if (words.length > 1) return []
+  if (words.length > 1)
+    return command === 'config' ? configCandidates(words.slice(1), begun, context) : []
   if (command === 'resume') return [...runNames(context), ...(await roleNames(context))]
   if (OF_ROLES.includes(command)) return roleNames(context)
   const actions = Object.hasOwn(ACTIONS, command) ? ACTIONS[command] : row.spec?.verbs

@@ -24,6 +24,7 @@ import { readText } from '../../shared/sys/files.ts'
 import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { changedRoles } from '../node/own-change.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
+import { refuseWrongSettings, warnOfSettings } from '../role-settings/check.ts'
 import { refuseLosses } from './config-check.ts'
 import { Uids } from './uids.ts'
 
@@ -69,6 +70,7 @@ export async function applyConfig(
   if (signed !== undefined) uids.check(document)
   const text = signed === undefined ? uids.recorded(uids.filledIn(document)) : document
   await refuseLosses(text, view, flags, context)
+  await refuseWrongSettings(text, view, flags, context)
   const act = flags.check === true ? checkDocument : applyDocument
   return act({ signed, document: text, name: file }, view, flags, context)
 }
@@ -219,6 +221,7 @@ async function writeSigned(
     flags.force === true,
     `to create the next version, use --replaces ${version}`,
   )
+  await warnOfSettings(document, context)
   const config = await sign(document, version, flags, context)
   putPrivate(file, Buffer.from(signedText(config, document)))
   context.write(

@@ -18,6 +18,7 @@ import { nowS, operatorFolder } from '../common/operator-keys.ts'
 import { followRollout } from '../history/rollout.ts'
 import { changedRoles } from '../node/own-change.ts'
 import { waitLimitMs } from '../node/services.ts'
+import { refuseWrongSettings } from '../role-settings/check.ts'
 import {
   activeConfig,
   applyDocument,
@@ -117,6 +118,7 @@ export async function changeConfig(
   const document = uids.recorded(given.isEarlier ? given.document : uids.filledIn(given.document))
   const change = { ...given, document }
   await refuseLosses(document, now, flags, context)
+  if (given.isEarlier !== true) await refuseWrongSettings(document, now, flags, context)
   const inForce = now.documents.at(-1)
   if (flags.check === true) return checkDocument(change, now, flags, context)
   const { timeout: _, ...rest } = flags

@@ -13,6 +13,7 @@ import { CONFIG_ACTIONS } from '../common/options.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
 import { waitLimitMs } from '../node/services.ts'
+import { listSettings } from '../role-settings/list.ts'
 import { activeConfig, applyConfig, type ConfigFlags, differenceTo } from './config-apply.ts'
 import { changeConfig, editConfig, enableRoles, setConfig } from './config-edit.ts'
 import { sealCommand } from './seal.ts'
@@ -36,7 +37,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   passwordFile: ['apply', ...EDITING],
   force: ['apply'],
   replaces: ['apply'],
-  json: ['show', 'history'],
+  json: ['show', 'settings', 'history'],
 }
 
 /** `given`: a file, a version of the history, or a key and its value. Answers the exit code. */
@@ -70,6 +71,7 @@ export async function configCommand(
   if (act === 'set' || act === 'unset') return setConfig(which ?? '', value, flags, context)
   if (act === 'revert') return revert(which ?? '', flags, context)
   if (act === 'apply') return applyConfig(which, flags, context)
+  if (act === 'settings') return listSettings(which, flags, context)
   if (act === 'seal') return sealCommand(which, flags, context)
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   if (view.warning !== undefined) context.writeError(`warning: ${view.warning}\n`)

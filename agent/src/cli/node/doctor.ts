@@ -26,7 +26,10 @@ export async function diagnoses(
 
 export async function doctorCommand(flags: DoctorFlags, context: CommandContext): Promise<number> {
   const lan = await askLanPorts(agentFlags(flags), context).catch(() => undefined)
-  const found = [...(await diagnoses(flags, context)), ...(lan?.found ?? [])]
+  // Loaded here, because the login banner imports this file and does not need it.
+  const { settingNotes } = await import('../role-settings/check.ts')
+  const notes = await settingNotes(agentFlags(flags), context).catch(() => [])
+  const found = [...(await diagnoses(flags, context)), ...(lan?.found ?? []), ...notes]
   const isWell = found.every(({ isNote }) => isNote === true)
   if (flags.json === true) {
     context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)

@@ -4,12 +4,10 @@ import { join } from 'node:path'
 import { type Bundle, buildBundle, readBundle, signBundle } from '../../cluster/bundles/bundle.ts'
 import { compareVersions, ROLE_FILE } from '../../cluster/bundles/manifest.ts'
 import { agentSocket } from '../../cluster/client/control-client.ts'
-import { peersHere } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { type DesiredRole, parseDesired } from '../../cluster/config/document.ts'
 import { withoutKey, withValue } from '../../cluster/config/edit.ts'
 import { groupName } from '../../cluster/node/live-inventory.ts'
-import { isPresent } from '../../cluster/node/member-view.ts'
 import { runningSettings } from '../../cluster/node/settings.ts'
 import { BUILT_IN, SERVICES } from '../../cluster/services/builtin-roles.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -20,11 +18,11 @@ import { formatDiff } from '../../engine/output/text.ts'
 import { ClusterError, isPosition, type Position } from '../../shared/errors.ts'
 import { type TreeFile, writeTree } from '../../shared/sys/directory-tree.ts'
 import { withPrivateFolder, writeAtomic } from '../../shared/sys/files.ts'
+import { fetchBundle } from '../common/bundle-fetch.ts'
 import { nowS, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { pushBundle } from '../config/bundle-push.ts'
 import { activeConfig, type ConfigFlags, differenceTo } from '../config/config-apply.ts'
 import { changeConfig, withSetting } from '../config/config-edit.ts'
-import { askMembers } from '../node/members.ts'
 import { waitLimitMs } from '../node/services.ts'
 import { findingText } from '../tools/lint.ts'
 import { type RoleSource, readRoleSource } from './role-folder.ts'
@@ -113,29 +111,6 @@ function pack(source: RoleSource, version: string, to: string, context?: Command
     const { code, message, hint, where } = error
     const at = where !== undefined && isPosition(where) ? placed(where) : where
     throw new ClusterError(code, original(message), { hint, where: at, cause: error })
-  }
-}
-
-/** From the first member that has it; undefined where none has. */
-async function fetchBundle(
-  sha256: string | undefined,
-  flags: DeployFlags,
-  context: CommandContext,
-): Promise<Bundle | undefined> {
-  if (sha256 === undefined) return undefined
-  const members = (await askMembers(flags, context)).filter(isPresent)
-  const { peers } = await peersHere(flags, context)
-  try {
-    for (const { id } of members.toSorted((a, b) => Number(b.isSelf) - Number(a.isSelf))) {
-      const bundle: Bundle | undefined = await peers
-        .ask(id, { kind: 'get', sha256, from: 0 })
-        .then(async ({ lane }) => readBundle(Buffer.concat(await lane.end().toArray())))
-        .catch(() => undefined)
-      if (bundle?.digest === sha256) return bundle
-    }
-    return undefined
-  } finally {
-    peers.close()
   }
 }
 

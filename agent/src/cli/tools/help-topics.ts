@@ -88,6 +88,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
   },
   config: {
     'show [VERSION]': 'print the active configuration, or an earlier one',
+    'settings [ROLE]': "list the roles' settings with values, defaults and help",
     'set KEY VALUE': 'change one value, and wait for the nodes',
     'unset KEY': 'remove one key, and wait for the nodes',
     'enable ROLE...': 'switch roles on, and wait for the nodes',

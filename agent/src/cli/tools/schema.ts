@@ -9,6 +9,7 @@ import { META_WORDS, PLAY_ACTIONS, type PlayAction } from '../../engine/playbook
 import { findKeyword, type Keyword, type Level, namesAt } from '../../engine/playbook/keywords.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { SCHEMAS } from '../common/options.ts'
+import { configSchema } from '../role-settings/schema.ts'
 
 type Schema = { readonly [name: string]: unknown }
 
@@ -23,8 +24,9 @@ export function schemaCommand(kind: string | undefined, context: CommandContext)
   return 0
 }
 
-/** The schema of a playbook or of a file of tasks. */
+/** The schema of a playbook, a file of tasks, or the configuration. */
 export function schemaOf(kind: (typeof SCHEMAS)[number]): Schema {
+  if (kind === 'config') return configSchema()
   const root = kind === 'playbook' ? { type: 'array', items: ref('entry') } : ref('tasks')
   return {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
