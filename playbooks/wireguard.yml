@@ -1,5 +1,5 @@
 # An encrypted full mesh (interface cos0) of all hosts of the inventory. It runs under this
-# project's engine and under ansible-core alike. Variables: tasks/wireguard/vars.yml.
+# project's engine and under ansible-core alike. Settings: tasks/wireguard/meta/argument_specs.yml.
 - name: Encrypted mesh
   hosts: all
   become: true

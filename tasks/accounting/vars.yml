@@ -1,12 +1,4 @@
-# The configuration's vars may set these (docs/operate/slurm.md):
-#
-#   accounting_default_time   the time limit of a job that names none, such as 12h
-#   accounting_max_time       the longest time limit
-#   accounting_limits         for each user: jobs, cpus, gpus
-#   accounting_user_limits    by user: jobs, cpus, gpus, time, share
-#   accounting_group_limits   by group: the same; jobs, cpus and gpus count its members together
-#   accounting_local_users    accounts outside the configuration that may submit jobs
-#   accounting_keep_months    how long jobs stay in the history (default: 12)
+# The settings are declared in meta/argument_specs.yml.
 accounting_packages: [slurmdbd, mariadb-server-core, mariadb-client, python3]
 accounting_program: "{{ playbook_dir }}/cluster-os-accounting"
 accounting_folder: /var/lib/cluster-os-accounting

@@ -1,5 +1,4 @@
-# The configuration's vars may set apps_group and apps_quota, and for all roles lan_address and
-# lan_name: docs/operate/kubernetes.md.
+# The settings are declared in meta/argument_specs.yml.
 apps_tool: "{{ playbook_dir }}"
 apps_state: /var/lib/cluster-os-apps
 apps_user_group: "{{ apps_group | default('') }}"

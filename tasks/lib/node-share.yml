@@ -1,7 +1,6 @@
 # How a node that runs both is split between Kubernetes and SLURM. Both roles read this file, and
 # give it the node's `share_cpus` (cores) and `share_memory_mb`.
-#
-#   kubernetes_share   the percentage of cores and memory for Kubernetes (default: 25)
+# The settings are declared in meta/argument_specs.yml.
 share_is_split: "{{ 'slurm' in cluster_os_roles | default([]) and 'kubernetes' in cluster_os_roles | default([]) }}"
 share_percent: "{{ kubernetes_share | default(25) | int }}"
 share_least_mb: 1536

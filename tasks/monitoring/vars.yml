@@ -1,12 +1,4 @@
-# The configuration's vars may set (docs/operate/monitoring.md):
-#
-#   monitoring_mail_to      a list of addresses that get the alerts
-#   monitoring_mail_relay   HOST or HOST:PORT of the SMTP server
-#   monitoring_mail_from    the sender's address
-#   monitoring_mail_user    the login at the relay; its password is the role's secret mail_password
-#   monitoring_mail_tls     false allows a relay without STARTTLS (default: true)
-#   monitoring_webhook      a URL that gets the alerts; the role's secret webhook replaces it
-#   monitoring_alert_after  how long a problem lasts before it is an alert (default: 2m)
+# The settings are declared in meta/argument_specs.yml.
 monitoring_packages: [prometheus, prometheus-alertmanager, prometheus-node-exporter]
 monitoring_units: [exporter, prometheus, alertmanager]
 monitoring_folder: /etc/cluster-os-monitoring

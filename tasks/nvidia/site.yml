@@ -1,5 +1,4 @@
 # Installs the distribution's NVIDIA driver on nodes with such a card: docs/operate/slurm.md.
-# nvidia_packages replaces the list of packages.
 - name: NVIDIA's driver
   hosts: all
   become: true

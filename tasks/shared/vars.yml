@@ -1,14 +1,4 @@
-# The configuration's vars may set (docs/operate/storage.md):
-#
-#   shared_homes          false keeps the users' homes on each node (default: true)
-#   shared_brick_folder   where a server keeps its copy (default: /srv/cluster-os-shared)
-#   shared_replace_after  a server that is down for this long is replaced (default: 30m)
-#   shared_reserve        what each server's disk keeps free for the system (default: 12%)
-#   shared_home_limit     a larger home is reported, to its user too (default: 50GB)
-#   shared_accept_loss    the word from `status` that gives up a revoked server's only copy
-#   shared_abandon        ids of volumes that the cluster is to give up
-#   shared_nfs            HOST:/PATH of an NFS export to mount instead of GlusterFS
-#   shared_nfs_options    its mount options (default: hard,nosuid,nodev)
+# The settings are declared in meta/argument_specs.yml.
 #
 # The group shared_servers, if the configuration has it, limits which nodes keep copies.
 

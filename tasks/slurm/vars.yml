@@ -1,27 +1,4 @@
-# The configuration's vars, or the inventory, may set:
-#
-#   slurm_mpi_network     mesh (default), lan, or a network such as 192.168.1.0/24
-#   slurm_memory_per_cpu  MiB for a job that asks for no memory (default: 512)
-#   slurm_reserved_mb     MiB of each node that jobs do not get (default: 5 %, at least 256)
-#   slurm_max_nodes       the most nodes that can register (default: 1024)
-#   slurm_user_jobs       the most jobs of one user in the queue (default: with user_limits, half of MaxJobCount)
-#   slurm_settings        more lines for slurm.conf, as a mapping; it overrides ours
-#   slurm_chrony          false leaves the clock alone (default: true)
-#   slurm_tmp_disk        a local folder; jobs get their $TMPDIR in its job-tmp (default: /var/lib/slurm)
-#   slurm_mail_relay      HOST or HOST:PORT of the SMTP server for job mail (default: no mail)
-#   slurm_mail_from       the sender's address
-#   slurm_mail_domain     added to a recipient that has none, such as the user's name
-#   slurm_mail_user       the login at the relay; its password is the role's secret mail_password
-#   slurm_compute_group   on nodes of this group, SSH admits only users who have a job there
-#   slurm_sleep_after     a node that is idle for this time powers off, such as 30m (default: never)
-#   slurm_wake_timeout    the time that a node has to wake and catch up (default: 10m)
-#
-# By hand also:
-#
-#   slurm_controller_address   where nodes reach the controller (default: its ansible_host)
-#   slurm_partitions           inventory groups that become partitions (default: none)
-#   slurm_mail_password        the password of slurm_mail_user
-#   slurm_munge_key            at least 32 characters (default: the controller's own key)
+# The settings are declared in meta/argument_specs.yml.
 slurm_is_cluster: "{{ cluster_os_leader is defined }}"
 slurm_controller: "{{ cluster_os_leader if slurm_is_cluster else groups['slurm_controller'] | default([]) | first | default('') }}"
 slurm_is_controller: "{{ inventory_hostname == slurm_controller }}"

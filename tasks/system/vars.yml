@@ -1,5 +1,4 @@
-# The configuration's vars may set system_window, system_window_hours, system_accept_outage and
-# system_chrony: docs/operate/updates.md. `cluster-os upgrade --system` writes system_update.
+# The settings are declared in meta/argument_specs.yml.
 system_host: "{{ system_probe.stdout | from_json }}"
 system_keeps_time: "{{ system_chrony | default(slurm_chrony | default(true)) | bool }}"
 system_missing: "{{ system_host.missing.split() | reject('equalto', '' if system_keeps_time else 'chrony') | list }}"

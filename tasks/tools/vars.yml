@@ -1,6 +1,4 @@
-# The configuration's vars may set (docs/operate/software.md):
-#
-#   tools_extra_packages  a list of further packages from the distribution
+# The settings are declared in meta/argument_specs.yml.
 tools_folder: "{{ playbook_dir }}"
 tools_extra: "{{ tools_extra_packages | default([]) }}"
 # The images have these too (lab/image.ts), so that their nodes need no archive.

@@ -1,11 +1,5 @@
-# What the mesh is made of. The inventory may set, for all hosts or for one:
+# The settings are declared in meta/argument_specs.yml. The live inventory adds:
 #
-#   cluster_id      which cluster this is; addresses are derived from it (default: cluster-os)
-#   cos0_endpoint   where the others reach the host (default: ansible_host, then the host's name)
-#   cos0_port       UDP port of WireGuard (default: 51820)
-#   cos0_network    A of the overlay's 10.A.0.0/16 (default: derived from cluster_id)
-#   cos0_host       1 to 65534, the host's place in that network (default: derived from its name)
-#   cos0_ipv6       the host's IPv6 address in the overlay (default: derived from the same)
 #   cluster_os_peers, cluster_os_node   of `-i cluster`: all members as their records tell them
 #   cluster_os_wireguard_key   of the same: the public half of the key that the host has to have
 #   cluster_os_service_addresses   of the same: by member, the addresses of the roles that it leads
