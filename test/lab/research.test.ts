@@ -50,10 +50,13 @@ test.before(async () => {
 
 test.after(() => lab.cluster.started.remove())
 
+/** Gives the output of a job that has to succeed. `sbatch --wait` looks only every 32 s. */
 const batch = (user: string, words: string): Promise<string> =>
   lab.as(
     user,
-    `sbatch --quiet --wait --time=10 -o job.out ${words} || { cat job.out; exit 1; }; cat job.out`,
+    `job=$(sbatch --parsable --time=10 -o job.out ${words})
+    while squeue -h -j $job | grep -q .; do sleep 1; done
+    cat job.out; test "$(squeue -h -t all -j $job -o %T)" = COMPLETED`,
   )
 
 async function assertOnMesh(minBytes: number, work: () => Promise<unknown>): Promise<void> {
@@ -65,7 +68,8 @@ copiedScriptTests(test, lab)
 
 test('names: the selftest finds a second address, and the agent takes it away', async () => {
   const node = lab.nodes[1]
-  await lab.operate('pause mesh --wait')
+  await lab.operate('pause mesh --for 1h')
+  await untilThere(node, CONVERGED_MS, 'cluster-os config show | grep -q paused')
   await node.read('echo 127.0.1.1 node2.example node2 >>/etc/hosts')
   const { stdout } = await lab.node.sh('cluster-os selftest | sed /node.names/q')
   await lab.operate('unpause mesh')
@@ -116,6 +120,24 @@ for (const [setUp, vendor] of [
       await assertOnMesh(16 * MB, () => send(setUp, start, vendor))
   })
 }
+
+test('MPI: an interactive shell starts either MPI, and srun finds that of a full path', async () => {
+  const program = `python -c ${quoteWord(SEND)}`
+  const lines = ['demo', 'mpich'].map(
+    (name) => `module load ${name}; srun --overlap ${program}; ${program}`,
+  )
+  const shown = await lab.as(
+    'demo',
+    `echo ${quoteWord(lines.join('\n'))} >typed
+    (echo 'bash typed </dev/null; rm typed; exit'; while test -e typed; do sleep 1; done) |
+      script -qc 'srun -N2 --pty bash' /dev/null`,
+  )
+  assert.match(shown, /Open MPI 2\s+Open MPI 1[^]*MPICH 2\s+MPICH 1/)
+  assert.equal(
+    await lab.as('demo', `srun -N2 /opt/cluster-os/envs/mpich/*/bin/${program}`),
+    'MPICH 2',
+  )
+})
 
 test('MPI: with slurm_mpi_network at lan, MPICH sends on the LAN', async () => {
   await lab.operator.configure(['vars', 'slurm_mpi_network'], 'lan')
