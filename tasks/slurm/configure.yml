@@ -55,6 +55,10 @@
   template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0755'}
   loop: [task-prolog, remove-job-tmp]
 
+# One that an administrator has installed stays.
+- name: Give salloc the jobs' network settings
+  copy: {src: salloc, dest: /usr/local/bin/salloc, force: false, mode: '0755'}
+
 - name: Install the check that runs before a job
   copy: {src: prolog, dest: /etc/slurm/check-mounts, mode: '0755'}
   notify: Resume a node that lacked its prolog
