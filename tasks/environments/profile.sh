@@ -4,3 +4,4 @@ case :${LMOD_SITE_MODULEPATH-}: in
   *:/opt/cluster-os/modules:*) ;;
   *) export LMOD_SITE_MODULEPATH="/opt/cluster-os/system-modules:/opt/cluster-os/modules${LMOD_SITE_MODULEPATH:+:$LMOD_SITE_MODULEPATH}" ;;
 esac
+export LMOD_SITE_MSG_FILE="${LMOD_SITE_MSG_FILE-/opt/cluster-os/lmod-messages.lua}"

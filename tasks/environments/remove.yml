@@ -40,6 +40,7 @@
         - /etc/profile.d/cluster-os-kernels.sh
         - /etc/profile.d/cluster-os-environments.sh
         - /opt/cluster-os/modules.sh
+        - /opt/cluster-os/lmod-messages.lua
         - /usr/local/bin/module
         - /var/lib/cluster-os-environments
         - /var/cache/cluster-os-environments

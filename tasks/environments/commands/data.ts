@@ -28,17 +28,22 @@ interface DataFlags extends EnvFlags {
 const NAME = /^(?:[a-z_][a-z0-9_.-]{0,63}\/)?[a-z][a-z0-9_-]{0,31}$/
 
 export async function command(
-  [act = '', given, source]: readonly string[],
+  [act = '', typed, source]: readonly string[],
   flags: DataFlags,
   context: CommandContext,
 ): Promise<number> {
   refuseStray(`data ${act}`, { wait: CHANGES, timeout: CHANGES }, flags)
   waitLimitMs(flags)
+  // Paths and constraints have USER.NAME.
+  const given = act === 'add' ? typed : typed?.replace(/^([^/]+)\.([^/.]+)$/, '$1/$2')
   checkWords(act, given, source)
   const [name, folder] = [storedName(given ?? ''), resolve(source ?? '')]
   if (act === 'build') return build(name, folder, flags, context)
   if (await isOrdinaryUser(flags, context)) {
     if (flags.group !== undefined) throw usage('only the operator chooses nodes', 'omit --group')
+    if (act === 'add' && fileKind(folder) !== 'folder') {
+      throw usage(`${source} is not a folder`, 'put the file into a folder, and add that')
+    }
     const own = { kind: DATA_SET, act, name, file: folder, readRecipe: () => ({ folder }) }
     return ownEnvCommand(own, flags, context)
   }

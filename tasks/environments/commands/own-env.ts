@@ -98,7 +98,7 @@ export async function ownEnvCommand(
   if (act === 'list' || act === 'show') return look(kind, act, name, flags, context)
   if (act === 'add' && fileKind(file) === 'file' && (await readPacked(file)) !== undefined) {
     throw new ClusterError('USAGE', 'only the operator can add a packed file', {
-      hint: `give the ${kind.source.toLowerCase()} that it was built from`,
+      hint: 'give the file that it was built from',
     })
   }
   const limitMs = waitLimitMs(flags)
@@ -109,7 +109,12 @@ export async function ownEnvCommand(
     timeout_s: Number.isFinite(limitMs) ? limitMs / 1000 : undefined,
     variables: Object.fromEntries(OWN_VARIABLES.map((each) => [each, context.environment(each)])),
   }
-  const answer = await ask(request, context, act === 'add' ? readRecipe() : undefined)
+  const answer = await ask(request, context, act === 'add' ? readRecipe() : undefined).finally(
+    () => {
+      if (!context.signal.aborted) return
+      context.writeError(`the change may already be stored; see: cluster-os ${kind.command} list\n`)
+    },
+  )
   const { done = name, versions: [version] = [] } = answer
   if (version === undefined) context.write(`${shownName(done)} is removed\n`)
   else context.write(`${shownName(done)}/${version} is in use\n${useLine(done)}\n`)

@@ -247,6 +247,8 @@ class Handler:
             self.log("the folder is unchanged")
             return records[name]
         entry = {**entry, "images": images, "bytes": max(entry["bytes"], built[1])}
+        # This fails if the user has interrupted the command.
+        self.log("")
         # A build takes long: the user, the limit and the records may have changed.
         self._user()
         cluster, _, _ = self._read_state()
