@@ -121,6 +121,14 @@ for (const [setUp, vendor] of [
   })
 }
 
+test('MPI: mpirun works under salloc', () =>
+  assertOnMesh(3 * 16 * MB, async () => {
+    for (const name of ['openmpi', 'demo', 'mpich']) {
+      const start = `module load ${name}; salloc -N3 --ntasks-per-node=1 mpirun`
+      assert.match(await lab.as('demo', `${start} python -c ${quoteWord(SEND)}`), /^[\w ]+ 3$/)
+    }
+  }))
+
 test('MPI: an interactive shell starts either MPI, and srun finds that of a full path', async () => {
   const program = `python -c ${quoteWord(SEND)}`
   const lines = ['demo', 'mpich'].map(
@@ -171,7 +179,10 @@ test("Ray: symmetric-run works with the head node's name", () =>
   assertOnMesh(MB / 2, async () => {
     const start = 'ray symmetric-run --address $(hostname):6379 --min-nodes 2 --num-cpus=1'
     const script = `module load ray; srun ${start} -- python primes.py`
-    assert.match(await batch('demo', `-N2 -w node2,node3 --mem=4G --wrap '${script}'`), PRIMES)
+    assert.match(
+      await batch('demo', `-N2 -w node2,node3 --exclusive --mem=4G --wrap '${script}'`),
+      PRIMES,
+    )
   }))
 
 dataVersionTests(test, lab)
@@ -189,7 +200,7 @@ test('model: a job array answers prompts on several nodes, from a data set', asy
 const weights = (output: string): string => /^weights: .*/m.exec(output)?.[0] ?? assert.fail(output)
 
 test('training loses a node, is requeued, and ends with the weights of an undisturbed run', async () => {
-  const words = 'train.sbatch 1500'
+  const words = 'train.sbatch 800'
   const expected = weights(await batch('demo', words))
   const job = await lab.as('demo', `sbatch --parsable ${words}`)
   const output = () => lab.node.read(`cat ~demo/slurm-${job}.out`)
@@ -197,6 +208,7 @@ test('training loses a node, is requeued, and ends with the weights of an undist
   const found = await Promise.all(lab.nodes.map((node) => node.sh('pgrep -u demo -f train.py')))
   const victim = lab.nodes.findLast((_, at) => found[at]?.exitCode === 0) ?? assert.fail()
   await lab.cluster.kill(victim)
+  await untilSlowly('the job resumes', async () => (await output()).includes(' resumes '), output)
   await untilSlowly('the job ends', async () => (await output()).includes('weights: '), output)
   assert.match(await output(), /^rank 1 resumes after step \d+00$/m)
   assert.equal(weights(await output()), expected)

@@ -39,6 +39,8 @@ export function copiedScriptTests(test: Suite, lab: ServicesLab): void {
       source activate demo; python -c "import numpy; print(numpy.int64(7))"
       source deactivate; command -v python; ! source activate none 2>/dev/null`
     assert.equal(await lab.as('demo', `srun bash -c '${script}'`), '42\n7\n/usr/local/bin/python')
+    const { stderr } = await lab.tryAs('demo', 'module load python/3.10')
+    assert.match(stderr, /try the name without a version/)
   })
 
   test("scripts: a job's Python output appears while it runs", async () => {

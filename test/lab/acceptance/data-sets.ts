@@ -82,7 +82,7 @@ export function dataVersionTests(test: Suite, lab: ServicesLab): void {
     assert.match(await refusal('ln -s /etc/shadow'), /shadow: Permission denied/)
     const { stderr } = await lab.tryAs('other', 'cluster-os data remove demo/words')
     assert.match(stderr, /demo\/words belongs to demo/)
-    await lab.operate(`data remove demo/words ${WAIT}`)
+    await lab.operate(`data remove demo.words ${WAIT}`)
     await untilGone(lab)
   })
 }
