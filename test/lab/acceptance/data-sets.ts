@@ -33,7 +33,7 @@ export function dataSetTests(test: Suite, lab: ServicesLab): void {
     assert.doesNotMatch(await lab.node.read('cluster-os env list'), /words/)
     const cell = `import socket\nprint(socket.gethostbyname("node2"), *open("${DATA}/words/a b/é"))`
     const inPod = await runCell(lab.node, 'kubernetes', cell, false)
-    assert.equal(inPod, `${await overlayOf(lab.nodes[1])} one`)
+    assert.equal(inPod.trim(), `${await overlayOf(lab.nodes[1])} one`)
     await lab.operate(`data remove words ${WAIT}`)
     await untilGone(lab)
   })
