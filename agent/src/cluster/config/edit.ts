@@ -59,7 +59,7 @@ export function withEntries(
   return putInto(withoutKey(text, [name]), root, undefined, [`${name}:`, ...lines].join('\n  '))
 }
 
-/** `mesh: {paused: ...}` for the names that are not there yet. */
+/** YAML for the keys of a path that the document lacks, such as `mesh: {paused: VALUE}`. */
 function nested([name = '', ...more]: readonly string[], value: string): string {
   return `${name}: ${more.length === 0 ? value : `{${nested(more, value)}}`}`
 }

@@ -92,7 +92,7 @@ export class Servers {
   #pool(set: ServerSet | undefined, spec: ServersSpec, { nodes, values }: Observed): sets.Pool {
     const { clock, isRevoked, onChange } = this.#port
     const states = new Map<string, KnownNode['state']>(nodes.map(({ id, state }) => [id, state]))
-    // A server that this node has never seen may only be down.
+    // A server that this node has never seen counts as down, not as departed.
     for (const id of set?.members ?? []) {
       if (!states.has(id)) states.set(id, isRevoked(id) ? 'revoked' : 'down')
     }

@@ -1,6 +1,6 @@
 // A node's part in keeping a service's state for others: it stores the leader's snapshots, records
 // who holds them, and answers the next leader. Every request carries the role's election token, so
-// a deposed leader can write nothing once its successor has asked.
+// a deposed leader can write nothing here after its successor's first request.
 import { join } from 'node:path'
 import type { Calls, ElectedCall } from '../gate/handlers.ts'
 import { GateRefusal, type GateStream } from '../gate/stream.ts'
@@ -8,7 +8,7 @@ import { Stored } from '../placement/stored.ts'
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
 import { compare, nameOf, type Position, Snapshots, snapshotNamed } from './snapshots.ts'
 
-/** From this position on, these nodes hold the state. The voters keep it. */
+/** From this position on, these nodes hold the state. The voters store this record. */
 export interface Holders extends Position {
   readonly nodes: readonly NodeId[]
 }

@@ -27,7 +27,7 @@ const QUARANTINE_COUNT = 5
 const FILE = 'tried.json'
 const NOTHING: RunHistory = { good: {}, failing: {} }
 
-/** The file of unacknowledged changes; see cluster/reconciler/member/unreported-changes.ts. */
+/** A play's changes that no report has listed yet; see member/unreported-changes.ts. */
 export const unreportedFile = (folder: string, play: number): string =>
   join(folder, `untold-${play}`)
 

@@ -14,7 +14,7 @@ export interface Situation {
   readonly voters: readonly string[]
   /** The roles that this node coordinates. */
   readonly coordinated: readonly string[]
-  /** The other members that are up in this node's network of that address. */
+  /** The other members that are up in the subnet of this local address. */
   readonly neighbours: (ipv4: string) => readonly PlacedMember[]
 }
 

@@ -1,5 +1,6 @@
 // Connects the trust store to gossip. Requests missing certificates, holds the records of nodes
-// that are not yet admitted, checks validity periods once, and signs receipts.
+// that are not yet admitted, and checks once that their certificates have not expired. It then
+// signs a receipt, which attests that the node joined while its certificates were valid.
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
 import { type NodeId, type ShortId, shortOf } from '../../protocol/encoding/node-id.ts'
 import { MAX_DIGESTS } from '../../protocol/message.ts'
@@ -29,7 +30,7 @@ export interface AdmissionPort {
 interface Waiting {
   readonly record: RecordStatement
   readonly from: RecordStatement | undefined
-  /** A member that has accepted us and lists this node as a member. */
+  /** A member that has accepted the local node, and lists the pending node as a member. */
   readonly holder: NodeId | undefined
 }
 
@@ -75,7 +76,7 @@ export class Admission {
   /** Records of nodes that are not admitted, oldest first. */
   readonly #pending = new Map<NodeId, Waiting>()
   readonly #early = new PendingReceipts()
-  /** Nodes with new statements, whose early receipts must be retried. */
+  /** Nodes with new statements, whose receipts arrived before those and must be checked again. */
   readonly #renewed: NodeId[] = []
   #isTakingEarly = false
   /** Nodes whose credentials are missing, each with the member to ask for them. */
@@ -280,7 +281,8 @@ export class Admission {
   }
 
   /**
-   * Falls back on a member that vouches for it: its seed may have expired, or our clock be wrong.
+   * Admits a node on another member's word: its certificate may have expired since it joined,
+   * or the local clock may be wrong.
    */
   #believe(id: NodeId): boolean {
     const holder = this.#pending.get(id)?.holder

@@ -35,7 +35,7 @@ export interface ActFlags {
   readonly play?: string
   /** The coordinator's input digest; see cluster/reconciler/input-digest.ts. */
   readonly basis?: string
-  /** The role's version when the agent found that it had the coordinator's view. */
+  /** The role's version at the time when this member's inputs matched the coordinator's. */
   readonly agreed?: string
   readonly check?: boolean
   /** Ignore the backoff. */
@@ -217,7 +217,7 @@ let packageDigest: string | undefined
 
 /**
  * Asks the local agent for the role's work and the members, and computes their digests. A
- * coordinator passes in `secret`, because it may not run the role itself.
+ * coordinator passes in `secret`, because its own node lacks it unless it runs the role.
  */
 export async function viewOf(
   role: string,

@@ -91,8 +91,8 @@ function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): str
 
 /**
  * Writes the WireGuard private key for tasks/wireguard/key.yml. Starting a process to derive it
- * would delay a node's first mesh by a third of a second. It is written only to the unit's runtime
- * `folder`, a tmpfs that is removed with the agent, and only by the agent whose socket is there.
+ * would delay a node's first mesh by a third of a second. `folder` is the agent's runtime folder,
+ * a tmpfs that is removed when it stops. An agent whose socket is elsewhere writes nothing.
  */
 export function writeTunnelKey(
   settings: Pick<AgentSettings, 'mesh' | 'socket' | 'identity'>,
