@@ -121,14 +121,14 @@ test('the selftest passes with its MPI and multiprocessing jobs', async () => {
   }
   assert.equal(ok, true)
   assert.deepEqual(
-    checks.slice(0, 6).map(({ result }) => result),
-    Array.from({ length: 6 }, () => 'ok'),
+    checks.slice(0, 7).map(({ result }) => result),
+    Array.from({ length: 7 }, () => 'ok'),
   )
   assert.match(
-    checks[4]?.saw ?? '',
+    checks[5]?.saw ?? '',
     /^allreduce of 3 ranks on node1, node2, node3 gave 6, as demo$/,
   )
-  assert.match(checks[5]?.saw ?? '', /^a Python process pool ran on the job's \d CPUs?/)
+  assert.match(checks[6]?.saw ?? '', /^a Python process pool ran on the job's \d CPUs?/)
 })
 
 test('a node without the packages joins while a job runs, installs them and takes jobs; nothing restarts', async () => {
