@@ -4,21 +4,18 @@ import { askMembers } from '../../../agent/src/cli/node/members.ts'
 import { reasonLines, type WaitFlags, waitLimitMs } from '../../../agent/src/cli/node/services.ts'
 import type { Artifacts } from '../../../agent/src/cluster/artifacts/artifacts.ts'
 import { sizeText } from '../../../agent/src/cluster/artifacts/store.ts'
-import { peersHere } from '../../../agent/src/cluster/client/gate-client.ts'
+import { askEach } from '../../../agent/src/cluster/client/ask-each.ts'
 import { isPresent, type MemberView } from '../../../agent/src/cluster/node/member-view.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { pause, systemClock, withLimit } from '../../../agent/src/shared/sys/clock.ts'
-import { withEach } from '../../../agent/src/shared/sys/semaphore.ts'
+import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { shownName } from './kinds.ts'
 import { type Entry, nodeState } from './state.ts'
 import { readNodes } from './view.ts'
 
 /** As in controller/data_sets.py. */
 const RESERVE_BYTES = 2 * 2 ** 30
-const ANSWER_MS = 30_000
-const ASKED_AT_ONCE = 10
 const POLL_MS = 2000
 
 interface Store {
@@ -38,18 +35,12 @@ async function askStores(
   flags: WaitFlags,
   context: CommandContext,
 ): Promise<Store[]> {
-  const stores: Store[] = []
-  if (members.length === 0) return stores
-  const { peers } = await peersHere(flags, context)
-  const ask = async (member: MemberView): Promise<void> => {
+  const stores = await askEach(members, flags, context, async (peers, member) => {
     const { head, lane } = await peers.ask(member.id, { kind: 'artifact-index' })
     const index = JSON.parse(await text(lane.end())) as Store['index']
-    stores.push({ member, freeBytes: head['freeBytes'], index })
-  }
-  const tolerant = (member: MemberView): Promise<void> =>
-    withLimit(systemClock, ask(member), ANSWER_MS, () => new Error('slow')).catch(() => undefined)
-  await withEach(members, ASKED_AT_ONCE, tolerant, () => false).finally(() => peers.close())
-  return stores
+    return { member, freeBytes: head['freeBytes'], index }
+  })
+  return [...stores.values()]
 }
 
 export async function refuseUnfit(

@@ -1,15 +1,12 @@
 // The checks of the cluster itself: members, encrypted links, coordinators and services.
-import { peersHere } from '../../cluster/client/gate-client.ts'
+import { askEach } from '../../cluster/client/ask-each.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
-import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { runProgram } from '../../shared/sys/process.ts'
-import { withEach } from '../../shared/sys/semaphore.ts'
 import { reasonLines } from '../node/services.ts'
 import { type Check, counted, failed, type Outcome, ok, type Subject, skipped } from './check.ts'
 import { names } from './names.ts'
 
 const ANSWER_MS = 30_000
-const ASKED_AT_ONCE = 10
 
 const nameOf = ({ name, hostname }: MemberView): string => name ?? hostname
 
@@ -31,21 +28,9 @@ async function membership({ members, status }: Subject): Promise<Outcome> {
 async function links({ members, flags, context }: Subject): Promise<Outcome> {
   const others = members.filter((member) => isPresent(member) && !member.isSelf)
   if (others.length === 0) return skipped('this is the only node')
-  const { peers } = await peersHere(flags, context)
-  const silent = new Set<string>()
-  const greet = async (id: MemberView['id']): Promise<void> => {
-    const asking = peers.ask(id, { kind: 'hello' }).then(({ lane }) => void lane.destroy())
-    await withLimit(systemClock, asking, ANSWER_MS, () => new Error('slow')).catch(() =>
-      silent.add(id),
-    )
-  }
-  await withEach(
-    others.map(({ id }) => id),
-    ASKED_AT_ONCE,
-    greet,
-    () => false,
+  const answered = await askEach(others, flags, context, (peers, { id }) =>
+    peers.ask(id, { kind: 'hello' }).then(({ lane }) => void lane.destroy()),
   )
-  peers.close()
   const { stdout } = await runProgram(['wg', 'show', 'cos0', 'latest-handshakes'], {
     timeoutMs: ANSWER_MS,
   })
@@ -54,7 +39,7 @@ async function links({ members, flags, context }: Subject): Promise<Outcome> {
     .map((line) => line.split('\t'))
     .filter(([, at]) => Number(at) > 0)
   const broken = others.filter(
-    ({ id, wireguardKey }) => silent.has(id) || !sessions.some(([key]) => key === wireguardKey),
+    ({ id, wireguardKey }) => !answered.has(id) || !sessions.some(([key]) => key === wireguardKey),
   )
   if (broken.length > 0)
     return failed(`no answer through WireGuard from ${broken.map(nameOf).join(', ')}`)

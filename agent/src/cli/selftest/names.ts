@@ -1,22 +1,21 @@
 // Programs bind to and announce the address of their node's name, so it must be the mesh's alone.
-import { peersHere } from '../../cluster/client/gate-client.ts'
+import { ASKED_AT_ONCE, askEach } from '../../cluster/client/ask-each.ts'
 import { addressesOf } from '../../cluster/gate/name-lookup.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
-import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { readTextIfThere } from '../../shared/sys/files.ts'
 import { withEach } from '../../shared/sys/semaphore.ts'
 import { counted, failed, type Outcome, ok, type Subject, skipped } from './check.ts'
-
-const ANSWER_MS = 30_000
-const ASKED_AT_ONCE = 10
 
 /** Each name is looked up here, and on its own node. */
 export async function names({ members, flags, context }: Subject): Promise<Outcome> {
   if (!readTextIfThere('/etc/hosts')?.includes('# BEGIN cluster-os')) {
     return skipped('/etc/hosts lists the nodes only while a service is on')
   }
-  const { peers } = await peersHere(flags, context)
   const up = members.filter(isPresent)
+  const others = up.filter(({ isSelf }) => !isSelf)
+  const own = await askEach(others, flags, context, (peers, { id, name = '' }) =>
+    peers.ask(id, { kind: 'name-lookup', name }).then(({ head }) => head['addresses']),
+  )
   const [wrong, silent]: [string[], string[]] = [[], []]
   const check = async ({ id, name = '', overlayIpv4, isSelf }: MemberView): Promise<void> => {
     const compare = (where: string, found: unknown): void => {
@@ -24,17 +23,11 @@ export async function names({ members, flags, context }: Subject): Promise<Outco
       wrong.push(`${name} is ${String(found) || 'unknown'} ${where}, not ${overlayIpv4}`)
     }
     compare('here', await addressesOf(name))
-    if (isSelf) return
-    try {
-      const asking = peers.ask(id, { kind: 'name-lookup', name })
-      const { head } = await withLimit(systemClock, asking, ANSWER_MS, () => new Error('slow'))
-      compare('on itself', head['addresses'])
-    } catch {
-      // An earlier release. A broken link fails its own check.
-      silent.push(name)
-    }
+    if (own.has(id)) compare('on itself', own.get(id))
+    // An earlier release. A broken link fails its own check.
+    else if (!isSelf) silent.push(name)
   }
-  await withEach(up, ASKED_AT_ONCE, check, () => false).finally(() => peers.close())
+  await withEach(up, ASKED_AT_ONCE, check, () => false)
   if (wrong.length > 0) return failed(`${wrong.toSorted().join('; ')}; see /etc/hosts`)
   const rest = silent.length === 0 ? '' : `; no answer from ${silent.toSorted().join(', ')}`
   return ok(`${counted(up.length, 'name')} resolved to the mesh alone${rest}`)
