@@ -22,7 +22,7 @@ let a: TestGate
 let b: TestGate
 
 test.before(async () => {
-  room = await openRoom(31, 32, 33, 34, 36)
+  room = await openRoom(31, 32, 33, 34, 36, 38)
   ;[a, b] = [await room.gate(31), await room.gate(32)]
   for (const { gate } of [a, b]) gate.calls.add('who', { for: 'members', answer: who })
 })
@@ -73,6 +73,18 @@ test('a failure to share the socket is reported until it is fixed', () => {
   assert.match(a.gate.failure ?? '', /cannot be shared with sshd/)
   a.gate.shareAgain()
   assert.equal(a.gate.failure, undefined)
+})
+
+test('sshd is started again after a failed start', async () => {
+  let starts = 0
+  const weaken = (config: string): string => {
+    if (++starts === 1) throw new Error('systemctl took too long')
+    return config
+  }
+  const late = await room.gate(38, { weaken })
+  const { lane } = await a.gate.peers.ask(late.member.id, { kind: 'hello' })
+  lane.destroy()
+  assert.deepEqual([starts, late.gate.failure], [2, undefined])
 })
 
 test('many requests share one connection', async () => {

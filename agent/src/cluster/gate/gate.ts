@@ -62,6 +62,8 @@ const PROTOCOL = 1
 const DELAY_MS = 50
 const MIN_INTERVAL_MS = 300
 const APART_EACH_MS = 10
+/** The delay before a failed operation on sshd is repeated. systemd times out under load. */
+const RETRY_MS = 5000
 
 /** The parts that can fail independently. */
 type Part = 'folder' | 'lists' | 'sshd'
@@ -77,6 +79,7 @@ export class Gate {
   #lists = ''
   #listedMs = Number.NEGATIVE_INFINITY
   #cancel: (() => void) | undefined
+  #cancelRetry: (() => void) | undefined
   /** Serialises operations on sshd. */
   #telling: Promise<void> = Promise.resolve()
   readonly #failures = new Map<Part, string>()
@@ -193,19 +196,26 @@ export class Gate {
     this.peers.close()
     await this.#server.close()
     await this.#telling
+    this.#cancelRetry?.()
   }
 
   #tell(act: () => Promise<void>): void {
-    this.#telling = this.#telling.then(act).then(
-      () => void this.#failures.delete('sshd'),
-      (error: unknown) => this.#fail('sshd', 'cannot notify sshd', error),
-    )
+    this.#telling = this.#telling.then(async () => {
+      this.#cancelRetry?.()
+      try {
+        await act()
+        this.#failures.delete('sshd')
+      } catch (error) {
+        this.#fail('sshd', 'cannot notify sshd', error)
+        this.#cancelRetry = this.#options.clock.after(RETRY_MS, () => this.#tell(act))
+      }
+    })
   }
 
   #fail(part: Part, what: string, error: unknown): void {
     const failure = `${what}: ${error instanceof Error ? error.message : String(error)}`
+    if (this.#failures.get(part) !== failure) this.#options.log(`gate: ${failure}`)
     this.#failures.set(part, failure)
-    this.#options.log(`gate: ${failure}`)
   }
 
   #list(): void {
