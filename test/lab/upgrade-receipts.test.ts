@@ -38,6 +38,10 @@ test.before(async () => {
   writeFileSync(join(home.folder, 'site/site.yml'), `- {hosts: all, tasks: [${task}]}\n`)
   await home.signed(old.folder, 'deploy', 'site')
   await converge(cluster.first)
+  // The login must work before the upgrade, on whichever node the hub runs.
+  const hasUser = `grep -q '"demo"' /var/lib/cluster-os-jupyterhub/settings.json`
+  for (const node of cluster.up) await untilThere(node, CONVERGED_MS, hasUser)
+  await askHub(cluster.first)
   await asDemo(cluster.first, 'echo kept > ~/thesis')
   job = await submit(cluster.first, heldBy('upgraded'))
   await untilState(cluster.first, job, 'RUNNING')
