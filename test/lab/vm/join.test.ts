@@ -66,8 +66,16 @@ async function theRoom(): Promise<Room> {
   return room
 }
 
-const joined = async (machine: Machine): Promise<Guest> =>
-  joinedGuest(machine, (await theRoom()).member, shop)
+/** Also checks that the machine's name has one address, that of the mesh, there and on a member. */
+async function joined(machine: Machine): Promise<Guest> {
+  const { member } = await theRoom()
+  const guest = await joinedGuest(machine, member, shop)
+  const mesh = await guest.read("ip -4 -brief address show cos0 | awk -F '[ /]+' '{ print $3 }'")
+  await guest.until(`grep -qwF ${mesh} /etc/hosts`)
+  assert.equal(await guest.read('hostname --ip-address'), mesh)
+  await untilThere(member, VM_LIMIT_MS, `getent hosts ${guest.name} | grep -qwF ${mesh}`)
+  return guest
+}
 
 async function assertSeedGone(guest: Guest, seed: string): Promise<void> {
   await guest.until('test -e /etc/cloud/cloud-init.disabled')
@@ -136,11 +144,6 @@ test('it runs a SLURM job in a cgroup that limits its memory', async () => {
   const output = await member.read(`cd /; srun -w ${first.name} --mem 64 sh -c "$(cat /root/job)"`)
   assert.match(output, new RegExp(`^${first.name}\n0::/.*/job_\\d+/step_0/.*\n${64 * 2 ** 20}$`))
   assert.equal(await first.read('systemctl --failed --no-legend'), '')
-})
-
-test('its name has one address, that of the mesh', async () => {
-  const mesh = await first.read("ip -4 -brief address show cos0 | awk -F '[ /]+' '{ print $3 }'")
-  assert.equal(await first.read('hostname --ip-address'), mesh)
 })
 
 test("its agent gets the stick's artifact", async () => {
