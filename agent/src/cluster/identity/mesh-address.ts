@@ -16,8 +16,18 @@ export function meshNetwork(clusterId: Uint8Array): string {
   return `${written(`${networkDigits(clusterId)}${'0'.repeat(16)}`)}/64`
 }
 
+/** By cluster and node, because every view of the members needs all addresses. */
+const IPV6_CACHE = new WeakMap<Uint8Array, Map<NodeId, string>>()
+
 /** 64 bits of hash: another id with the same address takes 2^64 tries. */
 export function meshIpv6(clusterId: Uint8Array, id: NodeId): string {
+  const cache = IPV6_CACHE.get(clusterId) ?? new Map<NodeId, string>()
+  const address = cache.get(id) ?? deriveIpv6(clusterId, id)
+  IPV6_CACHE.set(clusterId, cache.set(id, address))
+  return address
+}
+
+function deriveIpv6(clusterId: Uint8Array, id: NodeId): string {
   const parts = [Buffer.from('cluster-os/1 address'), clusterId, keyOf(id)]
   const host = Buffer.from(suite.digest(Buffer.concat(parts)).subarray(0, 8)).toString('hex')
   return written(networkDigits(clusterId) + host)

@@ -152,21 +152,30 @@ type Files = Pick<
   'playbook' | 'bundle' | 'watch' | 'scope' | 'isStateful' | 'hasSecret' | 'service' | 'group'
 >
 
-function serviceOf(spec: ServiceSpec, folder: string, entry: DesiredRole): ServiceSpec {
+/** Cached, because the agent lists its roles many times for each change. */
+const RESOLVED = new WeakMap<InstalledRole, ServiceSpec>()
+
+function withAbsolutePaths(spec: ServiceSpec, folder: string): ServiceSpec {
   const resolved = <T extends object>(of: T, ...keys: (keyof T)[]): T => {
     const paths = keys.filter((key) => key in of).map((key) => [key, join(folder, String(of[key]))])
     return { ...of, ...Object.fromEntries(paths) }
   }
-  const service = {
+  return {
     ...resolved(spec, 'controller', 'ready', 'publish', 'drain', 'remove'),
     ...(spec.commands && { commands: spec.commands.map((each) => resolved(each, 'program')) }),
     ...(spec.hooks && { hooks: resolved(spec.hooks, ...Object.keys(spec.hooks)) }),
     ...(spec.selftest && { selftest: resolved(spec.selftest, 'program') }),
+    ...(spec.leader && { leader: resolved(spec.leader, 'ready') }),
   }
-  if (spec.leader === undefined) return service
-  const { leaderGroup: group, failoverAfterMs = spec.leader.failoverAfterMs } = entry
+}
+
+function serviceOf(spec: ServiceSpec, installed: InstalledRole, entry: DesiredRole): ServiceSpec {
+  const service = RESOLVED.get(installed) ?? withAbsolutePaths(spec, installed.folder)
+  RESOLVED.set(installed, service)
+  if (service.leader === undefined) return service
+  const { leaderGroup: group, failoverAfterMs = service.leader.failoverAfterMs } = entry
   const own = { failoverAfterMs, ...(group === undefined ? {} : { group }) }
-  return { ...service, leader: { ...resolved(spec.leader, 'ready'), ...own } }
+  return { ...service, leader: { ...service.leader, ...own } }
 }
 
 function filesOf(entry: DesiredRole, { ready, isMeshed }: Capabilities): Files | undefined {
@@ -182,7 +191,7 @@ function filesOf(entry: DesiredRole, { ready, isMeshed }: Capabilities): Files |
       isStateful: role.isStateful || service?.leader !== undefined,
       ...(role.watch === undefined ? {} : { watch: join(folder, role.watch) }),
       ...(role.hasSecret ? { hasSecret: true } : {}),
-      ...(service === undefined ? {} : { service: serviceOf(service, folder, entry) }),
+      ...(service === undefined ? {} : { service: serviceOf(service, found, entry) }),
       ...(group === undefined ? {} : { group }),
     }
   }

@@ -51,8 +51,9 @@ const MAX_CONVERGING_MS = 15_000
 
 /** Undefined for anything but a JSON object. */
 export function parseValues(text: string | undefined): Values | undefined {
+  if (text === undefined) return undefined
   try {
-    const value: unknown = JSON.parse(text ?? '')
+    const value: unknown = JSON.parse(text)
     const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
     return isObject ? (value as Values) : undefined
   } catch {
