@@ -33,6 +33,7 @@ class World {
   readonly moves: string[] = []
   readonly kept: number[] = []
   isOff = false
+  isOnProbation = false
   maxAtOnce = 0
   startTimeoutMs: number | undefined
   #holder: Node | undefined
@@ -84,7 +85,12 @@ class World {
     const { clock } = this
     const lease = (): Lease | undefined =>
       this.#holder === node
-        ? { term: this.#term, untilMs: clock.now() + HOLD_MS, wasMoved: false }
+        ? {
+            term: this.#term,
+            untilMs: clock.now() + HOLD_MS,
+            wasMoved: false,
+            isOnProbation: this.isOnProbation,
+          }
         : undefined
     const claims = () =>
       this.nodes.flatMap(({ id: other, leadership: { claim }, isPresent, signs }) =>
@@ -154,6 +160,20 @@ test('the leader of a role that is switched off keeps its last snapshot, without
   world.isOff = true
   await world.clock.pass(1500)
   assert.deepEqual([world.nodes[0].isRunning, world.kept], [false, [1]])
+})
+
+test('a lease on probation makes no claim, but keeps a running service alive', async () => {
+  const world = new World()
+  const [a] = world.nodes
+  world.isOnProbation = true
+  world.elect(a)
+  await world.clock.pass(4000)
+  assert.equal(a.leadership.claim, undefined)
+  world.isOnProbation = false
+  await world.clock.pass(1000)
+  world.isOnProbation = true
+  await world.clock.pass(60_000)
+  assert.deepEqual([world.starts, a.isRunning], [['a'], true])
 })
 
 test('new terms and short gaps in the lease restart nothing', async () => {

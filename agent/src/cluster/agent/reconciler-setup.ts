@@ -197,6 +197,10 @@ export class Reconciler {
   }
 
   event(event: ElectionEvent): void {
+    const { overload } = this.services
+    if (event.kind === 'ended' && event.reason === 'lost') overload.leaseLost(event.role)
+    const probationMs = event.kind === 'elected' ? overload.leaseWon(event.role) : 0
+    if (probationMs > 0) this.#after(probationMs, () => this.services.changed())
     this.services.event(event)
     this.coordinating.event(event)
   }
@@ -224,7 +228,6 @@ export class Reconciler {
     this.#desired.look()
     this.services.changed()
     this.#mesh.look()
-    this.coordinating.membersChanged()
     this.#clearWatches()
   }
 

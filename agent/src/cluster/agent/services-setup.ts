@@ -11,6 +11,7 @@ import type { ElectionEvent, Role } from '../election/types.ts'
 import { acceptedAt } from '../gate/members.ts'
 import { Leaders } from '../leader/leaders.ts'
 import { isUpgrading, type MemberView, memberViews } from '../node/member-view.ts'
+import { MIN_DEBOUNCE_MS, Overload } from '../node/overload.ts'
 import type { RoleReport, Targets } from '../node/published.ts'
 import { rolesView } from '../node/role-view.ts'
 import { Directory } from '../placement/directory.ts'
@@ -38,8 +39,6 @@ import { LocalWork } from './local-work.ts'
 import { RoleInputs } from './role-inputs.ts'
 import type { ServicesPort } from './services-port.ts'
 
-/** Debounce delay. It grows with the cluster, as each change costs a pass over all members. */
-const togetherMs = (members: number): number => Math.min(Math.max(15 * members, 50), 1000)
 /** How often to recheck groups with a `count` while one of their nodes is down. */
 const CHOICES_AGAIN_MS = 2000
 
@@ -47,6 +46,7 @@ export class Services {
   readonly progress: NodeProgress
   readonly sleep: Sleep
   readonly work: LocalWork
+  readonly overload: Overload
   readonly counters = new Counters()
   readonly #port: ServicesPort
   readonly #self: NodeId
@@ -60,7 +60,7 @@ export class Services {
   #program: string | undefined
   #placement: Placement | undefined
   #published = ''
-  #togetherMs = togetherMs(1)
+  #togetherMs = MIN_DEBOUNCE_MS
   #cancel: (() => void) | undefined
   #cancelChoices: () => void = () => undefined
   #isClosed = false
@@ -74,6 +74,7 @@ export class Services {
     const sinceS = Math.floor(
       (fileStamp(join(settings.identity, 'cluster'))?.modifiedMs ?? 0) / 1000,
     )
+    this.overload = new Overload(clock, () => network.gossip.slowness)
     this.sleep = this.#makeSleep(isRevoked)
     const isAsleep = (id: NodeId): boolean => this.sleep.sleepers.isAsleep(id)
     this.#directory = new Directory({ clock, folder: settings.state, sinceS, isRevoked, isAsleep })
@@ -102,6 +103,7 @@ export class Services {
         run: join(dirname(settings.socket), 'leaders'),
       },
       placement: () => this.placement,
+      isOnProbation: (role) => this.overload.isOnProbation(role),
       silenceMs: (id) => clock.now() - (network.gossip.memberTable.get(id)?.heardMs ?? 0),
       isOn: (role) => this.#isOn(role),
       isApplied: ({ role, version, bundle, pausedUntilMs }) => {
@@ -258,7 +260,7 @@ export class Services {
   }
 
   roundInputs(work: RoleWork): unknown {
-    return roundInputs(work, this.#view())
+    return this.overload.isOnProbation(work.role) ? undefined : roundInputs(work, this.#view())
   }
 
   /** What the mesh takes from services: their addresses, names and ports. */
@@ -347,7 +349,7 @@ export class Services {
   #look(): void {
     this.#cancel = undefined
     const { clock, desired, elections, token, removalOf, onChange } = this.#port
-    const { groups } = desired()
+    const [{ groups }, startMs] = [desired(), clock.now()]
     const mandate = elections()?.core.mandates.of(VOTERS)?.body
     const chooser = mandate && { ...mandate, hasLease: token(VOTERS) !== undefined }
     this.#cancelChoices()
@@ -369,9 +371,10 @@ export class Services {
     this.#controllers.update(works, this.#program ?? '')
     this.#removals.look(this.progress.roles())
     this.#publish(works)
-    this.#togetherMs = togetherMs(this.placement.members.length)
     this.sleep.look()
     onChange()
+    const { length } = this.placement.members
+    this.#togetherMs = this.overload.delayAfterPass(clock.now() - startMs, length)
   }
 
   #publish(works: readonly RoleWork[]): void {

@@ -130,7 +130,7 @@ export class Campaign {
     const place = candidates.indexOf(self)
     if (place < 0 || this.#round !== undefined || timers.has(this.#standing)) return
     const backOffMs = Math.min(MAX_BACKOFF_MS, STAND_STEP_MS * (2 ** this.#failures - 1))
-    const delayMs = STAND_STEP_MS * place + prng.below(1 + backOffMs)
+    const delayMs = (STAND_STEP_MS * place + prng.below(1 + backOffMs)) * moment.slowness
     timers.set(this.#standing, moment.nowMs + delayMs, () => this.standVacant())
   }
 
@@ -224,7 +224,9 @@ export class Campaign {
     }
     const retryMs = AGAIN_AFTER_MS[tries]
     if (retryMs !== undefined) {
-      timers.set(`ask ${this.#role}`, moment.nowMs + retryMs, () => this.#ask(round, tries + 1))
+      timers.set(`ask ${this.#role}`, moment.nowMs + retryMs * moment.slowness, () =>
+        this.#ask(round, tries + 1),
+      )
     }
     for (const id of tally.missing()) {
       if (id !== self) this.#port.ask(id, request)

@@ -155,8 +155,12 @@ export class Gossip {
         if (members.get(id) === undefined) this.#sessions.forget(id)
       },
     })
-    this.#blobs = new DetailsFetcher(runtime, this.#answers, members, (id) =>
-      runtime.emit({ kind: 'event', event: { kind: 'updated', id } }),
+    this.#blobs = new DetailsFetcher(
+      runtime,
+      this.#answers,
+      members,
+      (id) => runtime.emit({ kind: 'event', event: { kind: 'updated', id } }),
+      () => this.slowness,
     )
     const parts = this.#parts()
     this.#merger = new StatementMerger(parts)

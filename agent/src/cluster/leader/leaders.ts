@@ -27,6 +27,7 @@ export interface LeadersPort {
   readonly token: (role: string) => TokenView | undefined
   readonly placement: () => Placement
   readonly isOn: (role: string) => boolean
+  readonly isOnProbation: (role: string) => boolean
   readonly isApplied: (work: RoleSpec) => boolean
   /** Time since this node last received a message from that one. */
   readonly silenceMs: (id: NodeId) => number
@@ -196,7 +197,8 @@ export class Leaders {
     ) {
       return undefined
     }
-    return { term: mandate.term, untilMs, wasMoved: mandate.reason === 'moved' }
+    const isOnProbation = this.#port.isOnProbation(role)
+    return { term: mandate.term, untilMs, wasMoved: mandate.reason === 'moved', isOnProbation }
   }
 
   #viewOf(work: RoleSpec | undefined): LeaderView | undefined {

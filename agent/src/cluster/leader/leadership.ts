@@ -17,6 +17,8 @@ export interface Lease {
   readonly untilMs: number
   /** The previous holder has handed the role over. */
   readonly wasMoved: boolean
+  /** See node/overload.ts. */
+  readonly isOnProbation?: boolean
 }
 
 interface MemberClaim extends LeaderClaim {
@@ -246,6 +248,8 @@ export class Leadership {
       if (next !== undefined && next !== self && !isEarly) move(next)
       return
     }
+    // A claim moves the service's address, which starts a play on every member.
+    if (lease.isOnProbation === true) return
     this.#term = lease.term
     this.#failoverAfterMs = view.failoverAfterMs
     this.#releasedTerm = undefined

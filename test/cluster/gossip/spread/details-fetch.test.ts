@@ -23,11 +23,15 @@ class BlobBench extends Bench {
   readonly blobs: DetailsFetcher
   readonly come: string[] = []
 
-  constructor() {
+  constructor(slowness = 1) {
     super(3, (index) => ({ details: { digest: digestOf(blobOf(index)), size: SIZE } }))
     const answers = new ReplyBudget(this.runtime, this.memberTable, new StatementStore())
-    this.blobs = new DetailsFetcher(this.runtime, answers, this.memberTable, (id) =>
-      this.come.push(id),
+    this.blobs = new DetailsFetcher(
+      this.runtime,
+      answers,
+      this.memberTable,
+      (id) => this.come.push(id),
+      () => slowness,
     )
     for (const index of [1, 2]) this.blobs.noticed(this.member(index))
   }
@@ -100,6 +104,15 @@ test('repeated requests for one chunk are answered within the reply budget', () 
   for (let count = 0; count < 1000; count++) bench.blobs.get(bench.member(1), digest, 0)
   const given = bench.tell('blob-part').length
   assert.ok(given > 0 && given < 300, `given ${given} times`)
+})
+
+test('while replies are slow, a request is repeated later', () => {
+  const requests = [1, 5].map((slowness) => {
+    const bench = new BlobBench(slowness)
+    for (let ms = 0; ms < 2200; ms += 10) bench.pass(10)
+    return bench.told.length
+  })
+  assert.deepEqual(requests, [5, 1])
 })
 
 test.run()

@@ -19,9 +19,11 @@ const GOOD = { event: 'settled', did: 'ran', changed: 1, unknown: 0, ok: 0 }
 const FAILED = { ...GOOD, failure: 'no room' }
 const RESTED = { event: 'settled', did: 'rested', untilMs: 1, failure: 'no room' }
 
+const visited: string[] = []
+
 /** The hosts visited and the exit code of a round in which the first host gives this answer. */
 async function roundWith(
-  answer: object,
+  answer: object | Promise<object>,
   more: Partial<RoundStage> = {},
   up = HOSTS,
   takeDue?: TakeDue,
@@ -29,7 +31,8 @@ async function roundWith(
   let asked = ''
   const ask = async (node: string): Promise<unknown> => {
     asked += node
-    const said = node === HOSTS[0] ? answer : GOOD
+    visited.push(node)
+    const said = node === HOSTS[0] ? await answer : GOOD
     if (said instanceof Error) throw said
     const lines = Readable.from([JSON.stringify(said)], { objectMode: false })
     return { head: {}, lane: Object.assign(lines, { writableEnded: true }) }
@@ -97,9 +100,21 @@ test('strict_serial: no batch starts while a host of the play is down, or has di
 
 test('with receipts, only members that are or become due are visited, but all under serial', async () => {
   const turns = [['c'], ['a']]
-  const takeDue = async () => turns.shift() ?? []
+  const takeDue = async () => ({ due: turns.shift() ?? [], maxVisits: 20 })
   assert.deepEqual(await roundWith(GOOD, { batches: [HOSTS] }, HOSTS, takeDue), ['ca', 0])
   assert.deepEqual(await roundWith(GOOD, {}, HOSTS, takeDue), ['abc', 0])
+})
+
+test('a round keeps to the limit on concurrent visits, which may change while it runs', async () => {
+  const first = Promise.withResolvers<object>()
+  const seen: string[] = []
+  visited.length = 0
+  const takeDue: TakeDue = async (due) => {
+    if (seen.push(visited.join('')) === 4) first.resolve(GOOD)
+    return { due, maxVisits: seen.length < 3 ? 1 : 2 }
+  }
+  assert.deepEqual(await roundWith(first.promise, { batches: [HOSTS] }, HOSTS, takeDue), ['abc', 0])
+  assert.deepEqual(seen, ['', 'a', 'a', 'ab'])
 })
 
 test.run()

@@ -197,7 +197,10 @@ async function answerRole(
       port.services.progress.refresh(role)
       return { taken: true }
     case 'due':
-      return { nodes: port.coordinating.takeDue(role, request.nodes) }
+      return {
+        nodes: port.coordinating.takeDue(role, request.nodes),
+        maxVisits: port.services.overload.maxVisits(),
+      }
     case 'resume':
       return unless(await port.coordinating.tell('resume', role), { resumed: true })
     case 'drifted':

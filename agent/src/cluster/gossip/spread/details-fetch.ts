@@ -10,11 +10,12 @@ import { isHere, type Member, type MemberTable } from '../state/member-table.ts'
 import type { Runtime } from '../state/runtime.ts'
 import type { ReplyBudget } from './reply-budget.ts'
 
+/** Multiplied by the slowness, because a repeated request adds to an overloaded member's queue. */
 const TRY_MS = 500
 const MAX_TRIES = 5
 /**
  * A blob's deadline allows MAX_TRIES attempts plus this many per chunk. At 25 % loss a chunk needs
- * 1.8. A deliberately slow member can block the queue for at most 18.5 s.
+ * 1.8. A deliberately slow member can block the queue for at most 37 tries.
  */
 const TRIES_OF_PART = 2
 /** The delay before a failed fetch is retried. */
@@ -35,6 +36,7 @@ export class DetailsFetcher {
   readonly #answers: ReplyBudget
   readonly #memberTable: MemberTable
   readonly #onBlob: (id: NodeId) => void
+  readonly #slowness: () => number
   /** The latest details of each member, including this node. */
   readonly #held = new Map<NodeId, { digest: string; bytes: Uint8Array }>()
   readonly #wanted = new Set<NodeId>()
@@ -45,7 +47,9 @@ export class DetailsFetcher {
     answers: ReplyBudget,
     memberTable: MemberTable,
     onBlob: (id: NodeId) => void,
+    slowness: () => number,
   ) {
+    this.#slowness = slowness
     this.#runtime = runtime
     this.#answers = answers
     this.#memberTable = memberTable
@@ -128,7 +132,7 @@ export class DetailsFetcher {
       if (member === undefined || details === undefined || !isHere(member)) continue
       if (this.#takeFromOther(id, details.digest)) continue
       const maxTries = MAX_TRIES + TRIES_OF_PART * Math.ceil(details.size / MAX_BLOB_PART_BYTES)
-      const untilMs = this.#runtime.moment.nowMs + maxTries * TRY_MS
+      const untilMs = this.#runtime.moment.nowMs + maxTries * TRY_MS * this.#slowness()
       this.#fetching = { member, ...details, parts: [], untilMs, offset: 0, tries: 0 }
       this.#ask(this.#fetching)
       return
@@ -146,7 +150,7 @@ export class DetailsFetcher {
     }
     fetching.tries++
     this.#runtime.tell(member, [{ type: 'blob-get', digest, offset }], tries)
-    timers.set('blob', moment.nowMs + TRY_MS, () => this.#ask(fetching))
+    timers.set('blob', moment.nowMs + TRY_MS * this.#slowness(), () => this.#ask(fetching))
   }
 
   #complete(fetching: Fetching): void {

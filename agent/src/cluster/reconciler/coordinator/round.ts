@@ -13,6 +13,7 @@ import { hostName } from '../../../shared/sys/env.ts'
 import { ask, askOnce, membersReader } from '../../client/control-client.ts'
 import { nodeIn } from '../../client/gate-client.ts'
 import type { MemberView } from '../../node/member-view.ts'
+import { MAX_VISITS } from '../../node/overload.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { hasReceipts } from '../assignment.ts'
 import { fromEverywhere } from '../input-digest.ts'
@@ -107,9 +108,15 @@ export async function coordinateCommand(
   }
 }
 
+interface DueAnswer {
+  readonly nodes: readonly NodeId[]
+  /** Missing from an older agent during an upgrade. */
+  readonly maxVisits?: number
+}
+
 /** Undefined where the round visits all members. */
 function dueTaker(
-  { work: { role, isDueOnly }, inventory }: View,
+  { work: { role, isDueOnly }, inventory, host: self }: View,
   machines: readonly string[],
   flags: RoleFlags,
   context: CommandContext,
@@ -119,8 +126,12 @@ function dueTaker(
   const outside = [...inventory.hosts.keys()].filter((host) => !machines.includes(host))
   return async (hosts) => {
     const nodes = [...hosts, ...outside.splice(0)].map((host) => nodeIn(inventory, host))
-    const due = await askOnce<{ nodes: NodeId[] }>({ ask: 'due', role, nodes }, flags, context)
-    return hosts.filter((host) => due.nodes.includes(nodeIn(inventory, host)))
+    const answer = await askOnce<DueAnswer>({ ask: 'due', role, nodes }, flags, context)
+    const due = hosts
+      .filter((host) => answer.nodes.includes(nodeIn(inventory, host)))
+      // A new leader's service waits for its own play.
+      .toSorted((a, b) => Number(b === self) - Number(a === self))
+    return { due, maxVisits: answer.maxVisits ?? MAX_VISITS }
   }
 }
 

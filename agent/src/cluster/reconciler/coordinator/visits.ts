@@ -1,6 +1,7 @@
 // The order of a round's visits: play by play and batch by batch, until a batch has failed.
 import type { Stage } from '../../../engine/run/play-hosts.ts'
-import { Slots, withEach } from '../../../shared/sys/semaphore.ts'
+import { withEach } from '../../../shared/sys/semaphore.ts'
+import { MAX_VISITS } from '../../node/overload.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { ApplyEvent } from '../reports/member-report.ts'
 import type { Report } from '../reports/round-report.ts'
@@ -8,13 +9,13 @@ import { type ApplyRequest, type ApplyRequestEnd, requestApply } from './request
 import type { NamedSecrets } from './round-secrets.ts'
 import type { RoundStage } from './strict-serial.ts'
 
-/** The number of members visited concurrently. */
-const FORKS = 20
 /** While visits run, the round asks this often whether further members have become due. */
 const DUE_MS = 400
 
 /** Resolves to the hosts that are due, and marks them as visited in the agent. */
-export type TakeDue = (hosts: readonly string[]) => Promise<readonly string[]>
+export type TakeDue = (
+  hosts: readonly string[],
+) => Promise<{ readonly due: readonly string[]; readonly maxVisits: number }>
 
 export const machinesOf = (stages: readonly Stage[]): string[] => [
   ...new Set(stages.flatMap(({ batches }) => batches.flat())),
@@ -77,24 +78,25 @@ export class Round {
   }
 
   async #visitDue(hosts: readonly string[], takeDue: TakeDue, signal: AbortSignal): Promise<void> {
-    const forks = new Slots(FORKS)
-    const visitOne = async (host: string): Promise<void> => {
-      await forks.take()
-      await (signal.aborted ? Promise.resolve() : this.#visit(host, 0, false))
-      forks.give()
-    }
+    const queue: string[] = []
+    const running = new Set<Promise<unknown>>()
     let left = hosts
-    let visits: Promise<unknown> = Promise.resolve()
-    for (let isIdle = true; !signal.aborted; ) {
-      const due = await takeDue(left)
+    while (!signal.aborted && left.length + queue.length > 0) {
+      const { due, maxVisits } = await takeDue(left)
       left = left.filter((host) => !due.includes(host))
-      visits = Promise.all([visits, ...due.map(visitOne)])
-      if (left.length === 0 || (isIdle && due.length === 0)) break
-      const tick = Promise.withResolvers<boolean>()
-      const cancel = this.#options.clock.after(DUE_MS, () => tick.resolve(false))
-      isIdle = await Promise.race([visits.then(() => true), tick.promise]).finally(cancel)
+      queue.push(...due)
+      for (const host of queue.splice(0, signal.aborted ? 0 : maxVisits - running.size)) {
+        const visit: Promise<unknown> = this.#visit(host, 0, false).then(() =>
+          running.delete(visit),
+        )
+        running.add(visit)
+      }
+      if (running.size === 0) break
+      const tick = Promise.withResolvers<void>()
+      const cancel = this.#options.clock.after(DUE_MS, tick.resolve)
+      await Promise.race([...running, tick.promise]).finally(cancel)
     }
-    await visits
+    await Promise.all(running)
   }
 
   async #goThrough(stages: readonly RoundStage[], signal: AbortSignal): Promise<void> {
@@ -105,7 +107,7 @@ export class Round {
         if (await this.#isHeldUp(stage)) return
         const hosts = batch.filter((host) => !this.#lost.has(host))
         const visitOne = (host: string) => this.#visit(host, play.index, later.has(host))
-        await withEach(hosts, FORKS, visitOne, () => signal.aborted)
+        await withEach(hosts, MAX_VISITS, visitOne, () => signal.aborted)
         if (signal.aborted || this.#hasBroken(hosts)) return
       }
       if (await this.#isHeldUp(stage)) return
