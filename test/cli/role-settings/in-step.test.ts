@@ -8,8 +8,8 @@ import {
   FOLDERS,
   readDeclarations,
 } from '../../../agent/src/cluster/role-settings/catalog.ts'
-import { mistakesIn } from '../../../agent/src/cluster/role-settings/check-value.ts'
 import { MESH } from '../../../agent/src/cluster/services/builtin-roles.ts'
+import { mistakesIn } from '../../../agent/src/engine/settings/check-value.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('cli/role-settings/in-step')

@@ -2,9 +2,9 @@
 import { askOnce } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { operatorNames } from '../../cluster/role-settings/catalog.ts'
-import { findSetting } from '../../cluster/role-settings/declaration.ts'
-import { valueText } from '../../cluster/role-settings/describe.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
+import { findSetting } from '../../engine/settings/declaration.ts'
+import { valueText } from '../../engine/settings/describe.ts'
 import { activeDesired, loadCatalog } from './load.ts'
 
 /** The words are those after `config`. */

@@ -1,7 +1,7 @@
 // The text of docs/reference/role-settings.md.
 import { CLUSTER_WIDE, readDeclarations } from '../../cluster/role-settings/catalog.ts'
-import type { Setting } from '../../cluster/role-settings/declaration.ts'
-import { defaultOf, formOf } from '../../cluster/role-settings/describe.ts'
+import type { Setting } from '../../engine/settings/declaration.ts'
+import { defaultOf, formOf } from '../../engine/settings/describe.ts'
 import { installationFolder } from '../common/installed-program.ts'
 
 const HEAD = `# Settings of the built-in roles

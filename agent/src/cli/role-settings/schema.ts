@@ -1,14 +1,15 @@
 // The built-in roles' settings as a JSON schema of the configuration, for editors. Other keys are
 // left open.
 import { builtInCatalog } from '../../cluster/role-settings/catalog.ts'
-import { TEMPLATE } from '../../cluster/role-settings/check-value.ts'
+import { TEMPLATE } from '../../engine/settings/check-value.ts'
+import { QUANTITY } from '../../engine/settings/convert.ts'
 import {
   itemOf,
   type Setting,
   type Settings,
   wholePattern,
-} from '../../cluster/role-settings/declaration.ts'
-import { formOf } from '../../cluster/role-settings/describe.ts'
+} from '../../engine/settings/declaration.ts'
+import { formOf } from '../../engine/settings/describe.ts'
 import { installationFolder } from '../common/installed-program.ts'
 
 type Schema = Readonly<Record<string, unknown>>
@@ -41,10 +42,16 @@ function mappingOf(settings: Settings = {}): Schema {
 
 function settingSchema(setting: Setting): Schema {
   const others = [...new Set([null, ...(setting.context.also ?? [])])]
+  const { unit, suffixes } = setting.context
+  const texts = (unit ?? suffixes) === undefined ? [TEMPLATE] : [TEMPLATE, QUANTITY]
   return {
     description: `${setting.description ?? ''} Takes ${formOf(setting)}.`.trim(),
     default: setting.default,
-    anyOf: [...formsOf(setting), { enum: others }, { type: 'string', pattern: TEMPLATE.source }],
+    anyOf: [
+      ...formsOf(setting),
+      { enum: others },
+      ...texts.map(({ source }) => ({ type: 'string', pattern: source })),
+    ],
   }
 }
 

@@ -1,15 +1,17 @@
 // Collects the declarations of the built-in roles and of a site's bundles.
 import { join } from 'node:path'
+import { parseSettings, type Settings, SPECS_FILE } from '../../engine/settings/declaration.ts'
 import { readTextIfThere } from '../../shared/sys/files.ts'
 import type { Bundle } from '../bundles/bundle.ts'
 import { MESH, SERVICES } from '../services/builtin-roles.ts'
-import { parseSettings, type Settings, SPECS_FILE } from './declaration.ts'
 
 export interface RoleSettings {
   /** Undefined if the role declares none, or its files cannot be read. */
   readonly settings?: Settings | undefined
   /** For a site's role: whether it may read this variable without declaring it. */
   readonly mayRead?: (name: string) => boolean
+  /** A site's role without the task `role_settings` gets its values as they were written. */
+  readonly isUnconverted?: boolean
 }
 
 /** By role. */
@@ -63,6 +65,7 @@ export function settingsOfBundle({ role, files }: Bundle): RoleSettings {
     files.some(({ content }) => word.test(Buffer.from(content).toString('latin1')))
   return {
     settings: declared.length === 0 ? undefined : Object.fromEntries(entries),
+    isUnconverted: !mentions(/\brole_settings\b/),
     mayRead: (name) => name === readByAgent || mentions(new RegExp(`\\b${name}\\b`)),
   }
 }

@@ -1,10 +1,11 @@
 // Finds the wrong values and the unknown names among a configuration's variables.
 import { isDeepStrictEqual } from 'node:util'
+import { mistakesIn, TEMPLATE } from '../../engine/settings/check-value.ts'
+import { respell } from '../../engine/settings/convert.ts'
+import { findSetting } from '../../engine/settings/declaration.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { Desired } from '../config/document.ts'
 import { type Catalog, operatorNames } from './catalog.ts'
-import { mistakesIn, TEMPLATE } from './check-value.ts'
-import { findSetting } from './declaration.ts'
 
 export interface Finding {
   readonly kind: 'value' | 'name'
@@ -67,8 +68,10 @@ function wrongValues(
     role === undefined ? !each.isOff && !Object.hasOwn(each.vars, name) : each.name === role,
   )
   return readers.flatMap((reader) => {
-    const setting = findSetting(catalog.get(reader.name)?.settings, name)
-    const mistakes = setting === undefined ? [] : mistakesIn(value, setting, key)
+    const { settings, isUnconverted = false } = catalog.get(reader.name) ?? {}
+    const setting = findSetting(settings, name)
+    if (setting === undefined) return []
+    const mistakes = mistakesIn(isUnconverted ? value : respell(value, setting), setting, key)
     return mistakes.map((message) => ({ kind: 'value' as const, key, role: reader.name, message }))
   })
 }

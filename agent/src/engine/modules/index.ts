@@ -15,6 +15,7 @@ import { script } from './commands/script.ts'
 import type { Module } from './common/module.ts'
 import { assert, debug, fail } from './control/debug-fail-assert.ts'
 import { ping } from './control/ping.ts'
+import { roleSettings } from './control/role-settings.ts'
 import { includeVars, setFact } from './control/set-fact-include-vars.ts'
 import { validateArgumentSpec } from './control/validate-argument-spec.ts'
 import { waitFor } from './control/wait-for.ts'
@@ -111,6 +112,7 @@ const LIST: readonly Module[] = [
   raw,
   reboot,
   replace,
+  roleSettings,
   rpmKey,
   script,
   service,

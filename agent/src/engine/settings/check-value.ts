@@ -1,38 +1,54 @@
 // Checks one value against its declaration. Unless that says `strict`, a value passes if Ansible
 // would convert it, such as "8080" for a number.
+
+import {
+  findSetting,
+  itemOf,
+  type Setting,
+  wholePattern,
+} from '../../engine/settings/declaration.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
-import { findSetting, itemOf, type Setting, wholePattern } from './declaration.ts'
 import { formOf, valueText } from './describe.ts'
 
-/** Only a node can render a template, so it always passes. */
+/** Only a node can render a template, so it passes until then. */
 export const TEMPLATE = /\{[{%#]/
 const BOOLEAN = /^(?:true|false|yes|no|on|off|[ynft]|[01](?:\.0)?)$/i
 const MAX_SHOWN = 200
 
-const isMapping = (value: unknown): value is Record<string, unknown> =>
+export const isMapping = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /**
  * One sentence for each mistake. It has no list index, so a mistake reads the same after other
  * items have moved.
  */
-export function mistakesIn(value: unknown, setting: Setting, key: string): string[] {
+export function mistakesIn(
+  value: unknown,
+  setting: Setting,
+  key: string,
+  isRendered = false,
+): string[] {
   const { type, context } = setting
-  if (typeof value === 'string' && TEMPLATE.test(value)) return []
+  if (!isRendered && typeof value === 'string' && TEMPLATE.test(value)) return []
   if (context.also?.includes(value) || (value === null && context.strict !== true)) return []
   const refusal = [
     `${key} takes ${formOf(setting)}, not ${JSON.stringify(value).slice(0, MAX_SHOWN)}`,
   ]
   if (!hasType(value, type) && (context.strict === true || !converts(value, type))) return refusal
   if (type === 'list') {
-    const items: unknown[] =
-      typeof value === 'string' && context.pattern === undefined ? value.split(',') : [value].flat()
+    const items = itemsOf(value, setting)
     const { min_items: min = 0, max_items: max = Number.POSITIVE_INFINITY } = context
     if (items.length < min || items.length > max) return refusal
-    return items.flatMap((item) => mistakesIn(item, itemOf(setting), key))
+    return items.flatMap((item) => mistakesIn(item, itemOf(setting), key, isRendered))
   }
-  if (type === 'dict') return isMapping(value) ? mistakesInMapping(value, setting, key) : []
+  if (type === 'dict')
+    return isMapping(value) ? mistakesInMapping(value, setting, key, isRendered) : []
   return isAllowed(value, setting) ? [] : refusal
+}
+
+export function itemsOf(value: unknown, { context }: Setting): unknown[] {
+  const isJoined = typeof value === 'string' && context.pattern === undefined
+  return isJoined ? value.split(',').map((item) => item.trim()) : [value].flat()
 }
 
 function hasType(value: unknown, type: string): boolean {
@@ -55,7 +71,7 @@ function converts(value: unknown, type: string): boolean {
 }
 
 /** NaN if it is not one. `units` has the factor of each suffix. */
-function numberOf(value: unknown, units?: Readonly<Record<string, number>>): number {
+export function numberOf(value: unknown, units?: Readonly<Record<string, number>>): number {
   const text = valueText(value).trim()
   if (units === undefined) return text === '' ? Number.NaN : Number(text)
   const [, count, unit = ''] = /^(\d+)(\D*)$/.exec(text) ?? []
@@ -83,11 +99,12 @@ function mistakesInMapping(
   value: Record<string, unknown>,
   { options, context }: Setting,
   key: string,
+  isRendered: boolean,
 ): string[] {
   const known = Object.keys(options ?? {})
   const wrong = Object.entries(value).flatMap(([name, item]) => {
     const setting = findSetting(options, name) ?? context.values
-    if (setting !== undefined) return mistakesIn(item, setting, `${key}.${name}`)
+    if (setting !== undefined) return mistakesIn(item, setting, `${key}.${name}`, isRendered)
     if (options === undefined) return []
     const close = nearest(name, known)
     return [

@@ -1,5 +1,5 @@
 // A setting's form and default in words, for messages, listings and the manual.
-import type { Setting } from './declaration.ts'
+import type { Setting } from '../../engine/settings/declaration.ts'
 
 const TYPES: Readonly<Record<string, string>> = {
   bool: 'true or false',

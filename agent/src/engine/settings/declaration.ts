@@ -11,6 +11,7 @@ export const SPECS_FILE = 'meta/argument_specs.yml'
 const Context = z.object({
   unit: z.string().optional(),
   units: z.record(z.string(), z.number()).optional(),
+  suffixes: z.array(z.string()).optional(),
   min: z.number().optional(),
   max: z.number().optional(),
   min_items: z.number().optional(),
