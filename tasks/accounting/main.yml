@@ -8,19 +8,15 @@
   changed_when: false
 
 - name: Read the settings
+  role_settings: {}
+
+- name: Plan the accounts
   command:
     argv: ["{{ accounting_program }}", plan]
-    stdin: "{{ accounting_settings | to_json }}"
+    stdin: "{{ accounting_settings | combine(role_settings) | to_json }}"
   register: accounting_planned
   check_mode: false
   changed_when: false
-  failed_when: false
-
-- name: Check the settings
-  assert:
-    that: accounting_planned.rc == 0
-    fail_msg: "{{ accounting_planned.stderr }}"
-    quiet: true
 
 - name: Read how SLURM is set up on this node
   shell: |

@@ -15,13 +15,9 @@ accounting_users: "{{ cluster_os_users if accounting_has_users else [] }}"
 
 accounting_settings:
   users: "{{ dict(accounting_users | map(attribute='name') | zip(accounting_users | map(attribute='groups') | map('map', attribute='name') | map('list'))) }}"
-  accounting_default_time: "{{ accounting_default_time | default('1d' if accounting_is_initial else 'unlimited') }}"
-  accounting_max_time: "{{ accounting_max_time | default('7d' if accounting_is_initial else 'unlimited') }}"
-  accounting_limits: "{{ accounting_limits | default({}) }}"
-  accounting_user_limits: "{{ accounting_user_limits | default({}) }}"
-  accounting_group_limits: "{{ accounting_group_limits | default({}) }}"
-  accounting_local_users: "{{ accounting_local_users | default([]) }}"
-  accounting_keep_months: "{{ accounting_keep_months | default(12) }}"
+  # Minutes, unless they are set.
+  accounting_default_time: "{{ 24 * 60 if accounting_is_initial else 'unlimited' }}"
+  accounting_max_time: "{{ 7 * 24 * 60 if accounting_is_initial else 'unlimited' }}"
 
 # What cluster_accounting/plan.py makes of the settings.
 accounting_plan: "{{ accounting_planned.stdout | from_json }}"

@@ -11,16 +11,13 @@
         fail_msg: apps needs the roles users, shared, environments and kubernetes; give it the group of kubernetes, if that has one
         quiet: true
 
-    - name: Check the settings
+    - name: Read the settings
+      role_settings: {role: apps, others: [../lib]}
+
+    - name: Check that the cluster's address is free
       assert:
-        that:
-          - apps_user_group is match('([a-z_][a-z0-9_.-]*)?\Z')
-          - apps_settings.lan_address | string is match('((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](?!\Z)|\Z)){4}\Z|\Z')
-          - not apps_settings.lan_address or apps_settings.lan_address not in groups.all | map('extract', hostvars, 'ansible_host')
-          - apps_settings.lan_name | string is match('([a-z0-9][a-z0-9-]{0,62}[.]local)?\Z')
-        fail_msg: >-
-          apps_group is the name of a group of users; lan_address is a free IPv4 address of the nodes' network;
-          lan_name is a name such as cluster.local
+        that: not apps_settings.lan_address or apps_settings.lan_address not in groups.all | map('extract', hostvars, 'ansible_host')
+        fail_msg: lan_address is a node's address; it takes a free IPv4 address of the nodes' network
         quiet: true
 
     - name: Create the folders

@@ -1,7 +1,7 @@
 # The settings are declared in meta/argument_specs.yml.
 apps_tool: "{{ playbook_dir }}"
 apps_state: /var/lib/cluster-os-apps
-apps_user_group: "{{ apps_group | default('') }}"
+apps_user_group: "{{ role_settings.apps_group }}"
 apps_default_quota:
   pods: 20
   requests.cpu: 4
@@ -16,9 +16,9 @@ apps_default_quota:
   configmaps: 200
 apps_settings:
   address: "{{ ansible_host }}"
-  lan_address: "{{ lan_address | default('') }}"
-  lan_name: "{{ lan_name | default('') }}"
-  quota: "{{ apps_default_quota | combine(apps_quota | default({})) }}"
+  lan_address: "{{ role_settings.lan_address }}"
+  lan_name: "{{ role_settings.lan_name }}"
+  quota: "{{ apps_default_quota | combine(role_settings.apps_quota) }}"
   users: >-
     {%- set chosen = [] -%}
     {%- for user in cluster_os_users if apps_user_group in user.groups | map(attribute='name') -%}

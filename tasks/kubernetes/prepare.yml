@@ -1,14 +1,10 @@
-- name: Check the settings
+- name: Read the settings
+  role_settings: {role: kubernetes, others: [../lib]}
+
+- name: Check that the distribution can get its programs
   assert:
-    that:
-      - kubernetes_kind in ['k3s', 'upstream']
-      - kubernetes_worker_access | default('view') in ['view', 'admin']
-      - share_percent | int >= 1 and share_percent | int <= 90
-      - kubernetes_replace_after | default(600) | int >= 10
-      - kubernetes_kind == 'k3s' or 'environments' in cluster_os_roles
-    fail_msg: >-
-      kubernetes_distribution is k3s, or upstream with the role environments on; kubernetes_worker_access is view or
-      admin; kubernetes_share is 1 to 90; kubernetes_replace_after is at least 10 (seconds)
+    that: kubernetes_kind == 'k3s' or 'environments' in cluster_os_roles
+    fail_msg: kubernetes_distribution upstream needs the role environments
     quiet: true
 
 - name: Read the hardware and the packages

@@ -2,7 +2,7 @@
 # give it the node's `share_cpus` (cores) and `share_memory_mb`.
 # The settings are declared in meta/argument_specs.yml.
 share_is_split: "{{ 'slurm' in cluster_os_roles | default([]) and 'kubernetes' in cluster_os_roles | default([]) }}"
-share_percent: "{{ kubernetes_share | default(25) | int }}"
+share_percent: "{{ role_settings.kubernetes_share | int }}"
 share_least_mb: 1536
 share_too_small: >-
   {{ 'it has ' ~ share_memory_mb ~ ' MiB of memory, and needs ' ~ (3500 if share_is_split else 1800)

@@ -13,7 +13,7 @@
 
 - name: Write the rules
   copy:
-    content: "{{ lookup('file', 'rules.yml') | replace('for: 2m', 'for: ' ~ monitoring_after) }}\n"
+    content: "{{ lookup('file', 'rules.yml') | replace('for: 2m', 'for: ' ~ role_settings.monitoring_alert_after) }}\n"
     dest: "{{ monitoring_folder }}/rules.yml"
     mode: '0644'
   notify: Restart what runs

@@ -6,17 +6,15 @@
   vars_files:
     - vars.yml
   tasks:
-    - name: Check the settings
+    - name: Read the settings
+      role_settings: {}
+
+    - name: Check the receivers
       assert:
         that:
-          - monitoring_after is match('[0-9]{1,4}[smh]$')
-          - monitoring_to | reject('match', monitoring_address) | list == []
-          - not monitoring_to or monitoring_mail['from'] is match(monitoring_address)
-          - not monitoring_to or monitoring_relay is match('[A-Za-z0-9.-]+(:[0-9]{1,5})?$')
+          - not monitoring_to or '' not in [monitoring_mail['from'], monitoring_relay]
           - monitoring_url is match('(https?://[!-~]+)?$')
-        fail_msg: >-
-          monitoring_alert_after is a time such as 2m; monitoring_mail_to is a list of addresses, and needs
-          monitoring_mail_from and monitoring_mail_relay; the webhook is an http or https URL
+        fail_msg: monitoring_mail_to needs monitoring_mail_from and monitoring_mail_relay; the webhook is an http or https URL
         quiet: true
 
     - name: Find the packages that are missing

@@ -3,19 +3,17 @@ monitoring_packages: [prometheus, prometheus-alertmanager, prometheus-node-expor
 monitoring_units: [exporter, prometheus, alertmanager]
 monitoring_folder: /etc/cluster-os-monitoring
 monitoring_run: /run/cluster-os-monitoring
-monitoring_after: "{{ monitoring_alert_after | default('2m') }}"
-monitoring_url: "{{ cluster_os_secrets.webhook | default(monitoring_webhook | default('')) }}"
-monitoring_to: "{{ [monitoring_mail_to] | flatten if monitoring_mail_to is defined else [] }}"
-monitoring_relay: "{{ monitoring_mail_relay | default('') }}"
-monitoring_address: '[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+\Z'
+monitoring_url: "{{ cluster_os_secrets.webhook | default(role_settings.monitoring_webhook) }}"
+monitoring_to: "{{ role_settings.monitoring_mail_to }}"
+monitoring_relay: "{{ role_settings.monitoring_mail_relay }}"
 
 monitoring_mail:
   to: "{{ monitoring_to | join(', ') }}"
-  from: "{{ monitoring_mail_from | default('') }}"
+  from: "{{ role_settings.monitoring_mail_from }}"
   smarthost: "{{ monitoring_relay if ':' in monitoring_relay else monitoring_relay ~ ':25' }}"
-  auth_username: "{{ monitoring_mail_user | default('') }}"
+  auth_username: "{{ role_settings.monitoring_mail_user }}"
   auth_password: "{{ cluster_os_secrets.mail_password | default('') }}"
-  require_tls: "{{ monitoring_mail_tls | default(true) | bool }}"
+  require_tls: "{{ role_settings.monitoring_mail_tls }}"
   send_resolved: true
 
 # JSON is YAML too, and keeps every value text.

@@ -24,16 +24,19 @@
     - name: Install the driver
       when: nvidia_probe.stdout != ''
       block:
+        - name: Read the settings
+          role_settings: {}
+
         - name: Add Debian's sections contrib and non-free
           copy:
-            content: "deb {{ nvidia_mirror | default('http://deb.debian.org/debian') }} {{ nvidia_system[1] }} contrib non-free non-free-firmware\n"
+            content: "deb {{ role_settings.nvidia_mirror }} {{ nvidia_system[1] }} contrib non-free non-free-firmware\n"
             dest: /etc/apt/sources.list.d/cluster-os-nvidia.list
             mode: '0644'
           when: nvidia_system[0] == 'debian'
 
         - name: Install the packages
           apt:
-            name: "{{ nvidia_packages | default(nvidia_defaults[nvidia_system[0]]) }}"
+            name: "{{ role_settings.nvidia_packages | default(nvidia_defaults[nvidia_system[0]]) }}"
             update_cache: true
             install_recommends: false
             lock_timeout: 900

@@ -9,7 +9,7 @@ shared_table: cluster_os_{{ shared_name }}
 shared_state: /var/lib/{{ shared_unit }}
 shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
-shared_is_nfs: "{{ shared_nfs | default('') != '' }}"
+shared_is_nfs: "{{ role_settings.shared_nfs != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
 shared_machine: "{{ shared_inspected.stdout | from_json }}"
 
@@ -42,16 +42,15 @@ shared_gluster_files:
   glusterd.conf: /etc/systemd/system/glusterd.service.d/cluster-os.conf
 shared_files: "{{ {} if shared_machine.obstacle else shared_mount_files | combine({} if shared_is_nfs else shared_gluster_files) }}"
 
-# controller/view.py checks them.
 shared_settings:
   address: "{{ cluster_os_ipv4 }}"
-  homes: "{{ shared_name == 'shared' and shared_homes | default(true) | bool }}"
-  brick_folder: "{{ shared_brick_folder | default('/srv/' ~ shared_unit) }}"
-  replace_after: "{{ shared_replace_after | default('30m') }}"
-  reserve: "{{ shared_reserve | default('12%') }}"
-  home_limit: "{{ shared_home_limit | default('50GB') }}"
-  accept_loss: "{{ shared_accept_loss | default('') }}"
-  abandon: "{{ shared_abandon | default([]) }}"
+  homes: "{{ shared_name == 'shared' and role_settings.shared_homes }}"
+  brick_folder: "{{ role_settings.shared_brick_folder | default('/srv/' ~ shared_unit) }}"
+  replace_after: "{{ role_settings.shared_replace_after }}"
+  reserve: "{{ role_settings.shared_reserve }}"
+  home_limit: "{{ role_settings.shared_home_limit }}"
+  accept_loss: "{{ role_settings.shared_accept_loss }}"
+  abandon: "{{ role_settings.shared_abandon }}"
   mount_flags: "{{ [] if shared_is_nfs else shared_mount_flags }}"
-  nfs: "{{ shared_nfs | default('') }}"
-  nfs_options: "{{ shared_nfs_options | default('hard,nosuid,nodev') }}"
+  nfs: "{{ role_settings.shared_nfs }}"
+  nfs_options: "{{ role_settings.shared_nfs_options }}"

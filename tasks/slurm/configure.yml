@@ -66,11 +66,11 @@
 # A site that names its own plugins may have its own script.
 - name: Write the script that sees each new job
   template: {src: job_submit.lua.j2, dest: /etc/slurm/job_submit.lua, mode: '0644'}
-  when: "'JobSubmitPlugins' not in slurm_settings | default({})"
+  when: "'JobSubmitPlugins' not in role_settings.slurm_settings"
 
 - name: Write the script that chooses how srun starts MPI
   copy: {src: cli_filter.lua, dest: /etc/slurm/cli_filter.lua, mode: '0644'}
-  when: "'CliFilterPlugins' not in slurm_settings | default({})"
+  when: "'CliFilterPlugins' not in role_settings.slurm_settings"
 
 - name: Install the program that sends job mail
   copy: {src: cluster-os-slurm-mail, dest: /usr/local/sbin/cluster-os-slurm-mail, mode: '0755'}

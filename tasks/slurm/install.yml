@@ -35,12 +35,15 @@
   check_mode: false
   changed_when: false
 
+- name: Read the settings
+  role_settings: {role: slurm, others: [../lib]}
+
 - name: Check the values that go into the configuration
   assert:
     that: item.value | string is match(item.pattern)
     fail_msg: >-
       {{ inventory_hostname | to_json }} is left out of SLURM: {{ item.name }} cannot be
-      {{ item.value | string | truncate(80) | to_json }}{{ '; it takes ' ~ item.forms if 'forms' in item else '' }}
+      {{ item.value | string | truncate(80) | to_json }}
     quiet: true
   loop: "{{ slurm_checks }}"
   loop_control:

@@ -3,7 +3,7 @@
 
 - name: Write the times for sleep
   copy:
-    content: "SLEEP_AFTER={{ slurm_seconds[0] if slurm_sleeps else 0 }}\nWAKE_TIMEOUT={{ slurm_seconds[1] }}\n"
+    content: "SLEEP_AFTER={{ role_settings.slurm_sleep_after if slurm_sleeps else 0 }}\nWAKE_TIMEOUT={{ role_settings.slurm_wake_timeout }}\n"
     dest: /etc/slurm/sleep.env
     mode: '0644'
 

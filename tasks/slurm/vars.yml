@@ -7,29 +7,24 @@ slurm_address: >-
   {{ cluster_os_address if slurm_is_cluster else slurm_controller_address
      | default(hostvars[slurm_controller].ansible_host | default(slurm_controller)) }}
 
-slurm_sleep_times: ["{{ slurm_sleep_after | default('off') or 'off' }}", "{{ slurm_wake_timeout | default('10m') }}"]
-slurm_sleeps: "{{ slurm_is_cluster and slurm_sleep_times[0] != 'off' }}"
-slurm_seconds:
-  - "{{ slurm_sleep_times[0][:-1] | int * slurm_units_s[slurm_sleep_times[0][-1]] }}"
-  - "{{ slurm_sleep_times[1][:-1] | int * slurm_units_s[slurm_sleep_times[1][-1]] }}"
-slurm_units_s: {s: 1, m: 60, h: 3600, f: 0}
+slurm_sleeps: "{{ slurm_is_cluster and role_settings.slurm_sleep_after | int > 0 }}"
 
 slurm_packages: >-
   {{ ['munge', 'slurmctld', 'slurmd', 'slurm-client', 'openmpi-bin', 'python3-mpi4py']
-     + (['chrony'] if slurm_chrony | default(true) | bool else [])
+     + (['chrony'] if role_settings.slurm_chrony else [])
      + (['ethtool'] if slurm_sleeps and not slurm_host.container else [])
      + (['libpam-slurm-adopt'] if slurm_is_compute_node else []) }}
-slurm_is_compute_node: "{{ slurm_compute_group | default('') in group_names + ['all'] }}"
-slurm_tmp: "{{ slurm_tmp_disk | default('/var/lib/slurm') }}/job-tmp"
+slurm_is_compute_node: "{{ role_settings.slurm_compute_group in group_names + ['all'] }}"
+slurm_tmp: "{{ role_settings.slurm_tmp_disk }}/job-tmp"
 # SLURM takes no job from anybody once it has MaxJobCount.
 slurm_max_user_jobs: >-
-  {{ slurm_user_jobs | default(slurm_settings.MaxJobCount | default(10000) | int(10000) // 2
-                               if user_limits | default(false) | bool else 'unlimited') }}
+  {{ role_settings.slurm_user_jobs | default(role_settings.slurm_settings.MaxJobCount | default(10000) | int(10000) // 2
+                               if role_settings.user_limits else 'unlimited') }}
 slurm_mail:
-  relay: "{{ slurm_mail_relay | default('') }}"
-  sender: "{{ slurm_mail_from | default('') }}"
-  domain: "{{ slurm_mail_domain | default('') }}"
-  user: "{{ slurm_mail_user | default('') }}"
+  relay: "{{ role_settings.slurm_mail_relay }}"
+  sender: "{{ role_settings.slurm_mail_from }}"
+  domain: "{{ role_settings.slurm_mail_domain }}"
+  user: "{{ role_settings.slurm_mail_user }}"
 
 # What differs between releases. A newer release takes the last row.
 slurm_releases:
@@ -43,10 +38,10 @@ slurm_release: "{{ slurm_releases | selectattr('since', 'version', slurm_version
 slurm_host: "{{ slurm_probe.stdout | from_json }}"
 share_cpus: "{{ slurm_host.cores | default(1) }}"
 share_memory_mb: "{{ slurm_host.memory_mb }}"
-slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
+slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - role_settings.slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
 slurm_groups: "{{ cluster_os_group_names | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
 # Reading `groups` would run the play again whenever a node comes or goes.
-slurm_known_groups: "{{ ['all'] if slurm_compute_group | default('all') in slurm_groups + ['all'] else groups | list }}"
+slurm_known_groups: "{{ ['all'] if role_settings.slurm_compute_group | default('all', true) in slurm_groups + ['all'] else groups | list }}"
 slurm_features: "{{ (group_names | select('in', slurm_groups) | list + group_names | select('match', 'label_') | list) | unique | sort }}"
 # `gpu:rtx_3090:2,gpu:t4:1`, or `gpu:3`. In the order of the devices, as SLURM numbers the GPUs by it.
 slurm_gpu_kinds: "{{ slurm_host.gpus | map('regex_replace', '^[^:]*', 'gpu') | list }}"
@@ -67,18 +62,11 @@ slurm_checks:
   - {name: the GPU devices, value: "{{ slurm_host.gpus | join(' ') }}", pattern: '(/dev/(nvidia|dri/renderD)[0-9]{1,3}(:[a-z0-9_]{1,48})? ?){0,64}\Z'}
   - {name: the groups, value: "{{ (slurm_features + slurm_groups) | join(' ') }}", pattern: '[A-Za-z0-9_ ]*\Z'}
   - {name: the controller's address, value: "{{ slurm_address }}", pattern: '[A-Za-z0-9][A-Za-z0-9.-]{0,252}\Z'}
-  - {name: slurm_mpi_network, value: "{{ slurm_mpi_network | default('mesh') }}", pattern: '(mesh|lan|[0-9.]{7,15}/[0-9]{1,2})\Z'}
-  - {name: slurm_tmp_disk, value: "{{ slurm_tmp_disk | default('/var/lib/slurm') }}", pattern: '(?!/shared\b)(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+\Z'}
-  - {name: slurm_mail_relay, value: "{{ slurm_mail.relay }}", pattern: '([A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?)?\Z'}
-  - {name: slurm_mail_from, value: "{{ slurm_mail.sender }}", pattern: "{{ '[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+$' if slurm_mail.relay else '' }}"}
-  - {name: slurm_mail_domain, value: "{{ slurm_mail.domain }}", pattern: '[A-Za-z0-9.-]{0,253}\Z'}
-  - {name: slurm_compute_group, value: "{{ slurm_compute_group | default('all') }}", pattern: "({{ (slurm_known_groups + slurm_groups) | map('regex_escape') | join('|') }})$"}
-  - {name: slurm_sleep_after, value: "{{ slurm_sleep_times[0] }}", pattern: '(off|[1-9][0-9]{0,3}[smh])\Z', forms: 'off, or one number with s, m or h, such as 30m'}
-  - {name: slurm_wake_timeout, value: "{{ slurm_sleep_times[1] }}", pattern: '([1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m|1h)\Z', forms: '10s to 999s, 1m to 60m, or 1h'}
-  - {name: slurm_user_jobs, value: "{{ slurm_max_user_jobs }}", pattern: '(unlimited|[1-9][0-9]{0,7})\Z', forms: 'a number from 1 on, or unlimited'}
+  - {name: slurm_mail_from, value: "{{ slurm_mail.sender }}", pattern: "{{ '.+' if slurm_mail.relay else '' }}"}
+  - {name: slurm_compute_group, value: "{{ role_settings.slurm_compute_group | default('all', true) }}", pattern: "({{ (slurm_known_groups + slurm_groups) | map('regex_escape') | join('|') }})$"}
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
-slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, slurm_settings | default({})) }}"
+slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, role_settings.slurm_settings) }}"
 # A node decides itself when it sleeps, as SLURM sees no logins and no pods. Any SuspendTime switches
 # power saving on; this one is ten years.
 slurm_power_saving:
@@ -88,7 +76,7 @@ slurm_power_saving:
   SuspendTimeout: 10
   SuspendRate: 0
   ResumeProgram: /etc/slurm/wake-nodes
-  ResumeTimeout: "{{ slurm_seconds[1] }}"
+  ResumeTimeout: "{{ role_settings.slurm_wake_timeout }}"
 slurm_defaults:
   ClusterName: cluster
   SlurmUser: slurm
@@ -101,19 +89,19 @@ slurm_defaults:
   DebugFlags: NO_CONF_HASH
   SelectType: select/cons_tres
   SelectTypeParameters: CR_Core_Memory
-  DefMemPerCPU: "{{ slurm_memory_per_cpu | default(512) }}"
-  MaxNodeCount: "{{ slurm_max_nodes | default(1024) }}"
+  DefMemPerCPU: "{{ role_settings.slurm_memory_per_cpu }}"
+  MaxNodeCount: "{{ role_settings.slurm_max_nodes }}"
   GresTypes: gpu
   MpiDefault: pmix
   # It chooses pmi2 for MPICH, unless the site has a default of its own.
-  CliFilterPlugins: "{{ none if 'MpiDefault' in slurm_settings | default({}) else 'lua' }}"
+  CliFilterPlugins: "{{ none if 'MpiDefault' in role_settings.slurm_settings else 'lua' }}"
   ScronParameters: enable
   # srun and slurmstepd's PMIx listen on all addresses. role.yml closes this range to the LAN.
   SrunPortRange: 62000-65500
   TaskProlog: /etc/slurm/task-prolog
   Prolog: /etc/slurm/check-mounts
   Epilog: /etc/slurm/remove-job-tmp
-  PrologFlags: "{{ 'Contain' if slurm_compute_group is defined else none }}"
+  PrologFlags: "{{ 'Contain' if role_settings.slurm_compute_group else none }}"
   JobSubmitPlugins: lua
   # For requeued jobs. task-prolog empties the file at a job's first start.
   JobFileAppend: 1

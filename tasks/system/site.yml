@@ -6,6 +6,9 @@
   gather_facts: false
   vars_files: [vars.yml]
   tasks:
+    - name: Read the settings
+      role_settings: {role: system, others: [../slurm]}
+
     - name: Look at the machine
       shell: |
         container=false missing=

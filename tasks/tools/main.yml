@@ -37,14 +37,9 @@
 - import_tasks: usual-names.yml
 
 # These come last, so that a mistyped name delays nothing else.
-- name: Check tools_extra_packages
-  assert:
-    that:
-      - tools_extra | type_debug == 'list'
-      - tools_extra | map('string') | reject('match', '[a-z0-9][a-z0-9+.-]+$') | list == []
-    fail_msg: tools_extra_packages must be a list of package names, such as [gdb, libfftw3-dev]
-    quiet: true
+- name: Read the settings
+  role_settings: {}
 
 - import_tasks: packages.yml
   vars:
-    wanted: "{{ tools_extra }}"
+    wanted: "{{ role_settings.tools_extra_packages }}"

@@ -1,6 +1,5 @@
 # The settings are declared in meta/argument_specs.yml.
 tools_folder: "{{ playbook_dir }}"
-tools_extra: "{{ tools_extra_packages | default([]) }}"
 # The images have these too (lab/image.ts), so that their nodes need no archive.
 tools_packages:
   - build-essential

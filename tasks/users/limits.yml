@@ -1,23 +1,12 @@
 # logind puts all logins of a user into one slice. Jobs, pods and the coordinator's connections are outside it.
 - name: Limit the users' logins
   vars:
-    users_are_limited: "{{ user_limits | default(false) | bool }}"
-    users_memory: "{{ users_login_memory | default('50%' if users_are_limited | bool else 'unlimited') }}"
-    users_processes: "{{ users_login_processes | default(4096 if users_are_limited | bool else 'unlimited') }}"
+    users_memory: "{{ role_settings.users_login_memory | default('50%' if role_settings.user_limits else 'unlimited') }}"
+    users_processes: "{{ role_settings.users_login_processes | default(4096 if role_settings.user_limits else 'unlimited') }}"
     users_slice_settings: >-
       {{ ['MemoryMax=' ~ users_memory, 'MemorySwapMax=' ~ users_memory, 'TasksMax=' ~ users_processes]
          | reject('search', 'unlimited') | join(' ') }}
   block:
-    - name: Check the limits of logins
-      assert:
-        that:
-          - users_memory | string is match('(unlimited|[1-9][0-9]?%|[1-9][0-9]{2,6}M|[1-9][0-9]{0,4}G)\Z')
-          - users_processes | string is match('(unlimited|[1-9][0-9]{1,5})\Z')
-        fail_msg: >-
-          users_login_memory takes a share such as 50%, a size such as 8G (at least 100M), or unlimited;
-          users_login_processes takes 10 to 999999, or unlimited
-        quiet: true
-
     # One task for all users. It prints the slices whose limits it has changed.
     - name: Write the limits of logins
       shell: | # noqa risky-shell-pipe

@@ -95,7 +95,7 @@
         AuthorizedKeysFile .ssh/authorized_keys {{ users_keys_folder }}/%u /etc/ssh/cluster-os-own-keys/%u
       {% endif %}
       {% set names = users_all | map(attribute='name') | reject('in', users_found.clashes) | list %}
-      {% if names and not users_by_hand and users_ssh_between_nodes | default(true) | bool %}
+      {% if names and not users_by_hand and role_settings.users_ssh_between_nodes %}
       Match User {{ names | join(',') }}
         HostbasedAuthentication yes
       {% endif %}
@@ -115,7 +115,7 @@
 
 - name: Run sshd
   systemd: {name: ssh.service, state: started, enabled: true}
-  when: users_found.ssh | length > 0 and users_start_sshd | default(true) | bool
+  when: users_found.ssh | length > 0 and role_settings.users_start_sshd
 
 - name: Apply the changes before a clash is reported
   meta: flush_handlers

@@ -6,6 +6,9 @@
   vars_files:
     - vars.yml
   tasks:
+    - name: Read the settings
+      role_settings: {role: users, others: [../lib, ../shared]}
+
     - name: Look for Python
       shell: command -v python3
       register: users_python

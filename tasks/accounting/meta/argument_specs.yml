@@ -5,7 +5,7 @@ argument_specs:
       accounting_default_time:
         description: The time limit of a job that names none; less where the user's maximum is less.
         type: str
-        context:
+        context: &time
           units: {m: 1, h: 60, d: 1440}
           min: 1
           max: 525600
@@ -16,16 +16,12 @@ argument_specs:
         description: The longest time limit.
         type: str
         context:
-          units: {m: 1, h: 60, d: 1440}
-          min: 1
-          max: 525600
-          also: [unlimited]
-          takes: 'a time from 1m to 365d, such as 30m, 12h or 7d, or unlimited'
+          <<: *time
           default_text: '`7d`; `unlimited` in a cluster that was created without this role'
       accounting_limits:
         description: The most that each user has in use at once.
         type: dict
-        options:
+        options: &counts
           jobs: {type: int, context: {min: 0, max: 1000000, also: [unlimited]}}
           cpus: {type: int, context: {min: 0, max: 1000000, also: [unlimited]}}
           gpus: {type: int, context: {min: 0, max: 1000000, also: [unlimited]}}
@@ -38,17 +34,8 @@ argument_specs:
           values: &limits
             type: dict
             options:
-              jobs: {type: int, context: {min: 0, max: 1000000, also: [unlimited]}}
-              cpus: {type: int, context: {min: 0, max: 1000000, also: [unlimited]}}
-              gpus: {type: int, context: {min: 0, max: 1000000, also: [unlimited]}}
-              time:
-                type: str
-                context:
-                  units: {m: 1, h: 60, d: 1440}
-                  min: 1
-                  max: 525600
-                  also: [unlimited]
-                  takes: 'a time from 1m to 365d, such as 30m, 12h or 7d, or unlimited'
+              <<: *counts
+              time: {type: str, context: *time}
               share: {type: int, context: {min: 1, max: 1000000}}
             context: {strict: true, also: [null]}
           strict: true

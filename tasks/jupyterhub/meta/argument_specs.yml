@@ -27,9 +27,9 @@ argument_specs:
           - {name: GPU, cpus: 4, memory: 16, gpus: 1}
         elements: dict
         options:
-          name: {type: str, required: true, context: {strict: true}}
-          cpus: {type: float, context: {min: 0.5, max: 1024}}
-          memory: {type: float, context: {unit: GiB, min: 0.5, max: 65536}}
+          name: {type: str, required: true, context: {strict: true, pattern: '.+', takes: one line of text}}
+          cpus: {type: float, context: {min: 0.5, max: 1024, pattern: &halves '[0-9]+([.][05]0*)?', takes: 0.5 to 1024 in steps of 0.5}}
+          memory: {type: float, context: {unit: GiB, min: 0.5, max: 65536, pattern: *halves, takes: 0.5 to 65536 GiB in steps of 0.5}}
           gpus: {type: int, context: {min: 0, max: 64}}
         context:
           strict: true
@@ -75,7 +75,7 @@ argument_specs:
         description: The site's login. It needs `issuer`, `client_id` and the role's secret `oidc_secret`.
         type: dict
         options:
-          issuer: {type: str, required: true, context: {pattern: 'https://.*', takes: an https URL}}
+          issuer: {type: str, required: true, context: {pattern: 'https://.*', takes: an https URL, strict: true}}
           client_id: {type: str, required: true, context: {strict: true}}
           name: {type: str, context: {strict: true}}
           claim: {type: str, context: {strict: true}}

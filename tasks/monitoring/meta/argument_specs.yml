@@ -34,12 +34,9 @@ argument_specs:
         description: How long an alert is pending before it is sent. Noticing the cause takes about a minute more.
         type: str
         default: 2m
-        context: {pattern: '[0-9]{1,4}[smh]', takes: 'a time in s, m or h, such as 2m'}
+        context: {pattern: '[0-9]{1,4}[smh]', suffixes: [s, m, h], takes: a time such as 2m}
       monitoring_replace_after:
         description: How long a server may be down before another node replaces it.
-        type: str
-        default: 10m
-        context:
-          units: {'': 1, s: 1, m: 60, h: 3600}
-          min: 10
-          takes: 'seconds, or a time in s, m or h; at least 10s'
+        type: int
+        default: 600
+        context: {unit: seconds, min: 10}

@@ -1,5 +1,5 @@
-"""The playbook's settings and the agent's view, by mesh address. Settings are checked, and what other
-nodes have published is dropped unless it has the expected shape."""
+"""The playbook's settings and the agent's view, by mesh address. What other nodes have published
+is dropped unless it has the expected shape."""
 
 import re
 from dataclasses import dataclass
@@ -15,7 +15,6 @@ NO_DISK = "no disk"
 UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 ADDRESS = r"10(\.[0-9]{1,3}){3}"
 FOLDER = r"(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}){1,8}"
-SIZE = r"[1-9][0-9]{0,5}[MGT]B"
 PLAIN_NAME = r"[a-z0-9_][a-z0-9_.-]{0,62}"
 
 
@@ -143,12 +142,6 @@ def report_of(value: object, own: str) -> Report | None:
     )
 
 
-def setting(name: str, value: Any, pattern: str, shape: str) -> str:
-    if not matches(pattern, value):
-        raise Failure(f"shared_{name} must be {shape}, not {ascii(value)[:80]}")
-    return str(value)
-
-
 def nodes_of(cluster: AgentView, own: str) -> dict[str, Node]:
     group = cluster.groups.get(f"{NAME.replace('-', '_')}_servers", cluster.groups["all"])
     nodes: dict[str, Node] = {}
@@ -170,15 +163,9 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
     own = given["address"]
     if not matches(ADDRESS, own):
         raise Failure("this node has no mesh address")
-    after = setting(
-        "replace_after", given["replace_after"], "[0-9]{1,6}[smh]", "a time such as 30m"
-    )
-    folder = setting(
-        "brick_folder",
-        given["brick_folder"],
-        f"(?!{MOUNT}(/|$)){FOLDER}",
-        f"an absolute path outside {MOUNT}, without spaces or a last slash",
-    )
+    after, folder = given["replace_after"], given["brick_folder"]
+    if f"{folder}/".startswith(f"{MOUNT}/"):
+        raise Failure(f"shared_brick_folder must be outside {MOUNT}, not {folder}")
     abandon = given["abandon"] if isinstance(given["abandon"], list) else [given["abandon"]]
     users = given.get("users", {}) if given["homes"] else {}
     return View(
@@ -189,26 +176,12 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         groups={k: gid for k, gid in given.get("groups", {}).items() if matches(PLAIN_NAME, k)},
         brick_folder=folder,
         replace_after_s=int(after[:-1]) * 60 ** "smh".index(after[-1]),
-        abandon=tuple(setting("abandon", each, UUID, "a list of volume ids") for each in abandon),
+        abandon=tuple(abandon),
         # The settings of an earlier release lack these three until the playbook has run.
-        reserve=setting(
-            "reserve", given.get("reserve", "1%"), f"[1-9][0-9]?%|{SIZE}", "such as 12% or 20GB"
-        ),
-        home_limit=setting(
-            "home_limit", given.get("home_limit", "none"), f"none|{SIZE}", "none, or such as 50GB"
-        ),
+        reserve=given.get("reserve", "1%"),
+        home_limit=given.get("home_limit", "none"),
         accept_loss=str(given.get("accept_loss", "")),
         mount_flags=tuple(given.get("mount_flags", ())),
-        nfs=setting(
-            "nfs",
-            given["nfs"],
-            r"|([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9a-fA-F:]+\]):/[A-Za-z0-9_./@+-]*",
-            "HOST:/PATH",
-        ),
-        nfs_options=setting(
-            "nfs_options",
-            given["nfs_options"],
-            r"[a-z_][A-Za-z0-9_=.,:-]*",
-            "mount options with commas and no spaces",
-        ),
+        nfs=given["nfs"],
+        nfs_options=given["nfs_options"],
     )

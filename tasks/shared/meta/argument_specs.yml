@@ -20,14 +20,15 @@ argument_specs:
         description: How long a server may be down before it is replaced.
         type: str
         default: 30m
-        context: {pattern: '[0-9]{1,6}[smh]', takes: 'a time in s, m or h, such as 30m', strict: true}
+        context: {pattern: '[0-9]{1,6}[smh]', suffixes: [s, m, h], takes: a time such as 30m, strict: true}
       shared_reserve:
         description: What each server's disk keeps free for the system.
         type: str
         default: 12%
         context:
           pattern: '[1-9][0-9]?%|[1-9][0-9]{0,5}[MGT]B'
-          takes: 'a share such as 12%, or a size in MB, GB or TB such as 20GB'
+          suffixes: [MB, GB, TB]
+          takes: 'a share such as 12%, or a size such as 20GB'
           strict: true
       shared_home_limit:
         description: The soft limit of a home. A larger one is reported, to its user too.
@@ -35,7 +36,8 @@ argument_specs:
         default: 50GB
         context:
           pattern: 'none|[1-9][0-9]{0,5}[MGT]B'
-          takes: 'a size in MB, GB or TB such as 50GB, or none'
+          suffixes: [MB, GB, TB]
+          takes: 'a size such as 50GB, or none'
           strict: true
       shared_accept_loss:
         description: The word from `status` that gives up a revoked server's only copy.

@@ -18,7 +18,7 @@ argument_specs:
         context:
           unit: MiB
           pattern: '[0-9]+[kK]?|unlimited|UNLIMITED|infinite|INFINITE'
-          takes: a whole number of MiB
+          takes: 'a whole number of MiB, or a size such as 2G'
       slurm_reserved_mb:
         description: The memory of each node that jobs do not get.
         type: float
@@ -57,14 +57,16 @@ argument_specs:
         type: str
         default: 'off'
         context:
-          also: [false, 0, '']
-          pattern: 'off|[1-9][0-9]{0,3}[smh]'
-          takes: 'off, or one number with s, m or h, such as 30m'
+          units: &seconds {s: 1, m: 60, h: 3600}
+          min: 1
+          max: 36000000
+          also: ['off', false, 0, '']
+          takes: 'off, or one number with a unit, such as 30m'
       slurm_wake_timeout:
         description: The time that a node has to wake and catch up.
         type: str
         default: 10m
-        context: {pattern: '[1-9][0-9]{1,2}s|([1-9]|[1-5][0-9]|60)m|1h', takes: '10s to 999s, 1m to 60m, or 1h'}
+        context: {units: *seconds, min: 10, max: 3600, takes: a time from 10s to 1h}
       slurm_chrony:
         description: Nodes follow the leader's clock; `false` leaves the clock alone.
         type: bool

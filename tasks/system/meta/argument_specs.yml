@@ -13,12 +13,11 @@ argument_specs:
         description: After this time no node starts, and one that still waits for a job goes back into service.
         type: int
         default: 6
-        context: {unit: hours, min: 1, max: 72, strict: true}
+        context: {unit: hours, min: 1, max: 72}
       system_accept_outage:
         description: The weekly update acts as with `--force`.
         type: bool
         default: false
-        context: {strict: true, also: ['no', 'off', 'false', 0, null], takes: true or false}
       system_chrony:
         description: >-
           `false` leaves the clock alone.

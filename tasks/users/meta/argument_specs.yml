@@ -15,6 +15,7 @@ argument_specs:
         type: str
         context:
           pattern: 'unlimited|[1-9][0-9]?%|[1-9][0-9]{2,6}M|[1-9][0-9]{0,4}G'
+          suffixes: [M, G]
           takes: 'a share such as 50%, a size such as 8G (at least 100M), or unlimited'
           default_text: '`50%` with `user_limits`, else `unlimited`'
       users_login_processes:
