@@ -1,12 +1,3 @@
-- name: Find the packages that are missing
-  shell: | # noqa risky-shell-pipe
-    for name in {{ accounting_packages | join(' ') }}; do
-      dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed' || echo "$name"
-    done
-  register: accounting_missing
-  check_mode: false
-  changed_when: false
-
 - name: Read the settings
   role_settings: {}
 
@@ -45,13 +36,8 @@
   loop_control: {label: "{{ item.dest }}"}
   notify: Reload systemd
 
-- name: Install slurmdbd and MariaDB
-  apt:
-    name: "{{ accounting_packages }}"
-    install_recommends: false
-    update_cache: true
-    lock_timeout: 900
-  when: accounting_missing.stdout != ''
+- import_tasks: ../lib/packages.yml
+  vars: {packages_wanted: [slurmdbd, mariadb-server-core, mariadb-client, python3]}
 
 # The agent starts it on the leader.
 - name: Keep slurmdbd from starting at boot

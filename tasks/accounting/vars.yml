@@ -1,5 +1,4 @@
 # The settings are declared in meta/argument_specs.yml.
-accounting_packages: [slurmdbd, mariadb-server-core, mariadb-client, python3]
 accounting_program: "{{ playbook_dir }}/cluster-os-accounting"
 accounting_folder: /var/lib/cluster-os-accounting
 

@@ -4,16 +4,8 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Look for restic and Python
-      shell: command -v restic && command -v python3
-      register: backup_programs
-      check_mode: false
-      changed_when: false
-      failed_when: false
-
-    - name: Install them
-      apt: {name: [restic, python3], update_cache: true, install_recommends: false, lock_timeout: 900}
-      when: backup_programs.rc != 0
+    - import_tasks: ../lib/packages.yml
+      vars: {packages_wanted: [restic, python3], packages_unless: command -v restic && command -v python3}
 
     - name: Create the folder
       file: {path: /var/lib/cluster-os-backup, state: directory, mode: '0700'}

@@ -7,35 +7,22 @@
     fail_msg: kubernetes_distribution upstream needs the role environments
     quiet: true
 
-- name: Read the hardware and the packages
+- name: Read the hardware
   shell: | # noqa risky-shell-pipe
-    container=false overlaps=false missing=
+    container=false overlaps=false
     if systemd-detect-virt --quiet --container; then container=true; fi
     if ip -4 route show root 10.42.0.0/15 | grep -qvE ' dev (cni0|flannel|kube-)'; then overlaps=true; fi
-    for name in {{ kubernetes_packages | join(' ') }}; do
-      dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed' || missing="$missing $name"
-    done
-    printf '{"cpus": %s, "cores": %s, "memory_mb": %s, "container": %s, "overlaps": %s, "missing": "%s"}' \
+    printf '{"cpus": %s, "cores": %s, "memory_mb": %s, "container": %s, "overlaps": %s}' \
       "$(nproc --all)" "$(lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l)" \
-      "$(awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo)" $container $overlaps "$missing"
+      "$(awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo)" $container $overlaps
   register: kubernetes_probe
   check_mode: false
   changed_when: false
 
-- name: Install the packages
-  when: kubernetes_host.missing and not kubernetes_left_out
-  block:
-    # The package would start an etcd of its own on our ports.
-    - name: Keep Debian's etcd from starting
-      systemd: {name: etcd.service, masked: true}
-      when: "'etcd-server' in kubernetes_host.missing"
-
-    - name: Install them
-      apt:
-        name: "{{ kubernetes_packages }}"
-        install_recommends: false
-        update_cache: true
-        lock_timeout: 900
+# Debian's etcd would start on our ports.
+- import_tasks: ../lib/packages.yml
+  vars: {packages_wanted: "{{ kubernetes_packages }}", packages_masked: {etcd-server: etcd}}
+  when: not kubernetes_left_out
 
 - name: Create the folder of its state
   file: {path: /var/lib/cluster-os-kubernetes, state: directory, owner: root, group: root, mode: '0700'}

@@ -5,13 +5,5 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Look for dnsmasq and Python
-      shell: test -x /usr/sbin/dnsmasq && command -v python3
-      register: netboot_programs
-      check_mode: false
-      changed_when: false
-      failed_when: false
-
-    - name: Install them
-      apt: {name: [dnsmasq-base, python3], update_cache: true, install_recommends: false, lock_timeout: 900}
-      when: netboot_programs.rc != 0
+    - import_tasks: ../lib/packages.yml
+      vars: {packages_wanted: [dnsmasq-base, python3], packages_unless: test -x /usr/sbin/dnsmasq && command -v python3}

@@ -49,18 +49,12 @@
   loop_control:
     label: "{{ item.name }}"
 
-- name: Find the packages that are missing
-  shell: | # noqa risky-shell-pipe
-    for name in {{ slurm_packages | join(' ') }}; do
-      dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed' || echo "$name"
-    done
-  register: slurm_missing
-  check_mode: false
-  changed_when: false
+- import_tasks: ../lib/missing-packages.yml
+  vars: {packages_wanted: "{{ slurm_packages }}"}
 
 - name: Fetch the package lists
   apt: {update_cache: true, lock_timeout: 900}
-  when: slurm_missing.stdout != ''
+  when: packages_missing.stdout != ''
 
 - name: Find SLURM's version
   shell: | # noqa risky-shell-pipe
@@ -124,17 +118,9 @@
     name: "{{ slurm_packages }}"
     install_recommends: false
     lock_timeout: 900
-  when: slurm_missing.stdout != ''
+  when: packages_missing.stdout != ''
 
 # Before 24.11, SLURM opens libpmix.so, a link that only this package has. Without it every srun fails.
-- name: Look for the link to PMIx
-  command: dpkg-query -W -f '${Status}' libpmix-dev
-  register: slurm_pmix
-  check_mode: false
-  changed_when: false
-  failed_when: false
+- import_tasks: ../lib/packages.yml
+  vars: {packages_wanted: [libpmix-dev]}
   when: slurm_needs_pmix_link | bool
-
-- name: Install the link to PMIx
-  apt: {name: libpmix-dev, install_recommends: false, update_cache: true, lock_timeout: 900}
-  when: slurm_needs_pmix_link | bool and 'ok installed' not in slurm_pmix.stdout

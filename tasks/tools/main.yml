@@ -1,6 +1,5 @@
-- import_tasks: packages.yml
-  vars:
-    wanted: "{{ tools_packages }}"
+- import_tasks: ../lib/packages.yml
+  vars: {packages_wanted: "{{ tools_packages }}"}
 
 - name: Create the folders
   file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
@@ -34,12 +33,35 @@
 - name: Clean the caches daily
   systemd: {name: cluster-os-caches.timer, state: started, enabled: true}
 
-- import_tasks: usual-names.yml
+# Names that copied scripts and lessons expect.
+- name: Offer source activate
+  command: # noqa command-instead-of-module
+    argv: [ln, -sfT, "{{ tools_folder }}/{{ item }}.sh", "/usr/local/bin/{{ item }}"]
+    creates: /usr/local/bin/{{ item }}
+  loop: [activate, deactivate]
+
+- name: Offer the system's programs as modules
+  copy:
+    dest: /opt/cluster-os/system-modules/{{ item }}.lua
+    content: |
+      -- Written by the role tools of Cluster-OS.
+      whatis("The system's {{ item }}, which is always on the PATH")
+    mode: '0644'
+  loop: [anaconda, anaconda3, cmake, conda, gcc, miniconda, mpi, openmpi, python, python3]
+
+# A node without an archive, installed from an earlier image, works without them.
+- name: Try once to install the small tools
+  block:
+    - import_tasks: ../lib/packages.yml
+      vars: {packages_wanted: [wget, zip, dos2unix], packages_unless: "test -e {{ tools_tried }}"}
+  rescue:
+    - name: Record the attempt
+      copy: {dest: "{{ tools_tried }}", content: "{{ packages_missing.stdout }}\n", mode: '0644'}
 
 # These come last, so that a mistyped name delays nothing else.
 - name: Read the settings
   role_settings: {}
 
-- import_tasks: packages.yml
-  vars:
-    wanted: "{{ role_settings.tools_extra_packages }}"
+- import_tasks: ../lib/packages.yml
+  vars: {packages_wanted: "{{ role_settings.tools_extra_packages }}"}
+  when: packages_wanted | length > 0

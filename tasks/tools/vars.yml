@@ -22,7 +22,6 @@ tools_packages:
   - manpages
   - manpages-dev
   - less
-tools_optional_packages: [wget, zip, dos2unix]
 tools_tried: /var/cache/cluster-os-tools-not-installed
 # Links in /usr/local/bin to `launch`.
 tools_commands: [python, conda, mamba, micromamba, apptainer, singularity, run-singularity]
