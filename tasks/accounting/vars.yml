@@ -18,5 +18,5 @@ accounting_settings:
   accounting_default_time: "{{ 24 * 60 if accounting_is_initial else 'unlimited' }}"
   accounting_max_time: "{{ 7 * 24 * 60 if accounting_is_initial else 'unlimited' }}"
 
-# What cluster_accounting/plan.py makes of the settings.
+# What controller/plan.py makes of the settings.
 accounting_plan: "{{ accounting_planned.stdout | from_json }}"

@@ -5,7 +5,7 @@ import re
 import subprocess
 
 import pytest
-from cluster_accounting.accounts import Listing, additions, removals
+from controller.accounts import Listing, additions, removals
 
 USERS = {"alice": ["physics", "class"], "bob": ["class"], "carol": []}
 NO_LIMITS = {
