@@ -27,9 +27,9 @@
 
 # Before the packages, which would start slurmdbd on every node.
 - name: Install the units
-  template: {src: "units/{{ item.src }}.j2", dest: "/etc/systemd/system/{{ item.dest }}", mode: '0644'}
+  template: {src: "{{ item.src }}.j2", dest: "/etc/systemd/system/{{ item.dest }}", mode: '0644'}
   loop:
-    - {src: slurmdbd.conf, dest: slurmdbd.service.d/cluster-os.conf}
+    - {src: slurmdbd.service, dest: slurmdbd.service.d/cluster-os.conf}
     - {src: db.service, dest: cluster-os-accounting-db.service}
     - {src: dump.service, dest: cluster-os-accounting-dump.service}
     - {src: dump.timer, dest: cluster-os-accounting-dump.timer}

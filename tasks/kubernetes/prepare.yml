@@ -32,7 +32,7 @@
   loop: [/etc/systemd/system/cluster-os-kubernetes-leader.service, /var/lib/cluster-os-kubernetes-plan]
 
 - name: Install the common units
-  template: {src: "units/{{ item }}.j2", dest: "/etc/systemd/system/{{ item }}", mode: '0644'}
+  template: {src: "{{ item }}.j2", dest: "/etc/systemd/system/{{ item }}", mode: '0644'}
   loop:
     - cluster-os-kubernetes.service
     - kube-api-proxy.service
