@@ -1,8 +1,10 @@
 // The controllers of this node's roles, and the view that each gets: docs/extend/services.md.
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import type { Settings } from '../../engine/settings/declaration.ts'
 import { tunnelHosts } from '../node/live-inventory.ts'
 import type { RoleReport } from '../node/published.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
+import { builtInSettings, viewVars } from '../role-settings/view-vars.ts'
 import { type LocalView, secretsOf, usersOf } from '../rollout/inputs.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import type { PublishedValues } from '../rollout/values.ts'
@@ -26,6 +28,8 @@ export class Controllers {
   readonly #users = new Map<string, ReturnType<typeof usersOf>>()
   readonly #stopping = new Set<string>()
   readonly #servers = new Map<string, Servers>()
+  /** By role. An upgrade restarts the agent. */
+  readonly #settings = new Map<string, Settings>()
 
   constructor(port: ControllersPort) {
     this.#port = port
@@ -46,7 +50,8 @@ export class Controllers {
       const { role, bundle, service: { controller: program, controllerUnit } = {} } = work
       if (program === undefined || this.#stopping.has(role)) continue
       cluster ??= this.#port.view()
-      const view = { ...this.#viewOf(work, cluster), hooks }
+      const vars = this.#varsOf(work, dirname(program))
+      const view = { ...this.#viewOf({ ...work, vars }, cluster), hooks }
       const { hasSucceeded, state, version } = this.#port.progress.of(role) ?? {}
       if (hasSucceeded !== true) continue
       const applied = state === 'ok' ? version : undefined
@@ -76,6 +81,13 @@ export class Controllers {
   close(): void {
     for (const controller of this.#running.values()) void controller.close()
     for (const servers of this.#servers.values()) servers.close()
+  }
+
+  #varsOf({ role, bundle, vars }: RoleWork, folder: string): RoleWork['vars'] {
+    if (bundle !== undefined) return vars
+    const settings = this.#settings.get(role) ?? builtInSettings(folder)
+    this.#settings.set(role, settings)
+    return viewVars(vars, settings)
   }
 
   #viewOf(work: RoleWork, cluster: LocalView): object {

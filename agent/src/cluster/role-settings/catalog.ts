@@ -1,6 +1,7 @@
 // Collects the declarations of the built-in roles and of a site's bundles.
 import { join } from 'node:path'
-import { parseSettings, type Settings, SPECS_FILE } from '../../engine/settings/declaration.ts'
+import { type Settings, SPECS_FILE } from '../../engine/settings/declaration.ts'
+import { parseSettings } from '../../engine/settings/parse.ts'
 import { readTextIfThere } from '../../shared/sys/files.ts'
 import type { Bundle } from '../bundles/bundle.ts'
 import { MESH, SERVICES } from '../services/builtin-roles.ts'

@@ -11,7 +11,7 @@ const SECONDS: ReadonlyMap<string, number> = new Map([
 ])
 const EMPTY: Readonly<Record<string, unknown>> = { str: '', list: [], dict: {} }
 
-/** G, GB, Gi and GiB all mean 1024 M, as in SLURM, systemd and GlusterFS. */
+/** G, GB, Gi and GiB all mean 1024 M, as in systemd and GlusterFS. */
 const bytesOf = (unit: string): number =>
   /^[KMGT]i?B?$/.test(unit) ? 1024 ** (1 + 'KMGT'.indexOf(unit.charAt(0))) : Number.NaN
 

@@ -1,0 +1,62 @@
+// Validates a declaration's file.
+import * as z from 'zod'
+import { ClusterError } from '../../shared/errors.ts'
+import { readSpecs, type Setting, type Settings, wholePattern } from './declaration.ts'
+
+const Context = z.object({
+  unit: z.string().optional(),
+  units: z.record(z.string(), z.number()).optional(),
+  suffixes: z.array(z.string()).optional(),
+  min: z.number().optional(),
+  max: z.number().optional(),
+  min_items: z.number().optional(),
+  max_items: z.number().optional(),
+  pattern: z.string().refine(isPattern, 'not a regular expression').optional(),
+  also: z.array(z.unknown()).optional(),
+  strict: z.boolean().optional(),
+  takes: z.string().optional(),
+  default_text: z.string().optional(),
+  set_by: z.string().optional(),
+  read_by: z.array(z.string()).optional(),
+})
+
+export type SettingContext = z.infer<typeof Context>
+
+const Option: z.ZodType<Setting> = z.lazy(() =>
+  z.object({
+    type: z.string().default('str'),
+    description: z
+      .union([z.string(), z.array(z.string())])
+      .transform((lines) => [lines].flat().join(' ').replaceAll(/\s+/g, ' ').trim())
+      .optional(),
+    default: z.unknown().optional(),
+    required: z.boolean().optional(),
+    aliases: z.array(z.string()).optional(),
+    choices: z.array(z.unknown()).optional(),
+    elements: z.string().optional(),
+    options: z.record(z.string(), Option).optional(),
+    context: Context.extend({ values: Option.optional() }).default({}),
+  }),
+)
+
+const EntryPoint = z.object({ options: z.record(z.string(), Option).nullish() })
+const Specs = z.object({ argument_specs: z.object({ main: EntryPoint.nullish() }).nullish() })
+
+/** The options of the entry point `main`, if it has any. Throws YAML_SYNTAX or BUNDLE. */
+export function parseSettings(text: string, file: string): Settings | undefined {
+  const parsed = Specs.safeParse(readSpecs(text, file))
+  if (parsed.success) return parsed.data.argument_specs?.main?.options ?? undefined
+  const [issue] = parsed.error.issues
+  throw new ClusterError('BUNDLE', `${file}: ${issue?.path.join('.')}: ${issue?.message}`, {
+    hint: 'see "Declaring settings" in docs/extend/roles.md',
+  })
+}
+
+function isPattern(pattern: string): boolean {
+  try {
+    wholePattern(pattern)
+    return true
+  } catch {
+    return false
+  }
+}
