@@ -1,10 +1,8 @@
 """From the variables to a plan, and from a plan to sacctmgr's commands."""
 
 import json
-import re
 import subprocess
 
-import pytest
 from controller.accounts import Listing, additions, removals
 
 USERS = {"alice": ["physics", "class"], "bob": ["class"], "carol": []}
@@ -47,10 +45,10 @@ def test_without_limits_nothing_is_enforced_and_each_group_is_an_account():
 
 def test_a_users_time_limit_overrides_the_groups_which_overrides_the_maximum():
     plan = plan_of(
-        default_time="1d",
-        max_time="7d",
-        group_limits={"class": {"time": "2h"}, "chemistry": {}},
-        user_limits={"bob": {"time": "unlimited"}, "carol": {"time": "30d"}},
+        default_time=1440,
+        max_time=10080,
+        group_limits={"class": {"time": 120}, "chemistry": {}},
+        user_limits={"bob": {"time": "unlimited"}, "carol": {"time": 43200}},
     )
     times = [accounts_of(plan)[name] for name in USERS]
     assert times == [[["physics", 10080], ["class", 120]], [["class", None]], [["users", 43200]]]
@@ -59,34 +57,14 @@ def test_a_users_time_limit_overrides_the_groups_which_overrides_the_maximum():
 
 def test_a_users_own_limit_replaces_the_general_one_and_the_default_time_fits_the_maximum():
     plan = plan_of(
-        default_time="1d",
-        max_time="2h",
-        limits={"jobs": 2, "cpus": "8"},
+        default_time=1440,
+        max_time=120,
+        limits={"jobs": 2, "cpus": 8},
         user_limits={"bob": {"cpus": "unlimited"}},
     )
     assert plan["users"]["alice"]["limits"] == {"jobs": 2, "cpus": 8}
     assert plan["users"]["bob"]["limits"] == {"jobs": 2, "cpus": None}
     assert plan["default_minutes"] == 120
-
-
-@pytest.mark.parametrize(
-    "variables, message",
-    [
-        ({"max_time": 60}, "^accounting_max_time must be a time .* 7d, or unlimited, not 60"),
-        ({"default_time": "1d\nProlog=/x"}, "^accounting_default_time must be a time"),
-        ({"limits": {"cores": 4}}, "^accounting_limits has no key 'cores', only jobs, cpus"),
-        ({"limits": {"time": "1d"}}, "all users is accounting_max_time"),
-        ({"user_limits": {"bob": 4}}, "^accounting_user_limits.bob must be a mapping"),
-        ({"group_limits": {"class": {"cpus": -1}}}, "class.cpus must be a whole number"),
-        ({"group_limits": {"class": {"gpus": True}}}, "class.gpus must be a whole number"),
-        ({"local_users": ["ops adminlevel=admin"]}, "must be a list of lowercase user names"),
-        ({"keep_months": 0}, "^accounting_keep_months must be a whole number from 1"),
-    ],
-)
-def test_a_mistake_is_refused_in_one_line(variables, message):
-    ended = run_plan(**variables)
-    assert (ended.returncode, ended.stdout, len(ended.stderr.splitlines())) == (1, "", 1)
-    assert re.search(message, ended.stderr)
 
 
 def association(account, user, **more):

@@ -1,17 +1,7 @@
 import pytest
 import sizes
-from check_settings import mistake
 
 SIZES = [{"name": "Small", "cpus": 2, "memory": 4}]
-SETTINGS = {
-    "sizes": SIZES,
-    "limits": {},
-    "idle_minutes": 60,
-    "max_hours": 24,
-    "domain": None,
-    "oidc": None,
-    "has_oidc_secret": False,
-}
 
 
 def size(cpus, memory=1, gpus=0):
@@ -46,22 +36,3 @@ def test_a_size_has_to_fit_one_node_and_a_closed_node_may_return():
     assert [sizes.outlook(size(n), [node, node]) for n in (2, 3, 5)] == ["now", "later", "never"]
     assert sizes.outlook(size(1), [node | {"is_open": False}]) == "later"
     assert sizes.outlook(size(1), []) == "later"
-
-
-@pytest.mark.parametrize(
-    "key, value",
-    [
-        ("sizes", "Small"),
-        ("sizes", [{"name": "A", "cpu": 1}]),
-        ("sizes", [{"name": "A", "memory": "4G"}]),
-        ("sizes", SIZES * 2),
-        ("limits", {"cpus": "many"}),
-        ("idle_minutes", "1h"),
-        ("domain", "https://hub.example.org"),
-        ("oidc", {"issuer": "http://login.example.org", "client_id": "hub"}),
-        ("oidc", {"issuer": "https://login.example.org", "client_id": "hub"}),
-    ],
-)
-def test_a_mistake_in_the_settings_is_named(key, value):
-    assert mistake(SETTINGS) == ""
-    assert mistake(SETTINGS | {key: value}).startswith(f"jupyterhub_{key} ")

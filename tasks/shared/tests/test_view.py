@@ -16,19 +16,9 @@ def test_malformed_values_of_other_nodes_are_dropped() -> None:
     assert not view.report(view.address).spare
 
 
-@pytest.mark.parametrize(
-    ("name", "value"),
-    [
-        ("nfs", "files:/a\nOPTIONS=suid"),
-        ("nfs_options", "hard, soft"),
-        ("brick_folder", "/shared/bricks"),
-        ("replace_after", 30),
-        ("abandon", ["old"]),
-    ],
-)
-def test_a_bad_setting_is_named(name: str, value: object) -> None:
-    with pytest.raises(Failure, match=f"^shared_{name} must be"):
-        make_view("up", {}, **{name: value})
+def test_a_brick_inside_the_mount_is_refused() -> None:
+    with pytest.raises(Failure, match="^shared_brick_folder must be"):
+        make_view("up", {}, brick_folder="/shared/bricks")
 
 
 def test_the_members_in_the_settings_of_an_earlier_release_are_ignored() -> None:

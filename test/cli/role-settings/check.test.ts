@@ -23,33 +23,33 @@ const inRole = (role: string, vars: string): string => `roles: {${role}: {vars: 
 /** By role: a wrong type, and a wrong unit or form, each with a part of its message. */
 const WRONG: Record<string, Record<string, string>> = {
   mesh: { 'user_ports: true': 'one of members, lan', 'lan_ports: [80/http]': '8080/tcp' },
-  users: { 'users_start_sshd: maybe': 'true or false', 'users_login_memory: 8GB': 'such as 8G' },
-  shared: { 'shared_homes: [a]': 'true or false', 'shared_reserve: 20G': 'such as 20GB' },
+  users: { 'users_start_sshd: maybe': 'true or false', 'users_login_memory: 8h': 'such as 8G' },
+  shared: { 'shared_homes: [a]': 'true or false', 'shared_reserve: 20h': 'such as 20GB' },
   slurm: {
     'slurm_settings: 5': 'a mapping',
-    'slurm_memory_per_cpu: 2G': 'of MiB',
+    'slurm_memory_per_cpu: 2h': 'of MiB',
     'slurm_sleep_after: soon': 'takes off, or one number',
   },
   accounting: {
     'accounting_limits: 4': 'jobs, cpus, gpus',
     'accounting_max_time: 366d': 'to 365d',
-    'accounting_group_limits: {a: {time: 2w}}': 'a.time takes a time',
+    'accounting_group_limits: {a: {time: 2G}}': 'a.time takes a time',
   },
-  environments: { 'environments_user_count: 1.5': 'whole', 'environments_user_gib: 9G': 'in GiB' },
+  environments: { 'environments_user_count: 1.5': 'whole', 'environments_user_gib: 9h': 'in GiB' },
   tools: { 'tools_extra_packages: gdb': 'a list', 'tools_extra_packages: [a b]': 'package names' },
-  kubernetes: { 'kubernetes_share: half': 'percent', 'kubernetes_replace_after: 30m': 'seconds' },
+  kubernetes: { 'kubernetes_share: half': 'percent', 'kubernetes_replace_after: 30M': 'seconds' },
   jupyterhub: {
     'jupyterhub_admins: ada': '[ada]',
-    'jupyterhub_idle_minutes: 1h': 'in minutes',
+    'jupyterhub_idle_minutes: 1G': 'in minutes',
     'jupyterhub_sizes: [{name: A, cpu: 1}]': 'has no key cpu; did you mean cpus?',
     'jupyterhub_oidc: {client_id: a}': 'needs the key issuer',
   },
   apps: { 'apps_quota: 50': 'a mapping', 'lan_address: 10.0.0.9/24': 'an IPv4 address' },
   backup: { 'backup_keep: 7': 'daily, weekly', 'backup_hours: [2am]': 'from 0 to 23' },
-  monitoring: { 'monitoring_mail_to: 5': 'addresses', 'monitoring_alert_after: 1d': 's, m or h' },
+  monitoring: { 'monitoring_mail_to: 5': 'addresses', 'monitoring_alert_after: 1G': 'a time' },
   netboot: {},
   nvidia: { 'nvidia_packages: true': 'a list', 'nvidia_mirror: example.org': 'a URL' },
-  system: { 'system_accept_outage: "yes"': 'true or false', 'system_window_hours: 6h': 'in hours' },
+  system: { 'system_accept_outage: maybe': 'true or false', 'system_window_hours: 6G': 'in hours' },
 }
 
 for (const role of [MESH, ...SERVICES]) {
@@ -89,6 +89,8 @@ monitoring_webhook: "http://10.0.0.1:8099/", monitoring_alert_after: 10s
 monitoring_replace_after: 600, kubernetes_replace_after: "60", kubernetes_distribution: upstream
 environments_user_limits: {a: {count: 0}, b: {gib: 0.001}}
 lan_ports: 8080, user_ports: members, lan_address: 172.18.0.240, lan_name: room.local
+shared_reserve: 20G, users_login_memory: 8GB, slurm_memory_per_cpu: 2G, accounting_max_time: 2w
+kubernetes_replace_after: 30m, system_accept_outage: "yes", jupyterhub_limits: {memory: 8G}
 backup_hours: 3, system_window: "SUNDAY 3:00", apps_group: class, nvidia_packages: a`
 
 test('every spelling that a role can use passes, also in the schema for editors', () => {
@@ -96,7 +98,7 @@ test('every spelling that a role can use passes, also in the schema for editors'
     assert.equal(check(`vars: {${line}}`), '')
     assert.ok(fitsSchema({ vars: desired(`vars: {${line}}`).vars }), line)
   }
-  assert.ok(!fitsSchema({ roles: { shared: { vars: { shared_reserve: '20G' } } } }))
+  assert.ok(!fitsSchema({ roles: { shared: { vars: { shared_reserve: 'lots' } } } }))
 })
 
 test('a stored mistake blocks no other change, even within the same variable', () => {

@@ -57,11 +57,11 @@ test('set and apply refuse a wrong value; without the cluster, the member does',
     await refusal('config set vars.user_ports all'),
     'vars.user_ports takes one of members, lan, not "all"',
   )
-  write('next.yml', 'roles: {shared: {vars: {shared_reserve: 20G}}}\n')
-  assert.match(await refusal('config apply HOME/next.yml'), /such as 20GB, not "20G"/)
+  write('next.yml', 'roles: {shared: {vars: {shared_reserve: 20h}}}\n')
+  assert.match(await refusal('config apply HOME/next.yml'), /such as 20GB, not "20h"/)
   const { stderr } = await call(`config apply HOME/next.yml --replaces 0 ${WITH}`)
-  assert.match(stderr, /^warning: .*not "20G"/)
-  assert.match(await refusal(`config apply ${lab('config/1.yml')}`), /not "20G"/)
+  assert.match(stderr, /^warning: .*not "20h"/)
+  assert.match(await refusal(`config apply ${lab('config/1.yml')}`), /not "20h"/)
   assert.equal(await version(), undefined)
 })
 

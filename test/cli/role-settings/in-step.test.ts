@@ -1,5 +1,6 @@
 // Goal: the declarations agree with the variables and defaults that the roles use. Method: finds
-// `NAME | default(...)` and `NAME is defined` in playbooks, and `vars.get("NAME")` in controllers.
+// `role_settings.NAME`, `NAME | default(...)` and `NAME is defined` in playbooks, and
+// `vars.get("NAME")` in controllers.
 import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import {
@@ -17,12 +18,11 @@ const [catalog, declared] = [builtInCatalog('.'), readDeclarations('.')]
 
 const LITERAL = String.raw`(?<literal>'[^']*'|"[^"]*"|\d+|true|false)\)`
 const READS = [
+  String.raw`\brole_settings\.(?<name>\w+)`,
   String.raw`(?<![\w.])(?<name>[a-z]\w*_\w+) *(?:\s*\| *default\((?:${LITERAL})?| is (?:un|not )?defined)`,
   String.raw`\b(?:vars|variables)\.get\("(?<name>\w+)"(?:, ${LITERAL})?`,
 ]
 const PROVIDED = /^(?:ansible|cluster_os)_/
-/** Its `default('all')` only makes an unset group pass a check. */
-const NO_DEFAULT = 'slurm_compute_group'
 
 function sourceOf(role: string, folder: string): string {
   const files = globSync(`tasks/${folder}/**/*.{yml,j2,py}`).filter(
@@ -47,7 +47,7 @@ for (const [role, folder] of FOLDERS) {
       const { name = '', literal } = groups ?? {}
       if (PROVIDED.test(name) || source.includes(`register: ${name}\n`)) continue
       assert.ok(Object.hasOwn(settings, name), `${name} is not declared`)
-      if (literal === undefined || name === NO_DEFAULT) continue
+      if (literal === undefined) continue
       const used: unknown = JSON.parse(literal.replaceAll("'", '"'))
       assert.deepEqual([settings[name]?.default ?? ''].flat(), [used], `the default of ${name}`)
     }

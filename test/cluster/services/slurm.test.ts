@@ -33,8 +33,10 @@ async function render(version: string, host: object = {}, vars: object = {}) {
   const files = {
     'vars.yml': read('vars.yml'),
     'share.yml': read('../lib/node-share.yml'),
+    'meta/argument_specs.yml': read('meta/argument_specs.yml'),
+    'lib/meta/argument_specs.yml': read('../lib/meta/argument_specs.yml'),
     'check.yml': CHECK,
-    ...Object.fromEntries(TEMPLATES.map((name) => [name, read(name)])),
+    ...Object.fromEntries(TEMPLATES.map((name) => [name, read(`templates/${name}`)])),
   }
   const own = {
     cluster_os_leader: 'one',
@@ -46,7 +48,11 @@ async function render(version: string, host: object = {}, vars: object = {}) {
     ...vars,
   }
   const show = TEMPLATES.map((name) => ({ debug: { msg: `{{ lookup('template', '${name}') }}` } }))
-  const tasks = [{ import_tasks: 'check.yml' }, ...show]
+  const tasks = [
+    { role_settings: { role: 'slurm', others: ['lib'] } },
+    { import_tasks: 'check.yml' },
+    ...show,
+  ]
   const { exitCode, stdout } = await runLocal({
     files,
     plays: [
@@ -111,8 +117,6 @@ for (const [host, vars] of [
   [{ memory_mb: '99999999999' }, {}],
   [{ memory_mb: '0' }, {}],
   [{ gpus: ['/dev/nvidia0\nInclude /etc/shadow'] }, {}],
-  [{}, { slurm_tmp_disk: '/shared/tmp' }],
-  [{}, { slurm_tmp_disk: '/scratch; rm' }],
   [{}, { slurm_mail_relay: 'mail.example.org' }],
   [{}, { slurm_compute_group: 'no_such_group' }],
   [{}, { slurm_settings: { MailProg: '/bin/true\nProlog=/tmp/x' } }],
@@ -137,7 +141,7 @@ test("a user's jobs are limited only by user_limits or by the setting", async ()
     [{ user_limits: true, slurm_settings: { MaxJobCount: 30_000 } }, /MAX_USER_JOBS = 15000\b/],
     [{ user_limits: true, slurm_user_jobs: 'unlimited' }, /MAX_USER_JOBS = nil/],
     [{ slurm_user_jobs: 20 }, /MAX_USER_JOBS = 20\b/],
-    [{ slurm_user_jobs: 'many' }, /slurm_user_jobs cannot be/],
+    [{ slurm_user_jobs: 'many' }, /slurm_user_jobs takes/],
   ]
   for (const [vars, line] of rows) assert.match((await render('24.11.5-4', {}, vars)).text, line)
 })
