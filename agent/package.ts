@@ -20,6 +20,7 @@ import {
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { $ } from 'zx/core'
 import { writeDeb } from './deb.ts'
+import { renderHelp } from './help.ts'
 import { componentIn, licenceTexts, readComponents } from './licences.ts'
 import { DIGEST } from './src/cli/common/installed-program.ts'
 import { PROGRAMS } from './src/cli/common/program-digest.ts'
@@ -104,6 +105,7 @@ putTree('tasks/lib/cluster_os', 'usr/lib/python3/dist-packages/cluster_os')
 // Hints name pages of it.
 putTree('docs', 'usr/share/doc/cluster-os/docs')
 put(join(ROOT, 'LICENSE'), 'usr/share/doc/cluster-os/copyright', 0o644)
+putHelp()
 putLicences()
 putControl()
 normalise(stage)
@@ -166,6 +168,15 @@ function putTree(from: string, to: string): void {
 /** A checkout has nothing of modes but whether a file is a program. */
 function modeOf(source: string): number {
   return (statSync(join(ROOT, source)).mode & 0o100) === 0 ? 0o644 : 0o755
+}
+
+function putHelp(): void {
+  for (const [name, content] of renderHelp(join(ROOT, 'docs/use'))) {
+    const file = join(stage, 'usr/share/cluster-os/tasks/jupyterhub/hub/help', name)
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, content)
+    chmodSync(file, 0o644)
+  }
 }
 
 function putLicences(): void {

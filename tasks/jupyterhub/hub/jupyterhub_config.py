@@ -4,6 +4,7 @@ from pathlib import Path
 
 import overview
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
+from help_pages import HelpHandler
 from jupyterhub.handlers import default_handlers
 from keys import KeysHandler
 from logins import ClusterAuthenticator
@@ -32,6 +33,7 @@ if SETTINGS.get("domain_url"):
     c.JupyterHub.subdomain_host = SETTINGS["domain_url"]
     c.JupyterHub.cookie_host_prefix_enabled = True
 default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/keys", KeysHandler)]
+default_handlers += [(HelpHandler.ROUTE, HelpHandler)]
 c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])

@@ -1,5 +1,6 @@
 // JupyterHub in a browser: notebooks in a pod and in a job have the same environment and home.
 import assert from 'node:assert/strict'
+import type { Page } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
 import { overlayOf, untilThere } from '../agents.ts'
@@ -25,6 +26,7 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
         await refused.close()
       }
       const page = await logIn(browser, url, 'demo', lab.password)
+      await assertHelp(page)
       const uid = await lab.node.read('id -u demo')
       await startNotebook(page, 'Kubernetes', 'demo')
       const save = "import numpy, os; numpy.save('squares', numpy.arange(5) ** 2)"
@@ -120,4 +122,16 @@ async function assertConfined(
   const reached = `[(a, p) for a in ${addresses} for p in (2379, 24007) if socket.socket().connect_ex((a, p)) == 0]`
   const readable = "os.access('/shared/home/other', os.R_OK), os.path.isdir('/shared/home/other')"
   assert.equal(await run(`import socket; print(${reached}, ${readable})`), '[] False True')
+}
+
+/** Follows the link "Help" to an image and a second page, and returns to the start form. */
+async function assertHelp(page: Page): Promise<void> {
+  const form = page.url()
+  await page.getByRole('link', { name: 'Help', exact: true }).click()
+  await page.waitForURL(/\/hub\/help\/$/)
+  assert.equal(await page.evaluate("document.querySelector('#help img').naturalWidth > 0"), true)
+  await page.locator('#help a[href="jobs.html"]').first().click()
+  await page.waitForURL(/jobs\.html$/)
+  assert.match(await page.innerText('#help'), /sbatch/)
+  await page.goto(form)
 }
