@@ -77,6 +77,8 @@ class View:
     users: list[Values] | None = None
     # Changes after each run of the role's playbook on this node.
     revision: int = 0
+    # The `turn_request` of this node, once the agent has granted it.
+    turn: str = ""
 
     def environment(self, name: str, what: str = "its environment") -> str:
         """The folder of the environment role.NAME. Until it is there, the error starts with `what`."""

@@ -9,7 +9,8 @@ import { type LocalView, secretsOf, usersOf } from '../rollout/inputs.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import type { PublishedValues } from '../rollout/values.ts'
 import { Controller } from './controller.ts'
-import { Servers, type ServersPort, type ServersView } from './servers.ts'
+import { type Observed, Servers, type ServersPort, type ServersView } from './servers.ts'
+import { Turns } from './turns.ts'
 import type { Units } from './unit.ts'
 
 export interface ControllersPort extends Omit<ServersPort, 'file'> {
@@ -30,6 +31,7 @@ export class Controllers {
   readonly #servers = new Map<string, Servers>()
   /** By role. An upgrade restarts the agent. */
   readonly #settings = new Map<string, Settings>()
+  readonly #turns = new Map<string, Turns>()
 
   constructor(port: ControllersPort) {
     this.#port = port
@@ -71,11 +73,12 @@ export class Controllers {
     return this.#running.has(role) || this.#stopping.has(role)
   }
 
-  /** Adds the controller's readiness and the server set to this node's report. */
+  /** Adds the controller's readiness, the server set and the turn to this node's report. */
   report(role: string, own: RoleReport): RoleReport {
     const readiness = own.state === 'ok' ? this.#running.get(role)?.readiness : undefined
     const servers = this.#servers.get(role)?.current
-    return { ...own, ...readiness, ...(servers === undefined ? {} : { servers }) }
+    const turn = this.#turns.get(role)?.current
+    return { ...own, ...readiness, ...(servers && { servers }), ...(turn && { turn }) }
   }
 
   close(): void {
@@ -98,6 +101,7 @@ export class Controllers {
     const groups = Object.entries(cluster.groups)
     const { members } = cluster.placement
     const lan = new Map(members.map(({ id, addresses }) => [id, tunnelHosts(addresses)[0]]))
+    const published = Object.fromEntries(roles.map((each) => [each, values.byId(each)]))
     const inMaintenance = members.filter(({ details }) => details?.maintenance)
     return {
       role,
@@ -117,9 +121,10 @@ export class Controllers {
       groups: Object.fromEntries(
         groups.map(([name, inside]) => [name, inside.map(({ id }) => id).toSorted()]),
       ),
-      published: Object.fromEntries(roles.map((each) => [each, values.byId(each)])),
+      published,
       local: Object.fromEntries(roles.map((each) => [each, values.local(each)])),
       servers: this.#serversOf(work, { ...cluster, nodes }),
+      turn: this.#turnOf(work, { ...cluster, nodes }, published[role] ?? {}),
     }
   }
 
@@ -139,6 +144,16 @@ export class Controllers {
     const servers = this.#servers.get(role) ?? new Servers({ ...this.#port, file })
     this.#servers.set(role, servers)
     return servers.update(work, spec, { members, nodes, values: this.#port.values.byId(role) })
+  }
+
+  /** This node's request if it is granted, or else empty. */
+  #turnOf(work: RoleWork, cluster: LocalView, values: Observed['values']): string {
+    const file = join(this.#port.folders.state, work.role, 'turn.json')
+    const turns = this.#turns.get(work.role) ?? new Turns({ ...this.#port, file })
+    this.#turns.set(work.role, turns)
+    const { self, placement, nodes } = cluster
+    const turn = turns.update(work, { members: placement.members, nodes, values })
+    return turn?.node === self.id ? (turn.request ?? '') : ''
   }
 
   #add(role: string): Controller {

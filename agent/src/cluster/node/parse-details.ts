@@ -10,6 +10,7 @@ import type {
   ServerSet,
   SleepReport,
   Targets,
+  Turn,
   Warning,
 } from './published.ts'
 
@@ -146,6 +147,10 @@ const ROLE_REPORT = fields<RoleReport>({
   isDue: flag,
   secrets: namesOf(text),
   servers: readServerSet,
+  turn: having(
+    ['serial', 'term'],
+    fields<Turn>({ serial: count, term: count, node: text, request: text }),
+  ),
   lead: having(
     ['term', 'phase', 'failoverAfterMs'],
     fields<LeaderClaim>({

@@ -38,6 +38,16 @@ export interface ServerSet {
   readonly term?: number
 }
 
+/** The node whose controller may act now. Between turns it has no `node` and no `request`. */
+export interface Turn {
+  /** Rises when a turn begins or ends. */
+  readonly serial: number
+  /** The term of the coordinator that recorded it. */
+  readonly term: number
+  readonly node?: string
+  readonly request?: string
+}
+
 export interface Warning {
   readonly what: string
   readonly fix: string
@@ -82,6 +92,8 @@ export interface RoleReport extends Protection {
   readonly snapshots?: Protection
   /** The newest server set that this node has seen. */
   readonly servers?: ServerSet
+  /** The newest turn that this node has seen. */
+  readonly turn?: Turn
   /** From the role's coordinator. */
   readonly targets?: Targets
 }
