@@ -17,6 +17,7 @@ class Record:
     at: int = 0
     phase: str = "idle"
     note: str = ""
+    turn_request: str = ""
     # The update, and not the operator, has put the node into maintenance.
     held: bool = False
     # An installation has begun, and the node has not been seen to work since.

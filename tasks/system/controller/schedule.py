@@ -1,4 +1,4 @@
-"""Which update is due, and whose turn it is. Every node decides alike, from what all publish."""
+"""Which update is due, and when this node may ask the agent for its turn."""
 
 import re
 from dataclasses import dataclass
@@ -10,7 +10,7 @@ DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 HOUR_S, DAY_S, WEEK_S = 3600, 86400, 7 * 86400
 # 5 January 1970.
 FIRST_MONDAY_S = 4 * DAY_S
-# In these phases a node is out of service, or about to be.
+# In these phases a node is out of service, or about to be. Only earlier releases have "claimed".
 BUSY = ("claimed", "draining", "installing", "rebooting", "starting")
 
 
@@ -69,15 +69,14 @@ def number(node: Node, key: str) -> int:
     return value if type(value) is int else 0
 
 
-def obstacle(view: View, run: Run, is_held: bool, has_claimed: bool = False) -> str:
-    """Why this node must not go out of service now. Empty on its turn."""
+def obstacle(view: View, run: Run, is_held: bool) -> str:
+    """Why this node must not go out of service now. Empty if it only needs its turn."""
     for node in others(view):
         phase = node.values.get("phase")
         # Only the operator's command goes past the failure of an earlier run.
         if phase == "failed" and (number(node, "at") >= run.at or run.is_weekly):
             return f"stopped, because the update of {node.name} has failed"
-        # Of two that claim at the same moment, the order below picks one.
-        if phase in BUSY and not (has_claimed and phase == "claimed" and node.is_up):
+        if phase in BUSY:
             return f"waiting for {node.name}" + ("" if node.is_up else ", which is down")
     for node in others(view):
         phase, at = node.values.get("phase"), number(node, "at")

@@ -18,7 +18,7 @@ from record import Record
 from schedule import DAY_S, HOUR_S, Run, due_run, number, others
 from update import Update, has_fallen_back, needs_reboot
 
-PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in")
+PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in", "turn_request")
 
 
 class System(Controller):

@@ -1,6 +1,7 @@
 """The steps of one node's update. Each can be repeated, so a restart goes on from the record."""
 
 import os
+import secrets
 import signal
 import subprocess
 import threading
@@ -15,12 +16,11 @@ from cluster_os.system import Failure, log, read_text, run
 from cluster_os.view import View
 from proxy import proxy_url
 from record import STATE, Record
-from schedule import Run, due_run, number, obstacle, others
+from schedule import BUSY, Run, due_run, number, obstacle, others
 
 # A boot removes it.
 BEFORE_REBOOT = Path("/run/cluster-os-system/rebooting")
-# Time for a claim to reach the other nodes.
-CLAIM_S = 10
+NO_TURN = "waiting for its turn, which needs a majority of the voters and all agents upgraded"
 # Less than the time limit of a kernel on trial.
 READY_S = 20 * 60
 POLL_S = 2
@@ -57,10 +57,12 @@ class Update:
     def __init__(self, record: Record, view: Callable[[], View]) -> None:
         self.record, self.view = record, view
 
-    def enter(self, phase: str, note: str) -> None:
+    def enter(self, phase: str, note: str, turn_request: str = "") -> None:
         if (phase, note) != (self.record.phase, self.record.note):
             log(f"update: {note}")
         self.record.phase, self.record.note = phase, note
+        if phase not in BUSY:
+            self.record.turn_request = turn_request
         self.record.save()
         os.kill(os.getpid(), signal.SIGHUP)
 
@@ -164,15 +166,15 @@ class Update:
                 raise Failure(f"no node reaches the archive ({reason})")
 
     def await_turn(self, current: Run) -> None:
+        """It requests a turn only while there is no obstacle, so it never blocks an earlier node."""
         while True:
-            while why := obstacle(self.view(), current, self.record.held):
-                if why != self.record.note:
-                    self.enter("waiting", why)
-                self.pause(current)
-            self.enter("claimed", "starting")
-            self.pause(current, CLAIM_S if others(self.view()) else 0)
-            if not obstacle(self.view(), current, self.record.held, has_claimed=True):
+            view, record = self.view(), self.record
+            why = obstacle(view, current, record.held)
+            if not why and view.turn and view.turn == record.turn_request:
                 return
+            if (why or NO_TURN) != record.note:
+                self.enter("waiting", why or NO_TURN, "" if why else secrets.token_hex(8))
+            self.pause(current)
 
     def await_services(self) -> None:
         """Roles that have failed while this node was away need time to recover."""

@@ -75,9 +75,8 @@ def test_no_node_starts_while_another_downloads_or_is_out_of_service():
     assert why(node("a", "rebooting", "down", at=1)) == "waiting for a, which is down"
 
 
-def test_of_two_nodes_that_claim_at_once_one_goes_on():
-    assert why(node("c", "claimed"), has_claimed=True) == ""
-    assert why(node("a", "claimed"), has_claimed=True) == "waiting for a"
+def test_the_claim_of_an_earlier_release_is_respected():
+    assert why(node("c", "claimed")) == "waiting for c"
 
 
 def test_a_failure_stops_the_run_and_later_windows_but_not_the_operator():
