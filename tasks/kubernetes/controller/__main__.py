@@ -21,14 +21,14 @@ def main(words: list[str]) -> int:
             print(operations.issue(subject, names), end="")
         case ["backup", verb, folder]:
             return hooks.backup(verb, Path(folder))
+        case ["leave"] | ["maintenance", "leave", _]:
+            operations.leave()
         case ["maintenance", step, scope]:
             hooks.maintenance(step, scope)
         case ["sleep"]:
             hooks.sleep()
         case ["stop"]:
             operations.stop()
-        case ["leave"]:
-            operations.leave()
         case ["purge"]:
             operations.purge()
         case ["snapshot"]:

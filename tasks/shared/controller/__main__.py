@@ -33,8 +33,6 @@ def main(words: list[str]) -> None:
             Shared().run(NAME)
         case ["inspect"]:
             inspect()
-        case ["drain"]:
-            hooks.drain()
         case ["maintenance", step, scope]:
             hooks.maintenance(step, scope)
         case ["sleep"]:
@@ -54,7 +52,7 @@ def main(words: list[str]) -> None:
         case ["place", home, node]:
             home_files.place(Path(home), node)
         case _:
-            raise Failure("usage: run [inspect|drain|stop|homes|restore]")
+            raise Failure("usage: run [inspect|stop|homes|restore]")
 
 
 try:

@@ -1,4 +1,4 @@
-"""`drain`, and the hooks `backup`, `disk`, `maintenance` and `sleep`: docs/extend/hooks.md."""
+"""The hooks `backup`, `disk`, `maintenance` and `sleep`: docs/extend/hooks.md."""
 
 import json
 import time
@@ -49,17 +49,13 @@ def is_needed() -> bool:
     return not decide.is_usable(state.volume, [e for e in state.volume.servers if e in staying])
 
 
-def drain() -> None:
-    await_healed()
-    if is_needed():
-        log(f"{MOUNT} stops without this node; see docs/operate/storage.md")
-
-
 def maintenance(step: str, scope: str) -> None:
     if (step, scope) == ("check", "node") and is_needed():
         raise Failure(f"{MOUNT} would stop without this node")
-    if step == "flush":
+    if step in ("flush", "leave"):
         await_healed()
+    if step == "leave" and is_needed():
+        log(f"{MOUNT} stops without this node; see docs/operate/storage.md")
 
 
 def sleep() -> None:

@@ -1,4 +1,4 @@
-// Runs programs of this node's roles: `drain` for `leave --drain`, and their hooks.
+// Runs the hooks of this node's roles.
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
 import type { Work } from '../../cluster/reconciler/assignment.ts'
@@ -42,11 +42,22 @@ export async function hookCommand(
   return code
 }
 
+/** The step `leave` of the maintenance hook, unless the role has the older key `drain`. */
+export function drainCommand(
+  role: string,
+  { drain, hooks }: Pick<ServiceSpec, 'drain' | 'hooks'>,
+): [string, ...string[]] | undefined {
+  if (drain !== undefined) return [drain]
+  const hook = hooks?.['maintenance']
+  return hook === undefined ? undefined : ['env', `CLUSTER_OS_ROLE=${role}`, hook, 'leave', 'node']
+}
+
 export async function drainHere(flags: AskFlags, context: CommandContext): Promise<void> {
   for (const [role, service] of await servicesHere(flags, context)) {
-    if (service.drain === undefined) continue
+    const argv = drainCommand(role, service)
+    if (argv === undefined) continue
     context.write(`draining ${role}\n`)
-    if ((await runOnTerminal([service.drain])) === 0 && !context.signal.aborted) continue
+    if ((await runOnTerminal(argv)) === 0 && !context.signal.aborted) continue
     throw new ClusterError('AGENT', `${role} was not drained, so this node has not left`, {
       hint: 'try again, or leave at once without --drain',
     })
