@@ -381,7 +381,9 @@ export class RoundScheduler {
   #basis(role: string): string | undefined {
     const { work, inputs } = this.#inputsOf(role) ?? {}
     if (work === undefined) return undefined
-    const ignoresRoles = role === MESH || work.service?.isRerunOnRoles === false
+    // A built-in role gets here only during an upgrade, and its receipts catch up afterwards.
+    const canWait = work.bundle === undefined && hasReceipts(work)
+    const ignoresRoles = role === MESH || canWait || work.service?.isRerunOnRoles === false
     const isRolesRead = !ignoresRoles || work.group !== undefined
     const members = this.#listMembers().map((member) => {
       const { id, state, hostname, addresses, roles, wireguardKey, overlayIpv4, details } = member
