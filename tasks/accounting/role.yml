@@ -4,8 +4,6 @@ receipts: true
 selftest: {rows: [accounting]}
 remove: remove.yml
 after: [users, slurm]
-rerun_on_roles: false
-rerun_on_publish: false
 users: true
 ready: ready
 publish: publish

@@ -6,7 +6,6 @@ remove: remove.yml
 controller: cluster-os-env
 controller_unit: cluster-os-environments.service
 hooks: {backup: hooks/backup}
-rerun_on_roles: false
 
 commands:
   env:

@@ -5,7 +5,6 @@ selftest: {rows: [monitoring]}
 remove: remove.yml
 controller: run
 servers: {sizes: [1, 2], replace_after: 10m}
-rerun_on_roles: false
 secrets:
   alerts: {rotate: on-revoke}
 

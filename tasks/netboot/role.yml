@@ -3,7 +3,6 @@ version: 1.0.0
 receipts: true
 opt_in: true
 lan_ports: [67/udp, 69/udp, 4011/udp, 651/tcp]
-rerun_on_roles: false
 
 commands:
   netboot:

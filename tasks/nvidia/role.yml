@@ -4,5 +4,3 @@ receipts: true
 opt_in: true
 publish: publish
 recheck_on: [/proc/driver/nvidia/gpus]
-rerun_on_publish: false
-rerun_on_roles: false

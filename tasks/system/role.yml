@@ -2,7 +2,6 @@ name: system
 version: 1.0.0
 receipts: true
 controller: run
-rerun_on_roles: false
 remove: remove.yml
 # chrony, which answers mesh addresses only.
 lan_ports: [123/udp]

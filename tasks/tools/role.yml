@@ -5,4 +5,3 @@ selftest: {rows: [compilers]}
 remove: remove.yml
 users: true
 controller: run
-rerun_on_roles: false

@@ -1,7 +1,6 @@
 name: users
 version: 1.0.0
 receipts: true
-rerun_on_roles: false
 users: true
 controller: run
 secrets:
