@@ -2,9 +2,7 @@
 Kubernetes does the rest."""
 
 import json
-import os
 import re
-import signal
 import threading
 import time
 from pathlib import Path
@@ -15,7 +13,7 @@ import manifests
 import ownership
 import user_images
 import volumes
-from cluster_os.controller import Controller
+from cluster_os.controller import Controller, wake
 from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, Waiting, link, read_json, write_file
 from cluster_os.view import Node, Values, View
@@ -123,10 +121,6 @@ class Apps(Controller):
 
     def values(self, view: View) -> Values:
         return {**self.published, "status": "; ".join(FAILURES[:2])[:400]}
-
-
-def wake() -> None:
-    os.kill(os.getpid(), signal.SIGHUP)
 
 
 def offer_of(node: Node) -> balancers.Offer | None:

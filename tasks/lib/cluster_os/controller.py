@@ -18,6 +18,11 @@ DEBOUNCE_S = 0.3
 OUTAGE_S = 15
 
 
+def wake() -> None:
+    """Starts a pass of this process's controller, from any thread."""
+    os.kill(os.getpid(), signal.SIGHUP)
+
+
 class Controller(ABC):
     # Without a new view, a ready controller runs again after this time. `reconcile` may change it.
     interval_s: float = 60

@@ -17,7 +17,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO, Any, cast
 
-from .system import Failure, log
+from .system import Failure, Waiting, log
 from .view import Node, Values, View
 
 VERSION = 1
@@ -77,6 +77,22 @@ def request_here(path: Path, message: Values) -> Iterator[Connection]:
 
 def uid_of(peer: socket.socket) -> int:
     return int(struct.unpack("iII", peer.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))[1])
+
+
+class PeerListener:
+    """Calls `start` once, when the node has a mesh address. A new address restarts the controller."""
+
+    def __init__(self, start: Callable[[], object]) -> None:
+        self._start, self.address = start, ""
+
+    def ensure(self, view: View, needs_secret: bool = True) -> None:
+        if not view.me.ipv4 or (needs_secret and "peers" not in view.secrets):
+            raise Waiting("waiting for the mesh address" + " and the role's secret" * needs_secret)
+        if not self.address:
+            self._start()
+            self.address = view.me.ipv4
+        if self.address != view.me.ipv4:
+            raise SystemExit("restarting for the new mesh address")
 
 
 class Server:

@@ -4,7 +4,7 @@ from contextlib import ExitStack
 
 import pytest
 from cluster_os import wire
-from cluster_os.system import Failure
+from cluster_os.system import Failure, Waiting
 from cluster_os.view import Node, View
 
 NODE = Node("a", "a", "127.0.0.1")
@@ -46,3 +46,17 @@ def test_one_caller_cannot_take_all_connections(port, monkeypatch):
         assert b"too many requests" in last.recv(100)
         with wire.request(view, NODE, port, {}) as server:
             assert server.result() is True
+
+
+def test_a_listener_waits_starts_once_and_restarts_for_a_new_address():
+    starts = []
+    listener = wire.PeerListener(lambda: starts.append(1))
+    for early in (view_with({}), View(Node("a", "a", ""), {}, secrets={"peers": "x"})):
+        with pytest.raises(Waiting):
+            listener.ensure(early)
+    assert starts == []
+    listener.ensure(view_with({}), needs_secret=False)
+    listener.ensure(view_with({"peers": "x"}))
+    assert starts == [1]
+    with pytest.raises(SystemExit):
+        listener.ensure(View(Node("a", "a", "127.0.0.2"), {}), needs_secret=False)

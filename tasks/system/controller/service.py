@@ -1,7 +1,5 @@
 """The controller: starts an update or the daily check when it is due, and reports."""
 
-import os
-import signal
 import threading
 import time
 import traceback
@@ -10,9 +8,10 @@ from contextlib import suppress
 
 import apt
 import disks
-from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting, run
+from cluster_os.controller import Controller, wake
+from cluster_os.system import Failure, run
 from cluster_os.view import Values, View
+from cluster_os.wire import PeerListener
 from proxy import PORT, Proxy
 from record import Record
 from schedule import DAY_S, HOUR_S, Run, due_run, number, others
@@ -30,7 +29,7 @@ class System(Controller):
             self.record.phase = "starting"
         self.update = Update(self.record, lambda: self.view)
         self.worker: threading.Thread | None = None
-        self.proxy: Proxy | None = None
+        self.listener = PeerListener(self.listen)
         self.due: Run | None = None
         # A machine that has just started has other work.
         self.check_at = time.monotonic() + HOUR_S
@@ -39,12 +38,7 @@ class System(Controller):
         """An update is not a reason to be unready: it waits until all roles are ready."""
         self.view, record = view, self.record
         disks.mount_late_disks()
-        if not view.me.ipv4 or "peers" not in view.secrets:
-            raise Waiting("waiting for the mesh address and the role's secret")
-        address = (view.me.ipv4, PORT)
-        self.proxy = self.proxy or Proxy(address, self.secret, apt.archive_hosts)
-        if self.proxy.server_address != address:
-            raise SystemExit("restarting for the new mesh address")
+        self.listener.ensure(view)
         self.due = due = due_run(view.vars, time.time())
         if self.worker and self.worker.is_alive():
             return
@@ -61,8 +55,8 @@ class System(Controller):
             self.check_at = time.monotonic() + 6 * HOUR_S
             self.start(self.check)
 
-    def secret(self) -> str:
-        return self.view.secrets["peers"]
+    def listen(self) -> None:
+        Proxy((self.view.me.ipv4, PORT), lambda: self.view.secrets["peers"], apt.archive_hosts)
 
     def start(self, work: Callable[[], None]) -> None:
         def guarded() -> None:
@@ -73,7 +67,7 @@ class System(Controller):
                 self.update.enter("failed", "see: journalctl -u cluster-os-controller-system")
             finally:
                 self.worker = None
-                os.kill(os.getpid(), signal.SIGHUP)
+                wake()
 
         self.worker = worker = threading.Thread(target=guarded, daemon=True)
         worker.start()

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import apt
 import boot
+from cluster_os.controller import wake
 from cluster_os.system import Failure, log, read_text, run
 from cluster_os.view import View
 from proxy import proxy_url
@@ -64,7 +65,7 @@ class Update:
         if phase not in BUSY:
             self.record.turn_request = turn_request
         self.record.save()
-        os.kill(os.getpid(), signal.SIGHUP)
+        wake()
 
     def pause(self, current: Run, seconds: float = POLL_S) -> None:
         time.sleep(seconds)

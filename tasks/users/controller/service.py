@@ -1,8 +1,6 @@
 """The controller: keeps users' own passwords and keys the same on all nodes, and redeems invitations."""
 
 import json
-import os
-import signal
 import socket
 import threading
 import time
@@ -13,8 +11,8 @@ import host_trust
 import machine
 from accounts import Account, digest
 from cluster_os import wire
-from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting, read_json
+from cluster_os.controller import Controller, wake
+from cluster_os.system import Failure, read_json
 from cluster_os.view import Node, Values, View, known_fields
 from credentials import hash_of, ssh_key_of
 from store import Store
@@ -23,10 +21,6 @@ PORT = 646
 SOCKET = Path("/run/cluster-os-logins/root.sock")
 PEER_S = 5
 WARN_AFTER_S = 45
-
-
-def wake() -> None:
-    os.kill(os.getpid(), signal.SIGHUP)
 
 
 class Logins(Controller):
@@ -38,7 +32,7 @@ class Logins(Controller):
         self.store = Store(machine.STATE / "credentials.json")
         self.accounts: list[Account] = []
         self.clashes: dict[str, str] = {}
-        self.address = ""
+        self.listener = wire.PeerListener(self.listen)
         # Pairs of digests that an exchange has not made equal: the configurations differ.
         self.exchanged: set[tuple[str, str]] = set()
         self.failure, self.good_at = "", time.monotonic()
@@ -49,12 +43,10 @@ class Logins(Controller):
         # After an upgrade the playbook runs only once every node has the package, and is ready.
         if settings is None:
             return
-        if not view.me.ipv4:
-            raise Waiting("waiting for the mesh address")
         with self.lock:
             self.accounts = [Account(**known_fields(Account, each)) for each in settings["users"]]
             self.clashes = settings["clashes"]
-        self.listen(view)
+        self.listener.ensure(view, needs_secret=False)
         host_trust.trust(list(view.nodes.values()))
         # First, so that a new node does not start with passwords that were replaced.
         self.exchange_all()
@@ -66,15 +58,11 @@ class Logins(Controller):
         if self.clashes:
             raise Failure("; ".join(self.clashes.values()), is_final=True)
 
-    def listen(self, view: View) -> None:
-        if not self.address:
-            server = wire.Server(lambda: self.view, self.answer)
-            server.listen_on_mesh(PORT)
-            server.listen_here(SOCKET, 0o600)
-            machine.watch_shadow(wake)
-            self.address = view.me.ipv4
-        if self.address != view.me.ipv4:
-            raise SystemExit("restarting for the new mesh address")
+    def listen(self) -> None:
+        server = wire.Server(lambda: self.view, self.answer)
+        server.listen_on_mesh(PORT)
+        server.listen_here(SOCKET, 0o600)
+        machine.watch_shadow(wake)
 
     def apply(self) -> None:
         with self.lock:
@@ -183,7 +171,7 @@ class Logins(Controller):
                 break
 
     def values(self, view: View) -> Values | None:
-        if not self.address:
+        if not self.listener.address:
             return None
         what = f"passwords on {view.me.name} differ from another node's: {self.failure}"
         is_stuck = self.failure and time.monotonic() - self.good_at > WARN_AFTER_S
