@@ -9,6 +9,7 @@ import { errorCodes, failureTests, lockFile, modulePages } from './tidy/docs.ts'
 import { cycles, folderCycles, layers, packages, serviceNames, specifiers } from './tidy/imports.ts'
 import { ledgerRows } from './tidy/ledger.ts'
 import { purity, sleeps } from './tidy/purity.ts'
+import { ownFolders } from './tidy/services.ts'
 import {
   defaultExports,
   fileSizes,
@@ -48,6 +49,14 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
       ],
       [['tasks/a/commands/a.ts', "import { b } from '../../b/commands/b.ts'"]],
     ],
+  ],
+  [
+    "no service uses another's folders",
+    ownFolders,
+    ['/var/lib/cluster-os-b/state', '../b/vars.yml'].map((path) => [
+      ['tasks/a/role.yml', path],
+      ['tasks/b/role.yml', path],
+    ]),
   ],
   [
     'imports go one way: bin > cli > cluster > engine > shared',

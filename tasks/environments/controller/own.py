@@ -13,10 +13,9 @@ import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any, TypedDict
 
-from cluster_os.system import write_file
+from cluster_os.system import ACCOUNTS, write_file
 
 from .common import SHA256, STATE, VERSION, mapping, text
 from .image import OF_USER
@@ -24,8 +23,6 @@ from .image import OF_USER
 FORMAT = 1
 # USER/NAME. Only the user's name may have dots.
 FULL_NAME = re.compile(r"[a-z_][a-z0-9_.-]{0,63}/(?:DATA-)?[a-z][a-z0-9_-]{0,31}")
-# The role users keeps one file here for each user of the configuration.
-ACCOUNTS = Path("/var/lib/cluster-os-users")
 # Of all users together. Each version is a mount on every node.
 MAX_OWN = 256
 GIB = 2**30

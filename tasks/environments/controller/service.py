@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting, read_json, write_file
+from cluster_os.system import ACCOUNTS, Failure, Waiting, read_json, write_file
 from cluster_os.view import Values, View
 
 from . import agent, cuda, data_sets, install, own, report, stick
@@ -340,7 +340,7 @@ class Service(Controller):
 
 def local_changes() -> list[int]:
     """Changes when a user or a role's recipe comes or goes, or a user changes an environment."""
-    paths = [own.ACCOUNTS, RECIPES, RESTORED, STATE / "own.json"]
+    paths = [ACCOUNTS, RECIPES, RESTORED, STATE / "own.json"]
     return [path.stat().st_mtime_ns if path.exists() else 0 for path in paths]
 
 

@@ -12,6 +12,8 @@ from typing import Any
 NOT_HERE = 69
 # Where the installer leaves the stick's packed files. A service deletes those that it has taken.
 PACKED = Path("/var/lib/cluster-os-image/packed")
+# One file for each account that the role users has created on this node: docs/extend/services.md.
+ACCOUNTS = Path("/var/lib/cluster-os-users")
 
 
 class Failure(Exception):

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import group_folders
-from cluster_os.system import Failure, run
+from cluster_os.system import ACCOUNTS, Failure, run
 from home_files import SKELETON, entries
 from namesakes import swap_home
 from system import MOUNT, PROGRAM, RUN, STATE, read_object, read_settings, succeeds, write_json
@@ -20,8 +20,6 @@ from view import View, view_of
 
 HOMES = MOUNT / "home"
 PUBLIC = MOUNT / "public"
-# The role users has a file here for each account that it manages.
-MANAGED = Path("/var/lib/cluster-os-users")
 # By user: `local`, the earlier home; `copied_ns`, when it was last copied; `source`, the volume that
 # has the finished home, and `created_ns`, of which account; `staged_ns`, set while a copy waits to be
 # put in place.
@@ -37,7 +35,7 @@ RETRY_S = 300
 
 def account_of(name: str) -> pwd.struct_passwd | None:
     try:
-        return pwd.getpwnam(name) if (MANAGED / name).exists() else None
+        return pwd.getpwnam(name) if (ACCOUNTS / name).exists() else None
     except KeyError:
         return None
 
@@ -45,7 +43,7 @@ def account_of(name: str) -> pwd.struct_passwd | None:
 def created_ns(name: str) -> int:
     """When the role users made the account, or changed its expiry."""
     try:
-        return (MANAGED / name).stat().st_mtime_ns
+        return (ACCOUNTS / name).stat().st_mtime_ns
     except FileNotFoundError:
         return 0
 
@@ -65,7 +63,7 @@ def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
     records = read_object(RECORDS)
     # The role users gives a new account its shared home at once, and this role may not know it yet.
     is_off = is_off or not read_settings().get("homes", True)
-    names = [each.name for each in MANAGED.glob("*")] if is_off else users
+    names = [each.name for each in ACCOUNTS.glob("*")] if is_off else users
     found = []
     for name in sorted(names):
         account = account_of(name)
