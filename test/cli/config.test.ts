@@ -47,6 +47,11 @@ test('what is applied is shown, in force, in the history, and different from wha
   await config(`apply HOME/two.yml ${WITH}`)
   await untilInForce(2)
   assert.match(await config('history'), /^2 .* operator .*\n1 .* operator /m)
+  assert.match(await config('history 1'), /^VERSION.*\n1 .*\n$/)
+  const second = await config('history 2 --diff')
+  assert.match(second, /^version 2, [^]*^-vars: \{zone: north/m)
+  assert.doesNotMatch(second, /version 1, signed|does not have/)
+  assert.match((await failed(`config history 9 --socket ${agent.socket}`)).message, /no version 9/)
   assert.equal(await config('show 1'), 'vars: {zone: north}\n')
   assert.equal(await config('diff'), await config('diff 1'))
   const shown = JSON.parse(await config('show --json')) as { version: number }

@@ -75,7 +75,7 @@ export async function configCommand(
   if (act === 'seal') return sealCommand(which, flags, context)
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   if (view.warning !== undefined) context.writeError(`warning: ${view.warning}\n`)
-  if (act === 'history') history(view, flags, context)
+  if (act === 'history') history(which, view, flags, context)
   else if (act === 'show') show(which, view, flags, context)
   else diff(which, view, context)
   return 0
@@ -89,9 +89,14 @@ async function revert(which: string, flags: ConfigFlags, context: CommandContext
   return changeConfig({ document, name: `version ${which}`, isEarlier: true }, view, flags, context)
 }
 
-function changes(newest: readonly StoredDocument[], context: CommandContext): void {
-  for (const [at, { version, date, operator, key = 'not stored', text }] of newest.entries()) {
-    const before = newest[at + 1]
+function changes(
+  shown: readonly StoredDocument[],
+  { documents }: ConfigView,
+  context: CommandContext,
+): void {
+  for (const document of shown) {
+    const { version, date, operator, key = 'not stored', text } = document
+    const before = documents[documents.indexOf(document) - 1]
     const title = `version ${version}, signed ${utcText(date)} by ${operator}, key ${key}`
     context.write(`${escapeLine(title)}\n`)
     // The difference then includes the changes of other versions, perhaps by other operators.
@@ -102,10 +107,19 @@ function changes(newest: readonly StoredDocument[], context: CommandContext): vo
   }
 }
 
-function history({ documents }: ConfigView, flags: ConfigFlags, context: CommandContext): void {
-  const newest = documents.toReversed()
+/** All versions, or the one named. Two documents can have the same version. */
+function history(
+  which: string | undefined,
+  view: ConfigView,
+  flags: ConfigFlags,
+  context: CommandContext,
+): void {
+  const only = which === undefined ? undefined : versionOf(which, view).version
+  const newest = view.documents
+    .filter(({ version }) => only === undefined || version === only)
+    .toReversed()
   if (flags.json === true) return context.write(`${JSON.stringify(newest, null, 2)}\n`)
-  if (flags.diff === true) return changes(newest, context)
+  if (flags.diff === true) return changes(newest, view, context)
   const rows = newest.map(({ version, date, operator, digest, key }) => [
     String(version),
     utcText(date),
