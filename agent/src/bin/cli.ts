@@ -88,8 +88,8 @@ const context: CommandContext = {
   signal: abort.signal,
   environment,
   stateFolder: stateFolder(),
-  askSecret,
-  ask: terminalAsker(),
+  askSecret: (question) => askSecret(question, abort.signal),
+  ask: terminalAsker(abort.signal),
   askLine: lineAsker(),
   executor: packagedExecutor(process.argv[1] ?? ''),
 }

@@ -28,16 +28,18 @@ const PLAYBOOK = `
     - debug: {msg: "{{ asked.user_input | default('') | length }} letters"}
 `
 
-/** What the terminal shows, and the exit code, when these keys are pressed at the question. */
+/** What the terminal shows, and the exit code, after these keys or a SIGTERM at the question. */
 async function pressing(keys: string, words: readonly string[]) {
-  const command = `exec ${quoteWords([process.execPath, CLI, ...words])}`
+  const command = `echo pid $$; exec ${quoteWords([process.execPath, CLI, ...words])}`
   const env = { PATH: process.env['PATH'], HOME: folder }
   const child = spawn('script', ['-qec', command, '/dev/null'], { env, cwd: folder })
   let shown = ''
   child.stdout.on('data', (chunk: Buffer) => {
     const wasAsked = /password/i.test(shown)
     shown += chunk.toString()
-    if (!wasAsked && /password/i.test(shown)) child.stdin.write(keys)
+    if (wasAsked || !/password/i.test(shown)) return
+    if (keys === 'SIGTERM') process.kill(Number(/pid (\d+)/.exec(shown)?.[1]), keys)
+    else child.stdin.write(keys)
   })
   const [exitCode] = (await once(child, 'close')) as [number]
   return { shown, exitCode }
@@ -64,6 +66,13 @@ test('Ctrl-D leaves a question unanswered, which is told', async () => {
   const { shown, exitCode } = await pressing('\x04', ['cluster', 'init', '--name', 'lab'])
   assert.match(shown, /the question was not answered/)
   assert.equal(exitCode, 1)
+})
+
+test('SIGTERM ends a question', async () => {
+  const { shown, exitCode } = await pressing('SIGTERM', ['cluster', 'init', '--name', 'lab'])
+  assert.match(shown, /the question was not answered/)
+  assert.equal(exitCode, 143)
+  assert.equal((await atPause('SIGTERM')).exitCode, 143)
 })
 
 test.run()

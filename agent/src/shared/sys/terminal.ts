@@ -11,7 +11,7 @@ export async function readInput(): Promise<Buffer> {
 }
 
 /** Asks and reads a line without showing it. USAGE where there is no terminal, or no answer. */
-export function askSecret(question: string): Promise<string> {
+export function askSecret(question: string, signal: AbortSignal): Promise<string> {
   if (!process.stdin.isTTY) {
     return Promise.reject(
       new ClusterError('USAGE', `cannot ask for the ${question.replace(/: $/, '')}`, {
@@ -19,15 +19,15 @@ export function askSecret(question: string): Promise<string> {
       }),
     )
   }
-  return readAnswer(question, true)
+  return readAnswer(question, true, signal)
 }
 
 /** Asks for a line, shown or not; undefined where there is no terminal. */
-export function terminalAsker():
-  | ((question: string, isHidden: boolean) => Promise<string>)
-  | undefined {
+export function terminalAsker(
+  signal: AbortSignal,
+): ((question: string, isHidden: boolean) => Promise<string>) | undefined {
   if (!process.stdin.isTTY) return undefined
-  return (question, isHidden) => readAnswer(`${question}\n`, isHidden)
+  return (question, isHidden) => readAnswer(`${question}\n`, isHidden, signal)
 }
 
 /**
@@ -45,10 +45,10 @@ export function lineAsker(): (question: string) => Promise<string | undefined> {
   }
 }
 
-function readAnswer(question: string, isHidden: boolean): Promise<string> {
+function readAnswer(question: string, isHidden: boolean, signal: AbortSignal): Promise<string> {
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() })
   const output = isHidden ? silent : process.stderr
-  const reader = createInterface({ input: process.stdin, output, terminal: true })
+  const reader = createInterface({ input: process.stdin, output, terminal: true, signal })
   process.stderr.write(question)
   return new Promise((resolve, reject) => {
     // While it reads keys the terminal sends no signal for Ctrl-C; Ctrl-D closes it by itself.
