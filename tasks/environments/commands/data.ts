@@ -2,7 +2,7 @@
 // mounted as environments are, so only packing and the choice of nodes are here.
 import { join, resolve } from 'node:path'
 import { refuseStray } from '../../../agent/src/cli/common/subcommands.ts'
-import { addFile } from '../../../agent/src/cli/config/artifact.ts'
+import { addFile, hashFile } from '../../../agent/src/cli/config/artifact.ts'
 import { activeConfig } from '../../../agent/src/cli/config/config-apply.ts'
 import { readPacked } from '../../../agent/src/cli/image/packed.ts'
 import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
@@ -104,14 +104,28 @@ async function added(
       const hint = `give a folder, or the file of: cluster-os data build ${shownName(name)} FOLDER`
       throw usage(`${source} is not the packed data set ${shownName(name)}`, hint)
     }
-    const { version } = packed
-    const same = entries.find((each) => each.version === version)
-    const entry = { ...same, version, bytes: fileBytes(file), group }
+    const entry = await entryOf(file, { version: packed.version, group }, entries, context)
     await refuseUnfit(entry, flags, context)
-    const images = { any: await addFile(file, flags, context) }
-    return withNewest(before, { ...entry, images }).map((each) => ({ ...each, group }))
+    await addFile(file, flags, context, entry.images?.['any'])
+    return withNewest(before, entry).map((each) => ({ ...each, group }))
   } finally {
     removeFile(draft)
+  }
+}
+
+/** A file may name a version that nodes hold and yet differ, so the space check needs its hash. */
+export async function entryOf(
+  file: string,
+  named: Entry,
+  held: readonly Entry[],
+  context: CommandContext,
+): Promise<Entry> {
+  const same = held.find(({ version }) => version === named.version)
+  return {
+    ...same,
+    ...named,
+    bytes: fileBytes(file),
+    images: { any: await hashFile(file, context) },
   }
 }
 

@@ -12,7 +12,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { fileKind } from '../../shared/sys/files.ts'
-import { fileChunks, LargeFile } from '../../shared/sys/large-files.ts'
+import { fileBytes, fileChunks, fileSha256 } from '../../shared/sys/large-files.ts'
 import { ARTIFACT_ACTIONS } from '../common/options.ts'
 import { actionOf } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
@@ -40,14 +40,27 @@ export async function artifactCommand(
   return 0
 }
 
-/** Returns its SHA-256. */
-export function addFile(path: string, flags: AskFlags, context: CommandContext): Promise<string> {
-  const file = new LargeFile(path)
-  const { sizeBytes: bytes } = file
-  const say = (line: string): void => {
-    if (bytes >= LARGE_BYTES) context.writeError(`${escapeLine(path)}: ${line}\n`)
+function progressOf(path: string, context: CommandContext): (line: string) => void {
+  const isLarge = fileBytes(path) >= LARGE_BYTES
+  return (line) => {
+    if (isLarge) context.writeError(`${escapeLine(path)}: ${line}\n`)
   }
-  say(`reading ${sizeText(bytes)}`)
+}
+
+export function hashFile(path: string, context: CommandContext): Promise<string> {
+  progressOf(path, context)(`reading ${sizeText(fileBytes(path))}`)
+  return fileSha256(path, context.signal)
+}
+
+/** Returns its SHA-256. `known`: the result of `hashFile`, if the caller has it. */
+export async function addFile(
+  path: string,
+  flags: AskFlags,
+  context: CommandContext,
+  known?: string,
+): Promise<string> {
+  const [bytes, say] = [fileBytes(path), progressOf(path, context)]
+  const sha256 = known ?? (await hashFile(path, context))
   function* pieces(): Generator<Buffer> {
     let sent = 0
     const quarters = (): number => Math.floor((4 * sent) / bytes)
@@ -58,7 +71,7 @@ export function addFile(path: string, flags: AskFlags, context: CommandContext):
       if (quarters() > before) say(`${25 * quarters()} % copied`)
     }
   }
-  return addArtifact({ sha256: file.digest('sha256'), bytes, pieces: pieces() }, flags, context)
+  return addArtifact({ sha256, bytes, pieces: pieces() }, flags, context)
 }
 
 export async function addArtifact(

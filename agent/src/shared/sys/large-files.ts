@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import {
   closeSync,
   constants,
+  createReadStream,
   openSync,
   readdirSync,
   readSync,
@@ -97,6 +98,16 @@ export function* fileChunks(path: string): Generator<Buffer> {
   } finally {
     closeSync(file)
   }
+}
+
+/** Reads asynchronously, so that a signal can stop it. */
+export async function fileSha256(path: string, signal: AbortSignal): Promise<string> {
+  const hash = createHash('sha256')
+  for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES })) {
+    signal.throwIfAborted()
+    hash.update(chunk as Buffer)
+  }
+  return hash.digest('hex')
 }
 
 /** A file of this machine that stands for its content. Each digest is computed once, on demand. */
