@@ -7,7 +7,6 @@ import json
 import os
 import pwd
 import socket
-import struct
 import subprocess
 import sys
 import time
@@ -115,10 +114,10 @@ def answer(request: dict[str, Any]) -> object:
 
 def main() -> None:
     with socket.socket(fileno=os.dup(0)) as connection:
-        credentials = connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
+        uid = wire.uid_of(connection)
     reply: dict[str, object]
     try:
-        if struct.unpack("3i", credentials)[1] != HUB_UID:
+        if uid != HUB_UID:
             raise Refusal("only the hub may ask")
         reply = {"answer": answer(json.loads(sys.stdin.readline(MAX_REQUEST)))}
     except (Refusal, Failure, OSError) as error:

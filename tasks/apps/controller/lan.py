@@ -10,12 +10,11 @@ import signal
 import socket
 import struct
 import time
-from contextlib import suppress
 from ipaddress import ip_address, ip_network
 from pathlib import Path
 
 from balancers import is_users
-from cluster_os.system import Failure, run
+from cluster_os.system import Failure, run, succeeds
 from common import PROGRAMS, Object
 
 # Marks the route, so that it is found again after the address has changed.
@@ -95,5 +94,4 @@ def hold(own: str, address: str, name: str) -> None:
 
 
 def release() -> None:
-    with suppress(Failure):
-        run("ip", "-4", "route", "flush", "table", "local", "proto", PROTOCOL)
+    succeeds("ip", "-4", "route", "flush", "table", "local", "proto", PROTOCOL)

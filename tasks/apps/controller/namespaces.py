@@ -1,14 +1,13 @@
 """A namespace and a kubeconfig for each user of the chosen group."""
 
 import base64
-import json
 import os
 import re
 import time
 from dataclasses import dataclass
 from urllib.parse import quote
 
-from cluster_os.kubernetes import Client
+from cluster_os.kubernetes import Client, kubeconfig_of
 from cluster_os.system import Failure, log, write_file
 from common import SHARED, Object, annotation, for_one
 from volumes import require_shared
@@ -93,19 +92,8 @@ def grant(api: Client, user: User, quota: Object) -> bool:
 
 
 def kubeconfig(namespace: str, data: dict[str, str]) -> str:
-    cluster = {"server": SERVER, "certificate-authority-data": data["ca.crt"]}
     token = base64.b64decode(data["token"]).decode(errors="replace")
-    config = {
-        "apiVersion": "v1",
-        "kind": "Config",
-        "clusters": [{"name": NAME, "cluster": cluster}],
-        "users": [{"name": NAME, "user": {"token": token}}],
-        "contexts": [
-            {"name": NAME, "context": {"cluster": NAME, "user": NAME, "namespace": namespace}}
-        ],
-        "current-context": NAME,
-    }
-    return json.dumps(config, indent=2) + "\n"
+    return kubeconfig_of(NAME, SERVER, data["ca.crt"], {"token": token}, namespace=namespace)
 
 
 def suspend(api: Client, namespace: Object) -> None:

@@ -3,11 +3,10 @@
 A pod that an earlier release admitted may have written them under any id.
 """
 
-from contextlib import suppress
 from pathlib import Path
 
 from cluster_os.kubernetes import Client
-from cluster_os.system import Failure, run
+from cluster_os.system import succeeds
 from common import Object, annotation, for_one
 from namespaces import UID
 from volumes import FOLDERS, NODE
@@ -33,8 +32,7 @@ def change_owner(folder: Path, uid: int) -> None:
     """chown follows no link, and changes the folder itself last, which marks it as done."""
     # It can take long. A unit of this name that is still at work refuses a second.
     unit = f"--unit=cluster-os-apps-chown-{folder.name}"
-    with suppress(Failure):
-        run("systemd-run", "--quiet", "--collect", unit, "chown", "-RhP", f"+{uid}:+{uid}", folder)
+    succeeds("systemd-run", "--quiet", "--collect", unit, "chown", "-RhP", f"+{uid}:+{uid}", folder)
 
 
 def sync(api: Client, volumes: list[Object], node_id: str = "") -> None:

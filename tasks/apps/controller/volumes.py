@@ -3,11 +3,10 @@
 import os
 import re
 import time
-from contextlib import suppress
 from pathlib import Path
 
 from cluster_os.kubernetes import Client
-from cluster_os.system import Failure, log, run
+from cluster_os.system import Failure, log, succeeds
 from common import SHARED, STATE, Object, annotation, for_one, warn
 
 PROVISIONER = "cluster-os/folder"
@@ -66,8 +65,7 @@ def delete_expired(parent: Path) -> None:
     for old in expired(parent, time.time()):
         # It can take hours. A unit of this name that is still at work refuses a second.
         unit = f"--unit=cluster-os-apps-delete-{old.name[-36:]}"
-        with suppress(Failure):
-            run("systemd-run", "--quiet", "--collect", unit, "rm", "-rf", "--one-file-system", old)
+        succeeds("systemd-run", "--quiet", "--collect", unit, "rm", "-rf", "--one-file-system", old)
 
 
 def sync_local(volumes: list[Object], node_id: str) -> list[str]:

@@ -11,7 +11,6 @@ import os
 import pwd
 import secrets
 import socket
-import struct
 import subprocess
 import tempfile
 import time
@@ -19,6 +18,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from cluster_os.system import Failure
+from cluster_os.wire import uid_of
 
 from . import agent, own
 from .build_limits import has_expired
@@ -105,8 +105,7 @@ def has_applied(peer: Peer, name: str, record: Record) -> bool:
 
 class Handler:
     def __init__(self, connection: socket.socket) -> None:
-        credentials = connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
-        self._uid: int = struct.unpack("iII", credentials)[1]
+        self._uid = uid_of(connection)
         self._connection = connection
         self._input = connection.makefile("rb")
         self._members: dict[str, Any] = {}

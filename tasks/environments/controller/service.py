@@ -45,8 +45,7 @@ class VersionStatus:
 
 class Service(Controller):
     def __init__(self) -> None:
-        file = STATE / "installed.json"
-        kept = json.loads(file.read_text()) if file.exists() else {}
+        kept = read_json(STATE / "installed.json") or {}
         # By NAME/VERSION: its image, and since when the configuration no longer lists it.
         self.images: dict[str, str] = kept.get("images", {})
         self.dropped: dict[str, float] = kept.get("dropped", {})

@@ -1,13 +1,13 @@
 """Certificates, made with openssl."""
 
 import base64
-import json
 import re
 import secrets
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
+from cluster_os.kubernetes import kubeconfig_of
 from cluster_os.system import run, write_file
 
 KEY = ("-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256")
@@ -52,15 +52,4 @@ def kubeconfig(server: str, authority: str, identity: str) -> str:
     parts = (authority, identity[:start], identity[start:])
     ca, certificate, key = (base64.b64encode(each.encode()).decode() for each in parts)
     user = {"client-certificate-data": certificate, "client-key-data": key}
-    name = "cluster-os"
-    config = {
-        "apiVersion": "v1",
-        "kind": "Config",
-        "clusters": [
-            {"name": name, "cluster": {"server": server, "certificate-authority-data": ca}}
-        ],
-        "users": [{"name": name, "user": user}],
-        "contexts": [{"name": name, "context": {"cluster": name, "user": name}}],
-        "current-context": name,
-    }
-    return json.dumps(config, indent=2) + "\n"
+    return kubeconfig_of("cluster-os", server, ca, user)

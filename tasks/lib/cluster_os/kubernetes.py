@@ -70,3 +70,17 @@ class Client:
                 while answer.status == 200 and answer.readline():
                     on_change()
         time.sleep(3)
+
+
+def kubeconfig_of(name: str, server: str, ca: str, user: dict[str, str], **context: str) -> str:
+    """`ca`: the authority's certificate, in base64."""
+    cluster = {"server": server, "certificate-authority-data": ca}
+    config = {
+        "apiVersion": "v1",
+        "kind": "Config",
+        "clusters": [{"name": name, "cluster": cluster}],
+        "users": [{"name": name, "user": user}],
+        "contexts": [{"name": name, "context": {"cluster": name, "user": name, **context}}],
+        "current-context": name,
+    }
+    return json.dumps(config, indent=2) + "\n"

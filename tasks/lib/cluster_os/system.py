@@ -112,3 +112,11 @@ def run(*argv: str | Path, stdin: str = "", timeout: float | None = 120, **optio
         reason = errors.strip() or output.strip() or f"exit code {child.returncode}"
         raise Failure(f"{name}: {reason.splitlines()[-1].strip()[:300]}")
     return str(output)
+
+
+def succeeds(*argv: str | Path, stdin: str = "", timeout: float | None = 60) -> bool:
+    try:
+        run(*argv, stdin=stdin, timeout=timeout)
+    except Failure:
+        return False
+    return True

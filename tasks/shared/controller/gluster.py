@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from changes import connections
-from cluster_os.system import Failure, read_text, run, write_file
+from cluster_os.system import Failure, read_text, run, succeeds, write_file
 from home_files import is_skeleton
-from system import NAME, STATE, succeeds, wait_until
+from system import NAME, STATE, wait_until
 from view import ADDRESS, View, Volume, matches
 
 UNIT = "glusterd.service"

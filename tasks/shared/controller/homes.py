@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import group_folders
-from cluster_os.system import ACCOUNTS, Failure, run
+from cluster_os.system import ACCOUNTS, Failure, run, succeeds
 from home_files import SKELETON, entries
 from namesakes import swap_home
-from system import MOUNT, PROGRAM, RUN, STATE, read_object, read_settings, succeeds, write_json
+from system import MOUNT, PROGRAM, RUN, STATE, read_object, read_settings, write_json
 from units import answers, mounted_source
 from view import View, view_of
 

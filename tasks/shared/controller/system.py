@@ -7,7 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from cluster_os.system import Failure, invocation, read_json, read_text, run, write_file
+from cluster_os.system import invocation, read_json, read_text, run, write_file
 
 PROGRAM = Path(__file__).resolve().parent.parent / "run"
 # A copy of the role differs only in this name.
@@ -19,14 +19,6 @@ RUN = Path(f"/run/cluster-os-{NAME}")
 SETTINGS = STATE / "view.json"
 # Written by the controller, from the agent's view.
 USERS = STATE / "users-v1.json"
-
-
-def succeeds(*argv: str, timeout: float = 60) -> bool:
-    try:
-        run(*argv, timeout=timeout)
-    except Failure:
-        return False
-    return True
 
 
 def is_active(unit: str) -> bool:

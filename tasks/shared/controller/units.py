@@ -6,8 +6,8 @@ from pathlib import Path
 import gluster
 from changes import connections, firewall_generation, run_if_changed
 from cluster_os.lister import Lister
-from cluster_os.system import Failure, invocation, read_text, run
-from system import MOUNT, NAME, RUN, STATE, succeeds, wait_until
+from cluster_os.system import Failure, invocation, read_text, run, succeeds
+from system import MOUNT, NAME, RUN, STATE, wait_until
 from view import View, Volume
 
 MOUNT_UNIT = f"cluster-os-{NAME}.service"

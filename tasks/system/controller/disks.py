@@ -8,14 +8,14 @@ import subprocess
 import sys
 import threading
 from argparse import Namespace
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from dataclasses import asdict
 from pathlib import Path
 
 import devices
 import move
 from cluster_os import fstab
-from cluster_os.system import Failure, log, run
+from cluster_os.system import Failure, log, run, succeeds
 from cluster_os.view import Values, View, read_view
 
 RUN = move.NEW.parent
@@ -123,8 +123,7 @@ def mount_late_disks() -> None:
         if device.exists() and not seen.exists():
             RUN.mkdir(exist_ok=True)
             seen.touch()
-            with suppress(Failure):
-                run("systemctl", "start", "--no-block", move.unit_of(entry.folder))
+            succeeds("systemctl", "start", "--no-block", move.unit_of(entry.folder))
 
 
 def warnings(node: str) -> list[Values]:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_os import fstab
-from cluster_os.system import Failure, log, read_text, run, write_file
+from cluster_os.system import Failure, log, read_text, run, succeeds, write_file
 from devices import MIB, UNFINISHED
 
 NEW = Path("/run/cluster-os-system/new-disk")
@@ -95,8 +95,7 @@ def switch(device: str, uuid: str, folder: Path, use: str) -> Path | None:
     try:
         aside = set_aside(folder)
         # Without the disk, not even root can write into the folder, if its file system has this flag.
-        with suppress(Failure):
-            run("chattr", "+i", folder)
+        succeeds("chattr", "+i", folder)
         os.sync()
     finally:
         run("systemctl", "daemon-reload", timeout=None)

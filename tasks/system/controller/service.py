@@ -4,12 +4,11 @@ import threading
 import time
 import traceback
 from collections.abc import Callable
-from contextlib import suppress
 
 import apt
 import disks
 from cluster_os.controller import Controller, wake
-from cluster_os.system import Failure, run
+from cluster_os.system import Failure, succeeds
 from cluster_os.view import Values, View
 from cluster_os.wire import PeerListener
 from proxy import PORT, Proxy
@@ -99,8 +98,7 @@ class System(Controller):
 def wake_outdated(view: View, due: Run) -> None:
     """One that does not wake is reported by the agents."""
     if names := [n.name for n in others(view) if n.asleep and number(n, "at") < due.at]:
-        with suppress(Failure):
-            run("cluster-os", "wake", "--no-wait", *names)
+        succeeds("cluster-os", "wake", "--no-wait", *names)
 
 
 def is_due(due: Run, record: Record) -> bool:

@@ -13,7 +13,7 @@ from pathlib import Path
 import apt
 import boot
 from cluster_os.controller import wake
-from cluster_os.system import Failure, log, read_text, run
+from cluster_os.system import Failure, log, read_text, run, succeeds
 from cluster_os.view import View
 from proxy import proxy_url
 from record import STATE, Record
@@ -47,11 +47,7 @@ def has_fallen_back() -> bool:
 
 def is_ready(limit_s: int) -> bool:
     """Whether all roles become ready on all nodes that are up."""
-    try:
-        run("cluster-os", "status", "--wait", "--timeout", str(limit_s), timeout=None)
-    except Failure:
-        return False
-    return True
+    return succeeds("cluster-os", "status", "--wait", "--timeout", str(limit_s), timeout=None)
 
 
 class Update:

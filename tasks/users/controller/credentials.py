@@ -1,9 +1,8 @@
 """Checks what a user has typed into the hub. The messages are shown to that user."""
 
 import ctypes
-from contextlib import suppress
 
-from cluster_os.system import Failure, run
+from cluster_os.system import Failure, succeeds
 from store import HASH, SSH_KEY
 
 MIN_PASSWORD = 8
@@ -39,7 +38,6 @@ def ssh_key_of(text: str) -> str | None:
         )
     key = " ".join(text.split()[:2])
     if SSH_KEY.fullmatch(key) and "\n" not in text.strip():
-        with suppress(Failure):
-            run("ssh-keygen", "-lf", "-", stdin=key)
+        if succeeds("ssh-keygen", "-lf", "-", stdin=key):
             return key
     raise Failure("The SSH key must be one line, as in the file id_ed25519.pub.")

@@ -5,11 +5,10 @@ import json
 import os
 import threading
 from collections.abc import Callable
-from contextlib import suppress
 from pathlib import Path
 
 from accounts import Account
-from cluster_os.system import Failure, log, read_json, read_text, run, write_file
+from cluster_os.system import log, read_json, read_text, run, succeeds, write_file
 from store import HASH, Store
 
 STATE = Path("/var/lib/cluster-os-logins")
@@ -82,6 +81,5 @@ def end_sessions(accounts: list[Account]) -> None:
     for uid in map(str, set(read_json(ACTIVE) or []) - active):
         # Each fails if there is nothing to end. Without logind, only the second works.
         for argv in (["loginctl", "terminate-user", uid], ["pkill", "-9", "-U", uid, "^sshd"]):
-            with suppress(Failure):
-                run(*argv)
+            succeeds(*argv)
     write_file(ACTIVE, json.dumps(sorted(active)))
