@@ -94,7 +94,7 @@ async function added(
   const draft = join(environment('TMPDIR') ?? '/var/tmp', `cluster-os-${randomToken(8)}.data`)
   const file = isFolder ? draft : source
   try {
-    if (isFolder && !(await packFolder(name, source, file))) {
+    if (isFolder && !(await packFolder(name, source, file, context.signal))) {
       throw new ClusterError('ENVIRONMENT', `${source} was not packed`, {
         hint: 'nothing was changed',
       })
@@ -133,10 +133,10 @@ async function build(
   name: string,
   folder: string,
   { out = `${shownName(name)}.data` }: DataFlags,
-  { write }: CommandContext,
+  { write, signal }: CommandContext,
 ): Promise<number> {
   checkOutput(out)
-  if (!(await packFolder(name, folder, out))) return 1
+  if (!(await packFolder(name, folder, out, signal))) return 1
   const file = escapeLine(out)
   write(`written: ${file}\nadd it: cluster-os data add ${shownName(name)} ${file}\n`)
   write(`or put it on the installer stick: cluster-os usb --data ${file}\n`)

@@ -11,11 +11,15 @@ import type { Recipe } from './recipe.ts'
 const TOOL = 'tasks/environments/cluster-os-env'
 
 /** It prints its progress and its errors. Returns whether it has succeeded. */
-const runTool = async (...words: readonly string[]): Promise<boolean> =>
-  (await runOnTerminal(['sh', join(installationFolder(), TOOL), ...words])) === 0
+const runTool = async (words: readonly string[], signal?: AbortSignal): Promise<boolean> =>
+  (await runOnTerminal(['sh', join(installationFolder(), TOOL), ...words], signal)) === 0
 
-export const packFolder = (name: string, folder: string, output: string): Promise<boolean> =>
-  runTool('pack-folder', name, folder, resolve(output))
+export const packFolder = (
+  name: string,
+  folder: string,
+  output: string,
+  signal: AbortSignal,
+): Promise<boolean> => runTool(['pack-folder', name, folder, resolve(output)], signal)
 
 export function checkOutput(out: string): void {
   if (fileKind(out) !== undefined) throw usage(`${out} exists`, 'name another file with --out')
@@ -38,6 +42,6 @@ export function buildPacked(
   return withPrivateFolder(async (folder) => {
     const file = join(folder, 'job.json')
     writeAtomic(file, Buffer.from(JSON.stringify(job)), 0o600)
-    return runTool('build-file', file, resolve(output), cache)
+    return runTool(['build-file', file, resolve(output), cache])
   })
 }

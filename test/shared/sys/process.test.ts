@@ -2,7 +2,7 @@
 // programs of every machine.
 import assert from 'node:assert/strict'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { runProgram } from '../../../agent/src/shared/sys/process.ts'
+import { runOnTerminal, runProgram } from '../../../agent/src/shared/sys/process.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('shared/sys/process')
@@ -39,6 +39,13 @@ test('a program beyond its limit is ended, with what it started', async () => {
 
 test('a program that is not there is named', async () => {
   await assert.rejects(runProgram(['/no/such/program'], limit), /cannot start \/no\/such\/program/)
+})
+
+test('a program on the terminal is interrupted when the command gets SIGTERM', async () => {
+  const abort = new AbortController()
+  const ended = runOnTerminal(['sleep', '600'], abort.signal)
+  abort.abort(143)
+  assert.equal(await ended, null)
 })
 
 test.run()

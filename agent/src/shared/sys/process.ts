@@ -140,8 +140,11 @@ export function fetchNow(
   return JSON.parse(end.stdout) as { text: string } | { failure: string }
 }
 
-/** Runs a program that talks with the person at the terminal; answers its exit code. */
-export function runOnTerminal(argv: readonly [string, ...string[]]): Promise<number | null> {
+/** Runs a program on the terminal, and returns its exit code. `signal` sends it SIGINT. */
+export function runOnTerminal(
+  argv: readonly [string, ...string[]],
+  signal?: AbortSignal,
+): Promise<number | null> {
   const [program, ...args] = argv
   const { promise, resolve, reject } = Promise.withResolvers<number | null>()
   const child = spawn(program, args, { stdio: 'inherit' })
@@ -150,7 +153,10 @@ export function runOnTerminal(argv: readonly [string, ...string[]]): Promise<num
     reject(new ClusterError('FILE_UNREADABLE', message, { hint: 'set EDITOR', cause }))
   })
   child.on('close', resolve)
-  return promise
+  // 130 is Ctrl-C, which the terminal has sent to the program too.
+  const interrupt = (): boolean => signal?.reason !== 130 && child.kill('SIGINT')
+  signal?.addEventListener('abort', interrupt)
+  return promise.finally(() => signal?.removeEventListener('abort', interrupt))
 }
 
 /** The Node that runs this program. */
