@@ -7,6 +7,11 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Controller } from '../../../agent/src/cluster/controllers/controller.ts'
+import {
+  Controllers,
+  type ControllersPort,
+} from '../../../agent/src/cluster/controllers/controllers.ts'
+import type { RoleWork } from '../../../agent/src/cluster/reconciler/assignment.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { suite } from '../../harness.ts'
 import { handClock } from '../manual-clock.ts'
@@ -60,9 +65,9 @@ function agent(folder = mkdtempSync(`${top}/`)) {
   return { folder, clock, seen, controller, until }
 }
 
-function startProgram(folder: string): ChildProcess {
+function startProgram(folder: string, program = PROGRAM): ChildProcess {
   const env = { PYTHONPATH: join(ROOT, 'tasks/lib'), CLUSTER_OS_CONTROLLERS: folder }
-  const child = spawn('/usr/bin/python3', ['-Bc', PROGRAM], { env, stdio: 'ignore' })
+  const child = spawn('/usr/bin/python3', ['-Bc', program], { env, stdio: 'ignore' })
   children.push(child)
   return child
 }
@@ -116,6 +121,38 @@ test('a line that is not a status fails the role, and publishes nothing', async 
   assert.equal(seen.values, '')
   client.destroy()
   await controller.close()
+})
+
+test('a controller that asks for a turn finds it in its view', async () => {
+  const [folder, changes] = [mkdtempSync(`${top}/`), new EventEmitter()]
+  const [own, roles] = [{ got: '' }, { web: {} }]
+  const self = { id: 'a', state: 'alive', addresses: [], details: { cluster: { roles } } }
+  const cluster = { self, nodes: viewWith({}).nodes, groups: {}, placement: { members: [self] } }
+  const controllers = new Controllers({
+    clock: handClock(),
+    folders: { state: folder, run: folder },
+    units: { start: async () => undefined },
+    progress: { of: () => ({ hasSucceeded: true }) },
+    values: {
+      take: (_: string, json: string) => void Object.assign(own, JSON.parse(json)),
+      byId: () => ({ a: own }),
+      local: () => ({}),
+    },
+    view: () => ({ ...cluster, desired: { roles: new Map() }, secrets: { of: () => ({}) } }),
+    token: () => ({ term: 1 }),
+    isRevoked: () => false,
+    isOn: () => true,
+    onChange: () => changes.emit('change'),
+  } as unknown as ControllersPort)
+  const work = { role: 'web', vars: {}, service: { controller: '/web', secrets: {} } } as RoleWork
+  startProgram(folder, PROGRAM.replace('"name"', '"turn_request": "x", "got": view.turn, "name"'))
+  while (own.got !== 'x') {
+    controllers.update([work], '1')
+    roles.web = controllers.report('web', {})
+    controllers.update([work], '1')
+    await once(changes, 'change')
+  }
+  controllers.close()
 })
 
 test.run()

@@ -339,6 +339,19 @@ test("a change of a node's roles starts no round of a role that does not read th
   assert.deepEqual(bench.units, ['web runs'])
 })
 
+test("during an upgrade, a change of roles starts rounds of sites' roles only", async () => {
+  const service = { hasReceipts: true }
+  Object.assign(bench.work[0] ?? {}, { service, bundle: 'site' })
+  Object.assign(bench.work[1] ?? {}, { service })
+  bench.members.push({ id: OTHER, state: 'alive', agentDigest: 'old' } as unknown as MemberView)
+  await bench.elected('web', 'db')
+  bench.units.length = 0
+  Object.assign(bench.members[0] ?? {}, { roles: ['k8s-node'] })
+  bench.coordinating.membersChanged()
+  await bench.clock.pass(5000)
+  assert.deepEqual(bench.units, ['web runs'])
+})
+
 test('reports of drift do not use up the connection to the coordinator', async () => {
   const room = await openRoom(1)
   try {
