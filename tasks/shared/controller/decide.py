@@ -5,7 +5,7 @@ import hashlib
 from collections.abc import Callable
 from dataclasses import replace
 
-from view import COPIES, View, Volume
+from view import COPIES, NO_DISK, Size, View, Volume
 
 
 def known_volumes(view: View, own: list[Volume]) -> list[Volume]:
@@ -33,15 +33,6 @@ def choose(volumes: list[Volume], current_id: str) -> Volume | None:
     return min(volumes, key=lambda each: not each.used, default=None)
 
 
-def candidates(view: View) -> list[str]:
-    """Nodes that could take a copy, in the order in which they do."""
-    return [
-        node.address
-        for node in view.nodes.values()
-        if node.state == "up" and node.may_serve and (node.report or node.address == view.address)
-    ]
-
-
 def is_founder(view: View) -> bool:
     """The first node; or, if the role does not work on that one, the first where it does."""
     eligible = [node for node in view.nodes.values() if node.state == "up" and node.may_serve]
@@ -61,10 +52,51 @@ def leaving(view: View, volume: Volume) -> list[str]:
     return [each for each in volume.servers if each in overdue or not view.node(each).may_serve]
 
 
+def vacancies(view: View, volume: Volume) -> int:
+    return max(0, COPIES - len(volume.servers) + len(leaving(view, volume)))
+
+
+def applicants(view: View, volume: Volume) -> list[str]:
+    """While a copy is missing: the nodes that may take it if they have room, the largest first."""
+    found = [
+        node.address
+        for node in view.nodes.values()
+        if node.state == "up" and node.may_serve and (node.report or node.address == view.address)
+        if node.address not in volume.servers
+    ]
+    found.sort(key=lambda each: -view.report(each).disk_mib)
+    return found if vacancies(view, volume) else []
+
+
+def need_of(view: View, volume: Volume) -> Size | None:
+    """The most that a server reports, because one that is behind holds less."""
+    needs = [
+        need for each in filter(view.is_up, volume.servers) if (need := view.report(each).need)
+    ]
+    return Size(max(e.mib for e in needs), max(e.inodes for e in needs)) if needs else None
+
+
+def fits(view: View, volume: Volume, spare: str) -> bool:
+    need, room = need_of(view, volume), view.report(spare).room
+    return not (need and room) or (room.mib >= need.mib and room.inodes >= need.inodes)
+
+
+def is_downgrade(view: View, volume: Volume, spare: str) -> bool:
+    """The smallest disk limits the volume. A server that may return keeps its copy, rather than
+    that limit falling by more than a quarter."""
+    up = filter(view.is_up, volume.servers)
+    lost = {each for server in up for each in view.report(server).long_overdue}
+    away = [each for each in volume.servers if view.node(each).state in ("down", NO_DISK)]
+    may_return = any(view.node(each).may_serve and each not in lost for each in away)
+    disks = [mib for each in volume.servers if (mib := view.report(each).disk_mib)]
+    return may_return and 0 < view.report(spare).disk_mib < 0.75 * min(disks, default=0)
+
+
 def wanted_spares(view: View, volume: Volume) -> list[str]:
-    staying = len(volume.servers) - len(leaving(view, volume))
-    free = [each for each in candidates(view) if each not in volume.servers]
-    return free[: max(0, COPIES - staying)]
+    able = [each for each in applicants(view, volume) if fits(view, volume, each)]
+    return [each for each in able if not is_downgrade(view, volume, each)][
+        : vacancies(view, volume)
+    ]
 
 
 def actor(view: View, volume: Volume, is_server: bool) -> str | None:
@@ -144,7 +176,7 @@ def next_change(
     spares = [
         each
         for each in wanted_spares(view, volume)
-        if view.report(each).spare and each not in volume.fenced
+        if view.report(each).spare and each not in volume.fenced and need_of(view, volume)
     ]
     going = leaving(view, volume)
     if away:
@@ -156,10 +188,14 @@ def next_change(
     empty = tuple(each for each in going if each in view.report(each).overdue)
     if empty:
         return ("remove", empty) if len(empty) == 1 and may_lose(volume, empty[0]) else None
+    # A new copy that cannot finish would keep all servers from accepting writes.
+    full = tuple(each for each in volume.servers if view.report(each).full)
+    if len(full) == 1 and volume.filling == full and not is_healed():
+        return "remove", full
     if spares and len(volume.servers) < COPIES:
         informed = [each for each in spares if all_mounts_follow(view, (*volume.servers, each))]
         return ("add", (informed[0],)) if informed else None
     if volume.filling:
         return ("filled", volume.filling) if is_healed() else None
-    has_successor = spares or (len(going) < len(volume.servers) and not wanted_spares(view, volume))
+    has_successor = spares or (len(going) < len(volume.servers) and not applicants(view, volume))
     return ("remove", (going[-1],)) if going and has_successor and is_healed() else None

@@ -14,7 +14,7 @@ from pathlib import Path
 from changes import connections
 from cluster_os.system import Failure, read_text, run, succeeds, write_file
 from home_files import is_skeleton
-from system import NAME, STATE, wait_until
+from system import NAME, STATE, read_settings, wait_until
 from view import ADDRESS, View, Volume, matches
 
 UNIT = "glusterd.service"
@@ -44,6 +44,11 @@ OPTIONS = {
     "network.inode-lru-limit": "200000",
 }
 REPLICA_OPTIONS = {"cluster.heal-timeout": "60"}
+# In a brick: one entry for each file that another copy lacks.
+HEAL_INDEX = ".glusterfs/indices/xattrop"
+# `heal info` examines each entry, which slows a large heal and would not end in time.
+MAX_EXAMINED = 1000
+HEALTH_TIMEOUT_S = 15
 
 
 @dataclass(frozen=True)
@@ -159,11 +164,23 @@ def new_brick(view: View) -> str:
     return f"{view.brick_folder}/brick-{number}"
 
 
+def count_queued(local: Local) -> int:
+    """On this node's brick. Another server's path may hold a former copy here."""
+    brick = local.bricks.get(read_settings().get("address", ""))
+    with suppress(OSError):
+        return sum(1 for _ in os.scandir(Path(brick, HEAL_INDEX))) if brick else 0
+    return 0
+
+
 def health() -> Health | None:
     """Of a volume with several copies; None if that takes too long to find out."""
+    if (local := read_local()) and (queued := count_queued(local)) > MAX_EXAMINED:
+        return Health(local.volume.servers, queued, 0)
+    # timeout(1) also kills glfsheal, the child that does the work.
+    gluster = ["timeout", "--signal=KILL", str(HEALTH_TIMEOUT_S), "gluster", "--mode=script"]
     try:
         text = run(
-            "gluster", "--mode=script", "volume", "heal", NAME, "info", "summary", timeout=15
+            *gluster, "volume", "heal", NAME, "info", "summary", timeout=2 * HEALTH_TIMEOUT_S
         )
     except Failure:
         return None
@@ -180,7 +197,7 @@ def health_stamp() -> object:
     """Changes when a connection to a brick does, or this brick notes a file for healing."""
     local = read_local()
     bricks = local.bricks.values() if local else ()
-    indices = [Path(brick, ".glusterfs/indices/xattrop") for brick in bricks]
+    indices = [Path(brick, HEAL_INDEX) for brick in bricks]
     return connections(PORT), [each.stat().st_mtime_ns for each in indices if each.exists()]
 
 

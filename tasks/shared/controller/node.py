@@ -80,10 +80,10 @@ def read_state(view: View) -> NodeState:
     return NodeState(local, remembered, volumes, volume, is_server, is_spare, is_actor)
 
 
-def overdue_servers(view: View, volume: Volume) -> list[str]:
+def overdue_servers(view: View, volume: Volume, factor: int = 1) -> list[str]:
     """Also notes since when each has been down."""
     before, now = read_object(DOWN_SINCE), time.monotonic()
     since = {each: before.get(each, now) for each in volume.servers if not view.is_up(each)}
     if since != before:
         write_json(DOWN_SINCE, since)
-    return [each for each, began in since.items() if now - began >= view.replace_after_s]
+    return [each for each, began in since.items() if now - began >= factor * view.replace_after_s]

@@ -7,6 +7,7 @@ import decide
 import gluster
 from cluster_os.view import Values
 from node import NodeState
+from sizes import Sizes
 from space import HomeSizes, Space, listed, space_of
 from system import MOUNT, NAME
 from view import View
@@ -18,6 +19,7 @@ BEHIND_S = 600
 class Protection:
     def __init__(self) -> None:
         self.space = Space()
+        self.sizes = Sizes()
         self._homes = HomeSizes()
         self._whole_at = time.time()
 
@@ -43,6 +45,8 @@ class Protection:
         if state.is_actor and len(volume.servers) > 1:
             last_good["copy"] = 0 if is_whole else int(self._whole_at)
             warnings += self._copy_warnings(view, state, health)
+        if state.is_actor:
+            warnings += self.sizes.warnings(view, volume)
         return {
             "full": self.space.is_full,
             "large_homes": self._homes.above(view.home_limit) if state.is_actor else {},

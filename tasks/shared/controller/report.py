@@ -16,6 +16,8 @@ from system import MOUNT, NAME, is_active, read_object, wait_until
 from view import COPIES, View, Volume
 
 MAX_NOTES = 2
+# Of shared_replace_after. By default that gives three days, which cover a weekend.
+LONG_OVERDUE_FACTOR = 144
 OUTDATED = {
     "what": f"NODE: may read old contents from {MOUNT}, until it is mounted again",
     "fix": "that happens when no job, login or pod uses it; to empty a node: "
@@ -120,6 +122,8 @@ def published(
         return values
     if volume and is_listed:
         values["overdue"] = overdue_servers(view, volume) if state.is_server else [view.address]
+        values["long_overdue"] = overdue_servers(view, volume, LONG_OVERDUE_FACTOR)
+    values |= protection.sizes.values(view, state)
     if state.is_spare and not is_stale and gluster.SERVING.exists() and is_active(gluster.UNIT):
         values["spare"] = gluster.new_brick(view)
     health = None

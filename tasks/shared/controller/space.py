@@ -36,10 +36,15 @@ class Space:
     is_low: bool = False
 
 
+def reserved_bytes(disk: os.statvfs_result, reserve: str) -> int:
+    total = disk.f_blocks * disk.f_frsize
+    return total * int(reserve[:-1]) // 100 if reserve.endswith("%") else bytes_of(reserve)
+
+
 def space_of(disk: os.statvfs_result, reserve: str) -> Space:
     """Counts blocks as the brick does. GlusterFS reserves no inodes, so this keeps 5 % of them."""
     total, free = disk.f_blocks * disk.f_frsize, disk.f_bfree * disk.f_frsize
-    kept = total * int(reserve[:-1]) // 100 if reserve.endswith("%") else bytes_of(reserve)
+    kept = reserved_bytes(disk, reserve)
     inodes = disk.f_ffree / disk.f_files if disk.f_files else 1
     is_full = free <= kept or inodes < 0.05
     return Space(is_full, is_full or free - kept < (total - kept) / 10 or inodes < 0.1)

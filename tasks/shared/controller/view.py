@@ -3,7 +3,7 @@ is dropped unless it has the expected shape."""
 
 import re
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 from cluster_os.system import Failure
 from cluster_os.view import View as AgentView
@@ -16,6 +16,11 @@ UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 ADDRESS = r"10(\.[0-9]{1,3}){3}"
 FOLDER = r"(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}){1,8}"
 PLAIN_NAME = r"[a-z0-9_][a-z0-9_.-]{0,62}"
+
+
+class Size(NamedTuple):
+    mib: int
+    inodes: int
 
 
 @dataclass(frozen=True)
@@ -50,6 +55,12 @@ class Report:
     full: bool = False
     # From the actor: the homes above the soft limit, with their MiB.
     large_homes: tuple[tuple[str, int], ...] = ()
+    # Servers that it has seen down for so long that a smaller disk may replace them.
+    long_overdue: tuple[str, ...] = ()
+    # See sizes.py. Earlier releases publish none of these three.
+    disk_mib: int = 0
+    room: Size | None = None
+    need: Size | None = None
 
 
 @dataclass(frozen=True)
@@ -121,6 +132,12 @@ def volume_of(value: object, own: str) -> Volume | None:
     )
 
 
+def size_of(value: object) -> Size | None:
+    if isinstance(value, list) and [type(each) for each in value] == [int, int]:
+        return Size(*value)
+    return None
+
+
 def report_of(value: object, own: str) -> Report | None:
     """None for a node that does not take part."""
     if not isinstance(value, dict) or "volume" not in value:
@@ -139,6 +156,10 @@ def report_of(value: object, own: str) -> Report | None:
             for name, mib in homes.items()
             if matches(PLAIN_NAME, name) and type(mib) is int
         ),
+        addresses_of(value.get("long_overdue"), own),
+        value["disk_mib"] if type(value.get("disk_mib")) is int else 0,
+        size_of(value.get("room")),
+        size_of(value.get("need")),
     )
 
 

@@ -26,7 +26,11 @@ def at(*nodes: int) -> list[str]:
 
 def server(*servers: int, **more: Any) -> Values:
     """The published values of a server. `more`: fields of its volume."""
-    return {"volume": {"id": A, "version": 1, "servers": at(*servers), **more}, "server": True}
+    return {
+        "volume": {"id": A, "version": 1, "servers": at(*servers), **more},
+        "server": True,
+        "need": [1, 1],
+    }
 
 
 def agent_view(states: str, published: dict[int, Any], group: str = "") -> AgentView:

@@ -1,0 +1,61 @@
+// A copy of /shared goes only to a disk that has room for it.
+import assert from 'node:assert/strict'
+import { labSuite } from '../harness.ts'
+import { untilThere } from './agents.ts'
+import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { addDisk } from './disks.ts'
+import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
+import { brickOf, untilSafe } from './shared.ts'
+
+const test = labSuite('lab/shared-sizes', {
+  covers: ['tasks/lib', 'tasks/shared'],
+  campaign: true,
+  timeoutMs: 2 * LAB_LIMIT_MS,
+})
+
+type Four = [TestNode, TestNode, TestNode, TestNode]
+let cluster: Cluster
+let [one, two, three, four] = [] as unknown as Four
+
+test.before(async () => {
+  cluster = await Cluster.start(4, 'shared')
+  ;[one, two, three, four] = nodesAt(cluster.started, 1, 2, 3, 4) as Four
+  for (const node of cluster.started.nodes)
+    await addDisk(node, 'data', 256, ['/srv/cluster-os-shared'])
+  await four.read('fallocate -l 170M /srv/data/filler')
+  await cluster.join(one, two, three)
+  await untilSafe(cluster, one, two, three)
+  await one.read('head -c 50M /dev/urandom > /shared/public/large')
+  await cluster.joinAsWorkers(four)
+  await cluster.desired.apply('roles: {shared: {vars: {shared_replace_after: 10s}}}\n', one)
+  await untilSafe(cluster, one, two, three)
+})
+
+test.after(() => cluster.started.remove())
+
+test('a server is lost and the only spare is too small: writes go on, and status says what is needed', async () => {
+  await cluster.kill(three)
+  const warning = 'no node has room for a copy of /shared: it needs [56][0-9] MiB'
+  await untilThere(one, CONVERGED_MS, `cluster-os status | grep -q '${warning}'`)
+  await four.read('echo later | dd of=/shared/public/later conv=fsync')
+  assert.equal(await one.read('grep -c ^brick- /var/lib/glusterd/vols/shared/info'), '3')
+  assert.equal(await four.read('find /srv/cluster-os-shared -type f'), '')
+})
+
+test('once the spare has room, it replaces the server', async () => {
+  await four.read('rm /srv/data/filler')
+  await untilSafe(cluster, one, two, four)
+  const sums = async (node: TestNode) =>
+    node.read(`cd ${await brickOf(node)}/public; sha256sum large later`)
+  assert.equal(await sums(four), await sums(one))
+})
+
+test('a query of the heal that takes too long leaves no process behind', async () => {
+  const query = 'import gluster; gluster.HEALTH_TIMEOUT_S = 4; print(gluster.health())'
+  const answer = await two.read(`cd /usr/share/cluster-os/tasks/shared/controller
+    brick=$(cat /run/gluster/vols/shared/*.pid); kill -STOP $brick
+    python3 -B -c '${query}'; sleep 1; pgrep -c -r R,S,D glfsheal; kill -CONT $brick`)
+  assert.equal(answer, 'None\n0')
+})
+
+test.run()
