@@ -10,7 +10,9 @@ from cluster_os.system import Failure, log, run, write_file
 from cluster_os.view import read_view
 from node import MOVING, brick_folder, read_state
 from system import MOUNT, NAME, SETTINGS, read_settings
-from view import View, view_of
+from view import View, Volume, view_of
+
+HEALED_WAIT_S = 30
 
 
 def current_view() -> View:
@@ -63,6 +65,16 @@ def sleep() -> None:
         raise Failure(f"it is a server of {MOUNT}")
 
 
+def is_healed_soon(view: View, volume: Volume) -> bool:
+    """A file that is being written counts as unhealed for a moment."""
+    deadline = time.monotonic() + HEALED_WAIT_S
+    while not gluster.is_healed(volume):
+        if time.monotonic() > deadline or not all(map(view.is_up, volume.servers)):
+            return False
+        time.sleep(2)
+    return True
+
+
 def backup(verb: str) -> None:
     """A brick that has all files is read directly, which is many times faster than the mount."""
     if verb not in ("folder", "source"):
@@ -73,7 +85,7 @@ def backup(verb: str) -> None:
     state = read_state(view := current_view())
     if verb == "source" and state.is_server and state.volume and state.local and not view.nfs:
         volume = state.volume
-        if len(volume.servers) == 1 or (not volume.filling and gluster.is_healed(volume)):
+        if len(volume.servers) == 1 or (not volume.filling and is_healed_soon(view, volume)):
             found["source"] = state.local.bricks[view.address]
     print(json.dumps(found))
 
