@@ -5,7 +5,7 @@ import shutil
 import time
 from pathlib import Path
 
-from cluster_os.system import NOT_HERE, Failure, log, read_json, read_text, write_file
+from cluster_os.system import NOT_HERE, Failure, log, read_json, read_text, run, write_file
 from cluster_os.view import read_view
 
 from . import operations
@@ -13,17 +13,23 @@ from .api import Api
 from .common import ROLE, STATE
 from .member import Member, distribution_of
 from .plan import stored_plan
+from .upstream import restore_command
 
 ABOUT, SNAPSHOT = "kubernetes-v1.json", "etcd.db"
 EVICTION_S = 300
 
 
 def backup(verb: str, folder: Path) -> int:
-    if verb not in ("save", "load"):
+    if verb not in ("save", "load", "verify"):
         return 0
     member, plan = Member.load(), stored_plan()
     if plan is None or not member.is_server:
         return NOT_HERE
+    if verb == "verify":
+        # k3s has no program that loads a snapshot into another folder.
+        if member.distribution != "k3s":
+            run(*restore_command(), folder / SNAPSHOT, f"--data-dir={folder}/etcd", timeout=600)
+        return 0
     view = read_view(ROLE)
     # A server that is cut off has outdated objects.
     if view.me not in plan.serving(view):
