@@ -5,7 +5,7 @@ opt_in: true
 controller: run
 rerun_on_roles: false
 remove: remove.yml
-hooks: {sleep: hooks/sleep}
+hooks: {maintenance: hooks/maintenance, sleep: hooks/sleep}
 secrets:
   peers: {rotate: on-revoke}
 
@@ -20,7 +20,7 @@ commands:
       now: make a backup
       list [FOLDER]: list the backups, or what one has in a folder
       restore PATH: restore a file or a folder; users restore from their own home
-      check: read all of the stored data, and verify it
+      check: read all of the stored data, verify it, and test a restore
       recover FILE: restore the whole cluster on new machines, with its recovery file
     options:
       --at <when>: "list, restore, recover: a backup's id, a day (2026-12-24), or yesterday (default: the newest)"

@@ -11,6 +11,7 @@ import { refuseLosses } from '../../../agent/src/cli/config/config-check.ts'
 import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
 import { awaitConverged } from '../../../agent/src/cli/node/services.ts'
 import { statementCommand } from '../../../agent/src/cli/node/statement.ts'
+import { counted } from '../../../agent/src/cli/selftest/check.ts'
 import type { Status } from '../../../agent/src/cluster/agent/control/server.ts'
 import { askOnce } from '../../../agent/src/cluster/client/control-client.ts'
 import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
@@ -157,9 +158,13 @@ export async function recover(
   const { services = [] } = await askOnce<Status>({ ask: 'status' }, flags, context)
   for (const { role } of services) await awaitConverged(waiting, context, 0, { role })
   context.signal.throwIfAborted()
-  await ask({ ask: 'load', target, at: id }, context)
+  // Nodes of earlier releases answer null.
+  const skipped = await ask<number | null>({ ask: 'load', target, at: id }, context)
   await useTarget(target, flags, context)
   const code = await awaitConverged(waiting, context)
   context.write('the backup is restored; check the cluster with: cluster-os selftest --wait\n')
-  return code
+  if (!skipped) return code
+  throw new ClusterError('BACKUP', `${counted(skipped, 'file')} could not be restored`, {
+    hint: 'see the lines above that start with "skipped"; the recovery need not be repeated',
+  })
 }

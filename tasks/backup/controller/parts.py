@@ -5,6 +5,7 @@ import json
 import os
 import subprocess
 import tempfile
+import time
 from pathlib import Path
 from typing import IO
 
@@ -14,6 +15,8 @@ from cluster_os.view import Values, View
 from settings import PORT, STATE, taking_part
 
 HOOK_S = 3600
+# A role's leader may be moving.
+WAIT_S = 60
 
 
 def roles_of(view: View) -> list[str]:
@@ -94,3 +97,11 @@ def exchange(view: View, role: str, verb: str, folder: Path) -> bool:
     if failure:
         raise failure
     return False
+
+
+def await_exchange(view: View, role: str, verb: str, folder: Path, deadline: float = 0) -> None:
+    deadline = deadline or time.monotonic() + WAIT_S
+    while not exchange(view, role, verb, folder):
+        if time.monotonic() > deadline:
+            raise Failure(f"no node serves {role}")
+        time.sleep(5)

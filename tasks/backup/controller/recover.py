@@ -2,20 +2,44 @@
 configuration that the first has returned."""
 
 import json
+import os
+import re
 import shutil
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import parts
+import room
 from cluster_os.system import Failure, read_json, run
 from cluster_os.view import Values, View
-from restic import Backup, Repository, confined
+from progress import estimate
+from restic import Backup, Repository, choose, confined, time_of
 from settings import MANIFEST, STAGING, STATE, Say
+from skipped import Skipped
 
 LOAD_WAIT_S = 600
+# Errors that a repeat would meet again. GlusterFS answers a very deep path with "stale".
+ODD_FILE = re.compile(
+    "too (long|large|many l)|stale .*handle|invalid argument|not (supported|permitted)|"
+    "out of range|a directory|directory not empty|file exists"
+)
+
+
+def is_odd_file(_path: str, reason: str) -> bool:
+    return bool(ODD_FILE.search(reason))
+
+
+def chosen(backups: list[Backup], at: str) -> Backup:
+    """An incomplete backup is neither taken nor passed over, unless an id says so."""
+    backup = choose(backups, at)
+    if backup.complete or (at and backup.id.startswith(at)):
+        return backup
+    complete = [each for each in backups[: backups.index(backup)] if each.complete]
+    other = f"the last complete one is {complete[-1]}" if complete else "none before it is complete"
+    raise Failure(f"the backup {backup} is incomplete, and {other}; choose one with --at ID")
 
 
 @contextmanager
@@ -35,8 +59,11 @@ def prepare(view: View, repository: Repository, backup: Backup, say: Say) -> Val
     """Brings back what the configuration refers to."""
     say(f"recovering from the backup {backup}")
     with staged(repository, backup) as staging:
-        entries = repository.entries(backup, read_json(staging / MANIFEST.name)["artifacts"])
-        artifacts = [path for path, entry in entries.items() if entry["type"] == "file"]
+        manifest = read_json(staging / MANIFEST.name)
+        for reason in manifest.get("missing", []):
+            say(f"this backup is incomplete: {reason}")
+        entries = repository.walk(backup, manifest["artifacts"])
+        artifacts = [each["path"] for each in entries if each["type"] == "file"]
         for number, path in enumerate(artifacts, 1):
             say(f"restoring environments and other artifacts: {number} of {len(artifacts)}")
             with (
@@ -52,23 +79,42 @@ def prepare(view: View, repository: Repository, backup: Backup, say: Say) -> Val
         return {"id": backup.id, "config": (staging / "config.yml").read_text()}
 
 
-def restore_folder(repository: Repository, backup: Backup, folder: str, say: Say) -> None:
+def remove_half_restored(repository: Repository, backup: Backup, folder: str) -> None:
+    """restic fills the holes of a file that it continues, so such a file starts again."""
+    for entry in repository.walk(backup, "--recursive", folder):
+        if entry.get("size", 0) > 2 * room.HOLE:
+            with suppress(OSError, Failure):
+                found = os.lstat(entry["path"])
+                is_whole = int(found.st_mtime) == time_of(entry["mtime"]).timestamp()
+                if not is_whole and found.st_blocks * 512 < entry["size"]:
+                    run(*confined({folder: folder}), "rm", "--", entry["path"])
+
+
+def restore_folder(
+    repository: Repository, backup: Backup, folder: str, skipped: Skipped, say: Say
+) -> None:
     say(f"restoring {folder}")
+    remove_half_restored(repository, backup, folder)
     words = ["restore", "--no-lock", "--json", backup.id, "--target=/", f"--include={folder}"]
-    with repository.stream(*words, prefix=confined({folder: folder})) as output:
+    words += repository.supported("restore", "--sparse", "--overwrite=if-changed")
+    began = time.monotonic()
+    with repository.stream(*words, prefix=confined({folder: folder}), skip=skipped.add) as output:
         for message in (json.loads(line) for line in output if line.startswith(b"{")):
-            if "percent_done" in message:
-                say(f"restoring {folder}: {message['percent_done']:.0%}")
+            if (done := message.get("percent_done")) is not None:
+                say(f"restoring {folder}: {done:.0%}{estimate(done, 1, began)}")
 
 
-def load(current: Callable[[], View], repository: Repository, backup: Backup, say: Say) -> None:
-    """The files first: restored pods may use them."""
+def load(current: Callable[[], View], repository: Repository, backup: Backup, say: Say) -> int:
+    """The files first: restored pods may use them. Returns how many were skipped."""
+    skipped = Skipped(is_odd_file)
     with staged(repository, backup) as staging:
         mounted = [each["path"] for each in parts.folders_of(current())]
         for folder in read_json(staging / MANIFEST.name)["folders"]:
             if folder not in mounted:
                 raise Failure(f"no role provides {folder} on {current().me.name}")
-            restore_folder(repository, backup, folder, say)
+            say(f"comparing the backup with the free space of {folder}")
+            room.require(repository, backup, folder, folder, folder)
+            restore_folder(repository, backup, folder, skipped, say)
         for part in saved_parts(staging):
             say(f"restoring {part.name}")
             deadline = time.monotonic() + LOAD_WAIT_S
@@ -76,3 +122,11 @@ def load(current: Callable[[], View], repository: Repository, backup: Backup, sa
                 if time.monotonic() > deadline:
                     raise Failure(f"no node serves {part.name}; see: cluster-os status")
                 time.sleep(5)
+    for line in (line for own in skipped.lines.values() for line in own):
+        say(f"skipped {line}")
+    if skipped.fault:
+        raise Failure(
+            f"the services are restored, but {skipped.count} files are not: {skipped.fault}; "
+            "fix the cause, and repeat the recovery with --force"
+        )
+    return skipped.count

@@ -8,8 +8,8 @@ import subprocess
 import tempfile
 import threading
 from collections import deque
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from pathlib import Path
@@ -20,10 +20,15 @@ from cluster_os.system import Failure, run, write_file
 from cluster_os.view import Values
 from settings import RUN, STATE, Target
 
-# Every backup has the first tag, and gets the second once it is known to lack nothing.
+# Every backup has the first tag, and gets the second once it is known to lack no service or home.
 TAG, COMPLETE = "cluster-os-v1", "complete"
+# A stage of a backup that has not ended: store.py.
+CHECKPOINT = "cluster-os-checkpoint-v1"
 OPEN_S = 90
 UNREAD_FILES = 3
+
+# Takes the path of a file that restic has left out, and the reason.
+Skip = Callable[[str, str], None]
 
 
 class NoRepository(Failure):
@@ -57,6 +62,9 @@ class Backup:
     time: datetime
     complete: bool
     paths: list[str]
+    # A new tag changes the id.
+    first_id: str = ""
+    is_checkpoint: bool = False
 
     def __str__(self) -> str:
         return f"{self.id[:8]} of {self.time:%Y-%m-%d %H:%M}"
@@ -83,7 +91,12 @@ def choose(backups: list[Backup], at: str) -> Backup:
 
 
 def time_of(text: str) -> datetime:
-    return datetime.fromisoformat(re.sub(r"\.\d+", "", text).replace("Z", "+00:00")).astimezone()
+    with suppress(ValueError, OverflowError):
+        return datetime.fromisoformat(
+            re.sub(r"\.\d+", "", text).replace("Z", "+00:00")
+        ).astimezone()
+    # A user can give a file any time.
+    return datetime.fromtimestamp(0).astimezone()
 
 
 def confined(mounts: dict[str, str]) -> list[str]:
@@ -116,14 +129,14 @@ class Repository:
             "RESTIC_PROGRESS_FPS": "0.2",
             **environment,
         }
-        # Why the last command could not read a file that still exists.
-        self.unread = ""
-        self._has_named_file = False
 
     @contextmanager
-    def stream(self, *words: str, prefix: Sequence[str] = ()) -> Iterator[IO[bytes]]:
+    def stream(
+        self, *words: str, prefix: Sequence[str] = (), skip: Skip | None = None
+    ) -> Iterator[IO[bytes]]:
+        """With `skip`, errors of single files go there, and are no failure."""
         errors: deque[str] = deque(maxlen=200)
-        self.unread, self._has_named_file, pipe = "", False, subprocess.PIPE
+        has_skipped, pipe = threading.Event(), subprocess.PIPE
         with subprocess.Popen(
             [*prefix, *self._command, *words],
             env=self._environment,
@@ -132,7 +145,7 @@ class Repository:
             stderr=pipe,
         ) as child:
             assert child.stdout
-            watcher = threading.Thread(target=self._watch, args=(child, errors))
+            watcher = threading.Thread(target=watch, args=(child, errors, skip, has_skipped))
             watcher.start()
             try:
                 yield child.stdout
@@ -142,45 +155,84 @@ class Repository:
                 raise
             finally:
                 watcher.join()
-        if child.returncode != UNREAD_FILES or words[0] != "backup":
-            self.unread = ""
-            if child.returncode != 0:
-                raise cause_of(errors)
-        elif not self._has_named_file:
-            self.unread = f"some files: {cause_of(errors)}"
+        has_reached_end = child.returncode == UNREAD_FILES or any(
+            re.match(r"Fatal: There were \d+ errors", line) for line in errors
+        )
+        if child.returncode != 0 and not (skip and has_reached_end):
+            raise cause_of(errors)
+        if child.returncode != 0 and skip and not has_skipped.is_set():
+            skip("some files", str(cause_of(errors)))
 
-    def _watch(self, child: "subprocess.Popen[bytes]", errors: deque[str]) -> None:
-        for raw in child.stderr or []:
-            line = raw.decode(errors="replace").replace("\x1b[2K", "").strip()
-            if line.startswith("{"):
-                message = json.loads(line)
-                line = message.get("message") or f"{message.get('item')}: {message.get('error')}"
-                self._has_named_file |= "item" in message
-                if "item" in message and not re.search("(no such file.{13}|'Err': 2)'?}$", line):
-                    self.unread = line
-            elif RETRY.match(line) and any(re.search(cause[0], line) for cause in CAUSES):
-                child.terminate()
-            errors.append(line)
+    def read(self, *words: str, prefix: Sequence[str] = (), skip: Skip | None = None) -> str:
+        with self.stream(*words, prefix=prefix, skip=skip) as output:
+            return output.read().decode(errors="replace")
 
-    def read(self, *words: str, prefix: Sequence[str] = ()) -> str:
-        with self.stream(*words, prefix=prefix) as output:
-            return output.read().decode()
+    def supported(self, command: str, *options: str) -> list[str]:
+        """Those that this restic has. Debian 12 has 0.14, and Ubuntu 24.04 has 0.16."""
+        text = self.read(command, "--help")
+        return [each for each in options if each.partition("=")[0] in text]
 
     def open(self) -> None:
         self.read("cat", "config", "--no-lock", prefix=["timeout", str(OPEN_S)])
 
-    def backups(self) -> list[Backup]:
+    def backups(self, with_checkpoints: bool = False) -> list[Backup]:
         """The oldest first. Readers take no lock, which a full target could not store."""
-        listed = json.loads(self.read("snapshots", "--no-lock", "--json", f"--tag={TAG}")) or []
+        tags = [f"--tag={tag}" for tag in ([TAG, CHECKPOINT] if with_checkpoints else [TAG])]
         found = [
-            Backup(e["id"], time_of(e["time"]), COMPLETE in e["tags"], e["paths"]) for e in listed
+            Backup(
+                e["id"],
+                time_of(e["time"]),
+                COMPLETE in e["tags"],
+                e["paths"],
+                e.get("original", e["id"]),
+                CHECKPOINT in e["tags"],
+            )
+            for e in json.loads(self.read("snapshots", "--no-lock", "--json", *tags)) or []
         ]
         return sorted(found, key=lambda each: each.time)
 
-    def entries(self, backup: Backup, *folders: str) -> dict[str, Values]:
-        """These, and what is directly in them, by path."""
-        with self.stream("ls", "--no-lock", "--json", backup.id, *folders) as output:
-            return {each["path"]: each for each in map(json.loads, output) if "path" in each}
+    def walk(self, backup: Backup, *words: str) -> Iterator[Values]:
+        """These paths and what is directly in them, or with `--recursive` all below them.
+        Bytes that are not UTF-8 are replaced, so two entries can have the same path."""
+        with self.stream("ls", "--no-lock", "--json", backup.id, *words) as output:
+            yield from (each for each in map(json.loads, output) if "path" in each)
+
+
+def watch(
+    child: "subprocess.Popen[bytes]",
+    errors: deque[str],
+    skip: Skip | None,
+    has_skipped: threading.Event,
+) -> None:
+    for raw in child.stderr or []:
+        line = raw.decode(errors="replace").replace("\x1b[2K", "").strip()
+        message = message_of(line)
+        if skip and "item" in message:
+            has_skipped.set()
+            # The scan only estimates the size.
+            if message.get("during") != "scan":
+                skip(str(message["item"]), reason_of(message.get("error")))
+            continue
+        if RETRY.match(line) and any(re.search(cause[0], line) for cause in CAUSES):
+            child.terminate()
+        errors.append(str(message.get("message", line)).strip())
+
+
+def message_of(line: str) -> Values:
+    """Empty for plain text, which starts with a brace after a newline in a file's name."""
+    if found := re.match("ignoring error for (.*?): (.*)", line):
+        return {"item": found[1], "error": {"message": found[2]}}
+    with suppress(ValueError):
+        return dict(json.loads(line)) if line.startswith("{") else {}
+    return {}
+
+
+def reason_of(error: object) -> str:
+    """Without the path. Before 0.17 restic gives an error's number, or nothing."""
+    fields = error if isinstance(error, dict) else {}
+    if fields.get("Err") in range(256):
+        return os.strerror(int(fields["Err"])).lower()
+    return str(fields.get("message", "unknown error")).rpartition(": ")[2]
 
 
 def cause_of(errors: Sequence[str]) -> Failure:
@@ -229,7 +281,7 @@ def sftp_command(target: Target, private: Path) -> str:
 @contextmanager
 def opened(target: Target, may_create: bool = False) -> Iterator[Repository]:
     """Only `setup` creates a repository, so an empty mount point never becomes one."""
-    with tempfile.TemporaryDirectory(dir=RUN) as private:
+    with tempfile.TemporaryDirectory(dir=RUN) as private, ExitStack() as held:
         write_file(Path(private, "password"), target.secrets["password"])
         options = [f"--password-file={private}/password", f"--cache-dir={STATE}/cache"]
         environment, url = {}, urlsplit(target.address.removeprefix("s3:"))
@@ -257,4 +309,7 @@ def opened(target: Target, may_create: bool = False) -> Iterator[Repository]:
             if not may_create:
                 raise
             repository.read("init")
+        if target.kind == "folder":
+            # restic has its own mount namespace, so `umount` would not notice it.
+            held.enter_context(Path(location, "config").open("rb"))
         yield repository

@@ -1,4 +1,4 @@
-"""Lists and restores paths. An ordinary user gets only what was in their own home."""
+"""Lists and restores paths. An ordinary user gets only what they could read in their home."""
 
 import json
 import os
@@ -6,13 +6,17 @@ import pwd
 import subprocess
 from pathlib import Path
 
+import room
 from cluster_os.system import Failure
 from cluster_os.view import Values
 from restic import Backup, Repository, confined, time_of
 from settings import Say
+from unpack import ENTER, READ, may_access
 
 PROGRAM = Path(__file__).resolve().parent.parent / "run"
 MAX_PATH = 4096
+# The job has to fit into one argument.
+MAX_PIPES = 50
 
 
 def path_in(folders: list[str], given: object, what: str) -> Path:
@@ -26,16 +30,34 @@ def path_in(folders: list[str], given: object, what: str) -> Path:
     return path
 
 
-def find(repository: Repository, backup: Backup, uid: int, given: object) -> list[Values]:
-    """The path's entry, and then those directly in it."""
+def find(
+    repository: Repository, backup: Backup, uid: int, given: object, kind: str = ""
+) -> list[Values]:
+    """The path's entry, and then those directly in it: all, or those of one type."""
     tops = [pwd.getpwuid(uid).pw_dir] if uid else backup.paths
     path = path_in(tops, given, "your home" if uid else "a folder that is backed up")
-    entries = repository.entries(backup, str(path), *tops)
+    way = {str(each) for each in path.parents if uid and each.is_relative_to(tops[0])}
+    above, found, inside = [], [], []
+    for entry in repository.walk(backup, str(path), *way):
+        if entry["path"] in way:
+            above.append(entry)
+        elif entry["path"] == str(path):
+            found.append(entry)
+        elif entry["path"].rpartition("/")[0] == str(path) and kind in ("", entry["type"]):
+            inside.append({key: entry.get(key, 0) for key in ("name", "type", "size", "mtime")})
+    account = pwd.getpwuid(uid)
+    groups = os.getgrouplist(account.pw_name, account.pw_gid)
+
+    def allows(entry: Values, access: int) -> bool:
+        return may_access(uid, groups, entry["uid"], entry["gid"], entry.get("mode", 0), access)
+
     # An earlier user may have had the same name.
-    is_own = uid == 0 or entries.get(tops[0], {}).get("uid") == uid
-    if not is_own or str(path) not in entries:
+    is_own = bool(found) and uid in (0, (above + found)[0]["uid"])
+    if not is_own or not all(allows(each, ENTER) for each in above):
         raise Failure(f"{path} is not in the backup {backup}; choose another with --at")
-    return [entries[str(path)], *(e for name, e in entries.items() if Path(name).parent == path)]
+    if not all(allows(each, READ | ENTER if each["type"] == "dir" else READ) for each in found):
+        raise Failure(f"{path} belongs to another user, and you had no permission to read it")
+    return [found[0], *inside]
 
 
 def listing(entries: list[Values]) -> list[Values]:
@@ -53,7 +75,7 @@ def listing(entries: list[Values]) -> list[Values]:
 def restore(
     repository: Repository, backup: Backup, folders: list[str], request: Values, say: Say
 ) -> Values:
-    entry = find(repository, backup, request["uid"], request["path"])[0]
+    entry, *pipes = find(repository, backup, request["uid"], request["path"], "fifo")
     if entry["type"] not in ("file", "dir"):
         raise Failure(f"{entry['path']} is a {entry['type']}; restore the folder that it is in")
     job = {
@@ -62,8 +84,14 @@ def restore(
         # This may be another node than the user's.
         "to": str(path_in(folders, request.get("to", request["path"]), "a shared folder")),
         "overwrite": request.get("overwrite") is True,
+        # `dump` prints those at the top as empty files, and leaves out the others.
+        "pipes": [each["name"] for each in pipes[:MAX_PIPES]],
     }
     say(f"restoring from the backup {backup}")
+    disk = next(each for each in folders if Path(job["to"]).is_relative_to(each))
+    is_into_folder = entry["type"] == "file" and os.path.isdir(job["to"])
+    to = f"{job['to']}/{entry['name']}" if is_into_folder else job["to"]
+    job["bytes"] = room.require(repository, backup, entry["path"], to, disk, request["uid"])
     command = [*confined({each: each for each in folders}), str(PROGRAM), "unpack"]
     result: Values = {"error": "the restore was cut off"}
     with (
@@ -82,4 +110,6 @@ def restore(
             raise Failure(result["error"])
     if "error" in result:
         raise Failure(result["error"])
+    if count := result.pop("skipped"):
+        raise Failure(f"restored {result['restored']} files to {result['to']}, but skipped {count}")
     return result

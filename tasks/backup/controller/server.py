@@ -9,6 +9,7 @@ from typing import Any
 import parts
 import recover
 import restore
+import skipped
 from cluster_os import wire
 from cluster_os.system import Failure
 from cluster_os.view import Values, View
@@ -62,20 +63,27 @@ class Server:
     def _operate(self, request: Values, target: Target, say: Say) -> Any:
         ask, at = request["ask"], request.get("at", "")
         if ask in ("backup", "check"):
-            return self._jobs.run(ask, self._current(), target, say)
+            result = self._jobs.run(ask, self._current(), target, say)
+            if ask == "check":
+                say(self._jobs.run("restore-test", self._current(), target, say))
+            return result
         with opened(target, may_create=ask == "setup") as repository:
             if ask == "setup":
                 return len(repository.backups())
-            # An incomplete one has to be named.
-            usable = [e for e in repository.backups() if e.complete or (at and e.id.startswith(at))]
-            with self._jobs.turn("recovery", say):
+            backup = recover.chosen(backups := repository.backups(), at)
+            with self._jobs.turn("recovery", say) as report:
                 if ask == "prepare":
-                    return recover.prepare(self._current(), repository, choose(usable, at), say)
+                    if backup != backups[-1]:
+                        say(f"there are newer backups, up to {backups[-1]}")
+                    return recover.prepare(self._current(), repository, backup, report)
                 if ask == "load":
-                    return recover.load(self._current, repository, choose(usable, at), say)
+                    return recover.load(self._current, repository, backup, report)
         raise Failure("the request is not understood")
 
     def _look_up(self, request: Values, target: Target, say: Say) -> Any:
+        for lines in skipped.in_last_backup(target, request["uid"]).values():
+            for line in lines:
+                say(f"the last backup skipped {line}")
         with opened(target) as repository:
             backups = repository.backups()
             if "path" not in request:

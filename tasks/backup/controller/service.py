@@ -2,25 +2,25 @@
 
 import os
 import signal
-import time
 from pathlib import Path
 
+import skipped
 from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, run
 from cluster_os.view import Values, View
-from jobs import Jobs
+from jobs import KINDS, Jobs
 from restic import check_mounted
 from server import Server
 from settings import RUN, STATE, Target, hours_of, keep_of, target_of
 
-# The longest interval, and time to make the backup.
-OVERDUE_S = 36 * 3600
-RETRY = {"backup": "cluster-os backup now", "check": "cluster-os backup check"}
+RETRY = dict.fromkeys(KINDS, "cluster-os backup check") | {"backup": "cluster-os backup now"}
 
 
 class Backups(Controller):
     interval_s = 45
     view: View
+    # Of the files that the last backup skipped.
+    owners = ""
 
     def __init__(self) -> None:
         # Left by a controller that was killed.
@@ -48,7 +48,9 @@ class Backups(Controller):
     def schedule(self, view: View, target: Target) -> None:
         self.jobs.merge(view, target)
         if target.node(view).id != view.me.id:
+            self.owners = ""
             return
+        self.owners = ", ".join(map(skipped.name_of, skipped.in_last_backup(target)))
         if target.kind == "folder":
             check_mounted(Path(target.address.partition(":")[2]))
         if not view.paused:
@@ -62,13 +64,27 @@ class Backups(Controller):
         }
         if self.obstacle:
             problems["backup"] = self.obstacle
-        elif time.time() - record.get("backup", time.time()) > OVERDUE_S:
-            problems.setdefault("backup", "the last good backup is over 36 hours old")
+        elif self.jobs.is_overdue("backup"):
+            late = "the last good backup is over 36 hours old"
+            never = "no backup has finished since the target was set, over 36 hours ago"
+            problems.setdefault("backup", late if "backup" in record else never)
+        for kind in KINDS[1:]:
+            if not self.obstacle and self.jobs.is_overdue(kind):
+                problems.setdefault(kind, f"no {kind} has passed for two weeks")
         warnings = [
             {"what": what, "fix": f"after fixing the cause: {RETRY[kind]}"}
             for kind, what in problems.items()
         ]
-        doing = f"; a {self.jobs.running} is running" if self.jobs.running else ""
+        if self.owners:
+            what = f"the last backup skipped unreadable files of {self.owners}"
+            warnings.append(
+                {"what": what, "fix": "move or delete them; see: cluster-os backup list"}
+            )
+        running = self.jobs.running
+        doing = f"; a {running} is running: {self.jobs.progress or 'starting'}" if running else ""
+        # With a remote target, another node may become the one that makes the backups.
+        if running and Target(str(address), {}).kind != "folder":
+            record["busy"] = True
         return record | {
             "format": 1,
             "status": address and f"to {address}{doing}",

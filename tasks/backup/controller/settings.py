@@ -14,11 +14,14 @@ RUN = Path("/run/cluster-os-backup")
 # All of a backup but the folders of roles and the artifacts. It exists while one is made.
 STAGING = STATE / "cluster"
 MANIFEST = STAGING / "manifest-v1.json"
+# Exists from the start of a backup's copying until it has a snapshot.
+UNFINISHED = STATE / "unfinished"
+SKIPPED = STATE / "skipped-v1.json"
+WEEK_S = 7 * 86400
 KEEP = {"daily": 14, "weekly": 8, "monthly": 12, "yearly": 0}
-
-# Takes a line of progress.
 PORT = 645
 
+# Takes a line of progress.
 Say = Callable[[str], None]
 
 

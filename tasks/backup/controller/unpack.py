@@ -1,6 +1,7 @@
 """Writes what `restic dump` prints, with the rights of the user who has asked. A file gets its name
 only once it is whole."""
 
+import errno
 import json
 import os
 import pwd
@@ -12,16 +13,52 @@ from pathlib import Path
 from typing import IO
 
 from cluster_os.view import Values
+from progress import estimate, size_text
+from skipped import MAX_NAMED, line_of
 
 PROGRESS_S = 5
+ZEROS = bytes(2**16)
+READ, ENTER = 4, 1
+# These would hit every further file too.
+FATAL = (errno.ENOSPC, errno.EDQUOT, errno.EROFS, errno.ENOTCONN, errno.EPIPE)
+
+
+def may_access(uid: int, groups: list[int], owner: int, group: int, mode: int, access: int) -> bool:
+    """An owner may always, as they can change the mode."""
+    return uid in (0, owner) or (mode >> 3 if group in groups else mode) & access == access
 
 
 class Writer:
-    def __init__(self, may_overwrite: bool) -> None:
-        self.may_overwrite = may_overwrite
-        self.restored = self.kept = self.written = 0
+    def __init__(self, may_overwrite: bool, total_bytes: int) -> None:
+        self.may_overwrite, self.total_bytes = may_overwrite, total_bytes
+        self.restored = self.kept = self.skipped = self.done_bytes = 0
         self.folders: list[tuple[Path, tarfile.TarInfo]] = []
-        self.reported_at = time.monotonic()
+        self.began = self.reported_at = time.monotonic()
+
+    def advance(self, count: int) -> None:
+        self.done_bytes += count
+        if time.monotonic() - self.reported_at > PROGRESS_S:
+            self.reported_at, done, total = time.monotonic(), self.done_bytes, self.total_bytes
+            share = f"{size_text(done)} of {size_text(total)}{estimate(done, total, self.began)}"
+            report({"progress": f"{self.restored} files, {share}"})
+
+    def write_or_skip(self, path: Path, about: tarfile.TarInfo, content: IO[bytes] | None) -> bool:
+        access = READ | ENTER if about.isdir() else READ
+        try:
+            if not may_access(
+                os.getuid(), os.getgroups(), about.uid, about.gid, about.mode, access
+            ):
+                raise OSError(errno.EACCES, "you had no permission to read it")
+            self.write(path, about, content)
+            self.advance(0)
+            return True
+        except OSError as error:
+            if error.errno in FATAL:
+                raise
+            self.skipped += 1
+            if self.skipped <= MAX_NAMED:
+                report({"progress": f"skipped {line_of(str(path), str(error.strerror))}"})
+            return False
 
     def write(self, path: Path, about: tarfile.TarInfo, content: IO[bytes] | None) -> None:
         if about.isdir():
@@ -31,6 +68,7 @@ class Writer:
                 self.folders.append((path, about))
         elif os.path.lexists(path) and not self.may_overwrite:
             self.kept += 1
+            self.advance(about.size)
         else:
             draft = path.with_name(f".restoring-{secrets.token_hex(8)}")
             try:
@@ -51,12 +89,17 @@ class Writer:
             self.restored += 1
 
     def copy(self, content: IO[bytes], draft: Path, about: tarfile.TarInfo) -> None:
-        with open(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-            while count := file.write(content.read(2**20)):
-                self.written += count
-                if time.monotonic() - self.reported_at > PROGRESS_S:
-                    self.reported_at = time.monotonic()
-                    report({"progress": f"{self.restored} files, {self.written >> 20} MiB"})
+        descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+        with open(descriptor, "wb", buffering=2**20) as file:
+            is_hole = False
+            while block := content.read(len(ZEROS)):
+                if is_hole := block == ZEROS:
+                    file.seek(len(block), os.SEEK_CUR)
+                else:
+                    file.write(block)
+                self.advance(len(block))
+            if is_hole:
+                file.truncate()
             if file.tell() != about.size:
                 raise tarfile.ReadError
             file.flush()
@@ -90,8 +133,28 @@ def info_of(entry: Values) -> tarfile.TarInfo:
     return about
 
 
+def unpack_folder(job: Values, source: IO[bytes], writer: Writer) -> None:
+    # A folder's content follows it directly.
+    left_out: Path | None = None
+    with tarfile.open(fileobj=source, mode="r|") as archive:
+        while member := archive.next():
+            # It would keep every header in memory.
+            archive.members.clear()  # type: ignore[attr-defined]
+            inside = Path(os.path.normpath(Path("/", member.name))).relative_to(
+                job["entry"]["path"]
+            )
+            if (left_out and inside.is_relative_to(left_out)) or (
+                member.isfile() and str(inside) in job["pipes"]
+            ):
+                continue
+            content = archive.extractfile(member) if member.isfile() else None
+            if not writer.write_or_skip(job["to"] / inside, member, content):
+                left_out = inside
+
+
 def unpack(job: Values, source: IO[bytes]) -> Values:
-    writer, top, about = Writer(job["overwrite"]), Path(job["to"]), info_of(job["entry"])
+    top, about = Path(job["to"]), info_of(job["entry"])
+    writer = Writer(job["overwrite"], job.get("bytes", about.size))
     if about.isfile() and top.is_dir():
         top /= job["entry"]["name"]
     if about.isfile() and os.path.lexists(top) and not job["overwrite"]:
@@ -101,16 +164,14 @@ def unpack(job: Values, source: IO[bytes]) -> Values:
         set_owner(parent, about)
     writer.write(top, about, source)
     if about.isdir():
-        with tarfile.open(fileobj=source, mode="r|") as archive:
-            for member in archive:
-                inside = Path(os.path.normpath(Path("/", member.name))).relative_to(
-                    job["entry"]["path"]
-                )
-                writer.write(
-                    top / inside, member, archive.extractfile(member) if member.isfile() else None
-                )
+        unpack_folder(job, source, writer)
     writer.finish()
-    return {"to": str(top), "restored": writer.restored, "kept": writer.kept}
+    return {
+        "to": str(top),
+        "restored": writer.restored,
+        "kept": writer.kept,
+        "skipped": writer.skipped,
+    }
 
 
 def report(message: Values) -> None:

@@ -1,4 +1,19 @@
+import atexit
+import shutil
 import sys
+import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parent.parent / "controller"))
+
+import settings  # noqa: E402
+
+# Moves the role's folders, before other modules import their paths.
+TOP = Path(tempfile.mkdtemp(prefix="backup-test-")).resolve()
+TOP.chmod(0o755)
+atexit.register(shutil.rmtree, TOP)
+for name, value in list(vars(settings).items()):
+    if isinstance(value, Path):
+        setattr(settings, name, TOP / "node" / value.relative_to("/"))
+
+from machine import empty_repository, machine  # noqa: E402, F401

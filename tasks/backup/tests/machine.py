@@ -1,0 +1,134 @@
+"""One node without an agent: the controller's code and the real restic, on small tmpfs disks."""
+
+import ctypes
+import json
+import os
+import pwd
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import parts
+import pytest
+import restic
+import restore
+import save
+import service
+from cluster_os.system import run, write_file
+from cluster_os.view import Node, View
+from jobs import Jobs
+from server import Server
+from settings import RUN, STAGING, STATE, target_of
+
+ROOT = STATE.parents[2]
+ROLE = Path(__file__).parent.parent
+SHARED, DISK = ROOT / "shared", ROOT / "disk"
+HOME = SHARED / "home/nobody"
+# nobody and daemon.
+USER, OTHER = 65534, 1
+CLONE_NEWNS = 0x20000
+HOOK = f"""#!/bin/sh
+cd {ROOT}
+test ! -e fail-$1 || {{ echo "cannot $1" >&2; exit 1; }}
+case $1 in
+  folder | source) cat folder.json ;;
+  save) mkdir -p $2; echo rows >$2/dump ;;
+  *) cp $2/dump $1 ;;
+esac
+"""
+
+
+class Machine:
+    def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
+        me = Node("1", "node1", "")
+        self.view = View(
+            me,
+            {"1": me},
+            vars={"backup_target": f"node1:{DISK}/backup"},
+            secrets={"password": "secret"},
+            hooks={"data": {"backup": f"{ROOT}/hook"}},
+        )
+        self.target, self.patch = target_of(self.view), monkeypatch.setattr
+        self.lines: list[str] = []
+        self.read_from(SHARED)
+        self.restart()
+
+    def restart(self) -> None:
+        self.jobs = Jobs(lambda: None)
+        self.jobs.merge(self.view, self.target)
+
+    def read_from(self, source: Path) -> None:
+        write_file(ROOT / "folder.json", json.dumps({"path": str(SHARED), "source": str(source)}))
+
+    def ask(self, ask: str, uid: int = 0, **more: object) -> Any:
+        server = Server.__new__(Server)
+        server._current, server._jobs = lambda: self.view, self.jobs
+        answer = server._look_up if ask in ("list", "restore") else server._operate
+        request = json.loads(json.dumps({"ask": ask, "uid": uid, **more}, default=str))
+        self.lines.clear()
+        return answer(request, self.target, self.lines.append)
+
+    def values(self) -> Any:
+        controller = service.Backups.__new__(service.Backups)
+        controller.jobs, controller.obstacle = self.jobs, ""
+        controller.schedule(View(**vars(self.view) | {"paused": True}), self.target)
+        return controller.values(self.view)
+
+    def warnings(self) -> str:
+        return "; ".join(each["what"] for each in self.values()["protection"]["warnings"])
+
+    def pass_hours(self, hours: float) -> None:
+        wall, monotonic = time.time, time.monotonic
+        self.patch(time, "time", lambda: wall() + 3600 * hours)
+        self.patch(time, "monotonic", lambda: monotonic() + 3600 * hours)
+
+
+def by_hand(*words: str | Path, repository: Path = DISK / "backup") -> str:
+    environment = os.environ | {"RESTIC_PASSWORD": "secret"}
+    return run("restic", "--no-cache", "-r", repository, *words, env=environment)
+
+
+def new_disk(folder: Path, options: str = "size=40m") -> None:
+    run("mount", "-t", "tmpfs", "-o", f"X-mount.mkdir,mode=755,{options}", "tmpfs", folder)
+
+
+def sh(script: str, uid: int = USER, folder: Path = HOME) -> str:
+    return run("bash", "-ec", script, cwd=folder, user=uid, group=uid, extra_groups=[], umask=0o22)
+
+
+@pytest.fixture(scope="session")
+def empty_repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    if ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0:
+        pytest.skip("mounting needs root")
+    subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+    by_hand("init", repository=(folder := tmp_path_factory.mktemp("repository")))
+    return folder
+
+
+@pytest.fixture
+def machine(empty_repository: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Machine]:
+    for folder, size in [(ROOT, "200m"), (DISK, "100m"), (SHARED, "40m")]:
+        new_disk(folder, f"size={size}")
+    run("install", "-d", HOME, RUN, ROOT / "artifacts")
+    os.chown(HOME, USER, USER)
+    shutil.copytree(empty_repository, DISK / "backup")
+    write_file(STATE / "artifact-folder", f"{ROOT}/artifacts")
+    write_file(ROOT / "hook", HOOK, 0o755)
+    write_file(
+        ROOT / "program", f'#!/bin/sh\nexec {sys.executable} -B "{ROLE}/controller" "$@"', 0o755
+    )
+    monkeypatch.setattr(restore, "PROGRAM", ROOT / "program")
+    account = pwd.getpwuid
+    monkeypatch.setattr(
+        pwd, "getpwuid", lambda n: pwd.struct_passwd((*account(n)[:5], str(HOME), ""))
+    )
+    for module in (restic, service):
+        monkeypatch.setattr(module, "check_mounted", lambda _: None)
+    monkeypatch.setattr(save, "save_configuration", lambda: write_file(STAGING / "config.yml", ""))
+    monkeypatch.setattr(parts, "exchange", lambda *words: parts.run_hook(*words) is not None)
+    yield Machine(monkeypatch)
+    run("umount", "--lazy", ROOT)
