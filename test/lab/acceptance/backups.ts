@@ -48,6 +48,12 @@ export function backupTests(test: Suite, lab: ServicesLab): void {
     assert.match(await lab.node.read('cluster-os status'), /^copies +\d+ min old: .*backup/m)
   })
 
+  test("backup: the check restores a sample, and loads the databases' dumps", async () => {
+    const output = await lab.node.read('cluster-os backup check 2>&1')
+    assert.match(output, /^verifying accounting$.*^restored [1-9]\d* files/ms)
+    await untilThere(lab.node, DEADLINE_MS, "cluster-os status | grep '^copies.*restore-test'")
+  })
+
   test("backup: demo neither sees nor writes another's files", async () => {
     const refused = {
       'list /shared/home': /not in your home/,
@@ -147,6 +153,8 @@ export function backupServerTests(test: Suite, lab: ServicesLab): void {
     assert.equal(exitCode, 0, stderr)
     await assertRestores(lab)
     await lab.operate(`backup setup ${USB_TARGET}`)
+    // Else it starts by itself, during another scenario's faults.
+    await lab.node.read('cluster-os backup check')
     await server.read('systemctl stop s3')
   })
 }
