@@ -45,7 +45,7 @@ def line_of(path: str, reason: str) -> str:
 
 def owner_of(path: str) -> str:
     """The uid of the file, or else of the nearest folder that answers."""
-    for each in (path, *Path(path).parents):
+    for each in (Path(path), *Path(path).parents):
         with suppress(OSError, ValueError):
             return str(os.lstat(each).st_uid)
     return "0"
