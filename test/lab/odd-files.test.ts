@@ -35,9 +35,11 @@ const kept = mkdtempSync(join(tmpdir(), 'cluster-os-odd-files-'))
 const recovery = join(kept, 'recovery.json')
 let before = ''
 
+const homeOnBrick = async (): Promise<string> => join(await brickOf(lab.node), 'home', 'demo')
+
 async function assertSame(folder: string): Promise<void> {
   assert.equal(await lab.as('demo', `cd ${folder}; ${HASHES}`), before)
-  const used = await lab.node.read(`du -m ${await brickOf(lab.node)}/home/demo/${folder}/sparse`)
+  const used = await lab.node.read(`du -m ${await homeOnBrick()}/${folder}/sparse`)
   assert.ok(Number.parseInt(used, 10) < 10, used)
 }
 
@@ -74,7 +76,7 @@ test("the user's restore gives the same hashes, and the sparse file stays sparse
 
 test('an unreadable path is named to its owner and the operator', async () => {
   // On the brick, as the mount may refuse a path of this length.
-  const top = `${await brickOf(lab.node)}/home/demo/endless`
+  const top = `${await homeOnBrick()}/endless`
   await lab.node.read(`mkdir -p ${top}${`/${'x'.repeat(200)}`.repeat(22)}; chown -R demo ${top}`)
   assert.match(await lab.node.read('cluster-os backup now'), /skipped 1,/)
   await lab.untilRisk(/skipped unreadable files of demo/)
