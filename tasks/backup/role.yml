@@ -3,7 +3,6 @@ version: 1.0.0
 receipts: true
 opt_in: true
 controller: run
-rerun_on_roles: false
 remove: remove.yml
 hooks: {maintenance: hooks/maintenance, sleep: hooks/sleep}
 secrets:

@@ -28,7 +28,6 @@ class Server:
         self._current, self._jobs = current, jobs
         self._readers = threading.Semaphore(MAX_READERS)
         self._users: dict[int, threading.Lock] = {}
-        self.address = current().me.ipv4
         listener = wire.Server(current, self._route)
         listener.listen_on_mesh(PORT)
         listener.listen_here(SOCKET, 0o666)

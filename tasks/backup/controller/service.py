@@ -1,13 +1,12 @@
 """The controller: starts backups when they are due, and reports their age and their failures."""
 
-import os
-import signal
 from pathlib import Path
 
 import skipped
-from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting, run
+from cluster_os.controller import Controller, wake
+from cluster_os.system import Failure, run
 from cluster_os.view import Values, View
+from cluster_os.wire import PeerListener
 from jobs import KINDS, Jobs
 from restic import check_mounted
 from server import Server
@@ -25,18 +24,14 @@ class Backups(Controller):
     def __init__(self) -> None:
         # Left by a controller that was killed.
         run("rm", "-rf", *STATE.glob("tmp*"), *RUN.glob("tmp*"))
-        self.jobs = Jobs(lambda: os.kill(os.getpid(), signal.SIGHUP))
-        self.server: Server | None = None
+        self.jobs = Jobs(wake)
+        self.listener = PeerListener(lambda: Server(lambda: self.view, self.jobs))
         # Why no backup can be made now.
         self.obstacle = ""
 
     def reconcile(self, view: View) -> None:
         self.view = view
-        if not view.me.ipv4 or "peers" not in view.secrets:
-            raise Waiting("waiting for the mesh address and the role's secret")
-        self.server = self.server or Server(lambda: self.view, self.jobs)
-        if self.server.address != view.me.ipv4:
-            raise SystemExit("restarting for the new mesh address")
+        self.listener.ensure(view)
         hours_of(view.vars)
         keep_of(view.vars)
         try:
