@@ -29,6 +29,8 @@ LOADED = STATE / "loaded"
 OPTIONS = f"--defaults-file={SETTINGS}/mariadb.cnf"
 # Dumps take at most a twentieth of the time.
 PAUSE_FACTOR = 20
+# More than the jobs that a dump can lack.
+SKIPPED_ROWS = 1_000_000
 
 
 def query(statement: str) -> str:
@@ -59,11 +61,22 @@ def load() -> None:
                 piped(["mariadb", OPTIONS, "slurm"], stdin=subprocess.PIPE) as pipe,
             ):
                 shutil.copyfileobj(source, pipe)
+            skip_row_numbers()
             write(LOADED, "")
             print("loaded the dump")
         query("flush engine logs")
         write(OWN_TOKEN, secrets.token_hex(16))
     write(DUMP_TOKEN, read_text(OWN_TOKEN))
+
+
+def skip_row_numbers() -> None:
+    """SLURM 23.11 updates a job by the number of its row, also if the dump lacks that row."""
+    counters = query(
+        "select table_name, auto_increment from information_schema.tables"
+        " where table_schema = 'slurm' and table_name like '%_job_table' and auto_increment > 0"
+    )
+    for table, counter in map(str.split, counters.splitlines()):
+        query(f"alter table slurm.`{table}` auto_increment = {int(counter) + SKIPPED_ROWS}")
 
 
 def dump(is_urgent: bool) -> None:
