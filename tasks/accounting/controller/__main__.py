@@ -79,7 +79,8 @@ def report() -> None:
     notes = []
     if database.DUMP.exists() and database.DUMP.stat().st_size > WARN_BYTES:
         size = database.DUMP.stat().st_size // 2**20
-        notes.append(f"the dump has {size} of at most 256 MiB: lower accounting_keep_months")
+        advice = "lower accounting_keep_step_days or accounting_keep_months"
+        notes.append(f"the dump has {size} of at most 256 MiB: {advice}")
     if unknown := read_plan()["unknown"]:
         notes.append(f"limits are set for unknown users or groups: {', '.join(unknown)}")
     protection: dict[str, object] = {"last_good": {"dump": 0}}

@@ -32,6 +32,8 @@ class Plan(TypedDict):
     # `USER ACCOUNT MINUTES`, where the default time is above the user's maximum.
     default_times: list[str]
     keep_months: int
+    keep_days: int
+    keep_step_days: int
     # Names that have limits and do not exist.
     unknown: list[str]
 
@@ -54,6 +56,12 @@ def groups_by_user(settings: dict[str, Any]) -> dict[str, list[str]]:
         for user, names in groups.items()
         if user != "root"
     }
+
+
+def days_of(keep_months: int) -> int:
+    """The most days in the current month and `keep_months` whole months before it."""
+    years, months = divmod(keep_months + 1, 12)
+    return 366 * years + 31 * months
 
 
 def make_plan(settings: dict[str, Any]) -> Plan:
@@ -79,6 +87,7 @@ def make_plan(settings: dict[str, Any]) -> Plan:
     ]
     all_limits = [*accounts.values(), *(user["limits"] for user in users.values())]
     has_counts = any(limits.get(key) is not None for limits in all_limits for key in COUNTS)
+    keep_days = days_of(settings["accounting_keep_months"])
     return {
         "version": FORMAT_VERSION,
         "cluster_id": CLUSTER_ID,
@@ -92,5 +101,7 @@ def make_plan(settings: dict[str, Any]) -> Plan:
             if default_minutes and minutes < default_minutes
         ),
         "keep_months": settings["accounting_keep_months"],
+        "keep_days": keep_days,
+        "keep_step_days": min(settings.get("accounting_keep_step_days") or keep_days, keep_days),
         "unknown": sorted((of_users.keys() - users.keys()) | (of_groups.keys() - accounts.keys())),
     }

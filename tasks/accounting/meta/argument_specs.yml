@@ -54,7 +54,11 @@ argument_specs:
           pattern: '[a-z_][a-z0-9_.-]{0,31}'
           takes: 'a list of lowercase user names, such as [ada]'
       accounting_keep_months:
-        description: How long jobs stay in the history.
+        description: How long jobs stay in the history, besides the current month.
         type: int
         default: 12
         context: {unit: months, min: 1, max: 240}
+      accounting_keep_step_days:
+        description: How long the steps of jobs stay. They hold the CPU and memory use that `seff` shows.
+        type: int
+        context: {unit: days, min: 1, max: 7500, default_text: as long as the jobs}

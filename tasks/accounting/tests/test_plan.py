@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from datetime import date
 
 from controller.accounts import Listing, additions, removals
 
@@ -65,6 +66,18 @@ def test_a_users_own_limit_replaces_the_general_one_and_the_default_time_fits_th
     assert plan["users"]["alice"]["limits"] == {"jobs": 2, "cpus": 8}
     assert plan["users"]["bob"]["limits"] == {"jobs": 2, "cpus": None}
     assert plan["default_minutes"] == 120
+
+
+def test_the_daily_purge_deletes_nothing_that_a_monthly_purge_would_keep():
+    firsts = [date(2023 + month // 12, month % 12 + 1, 1) for month in range(300)]
+    for months in (1, 6, 12, 240):
+        longest = max((firsts[at + months + 1] - firsts[at]).days for at in range(48))
+        plan = plan_of(keep_months=months)
+        assert longest <= plan["keep_days"] == plan["keep_step_days"] <= longest + 15
+
+
+def test_steps_can_be_purged_before_their_jobs_but_not_after_them():
+    assert [plan_of(keep_step_days=days)["keep_step_days"] for days in (30, 999)] == [30, 397]
 
 
 def association(account, user, **more):

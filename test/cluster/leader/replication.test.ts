@@ -1,10 +1,11 @@
 // A service's state reaches two standbys, and the next leader finds the newest or says why it
 // cannot. Real gates with an sshd each, on loopback.
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Replication } from '../../../agent/src/cluster/leader/replication.ts'
+import { MAX_SNAPSHOT_BYTES } from '../../../agent/src/cluster/leader/snapshots.ts'
 import { answerState, Standby } from '../../../agent/src/cluster/leader/standby.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { systemClock } from '../../../agent/src/shared/sys/clock.ts'
@@ -28,13 +29,15 @@ let down: Node[]
 let revoked: Node[]
 let term: number
 let wallMs = 1_000_000
+let freeBytes: number
+let logged: string[]
 
 const present = (): NodeId[] => nodes.filter((node) => !down.includes(node)).map(({ id }) => id)
 
 async function makeNode(place: number): Promise<Node> {
   const { gate, member } = await room.gate(place, { judge: () => undefined })
   const folder = join(top, String(place))
-  const standby = new Standby(folder)
+  const standby = new Standby(folder, () => freeBytes)
   answerState(
     gate.calls,
     () => standby,
@@ -46,7 +49,7 @@ async function makeNode(place: number): Promise<Node> {
     self: member.id,
     peers: gate.peers,
     standby,
-    log: () => undefined,
+    log: (line) => logged.push(line),
     onChange: () => undefined,
     guardFailure: () => undefined,
     token: () => ({ role: 'web', term, coordinator: member.id, certificate: '' }),
@@ -75,7 +78,7 @@ async function takeOver(node: Node): Promise<string | undefined> {
 
 test.before.each(async () => {
   top = mkdtempSync(join(tmpdir(), 'replication-'))
-  ;[down, revoked, term] = [[], [], 0]
+  ;[down, revoked, term, freeBytes, logged] = [[], [], 0, 2 ** 40, []]
   room = await openRoom(...PLACES)
   nodes = (await Promise.all(PLACES.map(makeNode))) as typeof nodes
   assert.equal(await takeOver(nodes[0]), undefined)
@@ -110,6 +113,35 @@ test('a standby that cannot store is reported, with the time of the last good sn
   await save(nodes[0], 'two')
   assert.match(JSON.stringify(replication.protection), /node1 does not store/)
   assert.deepEqual(replication.protection.lastGood, { snapshot: 1000 })
+})
+
+test('a snapshot that is too large is reported once, and sent to no node', async () => {
+  const [{ replication, folder }] = nodes
+  writeFileSync(join(folder, 'taken'), '')
+  truncateSync(join(folder, 'taken'), MAX_SNAPSHOT_BYTES + 1)
+  await replication.replicate()
+  wallMs += 30_000
+  await replication.replicate()
+  const what = 'its state has over 256 MiB, so it is not copied and cannot fail over'
+  assert.deepEqual(logged, [what])
+  assert.deepEqual(
+    replication.protection.warnings?.map((each) => each.what),
+    [what],
+  )
+  assert.equal(replication.copies, 1)
+  await assert.rejects(takeOver(nodes[1]), /node0: GateRefusal: its state has over 256 MiB/)
+  await save(nodes[0], 'small')
+  assert.equal(replication.copies, 3)
+  assert.deepEqual(replication.protection.warnings, [])
+})
+
+test('a standby without the space refuses a large snapshot, and still tries a small one', async () => {
+  freeBytes = 0
+  await save(nodes[0], 'two')
+  wallMs += 30_000
+  await save(nodes[0], Buffer.alloc(17 * 2 ** 20))
+  assert.equal(nodes[1].standby.snapshots.newest?.sequence, 2)
+  assert.match(JSON.stringify(nodes[0].replication.protection), /needs 17 MiB of free space/)
 })
 
 test('the next leader finds a last snapshot that only the former leader has kept', async () => {

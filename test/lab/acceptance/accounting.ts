@@ -66,6 +66,11 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
 }
 
 export function dumpTests(test: Suite, lab: ServicesLab): void {
+  test('slurmdbd has its purge limits in days, so it applies them every night', async () => {
+    const config = await lab.node.read('sacctmgr show configuration')
+    assert.match(config, /^PurgeJobAfter += 397 days.*^PurgeStepAfter += 397 days/ms)
+  })
+
   test('a failed dump shows in the probe, and clears once the dump is current', async () => {
     const leader = await lab.cluster.leaderOf('accounting')
     const [role, run] = ['/usr/share/cluster-os/tasks/accounting', '/run/cluster-os-accounting']

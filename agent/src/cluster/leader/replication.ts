@@ -6,11 +6,18 @@ import { makePrivateFolder } from '../../shared/sys/durable-write.ts'
 import { fileKind, removeFile } from '../../shared/sys/files.ts'
 import { hasMajority } from '../election/quorum.ts'
 import type { Peers } from '../gate/client.ts'
-import type { Head } from '../gate/stream.ts'
+import { GateRefusal, type Head } from '../gate/stream.ts'
 import { brief, briefOf, type Protection, type Warning } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ServiceState } from './leadership.ts'
-import { compare, MAX_SNAPSHOT_BYTES, nameOf, type Snapshot, snapshotNamed } from './snapshots.ts'
+import {
+  compare,
+  MAX_SNAPSHOT_BYTES,
+  nameOf,
+  type Snapshot,
+  snapshotNamed,
+  TOO_LARGE,
+} from './snapshots.ts'
 import { type Holders, readHolders, type Standby, send } from './standby.ts'
 
 export interface ReplicationPort {
@@ -224,14 +231,17 @@ export class Replication implements ServiceState {
     if (problem === '' || this.#goodMs === undefined) this.#goodMs = clock.wall()
     const isLate = clock.wall() - this.#goodMs >= WARN_AFTER_MS
     const warnings: Warning[] = []
-    if (isLate) {
+    if (isLate && problem !== TOO_LARGE) {
       const what = `a failover from ${named(self)} may lose recent changes: ${problem}`
       // Strip the temporary file name, or the warning would change on every attempt.
       const steady = brief(what.replace(/\w+\.part/, ''))
       warnings.push({ what: steady, fix: 'check the free space in /var on the nodes' })
     }
     if (2 * newestBytes > MAX_SNAPSHOT_BYTES) {
-      const what = 'its state has over 128 MiB, and above 256 MiB it is not copied'
+      const what =
+        newestBytes > MAX_SNAPSHOT_BYTES
+          ? TOO_LARGE
+          : 'its state has over 128 MiB, and above 256 MiB it is not copied'
       warnings.push({ what, fix: 'delete what the service no longer needs' })
     }
     const lastGood = { snapshot: isLate ? Math.floor(this.#goodMs / 1000) : 0 }
@@ -247,6 +257,13 @@ export class Replication implements ServiceState {
     await standby.snapshots.adopt(term, briefOf(self))
     const { newest } = standby.snapshots
     if (newest === undefined) return
+    if (standby.snapshots.newestBytes > MAX_SNAPSHOT_BYTES) {
+      if (this.#pushFailure !== TOO_LARGE) this.#port.log(TOO_LARGE)
+      this.#pushFailure = TOO_LARGE
+      this.#stored.clear()
+      return this.#record(newest, [self])
+    }
+    if (this.#pushFailure === TOO_LARGE) this.#pushFailure = ''
     const isUsable = (id: NodeId): boolean =>
       id !== self && (this.#backoffUntilMs.get(id) ?? 0) <= clock.now()
     const candidates = this.#port.candidates()
@@ -263,7 +280,8 @@ export class Replication implements ServiceState {
   async #push(id: NodeId, snapshot: Snapshot): Promise<void> {
     const { peers, token, standby, clock, log, nameOf: named } = this.#port
     const transfer = async (): Promise<void> => {
-      const question = { kind: 'state-put', token: token(), snapshot: nameOf(snapshot) }
+      const bytes = standby.snapshots.bytesOf(snapshot)
+      const question = { kind: 'state-put', token: token(), snapshot: nameOf(snapshot), bytes }
       const { lane } = await peers.ask(id, question)
       try {
         await send(await standby.snapshots.read(snapshot), lane)
@@ -278,6 +296,8 @@ export class Replication implements ServiceState {
       this.#stored.set(id, nameOf(snapshot))
     } catch (error) {
       this.#pushFailure = `${named(id)} does not store the snapshots`
+      if (error instanceof GateRefusal && error.reason === 'no-space')
+        this.#pushFailure += `: ${error.message}`
       if (this.#stored.delete(id))
         log(`cannot copy the state to ${named(id)} error=${String(error)}`)
       this.#backoffUntilMs.set(id, clock.now() + BACKOFF_MS)

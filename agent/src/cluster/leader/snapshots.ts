@@ -26,6 +26,7 @@ export interface Snapshot extends Position {
 
 /** State is copied whole at each change, so it is meant to be small. */
 export const MAX_SNAPSHOT_BYTES = 256 * 2 ** 20
+export const TOO_LARGE = 'its state has over 256 MiB, so it is not copied and cannot fail over'
 const NAME = /^(\d{1,15})-(\d{1,15})-([0-9a-f]{12})-([0-9a-f]{64})\.tar\.gz$/
 
 export const nameOf = ({ term, sequence, maker, sha256 }: Snapshot): string =>
@@ -59,7 +60,11 @@ export class Snapshots {
   }
 
   get newestBytes(): number {
-    return this.#newest === undefined ? 0 : fileBytes(this.pathOf(this.#newest))
+    return this.#newest === undefined ? 0 : this.bytesOf(this.#newest)
+  }
+
+  bytesOf(snapshot: Snapshot): number {
+    return fileBytes(this.pathOf(snapshot))
   }
 
   pathOf(snapshot: Snapshot): string {

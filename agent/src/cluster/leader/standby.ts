@@ -2,11 +2,21 @@
 // who holds them, and answers the next leader. Every request carries the role's election token, so
 // a deposed leader can write nothing here after its successor's first request.
 import { join } from 'node:path'
+import { makePrivateFolder } from '../../shared/sys/durable-write.ts'
+import { freeBytes } from '../../shared/sys/large-files.ts'
 import type { Calls, ElectedCall } from '../gate/handlers.ts'
 import { GateRefusal, type GateStream } from '../gate/stream.ts'
 import { Stored } from '../placement/stored.ts'
 import { type NodeId, parseNodeId } from '../protocol/encoding/node-id.ts'
-import { compare, nameOf, type Position, Snapshots, snapshotNamed } from './snapshots.ts'
+import {
+  compare,
+  MAX_SNAPSHOT_BYTES,
+  nameOf,
+  type Position,
+  Snapshots,
+  snapshotNamed,
+  TOO_LARGE,
+} from './snapshots.ts'
 
 /** From this position on, these nodes hold the state. The voters store this record. */
 export interface Holders extends Position {
@@ -22,17 +32,30 @@ export function readHolders(said: unknown): Holders | undefined {
   return { term: term as number, sequence: sequence as number, nodes: ids }
 }
 
+/** A small snapshot is always tried: on a full disk it may fit into the blocks reserved for root. */
+const SMALL_BYTES = 16 * 2 ** 20
+
 export class Standby {
   readonly snapshots: Snapshots
   readonly #holders: Stored<Holders | undefined>
+  readonly #freeBytes: typeof freeBytes
 
-  constructor(folder: string) {
+  constructor(folder: string, free: typeof freeBytes = freeBytes) {
+    this.#freeBytes = free
     this.snapshots = new Snapshots(folder)
     this.#holders = new Stored(join(folder, 'holders.json'), undefined)
   }
 
   get holders(): Holders | undefined {
     return this.#holders.value
+  }
+
+  requireSpace(bytes: number): void {
+    if (bytes <= SMALL_BYTES) return
+    makePrivateFolder(this.snapshots.folder)
+    if (bytes <= this.#freeBytes(this.snapshots.folder)) return
+    const message = `it needs ${Math.ceil(bytes / 2 ** 20)} MiB of free space`
+    throw new GateRefusal({ refused: 'no-space', message })
   }
 
   record(holders: Holders): void {
@@ -75,17 +98,21 @@ export function answerState(
     const { newest } = standby.snapshots
     lane.begin({ snapshot: newest && nameOf(newest), holders: standby.holders })
   })
-  add('state-put', async ({ ask, lane }, { snapshots }) => {
+  add('state-put', async ({ ask, lane }, standby) => {
     const snapshot = snapshotNamed(ask['snapshot'])
     if (snapshot === undefined) throw malformed()
+    // Leaders of earlier releases send no size.
+    if (typeof ask['bytes'] === 'number') standby.requireSpace(ask['bytes'])
     lane.begin({})
-    await snapshots.receive(snapshot, lane.iterator({ destroyOnReturn: false }))
+    await standby.snapshots.receive(snapshot, lane.iterator({ destroyOnReturn: false }))
     lane.write('stored')
     onStored()
   })
   add('state-get', async ({ ask, lane }, { snapshots }) => {
     const snapshot = snapshotNamed(ask['snapshot'])
     if (snapshot === undefined) throw malformed()
+    if (snapshots.bytesOf(snapshot) > MAX_SNAPSHOT_BYTES)
+      throw new GateRefusal({ refused: 'too-large', message: TOO_LARGE })
     if (!(await snapshots.isIntact(snapshot))) throw new GateRefusal({ refused: 'damaged' })
     lane.begin({})
     await send(await snapshots.read(snapshot), lane)
