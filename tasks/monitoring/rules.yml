@@ -19,12 +19,16 @@ groups:
         expr: max by (node) (cluster_os_node_up) == 0 unless on (node) cluster_os_node_in_maintenance == 1 unless on (node) cluster_os_node_asleep == 1
         for: 2m
         annotations: {summary: "{{ $labels.node }} is down"}
-      # The text may change while the problem lasts, so it is an annotation and not a label.
+      # The text may change while the problem lasts, so only its kind is a label.
       - alert: Problem
-        expr: max by (source) (cluster_os_problem)
+        expr: max by (source, kind) (cluster_os_problem)
         for: 2m
         annotations:
-          summary: '{{ range query (printf "cluster_os_problem{source=%q}" $labels.source) }}{{ .Labels.what }}. {{ end }}'
+          summary: '{{ range query (printf "cluster_os_problem{source=%q,kind=%q}" $labels.source $labels.kind) }}{{ .Labels.what }}. {{ end }}'
+      - alert: MonitorBlind
+        expr: time() - max by (node) (cluster_os_status_read_seconds) > 60
+        for: 2m
+        annotations: {summary: "{{ $labels.node }} cannot read the cluster's status, so it misses new problems; run there: cluster-os doctor"}
       - alert: DiskNearlyFull
         expr: min by (node, device) (node_filesystem_avail_bytes / node_filesystem_size_bytes unless node_filesystem_readonly == 1) < 0.05
         for: 2m

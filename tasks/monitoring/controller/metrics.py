@@ -1,6 +1,7 @@
 """The cluster's own state in Prometheus' text format, for the node exporter to serve."""
 
 import json
+import re
 import shutil
 import socket
 from collections import Counter
@@ -12,6 +13,11 @@ from cluster_os.view import View
 
 AGENT = "/run/cluster-os/agent.sock"
 MAX_PROBLEMS = 50
+# A warning reads `[NODE, NODE: ]WHAT[: DETAILS]`.
+NODES = re.compile(r"([\w.-]+)(?:, [\w.-]+)*(?: and \d+ more)?: ")
+NUMBER = re.compile(r"(?<![\w.-])\d[\d.,]*")
+# The agent's advice for a role that is not ready, whose message can differ at each try.
+OUTAGE_FIX = "it is being retried"
 
 
 def sample(name: str, value: int, **labels: str) -> str:
@@ -35,13 +41,30 @@ def of_nodes(view: View) -> list[str]:
     ]
 
 
+def kind_of(risk: dict[str, str]) -> str:
+    """The part of a warning that stays the same while the problem lasts. It identifies the alert."""
+    text, node = risk["what"].removeprefix(f"{risk['source']}: "), ""
+    if nodes := NODES.match(text):
+        text, node = text[nodes.end() :], f"{nodes[1]}: "
+    if risk["fix"].startswith(OUTAGE_FIX):
+        return f"{node}not ready"
+    return node + NUMBER.sub("N", re.split("[:;] ", text)[0])
+
+
 def of_status(status: dict[str, Any]) -> list[str]:
-    problems = [(e["source"], f"{e['what']}; {e['fix']}") for e in status.get("risks", [])]
+    if "error" in status:
+        raise ValueError(status["error"])
+    risks = status.get("risks", [])
+    problems = [(e["source"], kind_of(e), f"{e['what']}; {e['fix']}") for e in risks]
     for service in status.get("services", []):
         role = service["role"]
         for each in service["failed"][:3]:
-            problems.append((role, f"{role} has failed on {each['node']}: {each['reason']}"))
-    return [sample("problem", 1, source=role, what=what) for role, what in problems[:MAX_PROBLEMS]]
+            what = f"{role} has failed on {each['node']}: {each['reason']}"
+            problems.append((role, f"{each['node']}: failed", what))
+    return [
+        sample("problem", 1, source=role, kind=kind, what=what)
+        for role, kind, what in problems[:MAX_PROBLEMS]
+    ]
 
 
 def of_agent() -> list[str]:

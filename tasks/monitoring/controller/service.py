@@ -38,6 +38,8 @@ class Monitoring(Controller):
         self.collected: list[str] = []
         self.problems: list[str] = []
         self.collected_at = self.asked_at = -math.inf
+        # By the wall clock, for the alert MonitorBlind.
+        self.answered_at = time.time()
         self.counts = (0, 0)
 
     def reconcile(self, view: View) -> None:
@@ -66,16 +68,18 @@ class Monitoring(Controller):
             # A gap would restart the alerts' waiting time.
             with suppress(OSError, ValueError):
                 self.asked_at, self.problems = time.monotonic(), metrics.of_agent()
+                self.answered_at = time.time()
         nodes = [
             {"targets": [f"{node.ipv4}:{EXPORTER}"], "labels": {"node": node.name}}
             for node in view.nodes.values()
             if node.is_up and node.ipv4
         ]
         sender = [{"targets": [f"{view.me.ipv4}:{ALERTMANAGER}"]}] if self.is_sender else []
-        lines = metrics.of_nodes(view) + self.problems + self.collected if is_server else []
+        read = metrics.sample("status_read_seconds", int(self.answered_at), node=view.me.name)
+        lines = [*metrics.of_nodes(view), *self.problems, *self.collected, read]
         write_file(RUN / "nodes.json", json.dumps(nodes), 0o644)
         write_file(RUN / "sender.json", json.dumps(sender), 0o644)
-        write_file(RUN / "cluster.prom", metrics.text_of(lines), 0o644)
+        write_file(RUN / "cluster.prom", metrics.text_of(lines if is_server else []), 0o644)
         RUN.chmod(0o755)
 
     def check_delivery(self, view: View) -> None:
