@@ -5,7 +5,7 @@ import { untilThere } from './agents.ts'
 import { Cards, isRunning } from './cards.ts'
 import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
 import { Environments } from './environments.ts'
-import { asDemo, submit, untilState } from './jobs.ts'
+import { asDemo, heldBy, release, submit, untilState } from './jobs.ts'
 import type { TestNode } from './nodes.ts'
 
 const test = labSuite('lab/sleep', {
@@ -117,6 +117,28 @@ test('wake brings a node back by hand, and switching sleep off wakes the rest', 
   await set('slurm_sleep_after', 'off')
   await untilThere(first, CONVERGED_MS, 'test "$(sinfo -h -o "%D %t")" = "5 idle"')
   await untilThere(first, CONVERGED_MS, "cluster-os status | grep '^healthy: 5 of 5 nodes up'")
+})
+
+test('shutdown wakes no node for a job, and switches off one that comes up meanwhile', async () => {
+  const [late, sleeper] = workers
+  await set('slurm_sleep_after', '10s')
+  await untilAsleep(...workers)
+  await set('slurm_sleep_after', '1h')
+  await first.read('cluster-os status --wait')
+  const running = await submit(first, heldBy('evening'), `--nodelist ${first.name}`)
+  await untilState(first, running, 'RUNNING')
+  cards.woken.length = 0
+  const going = operator.operate('shutdown')
+  await untilThere(first, CONVERGED_MS, 'sinfo -h -p all -o %a | grep -qx down')
+  const queued = await submit(first, 'true', `--nodelist ${sleeper.name}`)
+  await first.read(`cluster-os wake ${late.name}`)
+  await untilState(first, queued, 'PENDING')
+  await release([first], 'evening')
+  const { stdout, stderr } = await going
+  assert.match(stdout, /the nodes power off/, stdout + stderr)
+  for (const node of cluster.started.nodes)
+    await untilSlowly(`${node.name} is off`, async () => !(await isRunning(node)))
+  assert.deepEqual(cards.woken, [late.name])
 })
 
 test.run()

@@ -24,6 +24,8 @@ UNITS = ("munge", "slurmd")
 ASLEEP, SLEPT = Path("/var/lib/cluster-os/state/asleep"), Path("/var/lib/slurm/slept")
 # slurmd has been registered since this boot.
 SYNCED = Path("/run/cluster-os-slurm.synced")
+# A shutdown closes the partitions, and has a warning of its own.
+SHUTDOWN = Path("/run/cluster-os-slurm.shutdown")
 POLL_S = 10
 # slurmd registers only when it starts, and gets this long for it.
 REGISTER_S = 30
@@ -89,7 +91,7 @@ class Slurm(Controller):
                 if marks != self.marks:
                     self.marks = marks
                     self.saver.request()
-                closed = watch.read_closed_partitions()
+                closed = [] if SHUTDOWN.exists() else watch.read_closed_partitions()
                 self.queue_warnings = self.queue.warnings(nodes, jobs, closed, now)
 
     def stamp(self, view: View) -> object:

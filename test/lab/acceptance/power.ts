@@ -60,7 +60,9 @@ export function powerTests(test: Suite, lab: ServicesLab): void {
     await lab.node.read(`systemd-run -qG -u off -p KillMode=mixed -p KillSignal=INT -E HOME=/root \
       cluster-os shutdown --password-file /root/password`)
     await untilThere(lab.node, CONVERGED_MS, `journalctl -u off | grep -q 'the jobs ${running}'`)
+    assert.equal(await lab.node.read('sinfo -h -p all -o %a'), 'down')
     assert.equal(await lab.node.read('systemctl stop off; sinfo -h -o %E'), 'none')
+    assert.equal(await lab.node.read('sinfo -h -p all -o %a'), 'up')
     assert.doesNotMatch(await lab.node.read('journalctl -u off'), /error/)
     assert.match(await lab.operate('shutdown --requeue'), new RegExp(`requeued the job ${running}`))
     const containers = lab.nodes.map(({ container }) => container)

@@ -89,21 +89,38 @@ async function step(
   throw new ClusterError('HOST_STATE', `${title}: failed on ${namesOf(failed)}`, { hint })
 }
 
-/** After a failure or Ctrl-C, the nodes go back into service. */
+/**
+ * Returns the nodes that it has held; for the cluster, also those that came up meanwhile. After a
+ * failure or Ctrl-C, they go back into service.
+ */
 async function quiesce(
   scope: 'node' | 'cluster',
   scripts: { readonly hold: string; readonly release: string },
   operation: Operation,
-): Promise<void> {
+): Promise<readonly MemberView[]> {
   const { flags, context } = operation
+  let nodes: readonly MemberView[] = []
+  const newcomers = async (): Promise<MemberView[]> =>
+    (scope === 'cluster' ? await askMembers(flags, context) : []).filter(
+      (each) => isPresent(each) && !nodes.some(({ id }) => id === each.id),
+    )
   try {
-    await step('holding new work', scripts.hold, operation)
-    if (flags.requeue === true) await step('requeuing jobs', hook('requeue', scope), operation)
-    await step('waiting for running work', hook('finish', scope), operation)
-    await step('waiting until all data is copied', hook('flush', scope), operation)
+    for (let added = operation.nodes; added.length > 0; added = await newcomers()) {
+      nodes = [...added, ...nodes]
+      const [onAdded, onAll] = [
+        { ...operation, nodes: added },
+        { ...operation, nodes },
+      ]
+      await step('holding new work', scripts.hold, onAdded)
+      if (flags.requeue === true) await step('requeuing jobs', hook('requeue', scope), onAdded)
+      await step('waiting for running work', hook('finish', scope), onAdded)
+      await step('waiting until all data is copied', hook('flush', scope), onAll)
+    }
+    return nodes
   } catch (error) {
     await step('going back into service', scripts.release, {
       ...operation,
+      nodes,
       flags: { ...flags, force: true },
       context: { ...context, signal: new AbortController().signal },
     })
@@ -130,16 +147,16 @@ export async function shutdownCommand(
     await step('going back into service', release, operation)
     return 0
   }
-  await quiesce('cluster', { hold, release }, operation)
+  const held = await quiesce('cluster', { hold, release }, operation)
   // All at one moment, so that no service fails over to a node that is about to stop.
-  const offMs = systemClock.now() + 10_000 + 1000 * nodes.length
+  const offMs = systemClock.now() + 10_000 + 1000 * held.length
   const leftS = (): number => Math.max(Math.round((offMs - systemClock.now()) / 1000), 5)
   const timer = 'systemd-run --quiet --timer-property=AccuracySec=100ms'
   // Since systemd 257, any program's inhibitor lock would make `systemctl poweroff` fail.
   const off = 'systemctl start --no-block --job-mode=replace-irreversibly poweroff.target'
   const powerOff = (): string => `${timer} --on-active=${leftS()} ${off}`
   const hint = 'the other nodes power off; switch these off by hand, which also ends their hold'
-  await step('switching off', powerOff, operation, hint)
+  await step('switching off', powerOff, { ...operation, nodes: held }, hint)
   context.write(`the nodes power off in ${leftS()} s; switch them on again in any order\n`)
   return 0
 }
