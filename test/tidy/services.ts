@@ -10,6 +10,8 @@ const PUBLIC = [
 ]
 /** The library's `ACCOUNTS`, which a playbook cannot import. */
 const ACCOUNTS = '/var/lib/cluster-os-users'
+/** Declared settings are public. */
+const DECLARATIONS = /role_settings: \{.*/
 const FOLDER =
   /(?:\/(?:var\/lib|var\/cache|run|etc|srv)\/cluster-os-|cluster-os\/tasks\/|\.\.\/)([a-z]+)[\w./-]*/g
 
@@ -23,7 +25,7 @@ export function ownFolders(files: readonly SourceFile[]): Finding[] {
     return text
       .split('\n')
       .flatMap((line, at) =>
-        [...line.matchAll(FOLDER)]
+        [...line.replace(DECLARATIONS, '').matchAll(FOLDER)]
           .filter(([found, name = '']) => name !== own && names.includes(name) && !isAllowed(found))
           .map(([found]) => ({ path, line: at + 1, message: `uses another service's ${found}` })),
       )

@@ -155,13 +155,8 @@ export class Gossip {
         if (members.get(id) === undefined) this.#sessions.forget(id)
       },
     })
-    this.#blobs = new DetailsFetcher(
-      runtime,
-      this.#answers,
-      members,
-      (id) => runtime.emit({ kind: 'event', event: { kind: 'updated', id } }),
-      () => this.slowness,
-    )
+    const updated = (id: NodeId) => runtime.emit({ kind: 'event', event: { kind: 'updated', id } })
+    this.#blobs = new DetailsFetcher(runtime, this.#answers, members, updated, () => this.slowness)
     const parts = this.#parts()
     this.#merger = new StatementMerger(parts)
     this.#dispatcher = new Dispatcher({ ...parts, merger: this.#merger })

@@ -63,6 +63,7 @@ export interface ControlPort {
   }
   readonly services: {
     readonly sleep: Pick<Sleep, 'answer' | 'wake'>
+    readonly overload: { maxVisits(): number }
     readonly progress: {
       /** Runs the role's `ready` and `publish` now. */
       refresh(role: string): void
