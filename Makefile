@@ -26,7 +26,7 @@ check: setup
 format: setup
 	@node_modules/.bin/biome check --write .
 
-# test: run the tests that need no nodes; select with FILE=path or NAME='words of a title'
+# test: run the tests that need no nodes; select with FILE=path or NAME='words of a title||of another'
 test: setup
 	@$(RUNTIME) test/run.ts $(if $(NAME),--name "$$NAME") $(FILE)
 

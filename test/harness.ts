@@ -55,7 +55,7 @@ const LINGER_MS = 3_000
 export const isCampaign = process.env['CAMPAIGN'] === '1'
 
 const reportFile = process.env['HARNESS_REPORT']
-const nameFilter = process.env['HARNESS_NAME'] ?? ''
+const nameFilters = (process.env['HARNESS_NAME'] ?? '').split('||')
 
 /** Suites that were declared; each counts down by its run(). */
 const unrun = new Set<string>()
@@ -121,7 +121,8 @@ function makeSuite(
   }
 
   const register = (test: string, body: Body, own: WholeSuiteOptions = {}): void => {
-    if (!`${name} ${test}`.includes(nameFilter)) return report({ event: 'filtered', count: 1 })
+    const isChosen = nameFilters.some((words) => `${name} ${test}`.includes(words))
+    if (!isChosen) return report({ event: 'filtered', count: 1 })
     if ((own.campaign ?? options.campaign) && !isCampaign) return report({ event: 'campaign' })
     pending++
     running++
