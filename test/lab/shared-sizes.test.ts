@@ -54,7 +54,8 @@ test('a query of the heal that takes too long leaves no process behind', async (
   const query = 'import gluster; gluster.HEALTH_TIMEOUT_S = 4; print(gluster.health())'
   const answer = await two.read(`cd /usr/share/cluster-os/tasks/shared/controller
     brick=$(cat /run/gluster/vols/shared/*.pid); kill -STOP $brick
-    python3 -B -c '${query}'; sleep 1; pgrep -c -r R,S,D glfsheal; kill -CONT $brick`)
+    OWN_QUERY=1 python3 -B -c '${query}'; sleep 1
+    grep -ls OWN_QUERY=1 /proc/[0-9]*/environ | wc -l; kill -CONT $brick`)
   assert.equal(answer, 'None\n0')
 })
 
