@@ -1,11 +1,11 @@
-// A copy of /shared goes only to a disk that has room for it.
+// A copy of /shared goes only to a disk that has room for it, and its heal harms nothing.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { addDisk } from './disks.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
-import { brickOf, untilSafe } from './shared.ts'
+import { asUser, brickOf, untilSafe } from './shared.ts'
 
 const test = labSuite('lab/shared-sizes', {
   covers: ['tasks/lib', 'tasks/shared'],
@@ -57,6 +57,25 @@ test('a query of the heal that takes too long leaves no process behind', async (
     OWN_QUERY=1 python3 -B -c '${query}'; sleep 1
     grep -ls OWN_QUERY=1 /proc/[0-9]*/environ | wc -l; kill -CONT $brick`)
   assert.equal(answer, 'None\n0')
+})
+
+test('after a restart, users can enter the top folder and one whose copies were merged', async () => {
+  await one.read('mkdir /shared/public/merged && echo kept >/shared/public/merged/file')
+  // As after a crash in the middle of a change: every copy is dirty, and none blames another.
+  for (const node of cluster.up) {
+    await node.read(`cd ${await brickOf(node)}
+      setfattr -n trusted.afr.dirty -v 0x000000000000000000000001 public/merged`)
+  }
+  const gfid = await one.read(
+    'getfattr --only-values -n glusterfs.gfid.string /shared/public/merged',
+  )
+  await one.read(`touch ${await brickOf(one)}/.glusterfs/indices/xattrop/${gfid}`)
+  const isMerged = `grep -q '${gfid}. sources= ' /var/log/glusterfs/glustershd.log`
+  await untilThere(one, CONVERGED_MS, `gluster volume heal shared; ${isMerged}`)
+  const servers = [...cluster.up]
+  await Promise.all(servers.map((node) => cluster.kill(node)))
+  await cluster.restart(...servers)
+  await untilThere(two, CONVERGED_MS, asUser('nobody', 'grep kept /shared/public/merged/file'))
 })
 
 test.run()

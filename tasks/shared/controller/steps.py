@@ -6,6 +6,7 @@ from dataclasses import asdict
 from functools import partial
 
 import decide
+import folder_times
 import gluster
 import group_folders
 import homes
@@ -45,6 +46,9 @@ def due_steps(view: View) -> Iterator[Step]:
     if volume and state.is_actor and state.local and state.local.volume.version == volume.version:
         yield from actor_steps(view, state.local)
     yield from mount_steps(view, volume)
+    if state.local and state.is_server and units.is_mounted():
+        if damaged := folder_times.MERGED.damaged(state.local.bricks[view.address]):
+            yield "repair the times of merged folders", partial(folder_times.repair, damaged)
 
 
 def server_steps(view: View, state: NodeState) -> Iterator[Step]:
