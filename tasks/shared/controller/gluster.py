@@ -168,7 +168,8 @@ def count_queued(local: Local) -> int:
     """On this node's brick. Another server's path may hold a former copy here."""
     brick = local.bricks.get(read_settings().get("address", ""))
     with suppress(OSError):
-        return sum(1 for _ in os.scandir(Path(brick, HEAL_INDEX))) if brick else 0
+        entries = os.scandir(Path(brick, HEAL_INDEX)) if brick else ()
+        return sum(not each.name.startswith("xattrop-") for each in entries)
     return 0
 
 
@@ -190,7 +191,9 @@ def health() -> Health | None:
     )
     healing = sum(map(int, re.findall(r"possibly healing: (\d+)", text)))
     connected = re.findall(r"^Brick ([0-9.]+):.*\nStatus: Connected", text, re.MULTILINE)
-    return Health(tuple(connected), pending + healing, split)
+    # The query lists the index first. A folder that is healed meanwhile queues its files after that.
+    queued = count_queued(local) if local and local.volume.filling else 0
+    return Health(tuple(connected), max(pending + healing, queued), split)
 
 
 def health_stamp() -> object:

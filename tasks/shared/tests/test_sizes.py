@@ -76,3 +76,14 @@ def test_a_large_heal_is_counted_in_the_index_without_a_crawl(tmp_path, monkeypa
     monkeypatch.setattr("gluster.read_local", lambda: local)
     monkeypatch.setattr("gluster.read_settings", lambda: {"address": servers[0]})
     assert gluster.health() == gluster.Health(servers, 2000, 0)
+
+
+def test_a_new_copy_is_not_whole_while_files_were_queued_during_the_query(tmp_path, monkeypatch):
+    index, servers = tmp_path / gluster.HEAL_INDEX, tuple(at(1, 2))
+    index.mkdir(parents=True)
+    (index / f"xattrop-{A}").touch()
+    local = gluster.Local(Volume(A, 1, servers, servers[1:]), {servers[0]: str(tmp_path)}, {})
+    monkeypatch.setattr("gluster.read_local", lambda: local)
+    monkeypatch.setattr("gluster.read_settings", lambda: {"address": servers[0]})
+    monkeypatch.setattr("gluster.run", lambda *_, **__: (index / A).touch() or "")
+    assert gluster.health().pending == 1
