@@ -56,6 +56,7 @@ export const isCampaign = process.env['CAMPAIGN'] === '1'
 
 const reportFile = process.env['HARNESS_REPORT']
 const nameFilters = (process.env['HARNESS_NAME'] ?? '').split('||')
+const isChosen = (title: string): boolean => nameFilters.some((words) => title.includes(words))
 
 /** Suites that were declared; each counts down by its run(). */
 const unrun = new Set<string>()
@@ -121,8 +122,7 @@ function makeSuite(
   }
 
   const register = (test: string, body: Body, own: WholeSuiteOptions = {}): void => {
-    const isChosen = nameFilters.some((words) => `${name} ${test}`.includes(words))
-    if (!isChosen) return report({ event: 'filtered', count: 1 })
+    if (!isChosen(`${name} ${test}`)) return report({ event: 'filtered', count: 1 })
     if ((own.campaign ?? options.campaign) && !isCampaign) return report({ event: 'campaign' })
     pending++
     running++

@@ -17,6 +17,9 @@ type Four = [TestNode, TestNode, TestNode, TestNode]
 let cluster: Cluster
 let [one, two, three, four] = [] as unknown as Four
 
+const sums = async (node: TestNode): Promise<string> =>
+  node.read(`cd ${await brickOf(node)}/public; sha256sum large later`)
+
 test.before(async () => {
   cluster = await Cluster.start(4, 'shared')
   ;[one, two, three, four] = nodesAt(cluster.started, 1, 2, 3, 4) as Four
@@ -45,8 +48,6 @@ test('a server is lost and the only spare is too small: writes go on, and status
 test('once the spare has room, it replaces the server', async () => {
   await four.read('rm /srv/data/filler')
   await untilSafe(cluster, one, two, four)
-  const sums = async (node: TestNode) =>
-    node.read(`cd ${await brickOf(node)}/public; sha256sum large later`)
   assert.equal(await sums(four), await sums(one))
 })
 

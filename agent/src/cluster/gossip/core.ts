@@ -155,7 +155,7 @@ export class Gossip {
         if (members.get(id) === undefined) this.#sessions.forget(id)
       },
     })
-    const updated = (id: NodeId) => runtime.emit({ kind: 'event', event: { kind: 'updated', id } })
+    const updated = (id: string) => runtime.emit({ kind: 'event', event: { kind: 'updated', id } })
     this.#blobs = new DetailsFetcher(runtime, this.#answers, members, updated, () => this.slowness)
     const parts = this.#parts()
     this.#merger = new StatementMerger(parts)
