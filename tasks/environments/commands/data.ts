@@ -106,8 +106,8 @@ async function added(
     }
     const entry = await entryOf(file, { version: packed.version, group }, entries, context)
     await refuseUnfit(entry, flags, context)
-    await addFile(file, flags, context, entry.images?.['any'])
-    return withNewest(before, entry).map((each) => ({ ...each, group }))
+    const images = { any: await addFile(file, flags, context, entry.images?.['any']) }
+    return withNewest(before, { ...entry, images }).map((each) => ({ ...each, group }))
   } finally {
     removeFile(draft)
   }
@@ -120,13 +120,11 @@ export async function entryOf(
   held: readonly Entry[],
   context: CommandContext,
 ): Promise<Entry> {
-  const same = held.find(({ version }) => version === named.version)
-  return {
-    ...same,
-    ...named,
-    bytes: fileBytes(file),
-    images: { any: await hashFile(file, context) },
-  }
+  const bytes = fileBytes(file)
+  const same = held.find((each) => each.version === named.version && each.bytes === bytes)
+  // Any other file is refused at once if it does not fit.
+  const hashed = same && { ...same, images: { any: await hashFile(file, context) } }
+  return { ...hashed, ...named, bytes }
 }
 
 async function build(
