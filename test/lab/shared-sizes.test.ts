@@ -5,7 +5,7 @@ import { untilThere } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { addDisk } from './disks.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
-import { asUser, brickOf, untilSafe } from './shared.ts'
+import { asUser, brickOf, untilSafe, untilStatus } from './shared.ts'
 
 const test = labSuite('lab/shared-sizes', {
   covers: ['tasks/lib', 'tasks/shared'],
@@ -26,7 +26,10 @@ test.before(async () => {
   for (const node of cluster.started.nodes)
     await addDisk(node, 'data', 256, ['/srv/cluster-os-shared'])
   await four.read('fallocate -l 170M /srv/data/filler')
-  await cluster.join(one, two, three)
+  // The last brick's id is the one that a replacement gets again.
+  await cluster.join(one, two)
+  await untilStatus(cluster, /^2 copies/)
+  await cluster.join(three)
   await untilSafe(cluster, one, two, three)
   await one.read('head -c 50M /dev/urandom > /shared/public/large')
   await cluster.joinAsWorkers(four)

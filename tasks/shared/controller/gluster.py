@@ -11,6 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+import heal_queue
 from changes import connections
 from cluster_os.system import Failure, read_text, run, succeeds, write_file
 from home_files import is_skeleton
@@ -44,8 +45,6 @@ OPTIONS = {
     "network.inode-lru-limit": "200000",
 }
 REPLICA_OPTIONS = {"cluster.heal-timeout": "60"}
-# In a brick: one entry for each file that another copy lacks.
-HEAL_INDEX = ".glusterfs/indices/xattrop"
 # `heal info` examines each entry, which slows a large heal and would not end in time.
 MAX_EXAMINED = 1000
 HEALTH_TIMEOUT_S = 15
@@ -57,6 +56,7 @@ class Local:
     # Path by server.
     bricks: dict[str, str]
     info: dict[str, str]
+    brick_ids: tuple[str, ...] = ()
 
     def missing_options(self) -> dict[str, str]:
         wanted = OPTIONS | (REPLICA_OPTIONS if len(self.bricks) > 1 else {})
@@ -114,7 +114,8 @@ def read_local() -> Local | None:
         tuple(each for each in filling if each in bricks),
         fenced,
     )
-    return Local(volume, bricks, info)
+    ids = tuple(pairs(folder / "bricks" / name).get("brick-id", "") for name in files)
+    return Local(volume, bricks, info, ids)
 
 
 def has_foreign_state() -> bool:
@@ -165,12 +166,12 @@ def new_brick(view: View) -> str:
 
 
 def count_queued(local: Local) -> int:
-    """On this node's brick. Another server's path may hold a former copy here."""
+    """On this node's brick. While a copy is filling, an unfinished scan counts as one."""
     brick = local.bricks.get(read_settings().get("address", ""))
-    with suppress(OSError):
-        entries = os.scandir(Path(brick, HEAL_INDEX)) if brick else ()
-        return sum(not each.name.startswith("xattrop-") for each in entries)
-    return 0
+    if not brick:
+        return 0
+    is_known = not local.volume.filling or heal_queue.SCAN.is_done(brick, local.brick_ids)
+    return heal_queue.count(brick) + (not is_known)
 
 
 def health() -> Health | None:
@@ -200,7 +201,7 @@ def health_stamp() -> object:
     """Changes when a connection to a brick does, or this brick notes a file for healing."""
     local = read_local()
     bricks = local.bricks.values() if local else ()
-    indices = [Path(brick, HEAL_INDEX) for brick in bricks]
+    indices = [Path(brick, heal_queue.INDEX) for brick in bricks]
     return connections(PORT), [each.stat().st_mtime_ns for each in indices if each.exists()]
 
 

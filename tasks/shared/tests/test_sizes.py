@@ -1,6 +1,7 @@
 import os
 
 import gluster
+import heal_queue
 import pytest
 from sizes import count, room_on, with_headroom
 from test_decide import OVERDUE, change
@@ -68,7 +69,7 @@ def test_holes_and_hard_links_take_no_room(tmp_path):
 
 
 def test_a_large_heal_is_counted_in_the_index_without_a_crawl(tmp_path, monkeypatch):
-    index, servers = tmp_path / gluster.HEAL_INDEX, tuple(at(1, 2))
+    index, servers = tmp_path / heal_queue.INDEX, tuple(at(1, 2))
     index.mkdir(parents=True)
     for number in range(2000):
         (index / str(number)).touch()
@@ -79,7 +80,7 @@ def test_a_large_heal_is_counted_in_the_index_without_a_crawl(tmp_path, monkeypa
 
 
 def test_a_new_copy_is_not_whole_while_files_were_queued_during_the_query(tmp_path, monkeypatch):
-    index, servers = tmp_path / gluster.HEAL_INDEX, tuple(at(1, 2))
+    index, servers = tmp_path / heal_queue.INDEX, tuple(at(1, 2))
     index.mkdir(parents=True)
     (index / f"xattrop-{A}").touch()
     local = gluster.Local(Volume(A, 1, servers, servers[1:]), {servers[0]: str(tmp_path)}, {})
@@ -87,3 +88,14 @@ def test_a_new_copy_is_not_whole_while_files_were_queued_during_the_query(tmp_pa
     monkeypatch.setattr("gluster.read_settings", lambda: {"address": servers[0]})
     monkeypatch.setattr("gluster.run", lambda *_, **__: (index / A).touch() or "")
     assert gluster.health().pending == 1
+
+
+def test_files_with_a_mark_for_a_present_brick_are_queued_again(tmp_path):
+    index, links = tmp_path / heal_queue.INDEX, tmp_path / ".glusterfs/aa/aa"
+    index.mkdir(parents=True)
+    links.mkdir(parents=True)
+    for name, brick, pending in [("behind", 2, 1), ("healed", 2, 0), ("former", 7, 1)]:
+        (links / name).touch()
+        os.setxattr(links / name, f"user.client-{brick}", bytes([0, pending, 0]))
+    heal_queue.queue_marked(str(tmp_path), ["user.client-1", "user.client-2"])
+    assert os.listdir(index) == ["behind"]
