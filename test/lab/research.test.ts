@@ -13,6 +13,7 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { overlayOf, untilThere } from './agents.ts'
 import { CONVERGED_MS, untilSlowly } from './cluster.ts'
 import { assertNothingPending } from './costs.ts'
+import { untilState } from './jobs.ts'
 import { converge } from './kubernetes.ts'
 import { closeRoutesOut, trafficOf } from './traffic.ts'
 
@@ -208,6 +209,8 @@ test('training loses a node, is requeued, and ends with the weights of an undist
   const found = await Promise.all(lab.nodes.map((node) => node.sh('pgrep -u demo -f train.py')))
   const victim = lab.nodes.findLast((_, at) => found[at]?.exitCode === 0) ?? assert.fail()
   await lab.cluster.kill(victim)
+  // SLURM needs two minutes to requeue it, and then holds it for two more.
+  await untilState(lab.node, job, 'PENDING')
   await untilSlowly('the job resumes', async () => (await output()).includes(' resumes '), output)
   await untilSlowly('the job ends', async () => (await output()).includes('weights: '), output)
   assert.match(await output(), /^rank 1 resumes after step \d+00$/m)
