@@ -31,6 +31,7 @@ const EXCEPTIONS: ReadonlyMap<string, string> = new Map([
     'Ansible needs rsync for it; test/engine/modules/common/trees.test.ts has it',
   ],
   ['module: ufw', 'it would change the firewall of the machine that asks'],
+  ['module: role_settings', 'Ansible has no such module'],
 ])
 
 const KEYWORDS = allKeywords().flatMap(({ name, levels }) =>
