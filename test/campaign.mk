@@ -4,7 +4,7 @@ SEED ?= 7
 
 .PHONY: campaign ledger sim elections
 
-# campaign: run the long tests; FOR=60m the most overdue that fit, or SUITE=faults, upgrade, history, engine, sim, members or fuzz, FILE=path, NAME='words of a title', SEED=7, COUNT=all, WRITE=1
+# campaign: run the long tests; FOR=60m the most overdue that fit, or SUITE=faults, upgrade, term, history, engine, sim, members or fuzz, FILE=path, NAME='words of a title', SEED=7, COUNT=all, WRITE=1
 campaign: setup
 	@FOR='$(FOR)' SUITE=$(SUITE) FILE='$(FILE)' COUNT=$(or $(COUNT),all) SEED=$(SEED) $(RUNTIME) test/campaign.ts $(if $(WRITE),--write)
 

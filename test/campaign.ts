@@ -14,12 +14,18 @@ import { seed } from './seed.ts'
 /** Three hours: a play of either kind and its peer take some five seconds together. */
 const LIMIT_SECONDS = 10_800
 
-/** Clusters of each earlier release are upgraded to this checkout. */
-const UPGRADE_FILES = [
-  'test/lab/upgrade-receipts.test.ts',
-  'test/lab/upgrade-services.test.ts',
-  'test/lab/upgrade.test.ts',
-]
+/** Suites of whole files. The other files with campaign tests are the suite `faults`. */
+const FILES_BY_SUITE: ReadonlyMap<string, readonly string[]> = new Map([
+  [
+    'upgrade',
+    [
+      'test/lab/upgrade-receipts.test.ts',
+      'test/lab/upgrade-services.test.ts',
+      'test/lab/upgrade.test.ts',
+    ],
+  ],
+  ['term', ['test/lab/term.test.ts']],
+])
 
 const PAGE = join(ROOT, 'docs/development/benchmarks/campaigns.md')
 const HEADING = '## Campaigns'
@@ -93,20 +99,24 @@ function runTrial({ name, file, row, environment }: Trial): boolean {
   return hasPassed
 }
 
-function filesOfSuite(): string[] {
+function filesOfSuite(): readonly string[] {
   if (chosen.length > 0) return chosen
-  if (wanted === 'upgrade') return UPGRADE_FILES
+  const own = FILES_BY_SUITE.get(wanted)
+  if (own !== undefined) return own
+  const named = [...FILES_BY_SUITE.values()].flat()
   const tree = readTree(ROOT)
   return tree.paths
     .filter((file) => hasCampaignTests(tree, file))
-    .filter((file) => wanted !== 'faults' || !UPGRADE_FILES.includes(file))
+    .filter((file) => wanted !== 'faults' || !named.includes(file))
 }
 
 function runChosen(): number {
   const results: boolean[] = []
   // NAME= alone names a trial.
   const runsFiles =
-    wanted === '' ? words === '' || chosen.length > 0 : /^(?:faults|upgrade)$/.test(wanted)
+    wanted === ''
+      ? words === '' || chosen.length > 0
+      : wanted === 'faults' || FILES_BY_SUITE.has(wanted)
   if (runsFiles) results.push(runTests(['--name', words, ...filesOfSuite()]))
   for (const trial of TRIALS) {
     if (chosen.length > 0 && (wanted === '' || !chosen.includes(trial.file))) continue

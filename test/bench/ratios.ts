@@ -1,7 +1,6 @@
 // Rows of the services' benchmarks: ours in turns with a peer, and their table in the manual.
-import { readFileSync } from 'node:fs'
 import type { TestNode } from '../lab/nodes.ts'
-import { machine, median, pageWith, writeSection } from './report.ts'
+import { median, readSection, writeTable } from './report.ts'
 
 export type Pair = readonly [ours: number, peer: number]
 
@@ -41,16 +40,11 @@ function lineOf({ id, title, peer, unit, target }: Row, pairs: readonly Pair[]):
 
 /** Rows that were not measured keep their line. */
 function write(heading: string, all: readonly Row[], lines: ReadonlyMap<string, string>): void {
-  const page = readFileSync(pageWith(heading), 'utf8')
-  const before = page.slice(page.indexOf(heading)).split('\n## ')[0] ?? ''
+  const before = readSection(heading)
   const kept = (id: string) => before.split('\n').find((line) => line.startsWith(`| ${id} |`))
   const rows = all.flatMap(({ id }) => lines.get(id) ?? kept(id) ?? [])
-  const head = `${new Date().toISOString().slice(0, 10)}, ${machine()}\n\n| row | what | ours | peer | its figure | ratio | target | runs |\n${'|---'.repeat(8)}|`
-  const text = before.replace(
-    /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m,
-    `${[head, ...rows].join('\n')}\n`,
-  )
-  writeSection(heading, text)
+  const head = '| row | what | ours | peer | its figure | ratio | target | runs |'
+  writeTable(heading, [head, `${'|---'.repeat(8)}|`, ...rows])
 }
 
 export function isChosen(id: string): boolean {

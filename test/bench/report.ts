@@ -98,6 +98,22 @@ export function writeSection(heading: string, text: string): void {
   writeFileSync(page, replaceSection(readFileSync(page, 'utf8'), heading, text))
 }
 
+/** A section's text, from whichever benchmark page has it. */
+export function readSection(heading: string): string {
+  const page = readFileSync(pageWith(heading), 'utf8')
+  return page.slice(page.indexOf(heading)).split('\n## ')[0] ?? ''
+}
+
+/** Replaces a section's table, and the date and the machine above it. */
+export function writeTable(heading: string, lines: readonly string[]): void {
+  const table = `${new Date().toISOString().slice(0, 10)}, ${machine()}\n\n${lines.join('\n')}\n`
+  const dated = /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m
+  writeSection(
+    heading,
+    readSection(heading).replace(dated, () => table),
+  )
+}
+
 /** The page with the text from a heading to the next one replaced; the rest is of others. */
 export function replaceSection(page: string, heading: string, text: string): string {
   const start = page.indexOf(`${heading}\n`)

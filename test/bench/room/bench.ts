@@ -1,7 +1,6 @@
 // `make bench SUITE=room`: one lab grows from 3 to 30 nodes. ROWS='3 10' chooses the sizes.
 //
 //   node test/bench/room/bench.ts ROUNDS SIZES [--write]
-import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { $ } from '../../../lab/command.ts'
@@ -11,7 +10,7 @@ import { countsOn } from '../../lab/costs.ts'
 import { Environments } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { seconds, timed } from '../ratios.ts'
-import { machine, median, pageWith, writeSection } from '../report.ts'
+import { median, writeTable } from '../report.ts'
 import { usageOf } from './usage.ts'
 
 const HEADING = '## From 3 to 30 nodes'
@@ -174,12 +173,7 @@ try {
     lines.push(await measure(size))
     console.log(lines.at(-1))
   }
-  if (process.argv.includes('--write')) {
-    const page = readFileSync(pageWith(HEADING), 'utf8')
-    const before = page.slice(page.indexOf(HEADING)).split('\n## ')[0] ?? ''
-    const table = `${new Date().toISOString().slice(0, 10)}, ${machine()}\n\n${lines.join('\n')}\n`
-    writeSection(HEADING, before.replace(/^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m, table))
-  }
+  if (process.argv.includes('--write')) writeTable(HEADING, lines)
 } finally {
   await cluster.started.remove()
 }
