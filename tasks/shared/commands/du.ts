@@ -2,6 +2,7 @@
 // It needs no agent, so an ordinary user can run it.
 import { basename } from 'node:path'
 import { table } from '../../../agent/src/cli/common/table.ts'
+import { hooksHere } from '../../../agent/src/cli/node/role-programs.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
@@ -23,10 +24,12 @@ export interface Usage {
   readonly errors: readonly string[]
 }
 
-const SHARED_HOMES = '/shared/home'
+const SHARED = '/shared'
+const SHARED_HOMES = `${SHARED}/home`
 const MAX_ENTRIES = 10
 const MAX_ERRORS = 3
 const TIMEOUT_MS = 6 * 3_600_000
+const HOOK_TIMEOUT_MS = 120_000
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
 
 export function formatSize(bytes: number): string {
@@ -72,6 +75,17 @@ function homeOf(user: string): string {
   })
 }
 
+/** The same folder on this server's disk, if that has all files. The mount is far slower to count. */
+async function localCopy(path: string, context: CommandContext): Promise<string | undefined> {
+  const hooks = await hooksHere('backup', {}, context).catch(() => [])
+  const program = new Map(hooks).get('shared')
+  if (program === undefined) return undefined
+  const options = { timeoutMs: HOOK_TIMEOUT_MS, signal: context.signal }
+  const { stdout } = await runProgram([program, 'source', SHARED], options)
+  const { source } = JSON.parse(stdout || '{}') as { source?: string }
+  return source === undefined ? undefined : source + path.slice(SHARED.length)
+}
+
 /** Exit code 1: something could not be read, so the sizes are too small. */
 export async function command(
   [user]: readonly string[],
@@ -81,7 +95,9 @@ export async function command(
   const isAll = user === undefined && userName() === 'root'
   const path = user === undefined ? (isAll ? allHomes() : homeFolder()) : homeOf(user)
   if (context.isTerminal) context.writeError(`counting the files in ${escapeLine(path)}\n`)
-  const { bytes, entries: all, errors } = await measure(path, context.signal)
+  const isRootInShared = userName() === 'root' && path.startsWith(`${SHARED}/`)
+  const copy = isRootInShared ? await localCopy(path, context) : undefined
+  const { bytes, entries: all, errors } = await measure(copy ?? path, context.signal)
   if (context.signal.aborted) return 130
   const entries = isAll ? all : all.slice(0, MAX_ENTRIES)
   const disk = diskSpace(path)
