@@ -28,6 +28,14 @@ function pipTests(test: Suite, lab: ServicesLab): void {
       }),
   )
 
+  test('own software: on a terminal, making an environment in a home points to own ones', async () => {
+    await untilConda(lab)
+    for (const words of ['micromamba create --help', 'python -m venv --help']) {
+      assert.match(await lab.as('demo', `script -qec '${words}' /dev/null`), /cluster-os env/)
+      assert.doesNotMatch(await lab.as('demo', `${words} 2>&1`), /cluster-os env/)
+    }
+  })
+
   test('own software: pip install --user works for a user, and root is still refused', async () => {
     const output = await lab.as(
       'demo',
