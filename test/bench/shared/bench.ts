@@ -16,6 +16,7 @@ const FILES = Number(process.env['FILES'] || 2000)
 const FOLDER = 'home/demo/bench'
 const [OURS, CACHED] = ['/shared', '/mnt/cached']
 const ARCHIVE = '/tmp/small-files.tar'
+const BUNDLE = '/tmp/small-files.bundle'
 /** As release 6eadeac7 mounted the volume, which is not coherent. */
 const MOUNT_CACHED = `mkdir -p ${CACHED}
 glusterfs --volfile-id shared $(sed -n s/^SERVERS=//p /var/lib/cluster-os-shared/mount.env) \\
@@ -31,6 +32,7 @@ git init -q --template= tree
 git -C tree add .
 git -C tree -c user.name=demo -c user.email=demo@localhost commit -qm files
 git -C tree gc -q
+git -C tree bundle create -q ${BUNDLE} --all
 tar -cf ${ARCHIVE} -C tree .
 rm -rf "$PWD"`
 
@@ -44,10 +46,15 @@ const [node] = nodes as [TestNode]
 const unpacked = new Map<string, string>()
 let copies = 0
 
+const newFolder = (mount: string): string => `${mount}/${FOLDER}/${++copies}`
+
+const timedIn = (folder: string, command: string): Promise<number> =>
+  timed(node, asUser('demo', `mkdir -p ${folder} && cd ${folder} && ${command}`))
+
 function unpack(mount: string): Promise<number> {
-  const folder = `${mount}/${FOLDER}/${++copies}`
+  const folder = newFolder(mount)
   unpacked.set(mount, folder)
-  return timed(node, asUser('demo', `mkdir -p ${folder} && tar -xf ${ARCHIVE} -C ${folder}`))
+  return timedIn(folder, `tar -xf ${ARCHIVE}`)
 }
 
 /** A command that the user repeats: it has run once, a few seconds earlier. */
@@ -73,6 +80,12 @@ const ROWS = [
   row('unpack', `unpack ${FILES.toLocaleString('en')} files`, 1 / 1.5, unpack),
   row('status', '`git status` in them', 2, (mount) => again(mount, 'git status --short')),
   row('list', '`ls -lR` of them', 2, (mount) => again(mount, 'ls -lR')),
+  row('clone', '`git clone` of them', 1 / 1.5, (mount) =>
+    timedIn(newFolder(mount), `git clone -q ${BUNDLE}`),
+  ),
+  row('venv', '`python3 -m venv`, in which pip installs itself', 1 / 1.5, (mount) =>
+    timedIn(newFolder(mount), 'python3 -m venv venv'),
+  ),
   ...dataSetRows(cluster),
 ]
 
@@ -83,7 +96,8 @@ async function measure(): Promise<void> {
   try {
     await runRows('## Small files', ROWS)
   } finally {
-    if (checkout) await node.read(`rm -rf ${CACHED}/${FOLDER} ${ARCHIVE}; umount ${CACHED}`)
+    if (checkout)
+      await node.read(`rm -rf ${CACHED}/${FOLDER} ${ARCHIVE} ${BUNDLE}; umount ${CACHED}`)
   }
 }
 
