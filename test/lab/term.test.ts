@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { machine, median, writeTable } from '../bench/report.ts'
 import { labSuite } from '../harness.ts'
-import { USB_TARGET } from './acceptance/backups.ts'
+import { USB_TARGET, volumeBackupTests } from './acceptance/backups.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { sbatch, untilRecorded } from './acceptance/slurm.ts'
 import { importClass } from './acceptance/students.ts'
@@ -45,6 +45,8 @@ test('the cluster gets an admin and a backup disk', async () => {
   // Else it starts by itself, during a measurement.
   await lab.node.read('cluster-os backup check')
 })
+
+volumeBackupTests(test, lab)
 
 function fillTests(before: number, users: number): void {
   const added = USERS.slice(before, users).join(' ')

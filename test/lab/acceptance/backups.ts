@@ -1,6 +1,7 @@
 // Backups with the nodes' restic: to a disk on node2, and to real SFTP and S3 servers on node3.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { $ } from '../../../lab/command.ts'
 import { buildHere } from '../../../lab/packed.ts'
 import type { Suite } from '../../harness.ts'
@@ -73,6 +74,44 @@ export function backupTests(test: Suite, lab: ServicesLab): void {
     assert.equal(await lab.as('demo', 'find thesis -printf "%u\\n" | uniq'), 'demo')
     const byRoot = `${RESTORE} ~demo/thesis/one.tex --to ~demo/thesis/link/planted`
     assertFails(await lab.node.sh(byRoot), /symbolic links/)
+  })
+}
+
+/** Runs a script in a pod that has the claim `notes` as its folder, and gives its output. */
+async function inVolume(lab: ServicesLab, script: string): Promise<string> {
+  const object = (kind: string, spec: object): string =>
+    quoteWord(JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'notes' }, spec }))
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
+  const container = {
+    name: 'main',
+    image: 'localhost/base:1',
+    command: ['sh', '-ec', `cd /data; ${script}`],
+    volumeMounts: [{ name: 'data', mountPath: '/data' }],
+  }
+  const pod = {
+    restartPolicy: 'Never',
+    securityContext: { runAsUser: 5000, runAsGroup: 5000 },
+    containers: [container],
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'notes' } }],
+  }
+  return lab.node.read(`set -e
+    echo ${object('PersistentVolumeClaim', claim)} ${object('Pod', pod)} | kubectl apply -f - >&2
+    kubectl wait --timeout 5m --for jsonpath={.status.phase}=Succeeded pod/notes >&2
+    kubectl logs notes; kubectl delete pod notes >&2`)
+}
+
+/** Needs a backup target, and the role apps. */
+export function volumeBackupTests(test: Suite, lab: ServicesLab): void {
+  test.campaign('backup: the volume of a deleted claim is restored into a new claim', async () => {
+    const folder = async (): Promise<string> =>
+      `/shared/kubernetes/volumes/${await lab.node.read('kubectl get pvc notes -o jsonpath={.spec.volumeName}')}`
+    await inVolume(lab, 'umask 077; mkdir db; echo saved >db/rows')
+    const old = await folder()
+    await lab.node.read('cluster-os backup now && kubectl delete pvc notes')
+    assert.equal(await inVolume(lab, 'ls'), '')
+    await lab.node.read(`${RESTORE} ${old} --to ${await folder()}`)
+    assert.equal(await inVolume(lab, 'echo added >>db/rows; cat db/rows'), 'saved\nadded')
+    await lab.node.read('kubectl delete pvc notes')
   })
 }
 
