@@ -10,9 +10,17 @@
       loop: >-
         {{ system_files.values() | list
            + system_apt_timers | map('regex_replace', '^', '/etc/systemd/system/') | list
-           + ['/etc/chrony/conf.d/cluster-os-system.conf',
+           + ['/etc/chrony/conf.d/cluster-os-system.conf', '/usr/lib/clock-epoch',
               '/etc/systemd/system/timers.target.wants/cluster-os-kernel-trial.timer'] }}
       notify: Reload systemd
+
+    - name: Remove the settings of the site's network
+      file: {path: "{{ item }}", state: absent}
+      loop: "{{ system_network_files | map(attribute='dest') | list }}"
+      notify: Load the site's network
   handlers:
+    - name: Load the site's network
+      shell: "{{ system_network_load }}" # noqa command-instead-of-shell
+
     - name: Reload systemd
       systemd: {daemon_reload: true}

@@ -23,6 +23,9 @@
       check_mode: false
       changed_when: false
 
+    - name: Use the site's network
+      import_tasks: network.yml
+
     # A node without an archive gets its updates through this role, so a failure here is ignored.
     - name: Install the packages
       apt: {name: "{{ system_missing }}", update_cache: true, install_recommends: false, lock_timeout: 900}
@@ -70,6 +73,9 @@
         - system_keeps_time and not system_host.container
         - "'chrony' not in system_missing or (system_installed is not failed and not ansible_check_mode)"
   handlers:
+    - name: Load the site's network
+      shell: "{{ system_network_load }}" # noqa command-instead-of-shell
+
     - name: Load the settings
       shell: | # noqa command-instead-of-module
         set -e

@@ -2,7 +2,7 @@
 system_host: "{{ system_probe.stdout | from_json }}"
 system_keeps_time: "{{ role_settings.system_chrony | default(role_settings.slurm_chrony) | bool }}"
 system_missing: "{{ system_host.missing.split() | reject('equalto', '' if system_keeps_time else 'chrony') | list }}"
-system_time_servers: "{{ cluster_os_groups.all | map(attribute='ipv4') | select('match', '[0-9.]+$') | sort | list }}"
+system_time_peers: "{{ cluster_os_groups.all | map(attribute='ipv4') | select('match', '[0-9.]+$') | sort | list }}"
 system_apt_timers: [apt-daily.timer, apt-daily-upgrade.timer]
 
 # By their name in files/.
@@ -13,3 +13,23 @@ system_files:
   needrestart.conf: /etc/needrestart/conf.d/cluster-os-system.conf
   kernel-trial.service: /etc/systemd/system/cluster-os-kernel-trial.service
   kernel-trial.timer: /etc/systemd/system/cluster-os-kernel-trial.timer
+
+# The mesh, the pods and the Services are all in 10.0.0.0/8.
+system_direct: "{{ ['localhost', '127.0.0.1', '::1', '.internal', '.local', '.svc', '10.0.0.0/8'] + role_settings.system_no_proxy }}"
+system_network_files:
+  - {src: proxy.sh, dest: /etc/profile.d/cluster-os-proxy.sh}
+  - {src: apt.conf, dest: /etc/apt/apt.conf.d/90cluster-os-proxy}
+  - {src: resolved.conf, dest: /etc/systemd/resolved.conf.d/cluster-os.conf}
+  - {src: authorities.sh, dest: /etc/profile.d/cluster-os-authorities.sh}
+  # One damaged certificate would make OpenSSL refuse the node's whole list.
+  - {src: authorities.crt, dest: /usr/local/share/ca-certificates/cluster-os-site.crt, validate: openssl crl2pkcs7 -nocrl -certfile %s}
+  # Last, as the controller looks for updates when it changes.
+  - {src: proxy.env, dest: /etc/cluster-os-proxy.env}
+system_network_wanted: >-
+  {{ (['proxy.env', 'proxy.sh', 'apt.conf'] if role_settings.system_proxy else [])
+     + (['resolved.conf'] if role_settings.system_dns_servers else [])
+     + (['authorities.sh', 'authorities.crt'] if role_settings.system_authorities else []) }}
+system_network_load: |
+  set -e
+  test ! -x /usr/sbin/update-ca-certificates || /usr/sbin/update-ca-certificates --fresh
+  ! systemctl -q is-active systemd-resolved.service || systemctl restart systemd-resolved.service

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import IO
 from urllib.parse import urlsplit
 
+from cluster_os import site_proxy
 from cluster_os.system import Failure, run, write_file
 from cluster_os.view import Values
 from settings import RUN, STATE, Target
@@ -127,6 +128,7 @@ class Repository:
         self._environment = {
             "PATH": os.environ["PATH"],
             "RESTIC_PROGRESS_FPS": "0.2",
+            **site_proxy.variables(),
             **environment,
         }
 

@@ -8,6 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from cluster_os import site_proxy
+
 from . import own
 from .build_limits import BuildLimits
 from .common import ANY_PLATFORM, PLATFORM, SHA256, VERSION, mapping, text
@@ -92,6 +94,8 @@ class Cluster:
         self.variables = {
             key: value for key, value in mapping(wanted["variables"]).items() if key.isidentifier()
         }
+        if not any(key.lower() in ("http_proxy", "https_proxy") for key in self.variables):
+            self.variables = {**site_proxy.variables(), **self.variables}
         read = reports.read(members, self.artifacts)
         others = sorted(set(members) - {self.node})
         self.members = [Peer(n, members[n], read.get(n, {})) for n in sorted(members) if members[n]]

@@ -7,10 +7,10 @@ import os
 import re
 import sys
 import urllib.parse
-import urllib.request
 from pathlib import Path
 from typing import Any
 
+from cluster_os import site_proxy
 from cluster_os.system import Failure
 
 WAYS_OUT = (
@@ -31,7 +31,7 @@ def download(release: dict[str, Any], arch: str, folder: Path) -> list[Path]:
     names = file_names(arch)
     try:
         if not all(name in hashes for name in names):
-            with urllib.request.urlopen(f"{base}/sha256sum-{arch}.txt", timeout=60) as answer:
+            with site_proxy.urlopen(f"{base}/sha256sum-{arch}.txt", timeout=60) as answer:
                 text = answer.read(2**16).decode(errors="replace")
             listed = re.findall(r"^([0-9a-f]{64}) [ *](\S+)\s*$", text, re.MULTILINE)
             hashes = {name.rsplit("/", 1)[-1]: digest for digest, name in listed} | hashes
@@ -39,7 +39,7 @@ def download(release: dict[str, Any], arch: str, folder: Path) -> list[Path]:
             if name not in hashes:
                 raise Failure(f"the release lists no hash for {name}: {WAYS_OUT}")
             digest = hashlib.sha256()
-            with urllib.request.urlopen(f"{base}/{name}", timeout=60) as answer:
+            with site_proxy.urlopen(f"{base}/{name}", timeout=60) as answer:
                 with (folder / name).open("wb") as file:
                     while block := answer.read(2**20):
                         digest.update(block)

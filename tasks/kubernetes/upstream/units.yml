@@ -2,7 +2,7 @@
 kube-containerd:
   about: containerd of Kubernetes
   start: /usr/bin/containerd --config containerd.toml
-  more: [Type=notify, Delegate=yes, KillMode=process, TasksMax=infinity]
+  more: [Type=notify, Delegate=yes, KillMode=process, TasksMax=infinity, EnvironmentFile=-/etc/cluster-os-proxy.env]
 kube-etcd:
   about: etcd of Kubernetes
   start: >-

@@ -165,6 +165,11 @@ def uses_replaced_files() -> bool:
     return False
 
 
+def has_security_source() -> bool:
+    """Without it, a fix arrives only with the next point release."""
+    return "-security/" in run("apt-get", "update", "--print-uris")
+
+
 def archive_hosts() -> set[str]:
     """SCHEME://HOST[:PORT] of this machine's own sources."""
     listed = run("apt-get", "update", "--print-uris")

@@ -33,6 +33,7 @@ class Record:
     check_error: str = ""
     count: int = 0
     security: int = 0
+    lacks_security: bool = False
     # Whether the node has reached the archive by itself, and in which run it has last tried.
     reaches: bool = False
     tried_in: int = 0

@@ -4,9 +4,12 @@ import threading
 import time
 import traceback
 from collections.abc import Callable
+from contextlib import suppress
 
 import apt
+import clock
 import disks
+from cluster_os import site_proxy
 from cluster_os.controller import Controller, wake
 from cluster_os.system import Failure, succeeds
 from cluster_os.view import Values, View
@@ -32,11 +35,14 @@ class System(Controller):
         self.due: Run | None = None
         # A machine that has just started has other work.
         self.check_at = time.monotonic() + HOUR_S
+        self.proxy = site_proxy.variables()
 
     def reconcile(self, view: View) -> None:
         """An update is not a reason to be unready: it waits until all roles are ready."""
         self.view, record = view, self.record
         disks.mount_late_disks()
+        with suppress(OSError):
+            clock.keep()
         self.listener.ensure(view)
         self.due = due = due_run(view.vars, time.time())
         if self.worker and self.worker.is_alive():
@@ -50,6 +56,9 @@ class System(Controller):
             self.update.enter("failed", "the installation was interrupted")
         elif record.phase not in ("idle", "done", "failed"):
             self.start(lambda: self.update.end("idle", "the update was cancelled"))
+        elif self.proxy != (proxy := site_proxy.variables()):
+            self.proxy = proxy
+            self.start(self.check)
         elif time.monotonic() > self.check_at and abs(time.time() - record.checked) > DAY_S:
             self.check_at = time.monotonic() + 6 * HOUR_S
             self.start(self.check)
@@ -114,6 +123,7 @@ def status_of(record: Record, is_reboot_due: bool) -> str:
     parts = [
         waiting * (record.count > 0),
         "a reboot is waiting" * is_reboot_due,
+        "apt has no source of security updates" * record.lacks_security,
         f"updates are unknown: {record.check_error}" * bool(record.check_error),
     ]
     return "; ".join(filter(None, parts))

@@ -135,6 +135,7 @@ class Update:
             apt.use_bundle(file)
         else:
             self.reach_archive(current)
+            record.lacks_security = not apt.has_security_source()
         found = apt.pending()
         record.count, record.security, record.check_error = found.count, found.security, ""
         record.checked = int(time.time())

@@ -9,6 +9,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError, formatWhere } from '../../shared/errors.ts'
 import { fileKind } from '../../shared/sys/files.ts'
+import { networkNotes } from './doctor-network.ts'
 import { askLanPorts } from './doctor-ports.ts'
 import { fencedSenders, silentTunnels } from './doctor-tunnels.ts'
 
@@ -29,7 +30,12 @@ export async function doctorCommand(flags: DoctorFlags, context: CommandContext)
   // Loaded here, because the login banner imports this file and does not need it.
   const { settingNotes } = await import('../role-settings/check.ts')
   const notes = await settingNotes(agentFlags(flags), context).catch(() => [])
-  const found = [...(await diagnoses(flags, context)), ...(lan?.found ?? []), ...notes]
+  const found = [
+    ...(await diagnoses(flags, context)),
+    ...(lan?.found ?? []),
+    ...notes,
+    ...(await networkNotes()),
+  ]
   const isWell = found.every(({ isNote }) => isNote === true)
   if (flags.json === true) {
     context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)

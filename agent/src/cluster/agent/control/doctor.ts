@@ -289,7 +289,9 @@ function alone(symptoms: Symptoms): Diagnosis | undefined {
   const what = heard === 0 ? 'no other node has answered' : 'no other member was found'
   const mend =
     `if there are others: is UDP port ${settings.port} open both ways, are they on this network, or ` +
-    'does agent.yml name one of them under hints, and was the agent restarted since? Behind a ' +
+    'does agent.yml name one of them under hints, and was the agent restarted since? A network ' +
+    'that filters multicast and broadcast needs such a hint. One with client isolation, as campus ' +
+    'wifi often has, lets no node reach another: use a switch of your own. Behind a ' +
     'NAT router, set advertise to the outer address. A revoked node also ' +
     'gets no answers: check with cluster-os revoke ID --explain on another machine'
   // Normal for the first node of a cluster that is installed from a USB stick.
