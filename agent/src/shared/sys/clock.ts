@@ -11,6 +11,9 @@ export interface Clock {
   after(delayMs: number, callback: () => void): () => void
 }
 
+/** The processor time that this process has used. */
+export const cpuMs = (): number => process.cpuUsage().user / 1000
+
 /** Where this machine's clock stands at an instant. */
 export interface Zone {
   /** Minutes east of Greenwich. */

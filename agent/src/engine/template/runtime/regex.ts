@@ -2,6 +2,7 @@
 // is refused, and a pattern that could backtrack for ever runs with a limit of time.
 import vm from 'node:vm'
 import { ClusterError } from '../../../shared/errors.ts'
+import { cpuMs } from '../../../shared/sys/clock.ts'
 import { typeError } from '../../../shared/value/python.ts'
 
 export interface RegexOptions {
@@ -161,7 +162,7 @@ const SCRIPT = 'matches(regex, text, most)'
 
 let limited: { readonly box: vm.Context; readonly script: vm.Script } | undefined
 
-function matchWithLimit(regex: RegExp, text: string, most: number): Match[] {
+function matchWithLimit(regex: RegExp, text: string, most: number, sinceMs = cpuMs()): Match[] {
   limited ??= { box: vm.createContext({ matches: collect }), script: new vm.Script(SCRIPT) }
   const { box, script } = limited
   Object.assign(box, { regex, text, most })
@@ -170,6 +171,8 @@ function matchWithLimit(regex: RegExp, text: string, most: number): Match[] {
   } catch (error) {
     // The error comes from the other context, where it is no Error of ours.
     if ((error as { code?: unknown }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+    // The timeout is by the clock, and an overloaded machine may not have run this process at all.
+    if (cpuMs() - sinceMs < MATCH_LIMIT_MS / 2) return matchWithLimit(regex, text, most, sinceMs)
     throw new ClusterError(
       'TEMPLATE_REFUSED',
       `matching '${regex.source}' took more than a second`,
