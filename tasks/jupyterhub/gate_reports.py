@@ -6,6 +6,8 @@ import pwd
 import re
 from collections import Counter
 from collections.abc import Callable
+from datetime import datetime, timedelta
+from itertools import pairwise
 from typing import Any
 
 import gate_jobs
@@ -13,6 +15,7 @@ from cluster_os.system import Failure, run
 from gate_users import Account, account_of, as_user, settings
 
 CLOSED = re.compile("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
+USAGE_DAYS, STEP_DAYS = 30, 3
 
 
 def cluster_os(*words: str) -> Any:
@@ -70,16 +73,27 @@ def slurm() -> list[dict[str, object]]:
     return [slurm_node(line) for line in lines if line.startswith("NodeName=")]
 
 
+def use_by_user() -> dict[str, Counter[str]]:
+    """In steps of some days, as slurmdbd and sacct each hold a whole answer in memory."""
+    options = ["-anXPT", "--format=JobIDRaw,User,ElapsedRaw,AllocCPUS,AllocTRES"]
+    now = datetime.now().replace(microsecond=0)
+    times = [(now - timedelta(days)).isoformat() for days in range(USAGE_DAYS, -1, -STEP_DAYS)]
+    used: dict[str, Counter[str]] = {}
+    seen: set[str] = set()
+    for start, end in pairwise(times):
+        for line in run("sacct", *options, "-S", start, "-E", end, timeout=100).splitlines():
+            job, user, elapsed, cpus, resources = line.split("|")
+            seconds = {"cpu": int(elapsed) * int(cpus), "gpu": int(elapsed) * gpus_in(resources)}
+            used.setdefault(user, Counter()).update(jobs=int(job not in seen), **seconds)
+            seen.add(job)
+    return used
+
+
 def usage() -> dict[str, object]:
     """A person counts in each of their groups."""
     if "accounting" not in settings()["roles"]:
         raise Failure("the role accounting is off")
-    options = ["-anXPT", "--starttime=now-30days", "--format=User,ElapsedRaw,AllocCPUS,AllocTRES"]
-    used: dict[str, Counter[str]] = {}
-    for line in run("sacct", *options, timeout=100).splitlines():
-        user, elapsed, cpus, resources = line.split("|")
-        seconds = {"cpu": int(elapsed) * int(cpus), "gpu": int(elapsed) * gpus_in(resources)}
-        used.setdefault(user, Counter()).update(jobs=1, **seconds)
+    used = use_by_user()
 
     def rows(sums: list[tuple[str, object, Counter[str]]]) -> list[dict[str, object]]:
         return [
