@@ -72,6 +72,11 @@
       when:
         - system_keeps_time and not system_host.container
         - "'chrony' not in system_missing or (system_installed is not failed and not ansible_check_mode)"
+
+    # The module timezone would report a change in every run for a zone that is a link, as UTC is.
+    - name: Set the time zone
+      file: {path: /etc/localtime, src: "/usr/share/zoneinfo/{{ role_settings.system_timezone }}", state: link, follow: false}
+      when: role_settings.system_timezone | default('') | length > 0
   handlers:
     - name: Load the site's network
       shell: "{{ system_network_load }}" # noqa command-instead-of-shell

@@ -2,6 +2,13 @@
 argument_specs:
   main:
     options:
+      system_timezone:
+        description: The nodes' time zone. Without it, each keeps its own.
+        type: str
+        context:
+          pattern: '(UTC|[A-Z][A-Za-z]+(/[A-Za-z0-9_+-]+)+)?'
+          takes: 'a name such as Europe/Berlin'
+          strict: true
       system_window:
         description: The start of the weekly update.
         type: str
