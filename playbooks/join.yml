@@ -15,7 +15,8 @@
         if command -v apt-get >/dev/null && [ -d /run/systemd/system ]; then
           echo "architecture $(dpkg --print-architecture)"
         fi
-        if command -v cluster-os >/dev/null; then echo "installed yes"; cluster-os id || true; fi
+        if dpkg-query -W -f '${Status}' cluster-os 2>/dev/null | grep -q 'ok installed'; then echo "installed yes"; fi
+        if command -v cluster-os >/dev/null; then cluster-os id || true; fi
         # A leader has the mesh address of its service on lo.
         echo "address $(ip -o -4 address show scope global | awk -F '[ /]+' '$2 != "cos0" && $2 != "lo" { print $4; exit }')"
       register: join_system
@@ -53,6 +54,8 @@
           shell: |
             export DEBIAN_FRONTEND=noninteractive
             trap 'rm -f {{ join_deb }}' EXIT
+            # An interrupted join leaves the work of dpkg unfinished, and apt then refuses to run.
+            dpkg --force-confold --configure -a || true
             # A new machine may have no package lists yet.
             if ! apt-get -s --no-install-recommends install {{ join_deb }} >/dev/null 2>&1 || ! command -v wg; then
               apt-get -q update
