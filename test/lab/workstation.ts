@@ -1,8 +1,11 @@
 // An operator's machine for tests: a container of the plain image, given nothing but this machine's
 // Node and npm, and the lab's SSH key. It shares this machine's network, for the lab and for npm.
 import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { $ } from '../../lab/command.ts'
 import { DEFAULT_BASE, ensureImage } from '../../lab/image.ts'
 import { LABEL_PROJECT, LABEL_RUN, type Lab, PROJECT, ROOT } from '../../lab/site.ts'
@@ -13,6 +16,9 @@ ln -s /opt/npm/bin/npm-cli.js /usr/local/bin/npm
 umask 077; mkdir -p /root/.ssh
 cp /mnt/lab/id_ed25519 /mnt/lab/known_hosts /root/.ssh
 echo 'correct horse' > /root/password`
+
+/** When the output since the last reply matches, these keys are typed. */
+export type Reply = readonly [seen: RegExp, keys: string | (() => Promise<string>)]
 
 export class Workstation {
   readonly #container: string
@@ -62,6 +68,31 @@ export class Workstation {
     const { exitCode, stdout, stderr } = await this.sh(script)
     assert.equal(exitCode, 0, `${script}\n${stdout}\n${stderr}`)
     return stdout
+  }
+
+  /** Runs a command on a pseudo-terminal. A question that no reply expects gets Ctrl-C, and throws. */
+  async converse(command: string, replies: readonly Reply[], exitCode = 0): Promise<string> {
+    const script = ['script', '-qec', `stty cols 200 rows 50; exec ${command}`, '/dev/null']
+    const child = spawn('docker', ['exec', '-i', '-e', 'TERM=xterm', this.#container, ...script])
+    const closed = once(child, 'close')
+    child.stdin.on('error', () => undefined)
+    const left = [...replies]
+    let [raw, output, from, isLost] = ['', '', 0, false]
+    for await (const chunk of child.stdout.setEncoding('utf8')) {
+      raw += String(chunk)
+      output = stripVTControlCharacters(raw).replaceAll('\r', '')
+      // readline prints a space on the line of the answer.
+      const news = output.slice(from).replace(/\n $/, '\n')
+      const keys = left[0]?.[0].test(news) ? left.shift()?.[1] : undefined
+      if (keys === undefined && !/: \n$|assword.*: $/.test(news.slice(-200))) continue
+      isLost ||= keys === undefined
+      from = output.length
+      child.stdin.write(typeof keys === 'function' ? await keys() : (keys ?? '\x03'))
+    }
+    const [code] = (await closed) as [number]
+    const isAsExpected = code === exitCode && left.length === 0 && !isLost
+    assert.ok(isAsExpected, `${command}: exit code ${code}, waiting for ${left[0]?.[0]}\n${output}`)
+    return output
   }
 
   async installTarball(): Promise<void> {

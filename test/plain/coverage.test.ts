@@ -13,11 +13,6 @@ const test = suite('plain/coverage')
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   usb: 'needs the image; lab/vm/install.test.ts runs it with only --seed and -o, to a file',
   'cluster-os usb cluster-os.img.zst --seed seed.yml -o /dev/sdX': 'not run: needs a stick',
-  'sudo npx cluster-os usb dist/image/debian13/*.img.zst --seed seed.yml -o /dev/sdX':
-    'not run: needs a stick',
-  'make image': 'not run: takes 50 minutes, and downloads Ubuntu',
-  'sudo make image BASE=debian13 KUBERNETES=upstream':
-    'not run: takes 50 minutes; the tests in lab/vm boot its result',
   'disk add': 'not run: needs a disk; lab/vm/upkeep.test.ts runs it with --erase and --force',
   'cluster-os disk add node2 /dev/sdb --for shared': 'not run: as disk add',
   'make verify': 'runs these tests; CI runs it',

@@ -88,7 +88,7 @@ export class Desk {
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
       raw += chunk
       const output = plain()
-      const prompt = /[^\n]*[:$#] \n?$/.exec(output.slice(answered).slice(-200))?.[0]
+      const prompt = /[^\n]*[:$#] (?:\n ?)?$/.exec(output.slice(answered).slice(-200))?.[0]
       const usual = /password/i.test(prompt ?? '') ? this.password : undefined
       const answer = prompt === undefined ? undefined : (answers.shift() ?? usual)
       if (answer !== undefined) {

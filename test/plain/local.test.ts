@@ -1,4 +1,8 @@
 // The commands and examples that need no cluster, as a user types them: local.txt.
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { ensurePrograms } from '../../lab/programs.ts'
+import { SMALL_RELEASE, STICK_TOOLS } from '../cli/image/small-release.ts'
 import { suite } from '../harness.ts'
 import { Desk } from './desk.ts'
 import { readStory } from './story.ts'
@@ -6,7 +10,11 @@ import { readStory } from './story.ts'
 const test = suite('plain/local')
 const desk = new Desk('local')
 
-test.before(() => desk.open())
+test.before(async () => {
+  await ensurePrograms(STICK_TOOLS)
+  await desk.open()
+  execFileSync('sh', ['-c', SMALL_RELEASE], { cwd: join(desk.home, 'work') })
+})
 test.after(() => desk.remove())
 
 for (const scene of readStory('local.txt')) test(scene.title, () => desk.play(scene))

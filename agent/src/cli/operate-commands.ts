@@ -87,6 +87,12 @@ const WAKE: readonly Option[] = [
 
 const SLEEP: readonly Option[] = [['-C, --check', 'only say what keeps it awake'], SOCKET]
 
+const REPORT: readonly Option[] = [
+  ['-o, --out <file>', 'write the archive there (cluster-os-report-DATE.tar.gz)'],
+  ['--force', 'replace that file'],
+  ...SIGNING,
+]
+
 export function addOperateRows(
   add: Add,
   flagsOf: (values: Values) => Flags,
@@ -100,6 +106,9 @@ export function addOperateRows(
   )
   add('remove [node]', 'Drain a node and remove it permanently', REMOVE, async (words, values) =>
     (await import('./operate/remove.ts')).removeCommand(words[0], flagsOf(values), context),
+  )
+  add('report [...hosts]', 'Pack status and logs for a bug report', REPORT, async (words, values) =>
+    (await import('./report/report.ts')).reportCommand(words, flagsOf(values), context),
   )
   add('shutdown', 'Switch all nodes off safely', SHUTDOWN, async (_words, values) =>
     (await import('./operate/maintenance.ts')).shutdownCommand(flagsOf(values), context),

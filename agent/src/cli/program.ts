@@ -21,6 +21,7 @@ import type { ApplyFlags } from './run/apply.ts'
 import type { ExecFlags } from './run/exec.ts'
 import type { PlanFlags } from './run/plan.ts'
 import type { ResumeFlags } from './run/resume.ts'
+import { SETUP_OPTIONS, type SetupFlags } from './setup/options.ts'
 import type { ExplainFlags } from './tools/explain.ts'
 import type { InventoryFlags } from './tools/inventory.ts'
 import type { LintFlags } from './tools/lint.ts'
@@ -57,6 +58,9 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
     })
   }
   addCommands(add, context)
+  add('setup', 'Set up a cluster, guided by questions', SETUP_OPTIONS, async (_words, values) =>
+    (await import('./setup/setup.ts')).setupCommand(flagsOf<SetupFlags>(values), context, runCli),
+  )
   addOperateRows(add, flagsOf<Flags>, context)
   addAgentRows(add, flagsOf, context)
   addOperatorRows(add, flagsOf, context)

@@ -2,13 +2,14 @@
 // Method: a small stand-in for a release, and mtools. test/lab/vm boots a real stick.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { checkDevice, confirmErase, type Device } from '../../../agent/src/cli/image/device.ts'
 import { parseSeed, readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { ensurePrograms } from '../../../lab/programs.ts'
 import { suite } from '../../harness.ts'
 import { surround } from '../call.ts'
 import { at, done, failed, withHome } from '../operator.ts'
+import { SMALL_RELEASE, STICK_TOOLS } from './small-release.ts'
 
 const test = suite('cli/image/usb')
 withHome(test)
@@ -17,13 +18,8 @@ const USB = 'usb HOME/release/n.img.zst --seed HOME/first.yml -o HOME/stick'
 const sh = (script: string): string =>
   execFileSync('sh', ['-c', script], { cwd: at(), encoding: 'utf8' })
 
-test.before(() => ensurePrograms({ sfdisk: 'fdisk', 'mkfs.vfat': 'dosfstools', mcopy: 'mtools' }))
-test.before.each(() => {
-  mkdirSync(at('release'))
-  sh(`cd release; echo image > n.img.zst; truncate -s 3M n-installer.img
-    printf 'label: gpt\\nn-installer.img15: start=1MiB, size=1MiB, type=uefi\\n' | sfdisk -q n-installer.img
-    sha256sum n* > SHA256SUMS`)
-})
+test.before(() => ensurePrograms(STICK_TOOLS))
+test.before.each(() => void sh(SMALL_RELEASE))
 
 test('the stick has the image, the seed and the other files on a FAT partition', async () => {
   writeFileSync(at('env.squashfs'), 'large')

@@ -22,9 +22,19 @@ export interface Device {
 
 const COLUMNS = 'NAME,PATH,TYPE,SIZE,RM,RO,TRAN,MODEL,MOUNTPOINT,LOG-SEC'
 
+async function listDevices(...paths: readonly string[]): Promise<Device[]> {
+  const listed = await runTool(['lsblk', '--json', '--bytes', '--output', COLUMNS, ...paths])
+  return (JSON.parse(listed) as { blockdevices: Device[] }).blockdevices
+}
+
 export async function readDevice(path: string): Promise<Device> {
-  const listed = await runTool(['lsblk', '--json', '--bytes', '--output', COLUMNS, path])
-  return (JSON.parse(listed) as { blockdevices: [Device] }).blockdevices[0]
+  return (await listDevices(path))[0] as Device
+}
+
+/** Empty where devices cannot be listed. */
+export async function removableDevices(): Promise<Device[]> {
+  const all = await listDevices().catch(() => [])
+  return all.filter(({ type, rm, tran }) => type === 'disk' && (rm || tran === 'usb'))
 }
 
 export function checkDevice(device: Device, neededBytes: number): void {

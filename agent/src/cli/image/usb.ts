@@ -73,13 +73,20 @@ function checkFitsFat(file: string): void {
 
 const forWindows = (text: string): string => text.replaceAll(/\r?\n/g, '\r\n')
 
-function stickOf(image: string, seed: string, flags: UsbFlags): Omit<Stick, 'packed'> {
+/** Throws unless the image and its installer exist. */
+export function installerOf(image: string): string {
   if (!image.endsWith('.img.zst')) {
     throw new ClusterError('USAGE', `${image} is not a node image`, { hint: USAGE })
   }
   const installer = image.replace(/\.img\.zst$/, '-installer.img')
+  for (const file of [image, installer]) checkSource(file)
+  return installer
+}
+
+function stickOf(image: string, seed: string, flags: UsbFlags): Omit<Stick, 'packed'> {
+  const installer = installerOf(image)
   const artifacts = (flags.artifact ?? []).map((file) => resolve(file))
-  for (const file of [image, installer, ...artifacts]) checkSource(file)
+  for (const file of artifacts) checkSource(file)
   checkNames(artifacts.map((file) => basename(file)))
   const serials = checkedSerials(flags.eraseDisk)
   const texts = {
@@ -109,7 +116,7 @@ function checkSeed(file: string): { validUntil: string; services: readonly strin
   })
 }
 
-function checkFile(target: string, { force }: UsbFlags): void {
+export function checkFile(target: string, { force }: UsbFlags): void {
   // A mistyped device would otherwise become a file in memory.
   if (dirname(target) === '/dev' || fileKind(target) === 'folder') {
     throw new ClusterError('USAGE', `${target} is neither a device nor a place for a file`, {

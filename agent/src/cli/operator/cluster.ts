@@ -120,7 +120,7 @@ function requestOf(flags: ClusterFlags, context: CommandContext): ClusterRequest
   return { name, folder, rootFile, ipv4, lastsS, store }
 }
 
-function distributionOf(flags: ClusterFlags): string[] {
+export function distributionOf(flags: ClusterFlags): string[] {
   const { flag, marker } = RELEASED.distribution
   const name = flags[flag] ?? 'k3s'
   if (name === 'k3s') return []
@@ -131,7 +131,7 @@ function distributionOf(flags: ClusterFlags): string[] {
 }
 
 /** `all`, `none`, or names with commas. */
-function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
+export function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
   if (text === 'all' || text === 'none') return text === 'all' ? defaultServices() : []
   const names = text.split(',')
   const unknown = names.find((name) => !SERVICES.includes(name))

@@ -190,7 +190,8 @@ const gotFar = (error: unknown): boolean =>
   lacking(error) !== undefined ||
   (error instanceof ClusterError && ['AGENT', 'ADMISSION'].includes(error.code))
 
-function lacking(error: unknown): keyof Passwords | undefined {
+/** The password for want of which a login failed. */
+export function lacking(error: unknown): keyof Passwords | undefined {
   if (!(error instanceof ClusterError)) return undefined
   if (error.code === 'BECOME') return 'sudo'
   const { level } = (error.cause ?? {}) as { level?: string }

@@ -15,9 +15,9 @@ const VIA: readonly Option[] = [
   ['--cluster <name>', 'the cluster to use, if ~/.cluster-os has several'],
 ]
 
-/** Commands that never involve a cluster, or only the machine that they run on. */
+/** Commands that never involve a cluster, or only this machine, or only through other commands. */
 const LOCAL =
-  /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complete|completion|usb|first-boot|banner|hook)$/
+  /^(?:agent|act|coordinate|key|executor|version|help|vault|lint|doc|schema|complete|completion|setup|usb|first-boot|banner|hook)$/
 /** Commands that run on the member. */
 const THERE = /^(?:selftest|doctor|id|leave|reload|sleep|bundle list)(?: |$)/
 /** Commands about one machine: a remembered contact could be any. */

@@ -3,8 +3,8 @@ import { RELEASED } from '../../cluster/services/released.ts'
 
 /** The short overview. It also lists the commands of a site's roles, under "Other". */
 export const DAILY: Readonly<Record<string, readonly string[]>> = {
-  'Set up a cluster': ['cluster', 'join', 'seed', 'usb'],
-  'See how it is doing': ['status', 'members', 'logs', 'doctor', 'selftest'],
+  'Set up a cluster': ['setup', 'cluster', 'join', 'seed', 'usb'],
+  'See how it is doing': ['status', 'members', 'logs', 'doctor', 'selftest', 'report'],
   'Change what it runs': ['user', 'env', 'config', 'deploy'],
   'Maintain it': ['backup', 'upgrade', 'maintenance', 'shutdown', 'remove'],
   'Run playbooks': ['run', 'exec'],
@@ -25,7 +25,7 @@ export const FOR_USERS = [
 
 /** `help --all`, by job. A command that is in none of them is listed under "Other". */
 export const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Set up a cluster': ['cluster', 'join', 'seed', 'usb'],
+  'Set up a cluster': ['setup', 'cluster', 'join', 'seed', 'usb'],
   'See how it is doing': [
     'status',
     'members',
@@ -35,6 +35,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'events',
     'doctor',
     'selftest',
+    'report',
     'metrics',
   ],
   'Users and their software': ['user', 'env', 'data', 'du'],
@@ -139,6 +140,8 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
 
 /** Without `cluster-os COMMAND`. */
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
+  setup: ['--name lab --hosts root@host1,root@host2 --user alice --check'],
+  report: ['-o report.tar.gz root@10.0.0.14'],
   cluster: ['init --name lab', 'init --services users'],
   join: ['root@10.0.0.11 root@10.0.0.12 root@10.0.0.13', '-i hosts.ini --check', 'ubuntu@gpu1 -K'],
   seed: ['create -o seed.yml --expires 2d'],

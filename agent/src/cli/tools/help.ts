@@ -18,8 +18,7 @@ const USAGE = 'Usage: cluster-os COMMAND [FLAGS]\n'
 const MORE = 'The actions, flags and examples of a command: cluster-os help COMMAND\n'
 
 const FIRST_STEPS = [
-  ['cluster-os cluster init', 'create the keys'],
-  ['cluster-os join root@host1 root@host2', 'join machines to the cluster'],
+  ['cluster-os setup', 'make a cluster of your machines'],
   ['cluster-os status', 'see the cluster'],
   ['cluster-os deploy roles/motd', 'run a role on it'],
 ] as const

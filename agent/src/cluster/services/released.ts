@@ -12,11 +12,18 @@ export const RELEASED = {
   accountsRole: 'users',
   /** The role whose command `upgrade --system` is. */
   updatesRole: 'system',
+  /** The role that runs the jobs which `setup` suggests. */
+  jobsRole: 'slurm',
+  /** Where `setup --timezone` stores its value. */
+  timezone: { role: 'system', setting: 'system_timezone' },
+  /** Prefixes of the units in a `report` that are not named `cluster-os-*`. */
+  packagedUnits: 'slurm munge gluster chrony k3s kube etcd containerd systemd-networkd'.split(' '),
   /** `cluster init --kubernetes upstream` stores the marker among the cluster's services. */
   distribution: {
     flag: 'kubernetes',
     marker: 'kubernetes-upstream',
     vars: { kubernetes_distribution: 'upstream' },
+    tested: 'Setup proposes Debian 13 and upstream Kubernetes: only this combination has been run.',
   },
   /** `cluster init` stores this marker too. `status` offers the values to clusters without it. */
   newDefaults: { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },

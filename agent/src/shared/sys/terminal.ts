@@ -3,6 +3,9 @@ import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { ClusterError } from '../errors.ts'
 
+/** The message of the error after Ctrl-C or Ctrl-D at a question. */
+export const UNANSWERED = 'the question was not answered'
+
 /** All of standard input. */
 export async function readInput(): Promise<Buffer> {
   const chunks: Buffer[] = []
@@ -58,7 +61,7 @@ function readAnswer(question: string, isHidden: boolean, signal: AbortSignal): P
     })
     const unanswered = (): void => {
       process.stderr.write('\n')
-      reject(new ClusterError('USAGE', 'the question was not answered', { hint: 'start it again' }))
+      reject(new ClusterError('USAGE', UNANSWERED, { hint: 'start it again' }))
     }
     reader.once('close', unanswered)
     reader.question('', (answer) => {

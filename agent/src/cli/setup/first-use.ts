@@ -1,0 +1,115 @@
+// What a cluster gets once it has nodes: a time zone, a first user and test jobs.
+import { UIDS } from '../../cluster/config/users.ts'
+import { isSshKey } from '../../cluster/identity/files/seed-file.ts'
+import { RELEASED } from '../../cluster/services/released.ts'
+import { fileKind, readTextIfThere, realPath } from '../../shared/sys/files.ts'
+import { nearest } from '../../shared/value/did-you-mean.ts'
+import { newPasswordOf } from '../common/password-prompt.ts'
+import { checkEntry } from '../users/entries.ts'
+import { keysIn } from '../users/user.ts'
+import { type Dialog, refuse } from './dialog.ts'
+import type { Target } from './keys.ts'
+import type { Step } from './steps.ts'
+
+/** `accounts`: names that the machines already use. */
+export async function askFirstUse(
+  target: Target,
+  accounts: readonly string[],
+  dialog: Dialog,
+): Promise<void> {
+  const isNew = target.clusterId === undefined
+  const user = await dialog.answer('user', {
+    text: 'Login name of the first user, or none',
+    proposal: isNew ? undefined : 'none',
+    check: (name) => {
+      checkEntry({ name, uid: UIDS.first })
+      if (name !== 'root' && !accounts.includes(name)) return name
+      return refuse(`a machine has a local account or group ${name}`, 'choose another name')
+    },
+  })
+  const isForRoot = dialog.state.answers.method === 'stick'
+  if (isForRoot || user !== 'none') await askSshKey(isForRoot, dialog)
+  const { role } = RELEASED.timezone
+  if (target.services.includes(role)) await askZone(isNew, dialog)
+  else if ((dialog.flags.timezone ?? 'keep') !== 'keep') {
+    refuse(`--timezone needs the service ${role}`, 'add it to --services, or leave the flag out')
+  }
+}
+
+function askSshKey(isForRoot: boolean, dialog: Dialog): Promise<string> {
+  const usual = ['ed25519', 'ecdsa', 'rsa'].map((type) => dialog.path(`~/.ssh/id_${type}.pub`))
+  return dialog.answer('sshKey', {
+    text: `Public SSH key of ${isForRoot ? 'root and the user' : 'the user, or none'}`,
+    proposal: usual.find((file) => fileKind(file) === 'file') ?? (isForRoot ? usual[0] : 'none'),
+    check: (answer) => {
+      if (answer === 'none' && !isForRoot) return answer
+      const file = dialog.path(answer)
+      const keys = fileKind(file) === 'file' ? keysIn(file) : []
+      if (keys.length > 0 && keys.every(isSshKey)) return file
+      return refuse(`there is no public SSH key in ${file}`, 'create one: ssh-keygen -t ed25519')
+    },
+  })
+}
+
+function askZone(isNew: boolean, dialog: Dialog): Promise<string> {
+  // Intl has former names, such as Asia/Calcutta, which Debian 13 no longer installs.
+  const listed = readTextIfThere('/usr/share/zoneinfo/zone.tab')?.match(/(?<=\d\t)\w+\/\S+/g)
+  const zones = ['keep', 'UTC', 'Etc/UTC', ...(listed ?? Intl.supportedValuesOf('timeZone'))]
+  const own = fileKind('/etc/localtime') && realPath('/etc/localtime').split('/zoneinfo/')[1]
+  return dialog.answer('timezone', {
+    text: "Time zone of the nodes, or keep to leave the machines' own",
+    proposal: zones.find((zone) => isNew && zone === own) ?? 'keep',
+    check: (answer) =>
+      zones.find((zone) => zone.toLowerCase() === answer.toLowerCase()) ??
+      refuse(
+        `there is no time zone ${answer}`,
+        `write it like ${nearest(answer, zones) ?? 'Europe/Berlin'}; see: timedatectl list-timezones`,
+      ),
+  })
+}
+
+/** `host`: the member that the commands work through. */
+export function firstUseSteps(target: Target, host: string, dialog: Dialog): Step[] {
+  const { user = 'none', timezone = 'keep' } = dialog.state.answers
+  const via = ['--via', host, ...target.words]
+  const { role, setting } = RELEASED.timezone
+  const zone: Step = {
+    title: 'set the time zone',
+    id: `timezone ${timezone}`,
+    argv: ['cluster-os', 'config', 'set', `roles.${role}.vars.${setting}`, timezone, ...via],
+  }
+  const as = user === 'none' ? [] : ['--user', user]
+  return [
+    ...(timezone === 'keep' ? [] : [zone]),
+    ...(user === 'none' ? [] : [userStep(user, via, dialog)]),
+    { title: 'run test jobs', argv: ['cluster-os', 'selftest', '--wait', ...as, ...via] },
+  ]
+}
+
+function userStep(user: string, via: readonly string[], dialog: Dialog): Step {
+  const { flags, context, state } = dialog
+  const { sshKey = 'none' } = state.answers
+  const file = flags.userPasswordFile
+  const hasPassword = file !== undefined || context.ask !== undefined
+  const logins = [
+    ...(sshKey === 'none' ? [] : ['--ssh-key', sshKey]),
+    ...(hasPassword ? ['--ask-user-password'] : []),
+  ]
+  if (logins.length === 0) {
+    refuse(`${user} could not log in`, 'give --ssh-key or --user-password-file')
+  }
+  return {
+    title: `add the user ${user}`,
+    id: `user ${user} ${sshKey}`,
+    argv: ['cluster-os', 'user', 'add', user, ...logins, '--wait', ...via],
+    prepare: async () => {
+      if (!hasPassword) return undefined
+      const ask = (): Promise<string> =>
+        newPasswordOf(`user ${user}`, file, '--user-password-file', context)
+      const password = await dialog.retry(ask, file === undefined)
+      // The connection may ask for a password too, and must not get this one.
+      return async (question) =>
+        /^(?:New|Confirm) password/.test(question) ? password : context.askSecret(question)
+    },
+  }
+}

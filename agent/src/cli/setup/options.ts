@@ -1,0 +1,55 @@
+// The flags of `cluster-os setup`: one for each of its questions.
+import { RELEASED } from '../../cluster/services/released.ts'
+import type { Option } from '../common/option.ts'
+
+export const SETUP_OPTIONS: readonly Option[] = [
+  ['--name <name>', 'the name of the cluster; an existing one gets more machines (cluster)'],
+  ['--method <method>', 'ssh for machines that run Debian 13, or stick to install them'],
+  ['--hosts <hosts>', 'ssh: the machines, as USER@HOST,USER@HOST:PORT'],
+  ['--accept-host-keys', 'trust SSH host keys that are not known yet, without asking'],
+  ['--image <file>', 'stick: the node image, or build to make it in a checkout'],
+  ['-o, --out <path>', 'stick: a removable device such as /dev/sdb, or a file'],
+  ['--force', 'stick: erase the device without asking, or replace the file'],
+  ['--network <kind>', 'stick: wired or wifi (wired)'],
+  ['--wifi-ssid <name>', 'stick: the wireless network that machines join'],
+  ['--wifi-password-file <file>', 'stick: file with the password of that network'],
+  ['--node <address>', 'stick: one installed machine, to finish the setup'],
+  ['--user <name>', 'the first user, or none'],
+  ['--user-password-file <file>', "file with that user's password"],
+  ['--ssh-key <file>', 'public SSH key of that user, and of root after a stick; or none'],
+  ['--timezone <zone>', "the nodes' time zone, or keep (that of this machine)"],
+  ['--password-file <file>', "file with the password of the cluster's keys"],
+  ['--services <names>', 'the built-in services of a new cluster: all, none or a list (all)'],
+  [`--${RELEASED.distribution.flag} <distribution>`, 'upstream (the default here) or k3s'],
+  ['-C, --check', 'ask and check, then only print the commands'],
+  ['--restart', 'forget the answers of an unfinished setup'],
+]
+
+/** The flags whose values are saved until the setup has finished. */
+type Answered =
+  | 'name'
+  | 'method'
+  | 'hosts'
+  | 'image'
+  | 'out'
+  | 'network'
+  | 'wifiSsid'
+  | 'node'
+  | 'user'
+  | 'sshKey'
+  | 'timezone'
+  | 'services'
+  | typeof RELEASED.distribution.flag
+
+export type Answers = Partial<Record<Answered, string>>
+
+export interface SetupFlags extends Readonly<Answers> {
+  readonly verbosity: number
+  readonly acceptHostKeys?: boolean
+  readonly force?: boolean
+  readonly check?: boolean
+  readonly restart?: boolean
+  readonly passwordFile?: string
+  readonly userPasswordFile?: string
+  readonly wifiPasswordFile?: string
+}
