@@ -28,6 +28,7 @@ let site: TestNode
 
 const fetchOf = (url: string): string =>
   `python3 -c 'import urllib.request as web; print(web.urlopen("${url}", timeout=60).status)'`
+const check = () => lab.operate('upgrade --system --check')
 const configure = (values: object): Promise<void> =>
   lab.operator.configure(['roles', 'system', 'vars'], JSON.stringify(values))
 /** With -x it leaves the clock, which is this machine's, alone. */
@@ -40,7 +41,8 @@ test.before(async () => {
   await site.read(`set -e; cd /root; apt-get -qq update; apt-get -qqy install tinyproxy-bin
     printf 'Port 3128\\nTimeout 600\\nAllow ${lab.node.ipv4}\\nLogFile "/root/proxy.log"\\n' >proxy.conf
     systemd-run -qG tinyproxy -d -c /root/proxy.conf
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=site -addext subjectAltName=IP:${site.ipv4} -keyout key -out crt
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=site \
+      -addext subjectAltName=IP:${site.ipv4} -keyout key -out crt
     systemd-run -qG openssl s_server -www -key /root/key -cert /root/crt -accept 443
     ${chronyd("'local stratum 2' 'allow all'")}`)
   await lab.node.read(`ip route flush default; ip -6 route flush default; : >/etc/resolv.conf
@@ -95,7 +97,6 @@ test("chrony follows the site's time server, and steps a wrong clock at any time
 })
 
 test('upgrade --system --check reaches the archive, and misses a source of security updates', async () => {
-  const check = () => lab.operate('upgrade --system --check')
   await untilSlowly(
     'the check',
     async () => (await check()).includes('no source of security'),

@@ -77,10 +77,11 @@ export function backupTests(test: Suite, lab: ServicesLab): void {
   })
 }
 
+const object = (kind: string, spec: object): string =>
+  quoteWord(JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'notes' }, spec }))
+
 /** Runs a script in a pod that has the claim `notes` as its folder, and gives its output. */
 async function inVolume(lab: ServicesLab, script: string): Promise<string> {
-  const object = (kind: string, spec: object): string =>
-    quoteWord(JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'notes' }, spec }))
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
   const container = {
     name: 'main',
