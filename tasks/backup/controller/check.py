@@ -10,9 +10,9 @@ from pathlib import Path
 import parts
 import recover
 import room
+from cluster_os.progress import estimate
 from cluster_os.system import Failure, read_json
 from cluster_os.view import View
-from progress import estimate
 from restic import Backup, Repository, choose
 from settings import MANIFEST, STAGING, STATE, UNFINISHED, WEEK_S, Say
 from skipped import Skipped, line_of

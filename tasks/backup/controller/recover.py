@@ -13,9 +13,9 @@ from pathlib import Path
 
 import parts
 import room
+from cluster_os.progress import estimate
 from cluster_os.system import Failure, read_json, run
 from cluster_os.view import Values, View
-from progress import estimate
 from restic import Backup, Repository, choose, confined, time_of
 from settings import MANIFEST, STAGING, STATE, Say
 from skipped import Skipped

@@ -6,8 +6,8 @@ import re
 from collections import Counter
 from contextlib import suppress
 
+from cluster_os.progress import size_text
 from cluster_os.system import Failure
-from progress import size_text
 from restic import Backup, Repository
 
 # restic stores every run of zeros as repeats of one blob, of its smallest chunk size.

@@ -8,9 +8,9 @@ from datetime import timedelta
 from pathlib import Path
 
 import parts
+from cluster_os.progress import size_text
 from cluster_os.system import Failure, read_text, run, write_file
 from cluster_os.view import View
-from progress import size_text
 from restic import COMPLETE, TAG, Backup, Repository, TargetFull
 from settings import MANIFEST, SKIPPED, STAGING, STATE, UNFINISHED, Say, Target, keep_of
 from skipped import Skipped

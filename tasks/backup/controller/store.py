@@ -9,9 +9,9 @@ import os
 import re
 from pathlib import Path
 
+from cluster_os.progress import left_text, size_text
 from cluster_os.system import read_json, write_file
 from cluster_os.view import Values
-from progress import left_text, size_text
 from restic import CHECKPOINT, TAG, Backup, Repository, Skip, confined
 from settings import STATE, UNFINISHED, Say
 

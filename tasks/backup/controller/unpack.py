@@ -12,8 +12,8 @@ import time
 from pathlib import Path
 from typing import IO
 
+from cluster_os.progress import estimate, size_text
 from cluster_os.view import Values
-from progress import estimate, size_text
 from skipped import MAX_NAMED, line_of
 
 PROGRESS_S = 5

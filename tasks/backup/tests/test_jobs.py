@@ -74,7 +74,7 @@ def test_no_job_starts_while_another_node_runs_one(machine: Machine) -> None:
 
 
 def test_status_shows_progress_with_an_estimate(machine: Machine) -> None:
-    from progress import estimate
+    from cluster_os.progress import estimate
 
     with machine.jobs.turn("check", print) as say:
         say(f"a quarter{estimate(1, 4, time.monotonic() - 3600)}")

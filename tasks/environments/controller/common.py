@@ -51,10 +51,6 @@ def without_credentials(text: str) -> str:
     return re.sub(r"(?<=://)[^/@\s]+@|/t/[^/\s]+(?=/)", "", text)
 
 
-def size_text(size: float) -> str:
-    return f"{size / 2**30:.1f} GiB" if size >= 2**30 else f"{size / 2**20:.1f} MiB"
-
-
 def sha256_of(path: Path) -> str:
     digest = hashlib.sha256()
     with path.open("rb") as file:

@@ -12,9 +12,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from cluster_os.progress import size_text
 from cluster_os.system import Failure, log
 
-from .common import ANY_PLATFORM, ENVS, ROOT, sha256_of, size_text
+from .common import ANY_PLATFORM, ENVS, ROOT, sha256_of
 from .image import pack_command
 from .packed import add_trailer
 

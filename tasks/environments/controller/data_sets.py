@@ -3,9 +3,10 @@
 import shutil
 from pathlib import Path
 
+from cluster_os.progress import size_text
 from cluster_os.system import link
 
-from .common import ENVS, ROOT, size_text
+from .common import ENVS, ROOT
 from .image import OF_DATA, OF_USER
 
 LINKS = ROOT / "data"

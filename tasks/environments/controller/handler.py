@@ -17,13 +17,14 @@ import time
 from pathlib import Path
 from typing import IO, Any
 
+from cluster_os.progress import size_text
 from cluster_os.system import Failure
 from cluster_os.wire import uid_of
 
 from . import agent, own
 from .build_limits import has_expired
 from .cluster import Cluster, Peer
-from .common import ANY_PLATFORM, PLATFORM, RUN, STATE, VERSION, size_text
+from .common import ANY_PLATFORM, PLATFORM, RUN, STATE, VERSION
 from .image import OF_DATA
 from .own import Entry, Record, Records
 from .own_builder import OwnBuild, build_variables

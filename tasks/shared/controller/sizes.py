@@ -8,9 +8,10 @@ import time
 from pathlib import Path
 
 import decide
+from cluster_os.progress import size_text
 from cluster_os.view import Values
 from node import NodeState, brick_folder
-from space import PAUSE_FACTOR, RECOUNT_S, reserved_bytes, size_text
+from space import PAUSE_FACTOR, RECOUNT_S, reserved_bytes
 from system import MOUNT
 from view import Size, View, Volume
 
@@ -90,7 +91,7 @@ class Sizes:
             )
             fix = "bring the server back, or give it up: cluster-os remove NAME"
         else:
-            size = f"{size_text(need.mib)} and {need.inodes} inodes"
+            size = f"{size_text(need.mib << 20, 0)} and {need.inodes} inodes"
             what = f"no node has room for a copy of {MOUNT}: it needs {size} beyond the reserve"
             fix = "add a disk to a node that has no copy: cluster-os disk add --help"
         return [{"what": what, "fix": fix}]

@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
+from cluster_os.progress import size_text
 from cluster_os.system import write_file
 from system import RUN
 from view import PLAIN_NAME, View, matches
@@ -24,10 +25,6 @@ PAUSE_FACTOR = 20
 def bytes_of(size: str) -> int:
     """As GlusterFS reads it: 1GB is 1024MB."""
     return int(size[:-2]) << {"M": 20, "G": 30, "T": 40}[size[-2]]
-
-
-def size_text(mib: int) -> str:
-    return f"{mib} MiB" if mib < 1024 else f"{mib / 1024:.1f} GiB"
 
 
 @dataclass(frozen=True)
@@ -86,14 +83,14 @@ class HomeSizes:
 
 
 def listed(sizes: dict[str, int]) -> str:
-    return ", ".join(f"{name} {size_text(mib)}" for name, mib in list(sizes.items())[:3])
+    return ", ".join(f"{name} {size_text(mib << 20, 0)}" for name, mib in list(sizes.items())[:3])
 
 
 def write_notices(view: View) -> None:
     up = filter(view.is_up, view.nodes)
     homes = dict(home for each in up for home in view.report(each).large_homes)
     for name, mib in homes.items():
-        text = f"Your home holds {size_text(mib)}, above its limit of {view.home_limit}."
+        text = f"Your home holds {size_text(mib << 20, 0)}, above its limit of {view.home_limit}."
         write_file(NOTICES / name, f"{text} See what is large: cluster-os du\n", 0o644)
     for path in NOTICES.glob("*"):
         if path.name not in homes:

@@ -3,8 +3,8 @@
 import time
 
 
-def size_text(count: float) -> str:
-    return f"{count / 2**20:.1f} MiB" if count < 2**30 else f"{count / 2**30:.1f} GiB"
+def size_text(count: float, mib_decimals: int = 1) -> str:
+    return f"{count / 2**20:.{mib_decimals}f} MiB" if count < 2**30 else f"{count / 2**30:.1f} GiB"
 
 
 def left_text(seconds: float) -> str:
