@@ -62,6 +62,9 @@ class Local:
         wanted = OPTIONS | (REPLICA_OPTIONS if len(self.bricks) > 1 else {})
         return {key: value for key, value in wanted.items() if self.info.get(key) != value}
 
+    def scan(self, brick: str) -> heal_queue.Scan:
+        return heal_queue.Scan(self.volume, brick, self.brick_ids)
+
     def has_brick(self, address: str) -> bool:
         """False for a brick whose disk was emptied."""
         if address not in self.bricks:
@@ -170,7 +173,7 @@ def count_queued(local: Local) -> int:
     brick = local.bricks.get(read_settings().get("address", ""))
     if not brick:
         return 0
-    is_known = not local.volume.filling or heal_queue.SCAN.is_done(brick, local.brick_ids)
+    is_known = not local.volume.filling or local.scan(brick).is_done()
     return heal_queue.count(brick) + (not is_known)
 
 

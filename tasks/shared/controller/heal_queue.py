@@ -5,11 +5,18 @@ still carry their mark for this id, but have left the index. GlusterFS 11.1 take
 that they are queued (afr_new_entry_mark_status), and would leave them empty on the new brick."""
 
 import os
-import threading
 from contextlib import suppress
+from dataclasses import dataclass
 from pathlib import Path
 
+from cluster_os.background import Background
+from system import STATE, read_object, write_json
+from view import Volume
+
 INDEX = ".glusterfs/indices/xattrop"
+# The last scan that reached its end.
+SCANNED = STATE / "scanned-v1.json"
+RETRY_S = 30
 
 
 def count(brick: str) -> int:
@@ -28,30 +35,32 @@ def queue_marked(brick: str, marks: list[str]) -> None:
                     Path(brick, INDEX, file.name).touch(0o600)
 
 
+@dataclass(frozen=True)
 class Scan:
-    """Runs `queue_marked` in the background, once for each list of bricks."""
+    """`queue_marked`, once for each list of bricks. Only the controller runs it."""
 
-    def __init__(self) -> None:
-        self._thread: threading.Thread | None = None
-        self._marks: list[str] = []
-        self._done = threading.Event()
+    volume: Volume
+    brick: str
+    brick_ids: tuple[str, ...]
 
-    def is_done(self, brick: str, brick_ids: tuple[str, ...]) -> bool:
-        marks = [f"trusted.afr.{each}" for each in brick_ids]
-        if marks != self._marks:
-            self._marks, self._done = marks, threading.Event()
-        done = self._done
+    def _bricks(self) -> list[str]:
+        return [self.volume.id, self.brick, *self.volume.servers, *self.brick_ids]
 
-        def run() -> None:
-            if len(marks) > 1:
-                queue_marked(brick, marks)
-            done.set()
+    def is_done(self) -> bool:
+        last = read_object(SCANNED)
+        # A server that gets a new copy in place of its own leaves the list as it was.
+        is_recent = not self.volume.filling or last.get("volume_version") == self.volume.version
+        return len(self.brick_ids) < 2 or (last.get("bricks") == self._bricks() and is_recent)
 
-        if not done.is_set() and not (self._thread and self._thread.is_alive()):
-            self._thread = threading.Thread(target=run, daemon=True)
-            self._thread.start()
-            self._thread.join(2)
-        return done.is_set()
+    def run(self) -> None:
+        queue_marked(self.brick, [f"trusted.afr.{each}" for each in self.brick_ids])
+        # Its disk may have gone meanwhile.
+        if Path(self.brick).exists():
+            write_json(SCANNED, {"bricks": self._bricks(), "volume_version": self.volume.version})
+
+    def start_if_due(self) -> None:
+        if not self.is_done():
+            _scans.run_if_due(self.run, RETRY_S, self)
 
 
-SCAN = Scan()
+_scans = Background[None]()

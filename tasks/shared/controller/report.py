@@ -126,6 +126,9 @@ def published(
     values |= protection.sizes.values(view, state)
     if state.is_spare and not is_stale and gluster.SERVING.exists() and is_active(gluster.UNIT):
         values["spare"] = gluster.new_brick(view)
+    if state.local and state.is_server:
+        # Also while the role is paused, because hooks wait for it.
+        state.local.scan(state.local.bricks[view.address]).start_if_due()
     health = None
     if (
         volume

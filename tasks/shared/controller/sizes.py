@@ -3,15 +3,14 @@ they are rounded, and published only while the cluster looks for a server."""
 
 import os
 import subprocess
-import threading
-import time
 from pathlib import Path
 
 import decide
+from cluster_os.background import Background
 from cluster_os.progress import size_text
 from cluster_os.view import Values
 from node import NodeState, brick_folder
-from space import PAUSE_FACTOR, RECOUNT_S, reserved_bytes
+from space import RECOUNT_S, reserved_bytes
 from system import MOUNT
 from view import Size, View, Volume
 
@@ -39,16 +38,14 @@ def with_headroom(used: Size) -> Size:
 
 def count(brick: str) -> Size | None:
     """du fails for each file that vanishes meanwhile, but still prints the sum."""
-    du = ["ionice", "-c3", "nice", "du", "-s", brick]
+    du = ["nice", "du", "-s", brick]
     sums = [subprocess.run([*du, unit], capture_output=True).stdout for unit in ("-m", "--inodes")]
     return Size(*(int(each.split()[0]) for each in sums)) if all(sums) else None
 
 
 class Sizes:
     def __init__(self) -> None:
-        self._counted: Size | None = None
-        self._thread: threading.Thread | None = None
-        self._due = 0.0
+        self._count = Background[Size | None]()
 
     def values(self, view: View, state: NodeState) -> Values:
         folder, volume = Path(brick_folder(view)), state.volume
@@ -56,34 +53,24 @@ class Sizes:
         total = disk.f_blocks * disk.f_frsize >> 20
         values: Values = {"disk_mib": total - total % step_of(total)}
         if volume is None or not decide.applicants(view, volume):
-            self._counted, self._due = None, 0
+            self._count.forget()
         elif view.address not in volume.servers:
             values["room"] = list(room_on(disk, view.reserve))
         elif state.local and state.is_server:
             # All that the disk holds is an upper bound, and known at once.
             mib = (disk.f_blocks - disk.f_bfree) * disk.f_frsize >> 20
             used = Size(mib, disk.f_files - disk.f_ffree)
-            if self._counted or not disk.f_files or not decide.wanted_spares(view, volume):
-                self._count_if_due(state.local.bricks[view.address])
-            if self._counted or disk.f_files:
-                values["need"] = list(with_headroom(self._counted or used))
+            if self._count.result or not disk.f_files or not decide.wanted_spares(view, volume):
+                brick = state.local.bricks[view.address]
+                self._count.run_if_due(lambda: count(brick), RECOUNT_S)
+            if self._count.result or disk.f_files:
+                values["need"] = list(with_headroom(self._count.result or used))
         return values
-
-    def _count_if_due(self, brick: str) -> None:
-        def run() -> None:
-            began = time.monotonic()
-            self._counted = count(brick)
-            self._due = time.monotonic() + max(RECOUNT_S, PAUSE_FACTOR * (time.monotonic() - began))
-
-        if time.monotonic() >= self._due and not (self._thread and self._thread.is_alive()):
-            self._thread = threading.Thread(target=run, daemon=True)
-            self._thread.start()
-            self._thread.join(1)
 
     def warnings(self, view: View, volume: Volume) -> list[Values]:
         """For the actor: why no node gets the copy that is missing."""
         need, applicants = decide.need_of(view, volume), decide.applicants(view, volume)
-        if not (self._counted and need and applicants) or decide.wanted_spares(view, volume):
+        if not (self._count.result and need and applicants) or decide.wanted_spares(view, volume):
             return []
         if smaller := [each for each in applicants if decide.fits(view, volume, each)]:
             what = (

@@ -2,11 +2,10 @@
 
 import os
 import subprocess
-import threading
-import time
 from dataclasses import dataclass
 from pathlib import Path
 
+from cluster_os.background import Background
 from cluster_os.progress import size_text
 from cluster_os.system import write_file
 from system import RUN
@@ -18,8 +17,6 @@ MAX_HOMES = 100
 COUNT_EVERY_S = 3600
 # While a home is above the limit or space is low, so that tidying up shows soon.
 RECOUNT_S = 60
-# Counting takes at most a twentieth of the time.
-PAUSE_FACTOR = 20
 
 
 def bytes_of(size: str) -> int:
@@ -47,35 +44,28 @@ def space_of(disk: os.statvfs_result, reserve: str) -> Space:
     return Space(is_full, is_full or free - kept < (total - kept) / 10 or inodes < 0.1)
 
 
+def count_homes(brick: str) -> dict[str, int]:
+    du = ["nice", "du", "-0", "-m", "--max-depth=1", f"{brick}/home"]
+    # It fails for each file that vanishes meanwhile. Its last row is the sum.
+    rows = subprocess.run(du, capture_output=True, errors="replace").stdout.split("\0")[:-2]
+    sizes = sorted((-int(row.split()[0]), Path(row).name) for row in rows)
+    return {name: -mib for mib, name in sizes if matches(PLAIN_NAME, name)}
+
+
 class HomeSizes:
     """Counted on the brick, in the background."""
 
     def __init__(self) -> None:
-        # MiB by user, the largest first.
-        self.sizes: dict[str, int] = {}
-        self._thread: threading.Thread | None = None
-        self._ended = self._took = 0.0
-        self._inputs: object = None
+        self._count = Background[dict[str, int]]()
+
+    @property
+    def sizes(self) -> dict[str, int]:
+        """MiB by user, the largest first."""
+        return self._count.result or {}
 
     def update(self, brick: str, limit: str, space: Space) -> None:
-        if self._thread and self._thread.is_alive():
-            return
         every_s = RECOUNT_S if space.is_low or self.above(limit) else COUNT_EVERY_S
-        is_due = time.monotonic() - self._ended > max(every_s, PAUSE_FACTOR * self._took)
-        if is_due or self._inputs != (limit, space):
-            self._inputs = (limit, space)
-            self._thread = threading.Thread(target=self._count, args=(brick,), daemon=True)
-            self._thread.start()
-            self._thread.join(1)
-
-    def _count(self, brick: str) -> None:
-        began = time.monotonic()
-        du = ["ionice", "-c3", "nice", "du", "-0", "-m", "--max-depth=1", f"{brick}/home"]
-        # It fails for each file that vanishes meanwhile. Its last row is the sum.
-        rows = subprocess.run(du, capture_output=True, errors="replace").stdout.split("\0")[:-2]
-        sizes = sorted((-int(row.split()[0]), Path(row).name) for row in rows)
-        self.sizes = {name: -mib for mib, name in sizes if matches(PLAIN_NAME, name)}
-        self._ended, self._took = time.monotonic(), time.monotonic() - began
+        self._count.run_if_due(lambda: count_homes(brick), every_s, (limit, space))
 
     def above(self, limit: str) -> dict[str, int]:
         homes = [] if limit == "none" else list(self.sizes.items())[:MAX_HOMES]

@@ -9,7 +9,6 @@ import decide
 import folder_times
 import gluster
 import group_folders
-import heal_queue
 import homes
 import occupants
 import units
@@ -43,8 +42,6 @@ def due_steps(view: View) -> Iterator[Step]:
         )
     if MOVING.exists():
         return
-    if state.local and state.is_server:
-        heal_queue.SCAN.is_done(state.local.bricks[view.address], state.local.brick_ids)
     yield from server_steps(view, state)
     if volume and state.is_actor and state.local and state.local.volume.version == volume.version:
         yield from actor_steps(view, state.local)

@@ -99,3 +99,14 @@ def test_files_with_a_mark_for_a_present_brick_are_queued_again(tmp_path):
         os.setxattr(links / name, f"user.client-{brick}", bytes([0, pending, 0]))
     heal_queue.queue_marked(str(tmp_path), ["user.client-1", "user.client-2"])
     assert os.listdir(index) == ["behind"]
+
+
+def test_a_scan_is_remembered_until_the_bricks_change(tmp_path, monkeypatch):
+    def scan(version, servers, filling=()):
+        return heal_queue.Scan(Volume(A, version, servers, filling), str(tmp_path), ("0", "1"))
+
+    monkeypatch.setattr("heal_queue.SCANNED", tmp_path / "scanned")
+    assert not scan(1, at(1, 2), at(2)).is_done()
+    scan(1, at(1, 2), at(2)).run()
+    assert scan(1, at(1, 2), at(2)).is_done() and scan(2, at(1, 2)).is_done()
+    assert not scan(5, at(1, 3)).is_done() and not scan(5, at(1, 2), at(2)).is_done()
