@@ -102,8 +102,8 @@ def sh(script: str, uid: int = USER, folder: Path = HOME) -> str:
 
 @pytest.fixture(scope="session")
 def empty_repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    if ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0:
-        pytest.skip("mounting needs root")
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS) != 0:
+        pytest.fail(f"these tests mount disks, and need root: {os.strerror(ctypes.get_errno())}")
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)
     by_hand("init", repository=(folder := tmp_path_factory.mktemp("repository")))
     return folder
