@@ -7,6 +7,7 @@ that they are queued (afr_new_entry_mark_status), and would leave them empty on 
 import os
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import islice
 from pathlib import Path
 
 from cluster_os.background import Background
@@ -19,9 +20,9 @@ SCANNED = STATE / "scanned-v1.json"
 RETRY_S = 30
 
 
-def count(brick: str) -> int:
-    with suppress(OSError):
-        return sum(not each.name.startswith("xattrop-") for each in os.scandir(Path(brick, INDEX)))
+def count(brick: str, max_read: int | None = None) -> int:
+    with suppress(OSError), os.scandir(Path(brick, INDEX)) as entries:
+        return sum(not each.name.startswith("xattrop-") for each in islice(entries, max_read))
     return 0
 
 

@@ -6,6 +6,7 @@ import time
 import decide
 import gluster
 from cluster_os.view import Values
+from heal_progress import HealProgress
 from node import NodeState
 from sizes import Sizes
 from space import HomeSizes, Space, listed, space_of
@@ -20,15 +21,18 @@ class Protection:
     def __init__(self) -> None:
         self.space = Space()
         self.sizes = Sizes()
+        self.heal = HealProgress()
         self._homes = HomeSizes()
         self._whole_at = time.time()
 
     def values(self, view: View, state: NodeState, health: gluster.Health | None) -> Values:
         volume, self.space = state.volume, Space()
         if not (volume and state.local and state.is_server):
+            self.heal.forget()
             return {}
         brick = state.local.bricks[view.address]
         self.space = space_of(os.statvfs(brick), view.reserve)
+        self.heal.update(view, volume, brick)
         warnings, last_good = [], {}
         if state.is_actor or self.space.is_low:
             is_any_full = any(view.report(each).full for each in volume.servers)
@@ -48,6 +52,7 @@ class Protection:
         if state.is_actor:
             warnings += self.sizes.warnings(view, volume)
         return {
+            **({"holds": list(holds)} if (holds := self.heal.holds.result) else {}),
             "full": self.space.is_full,
             "large_homes": self._homes.above(view.home_limit) if state.is_actor else {},
             "protection": {"warnings": warnings, "last_good": last_good},

@@ -144,7 +144,7 @@ def published(
     if units.is_outdated(view):
         values["outdated"] = True
         values.setdefault("protection", {"warnings": []})["warnings"].append(OUTDATED)
-    notes = [volume_status(view, state, health), *home_notes(view)]
+    notes = [volume_status(view, state, health), protection.heal.note.result, *home_notes(view)]
     if large := values.get("large_homes"):
         notes.append(f"homes above {view.home_limit} ({len(large)}): {listed(large)}")
     status = "; ".join(filter(None, notes))

@@ -44,6 +44,7 @@ class Shared(Controller):
             raise Waiting("waiting for the list of users")
         # Copies and mounts follow a change without any event.
         is_eventful = time.monotonic() - self.changed_at < 30 or self.protection.space.is_low
+        is_eventful |= self.protection.heal.is_active
         view, reason = load(cluster)
         self.interval_s = 5 if is_eventful or units.is_outdated(view) else 30
         write_notices(view)

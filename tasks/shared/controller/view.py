@@ -61,6 +61,8 @@ class Report:
     disk_mib: int = 0
     room: Size | None = None
     need: Size | None = None
+    # The size of its whole copy, while another is filling.
+    holds: Size | None = None
 
 
 @dataclass(frozen=True)
@@ -160,6 +162,7 @@ def report_of(value: object, own: str) -> Report | None:
         value["disk_mib"] if type(value.get("disk_mib")) is int else 0,
         size_of(value.get("room")),
         size_of(value.get("need")),
+        size_of(value.get("holds")),
     )
 
 
