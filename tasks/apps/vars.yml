@@ -18,6 +18,7 @@ apps_settings:
   address: "{{ ansible_host }}"
   lan_address: "{{ role_settings.lan_address }}"
   lan_name: "{{ role_settings.lan_name }}"
+  deleted_volume_days: "{{ role_settings.apps_deleted_volume_days }}"
   quota: "{{ apps_default_quota | combine(role_settings.apps_quota) }}"
   users: >-
     {%- set chosen = [] -%}

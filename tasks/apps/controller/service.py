@@ -35,10 +35,15 @@ class Apps(Controller):
         self.watches: dict[str, threading.Thread] = {}
         self.applied: tuple[object, float] = (None, 0.0)
         self.published: Values = {}
+        self.deleted_local = volumes.Deleted(volumes.FOLDERS["local"], "NODE: deleted volumes")
+        self.deleted_shared = volumes.Deleted(volumes.FOLDERS["shared"], "deleted shared volumes")
+        self.warnings: list[Values] = []
 
     def reconcile(self, view: View) -> None:
         FAILURES.clear()
         settings, kubernetes = read_json(STATE / "settings.json"), view.local.get("kubernetes", {})
+        # First, because a full disk can stop Kubernetes.
+        self.warnings = self.deleted_local.expire(kept_days(settings)) if settings else []
         prefix = view.environment("apps")
         link(PROGRAMS, Path(prefix))
         if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
@@ -111,6 +116,7 @@ class Apps(Controller):
         volumes.provision(api, found, {node.name: node.id for node in nodes})
         lists = {node.id: node.values.get("released") for node in nodes}
         volumes.reclaim(api, found, {k: v if isinstance(v, list) else [] for k, v in lists.items()})
+        self.warnings += self.deleted_shared.expire(kept_days(settings))
         users = [User(**each) for each in settings["users"]]
         if users:
             volumes.require_shared()
@@ -120,7 +126,13 @@ class Apps(Controller):
             raise Waiting("setting up the users' namespaces")
 
     def values(self, view: View) -> Values:
-        return {**self.published, "status": "; ".join(FAILURES[:2])[:400]}
+        protection = {"protection": {"warnings": self.warnings}} if self.warnings else {}
+        return {**self.published, **protection, "status": "; ".join(FAILURES[:2])[:400]}
+
+
+def kept_days(settings: Object) -> float:
+    """The settings of an earlier release lack it until the playbook has run."""
+    return float(settings.get("deleted_volume_days", 7))
 
 
 def offer_of(node: Node) -> balancers.Offer | None:

@@ -6,7 +6,9 @@ import time
 from pathlib import Path
 
 from cluster_os.kubernetes import Client
+from cluster_os.retained import Retained, used_bytes
 from cluster_os.system import Failure, log, succeeds
+from cluster_os.view import Values
 from common import SHARED, STATE, Object, annotation, for_one, warn
 
 PROVISIONER = "cluster-os/folder"
@@ -15,7 +17,6 @@ MADE_BY = "pv.kubernetes.io/provisioned-by"
 # The id of a local volume's node. A machine that is installed again has another, and does not
 # make an empty folder in place of the lost one.
 NODE = "cluster-os/node"
-KEPT_S = 7 * 86400
 VOLUMES = "/api/v1/persistentvolumes"
 
 
@@ -53,19 +54,33 @@ def set_aside(folder: Path, claim: Object) -> None:
     if folder.exists():
         name = f"{int(time.time())}_{claim['namespace']}_{claim['name'][:100]}_{folder.name}"
         (folder.parent / "deleted").mkdir(exist_ok=True)
-        log(f"the volume is kept for a week as {folder.rename(folder.parent / 'deleted' / name)}")
+        log(f"the volume is kept for a while as {folder.rename(folder.parent / 'deleted' / name)}")
 
 
-def expired(parent: Path, now: float) -> list[Path]:
+def expired(parent: Path, now: float, days: float) -> list[Path]:
     times = {old: old.name.partition("_")[0] for old in parent.glob("deleted/*_*")}
-    return [old for old, at in times.items() if at.isdigit() and now - int(at) > KEPT_S]
+    return [old for old, at in times.items() if at.isdigit() and now - int(at) > days * 86400]
 
 
-def delete_expired(parent: Path) -> None:
-    for old in expired(parent, time.time()):
-        # It can take hours. A unit of this name that is still at work refuses a second.
-        unit = f"--unit=cluster-os-apps-delete-{old.name[-36:]}"
-        succeeds("systemd-run", "--quiet", "--collect", unit, "rm", "-rf", "--one-file-system", old)
+class Deleted:
+    """The volumes that were set aside in one of FOLDERS."""
+
+    def __init__(self, parent: Path, what: str) -> None:
+        self._folder = parent / "deleted"
+        fix = f"lower roles.apps.vars.apps_deleted_volume_days, or remove some from {self._folder}"
+        self._retained = Retained(what, fix)
+
+    def expire(self, days: float) -> list[Values]:
+        """Returns the warnings about those that stay."""
+        folder = self._folder
+        for old in expired(folder.parent, time.time(), days):
+            # It can take hours. A unit of this name that is still at work refuses a second.
+            unit = f"--unit=cluster-os-apps-delete-{old.name[-36:]}"
+            succeeds(
+                "systemd-run", "--quiet", "--collect", unit, "rm", "-rf", "--one-file-system", old
+            )
+        kept = set(folder.glob("*"))
+        return self._retained.warnings(folder, lambda: used_bytes(folder), kept) if kept else []
 
 
 def sync_local(volumes: list[Object], node_id: str) -> list[str]:
@@ -78,7 +93,6 @@ def sync_local(volumes: list[Object], node_id: str) -> list[str]:
             released.append(folder.name)
         else:
             create(folder)
-    delete_expired(FOLDERS["local"])
     return released[:50]
 
 
@@ -145,4 +159,3 @@ def reclaim(api: Client, volumes: list[Object], released: dict[str, list[str]]) 
                 set_aside(FOLDERS["shared"] / name, volume["spec"]["claimRef"])
             if node not in released or name in released[node]:
                 api.call("DELETE", f"{VOLUMES}/{name}")
-    delete_expired(FOLDERS["shared"])

@@ -10,3 +10,8 @@ argument_specs:
         description: >-
           Changes keys of each user's quota, such as `{pods: 50}`.
         type: dict
+      apps_deleted_volume_days:
+        description: How long the files of a deleted volume are kept. It also applies to those that are deleted already.
+        type: float
+        default: 7
+        context: {unit: days, min: 0}

@@ -60,8 +60,20 @@ def test_a_deleted_volume_is_kept_for_a_week(tmp_path):
     volumes.set_aside(tmp_path / "pvc-1", {"namespace": "n", "name": "c"})
     [kept] = (tmp_path / "deleted").iterdir()
     since = int(kept.name.partition("_")[0])
-    assert volumes.expired(tmp_path, since + 6 * 86400) == []
-    assert volumes.expired(tmp_path, since + 8 * 86400) == [kept]
+    assert volumes.expired(tmp_path, since + 6 * 86400, 7) == []
+    assert volumes.expired(tmp_path, since + 8 * 86400, 7) == [kept]
+    assert volumes.expired(tmp_path, since + 86400, 0.5) == [kept]
+
+
+def test_local_volumes_expire_while_kubernetes_is_down(tmp_path, monkeypatch):
+    (tmp_path / "deleted/1_n_c_pvc-1").mkdir(parents=True)
+    (tmp_path / "settings.json").write_text('{"users": []}')
+    removed = []
+    monkeypatch.setattr("service.STATE", tmp_path)
+    monkeypatch.setitem(volumes.FOLDERS, "local", tmp_path)
+    monkeypatch.setattr("volumes.succeeds", lambda *argv: removed.append(argv[-1].name))
+    assert Apps().status(View(Node("id", "node1", "10.0.0.1"), {}))["state"] == "working"
+    assert removed == ["1_n_c_pvc-1"]
 
 
 def test_a_pass_that_only_waits_does_not_report_the_failures_of_the_last():

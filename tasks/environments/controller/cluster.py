@@ -104,6 +104,8 @@ class Cluster:
         self.configured = mapping(wanted["environments"])
         self.limits = own.Limits(wanted)
         self.build_limits = BuildLimits(**wanted.get("build_limits", {}))
+        # Queued jobs may have the path of a version that two newer ones have replaced.
+        self.replaced_s = 86400 * float(wanted.get("replaced_days", 7))
         self.mistakes = list(self.limits.mistakes)
         # The internal names of users' environments that exceed their limit.
         self.suspended: set[str] = set()

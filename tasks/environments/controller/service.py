@@ -18,6 +18,7 @@ from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
 from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
 from .image import OF_DATA, is_background
+from .old_versions import OldVersions
 from .own_builder import USERS, remove_tree
 
 WANTED = STATE / "wanted.json"
@@ -29,8 +30,6 @@ ATTENTIVE_S = 120
 # A node that lacks the values of some others waits this long before it builds.
 LISTEN_S = 20
 RETRY_S = 600
-# Queued jobs may have the path of a version that two newer ones have replaced.
-REPLACED_S = 7 * 86400
 
 
 @dataclass
@@ -56,6 +55,7 @@ class Service(Controller):
         self.builder: Builder | None = None
         self.reports = report.Reports()
         self.driver = cuda.Driver()
+        self.old_versions = OldVersions()
         self.in_use: set[str] | None = None
         # What the last step saw and when, if it left nothing to do.
         self.converged: tuple[object, float] | None = None
@@ -279,7 +279,9 @@ class Service(Controller):
     def is_due(self, cluster: Cluster, key: str) -> bool:
         """A replaced data set is not kept, nor a user's version, which would escape their limit."""
         is_removed = key.split("/")[0] not in cluster.environments
-        return is_removed or is_background(key) or time.time() - self.dropped[key] > REPLACED_S
+        return (
+            is_removed or is_background(key) or time.time() - self.dropped[key] > cluster.replaced_s
+        )
 
     def of_roles(self, cluster: Cluster, statuses: dict[str, VersionStatus]) -> dict[str, object]:
         """For each role's environment, where it is mounted or why it is not."""
@@ -323,12 +325,14 @@ class Service(Controller):
             data_sets.warning(name, cluster.node, statuses[newest.key].note)
             for name, (newest, *_) in cluster.environments.items()
             if name.startswith(OF_DATA) and statuses[newest.key].state == "failed"
-        ]
+        ][:1]
+        dropped = {key: self.images[key] for key in self.dropped}
+        warnings += self.old_versions.warnings(cluster.artifacts, dropped)
         return {
             **values,
             **({"report": self.reports.own} if self.reports.own else {}),
             **({"cuda": driver} if (driver := self.driver.version()) else {}),
-            **({"protection": {"warnings": warnings[:1]}} if warnings else {}),
+            **({"protection": {"warnings": warnings}} if warnings else {}),
             "background_artifacts": list(dict.fromkeys(background)),
             "artifact_names": {
                 each.image: key.split("/")[0] for key, each in entries.items() if each.image

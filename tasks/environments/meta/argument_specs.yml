@@ -24,6 +24,11 @@ argument_specs:
               gib: {type: float, context: {unit: GiB, min: 0}}
             context: {strict: true}
           strict: true
+      environments_replaced_days:
+        description: How long a version of the operator's stays mounted for queued jobs, after two newer ones have replaced it.
+        type: float
+        default: 7
+        context: {unit: days, min: 0}
       environments_user_build_memory:
         description: The memory of a user's environment build.
         type: str

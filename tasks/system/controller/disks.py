@@ -15,6 +15,7 @@ from pathlib import Path
 import devices
 import move
 from cluster_os import fstab
+from cluster_os.retained import used_bytes
 from cluster_os.system import Failure, log, run, succeeds
 from cluster_os.view import Values, View, read_view
 
@@ -52,7 +53,7 @@ def check(disk: devices.Disk, folder: Path, asked: Namespace) -> None:
         raise Failure(f"{folder} is a mount of your own; remove it from /etc/fstab first")
     if fstab.is_disk_missing(str(folder)) and not (own and asked.force):
         raise Failure(f"the disk of {folder} is missing; to start with an empty one, add --force")
-    if (needed := move.used_bytes(folder)) > USABLE * disk.bytes:
+    if (needed := used_bytes(folder)) > USABLE * disk.bytes:
         raise Failure(f"{disk.device} is too small for the {needed >> 20} MiB in {folder}")
 
 

@@ -8,6 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_os import fstab
+from cluster_os.retained import used_bytes
 from cluster_os.system import Failure, log, read_text, run, succeeds, write_file
 from devices import MIB, UNFINISHED
 
@@ -15,12 +16,6 @@ NEW = Path("/run/cluster-os-system/new-disk")
 PROGRESS_S = 15
 # The node boots without the disk. tmpfiles may have to empty the folder.
 OPTIONS = "nofail,nosuid,nodev,x-systemd.device-timeout=90s,x-systemd.before=systemd-tmpfiles-setup.service"
-
-
-def used_bytes(folder: Path) -> int:
-    # It fails for each file that vanishes meanwhile, and still prints the sum.
-    counted = subprocess.run(["du", "-sxB1", folder], capture_output=True, text=True).stdout
-    return int(counted.split()[0]) if counted else 0
 
 
 def users_of(folder: Path) -> list[str]:
