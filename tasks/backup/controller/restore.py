@@ -17,6 +17,8 @@ PROGRAM = Path(__file__).resolve().parent.parent / "run"
 MAX_PATH = 4096
 # The job has to fit into one argument.
 MAX_PIPES = 50
+# A list is one message, which each node on its way holds in memory.
+MAX_LISTED = 100_000
 
 
 def path_in(folders: list[str], given: object, what: str) -> Path:
@@ -33,18 +35,21 @@ def path_in(folders: list[str], given: object, what: str) -> Path:
 def find(
     repository: Repository, backup: Backup, uid: int, given: object, kind: str = ""
 ) -> list[Values]:
-    """The path's entry, and then those directly in it: all, or those of one type."""
+    """The path's entry, and then those directly in it: all, or those of one type.
+    It stops at one more than MAX_LISTED."""
     tops = [pwd.getpwuid(uid).pw_dir] if uid else backup.paths
     path = path_in(tops, given, "your home" if uid else "a folder that is backed up")
     way = {str(each) for each in path.parents if uid and each.is_relative_to(tops[0])}
-    above, found, inside = [], [], []
+    above, found = [], []
+    inside: list[Values] = []
     for entry in repository.walk(backup, str(path), *way):
         if entry["path"] in way:
             above.append(entry)
         elif entry["path"] == str(path):
             found.append(entry)
         elif entry["path"].rpartition("/")[0] == str(path) and kind in ("", entry["type"]):
-            inside.append({key: entry.get(key, 0) for key in ("name", "type", "size", "mtime")})
+            if len(inside) <= MAX_LISTED:
+                inside.append({key: entry.get(key, 0) for key in ("name", "type", "size", "mtime")})
     account = pwd.getpwuid(uid)
     groups = os.getgrouplist(account.pw_name, account.pw_gid)
 
@@ -60,7 +65,9 @@ def find(
     return [found[0], *inside]
 
 
-def listing(entries: list[Values]) -> list[Values]:
+def listing(entries: list[Values], say: Say) -> list[Values]:
+    if len(entries) - 1 > MAX_LISTED:
+        say(f"only the first {MAX_LISTED} entries are listed; a restore takes all")
     return [
         {
             "name": each["name"],
@@ -68,7 +75,7 @@ def listing(entries: list[Values]) -> list[Values]:
             "bytes": each.get("size", 0),
             "modified": time_of(each["mtime"]).isoformat(),
         }
-        for each in (entries[1:] if entries[0]["type"] == "dir" else entries)
+        for each in (entries[1 : MAX_LISTED + 1] if entries[0]["type"] == "dir" else entries)
     ]
 
 

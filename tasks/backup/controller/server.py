@@ -94,7 +94,7 @@ class Server:
             if request["ask"] == "list":
                 say(f"in the backup {backup}:")
                 return restore.listing(
-                    restore.find(repository, backup, request["uid"], request["path"])
+                    restore.find(repository, backup, request["uid"], request["path"]), say
                 )
             folders = [each["path"] for each in parts.folders_of(self._current())]
             return restore.restore(repository, backup, folders, request, say)

@@ -11,6 +11,8 @@ from settings import SKIPPED, Target
 
 # For each owner.
 MAX_NAMED = 20
+# restic can report a file twice. Beyond so many files, it may then count twice.
+MAX_SEEN = 100_000
 
 
 class Skipped:
@@ -22,15 +24,14 @@ class Skipped:
         self.fault = ""
         self._is_harmless = is_harmless
         self._seen: set[int] = set()
-
-    @property
-    def count(self) -> int:
-        return len(self._seen)
+        self.count = 0
 
     def add(self, path: str, reason: str) -> None:
         if hash(path) in self._seen:
             return
-        self._seen.add(hash(path))
+        self.count += 1
+        if len(self._seen) < MAX_SEEN:
+            self._seen.add(hash(path))
         if not self._is_harmless(path, reason):
             self.fault = self.fault or line_of(path, reason)
         elif len(own := self.lines.setdefault(owner_of(path), [])) < MAX_NAMED:

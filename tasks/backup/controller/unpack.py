@@ -32,6 +32,7 @@ class Writer:
     def __init__(self, may_overwrite: bool, total_bytes: int) -> None:
         self.may_overwrite, self.total_bytes = may_overwrite, total_bytes
         self.restored = self.kept = self.skipped = self.done_bytes = 0
+        # The new folders above the current file. They get their mode and time last.
         self.folders: list[tuple[Path, tarfile.TarInfo]] = []
         self.began = self.reported_at = time.monotonic()
 
@@ -107,9 +108,10 @@ class Writer:
             set_owner(file.fileno(), about)
             set_mode(file.fileno(), about)
 
-    def finish(self) -> None:
-        for path, about in reversed(self.folders):
-            set_mode(path, about)
+    def finish(self, next_path: Path | None = None) -> None:
+        """Of the folders that are complete when this path is next, or of all."""
+        while self.folders and not (next_path and next_path.is_relative_to(self.folders[-1][0])):
+            set_mode(*self.folders.pop())
 
 
 def set_owner(file: Path | int, about: tarfile.TarInfo) -> None:
@@ -147,6 +149,7 @@ def unpack_folder(job: Values, source: IO[bytes], writer: Writer) -> None:
                 member.isfile() and str(inside) in job["pipes"]
             ):
                 continue
+            writer.finish(job["to"] / inside)
             content = archive.extractfile(member) if member.isfile() else None
             if not writer.write_or_skip(job["to"] / inside, member, content):
                 left_out = inside

@@ -116,3 +116,11 @@ def test_a_user_gets_no_file_that_they_could_not_read(machine: Machine) -> None:
     assert machine.ask("restore", USER, path=HOME / "got/public", to=HOME)["restored"] == 1
     assert [each["name"] for each in machine.ask("list", USER, path=HOME)] == ["got"]
     assert machine.ask("restore", path=HOME / "got", to=HOME / "all")["restored"] == 5
+
+
+def test_the_list_of_a_large_folder_is_cut_and_says_so(machine: Machine) -> None:
+    sh("touch a b c d")
+    machine.ask("backup")
+    machine.patch("restore.MAX_LISTED", 2)
+    assert [each["name"] for each in machine.ask("list", USER, path=HOME)] == ["a", "b"]
+    assert "only the first 2 entries" in machine.lines[-1]

@@ -10,6 +10,7 @@ import { accountHome, homeFolder, userName } from '../../../agent/src/shared/sys
 import { listFolder } from '../../../agent/src/shared/sys/files.ts'
 import { diskSpace } from '../../../agent/src/shared/sys/machine.ts'
 import { runProgram } from '../../../agent/src/shared/sys/process.ts'
+import { decodeUtf8 } from '../../../agent/src/shared/text/encoding.ts'
 
 export interface DuFlags {
   readonly json?: boolean
@@ -37,21 +38,36 @@ export function formatSize(bytes: number): string {
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${UNITS[power]}`
 }
 
+/** `row` has one character for each byte. */
+const entryOf = (row: string): Usage['entries'][number] => ({
+  name: decodeUtf8(Buffer.from(basename(row.slice(row.indexOf('\t') + 1)), 'latin1')),
+  bytes: Number.parseInt(row, 10),
+})
+
 /** Counts the space that files take. It follows no link below the folder, and stays on its disk. */
-export async function measure(path: string, signal: AbortSignal): Promise<Usage> {
+export async function measure(
+  path: string,
+  signal: AbortSignal,
+  maxEntries = Infinity,
+): Promise<Usage> {
   const options = ['--null', '--all', '--one-file-system', '--max-depth=1', '--block-size=1']
-  const { stdout, stderr } = await runProgram(['du', ...options, '--', `${path}/`], {
+  let rows: Usage['entries'][number][] = []
+  let rest = ''
+  const largest = (some: typeof rows): typeof rows =>
+    some.toSorted((one, other) => other.bytes - one.bytes).slice(0, maxEntries)
+  const onStdout = (chunk: Buffer): void => {
+    const lines = (rest + chunk.toString('latin1')).split('\0')
+    rest = lines.pop() ?? ''
+    rows.push(...lines.map(entryOf))
+    // The last row may be the sum.
+    rows = [...largest(rows.slice(0, -1)), ...rows.slice(-1)]
+  }
+  const { stderr } = await runProgram(['du', ...options, '--', `${path}/`], {
     timeoutMs: TIMEOUT_MS,
     env: { LC_ALL: 'C' },
     signal,
+    onStdout,
   })
-  const rows = stdout
-    .split('\0')
-    .slice(0, -1)
-    .map((row) => ({
-      name: basename(row.slice(row.indexOf('\t') + 1)),
-      bytes: Number.parseInt(row, 10),
-    }))
   const total = rows.pop()
   const errors = stderr.split('\n').filter((line) => line !== '')
   if (rows.length === 0 && errors.length > 0) {
@@ -59,8 +75,7 @@ export async function measure(path: string, signal: AbortSignal): Promise<Usage>
       hint: 'only its owner and root can read a home; if it is yours, check that /shared is mounted',
     })
   }
-  const entries = rows.toSorted((one, other) => other.bytes - one.bytes)
-  return { path, bytes: total?.bytes ?? 0, entries, errors }
+  return { path, bytes: total?.bytes ?? 0, entries: rows, errors }
 }
 
 const allHomes = (): string => (listFolder(SHARED_HOMES).length > 0 ? SHARED_HOMES : '/home')
@@ -97,9 +112,9 @@ export async function command(
   if (context.isTerminal) context.writeError(`counting the files in ${escapeLine(path)}\n`)
   const isRootInShared = userName() === 'root' && path.startsWith(`${SHARED}/`)
   const copy = isRootInShared ? await localCopy(path, context) : undefined
-  const { bytes, entries: all, errors } = await measure(copy ?? path, context.signal)
+  const maxEntries = isAll ? Infinity : MAX_ENTRIES
+  const { bytes, entries, errors } = await measure(copy ?? path, context.signal, maxEntries)
   if (context.signal.aborted) return 130
-  const entries = isAll ? all : all.slice(0, MAX_ENTRIES)
   const disk = diskSpace(path)
   if (flags.json === true) {
     const report = { path, bytes, entries, disk, complete: errors.length === 0 }

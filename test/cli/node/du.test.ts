@@ -29,6 +29,8 @@ test('entries come largest first, with any name, and links are not followed', as
     ['link', 0],
   ])
   assert.deepEqual([Math.round(bytes / MIB), errors], [4, []])
+  const cut = await measure(home, signal, 2)
+  assert.deepEqual([cut.bytes, cut.entries], [bytes, entries.slice(0, 2)])
 })
 
 test('a missing home and an unknown user are errors', async () => {

@@ -11,6 +11,8 @@ export interface ProgramOptions {
   timeoutMs: number
   /** The same when it has printed more than this. */
   maxBytes?: number
+  /** Takes the output as it comes, which is then not collected. */
+  onStdout?: (chunk: Buffer) => void
   /** Added to the environment that this process has. */
   env?: Record<string, string>
   folder?: string
@@ -56,7 +58,7 @@ export function runProgram(
     const message = `${program} printed over ${options.maxBytes} bytes`
     reject(new ClusterError('FILE_UNREADABLE', message, { hint: 'run it by hand' }))
   }
-  child.stdout.on('data', (chunk: Buffer) => collect(stdout, chunk))
+  child.stdout.on('data', options.onStdout ?? ((chunk: Buffer) => collect(stdout, chunk)))
   child.stderr.on('data', (chunk: Buffer) => collect(stderr, chunk))
   // A program that does not read its input closes the pipe; that is no failure.
   child.stdin.on('error', () => {})
