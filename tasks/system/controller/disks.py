@@ -8,7 +8,8 @@ import subprocess
 import sys
 import threading
 from argparse import Namespace
-from contextlib import ExitStack
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from dataclasses import asdict
 from pathlib import Path
 
@@ -16,10 +17,12 @@ import devices
 import move
 from cluster_os import fstab
 from cluster_os.retained import used_bytes
-from cluster_os.system import Failure, log, run, succeeds
+from cluster_os.system import Failure, log, read_json, run, succeeds, write_file
 from cluster_os.view import Values, View, read_view
 
 RUN = move.NEW.parent
+# How to put the node back into service. It exists from the start of a move until that is done.
+RESUME = Path("/var/lib/cluster-os-system/disk-move-v1.json")
 # The share of a disk that ext4 leaves for files.
 USABLE = 0.93
 
@@ -69,6 +72,41 @@ def maintenance(*flags: str) -> None:
         raise Failure("the node cannot go out of service, so the disk was not formatted")
 
 
+@contextmanager
+def locked() -> Iterator[bool]:
+    """False while another process has the lock."""
+    RUN.mkdir(exist_ok=True)
+    with (RUN / "disk.lock").open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            yield False
+        else:
+            yield True
+
+
+def resume_service() -> None:
+    if (left := read_json(RESUME)) is None:
+        return
+    try:
+        if "hook" in left:
+            call(left["hook"], "start")
+    finally:
+        if left["ends_maintenance"]:
+            run("cluster-os", "maintenance", "--here", "--end", timeout=600)
+    if os.path.ismount(move.NEW):
+        run("umount", "--lazy", move.NEW, timeout=None)
+    RESUME.unlink()
+
+
+def undo_killed_move() -> None:
+    """Also after a power cut, which the node's maintenance outlasts."""
+    if RESUME.exists():
+        with locked() as is_free:
+            if is_free:
+                resume_service()
+
+
 def add(asked: Namespace) -> None:
     view = read_view("system")
     disk = devices.disk_named(asked.device)
@@ -76,20 +114,19 @@ def add(asked: Namespace) -> None:
     check(disk, folder, asked)
     if asked.check:
         return log(f"would format {disk.device} ({disk.state}), and move {folder} to it")
-    RUN.mkdir(exist_ok=True)
-    with ExitStack() as afterwards:
-        try:
-            lock = afterwards.enter_context((RUN / "disk.lock").open("w"))
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise Failure("another disk is being added on this node") from None
-        if view.me.id not in view.maintenance:
-            afterwards.callback(run, "cluster-os", "maintenance", "--here", "--end", timeout=600)
+    with locked() as is_free, ExitStack() as afterwards:
+        if not is_free:
+            raise Failure("another disk is being added on this node")
+        if RESUME.exists():
+            raise Failure("an interrupted move is being undone; try again in a minute")
+        left: Values = {"ends_maintenance": view.me.id not in view.maintenance}
+        afterwards.callback(resume_service)
+        write_file(RESUME, json.dumps(left))
         maintenance(*["--force"] * asked.force)
         # The wait may have taken days.
         if devices.disk_named(asked.device) != disk:
             raise Failure(f"{disk.device} has changed meanwhile, and was not formatted")
-        afterwards.callback(call, hook, "start")
+        write_file(RESUME, json.dumps(left | {"hook": hook}))
         call(hook, "stop")
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         uuid = move.copy_to(disk.device, folder)

@@ -54,7 +54,7 @@ def copy(folder: Path, total: int) -> None:
     # Named like this, an attribute that cannot be copied is an error.
     command = ["cp", "-ax", "--preserve=xattr", "--no-target-directory", str(folder), str(NEW)]
     empty = shutil.disk_usage(NEW).used
-    with subprocess.Popen(command) as child:
+    with subprocess.Popen(["setpriv", "--pdeathsig=KILL", *command]) as child:
         try:
             while child.returncode is None:
                 try:

@@ -44,6 +44,7 @@ class System(Controller):
         with suppress(OSError):
             clock.keep()
         self.listener.ensure(view)
+        disks.undo_killed_move()
         self.due = due = due_run(view.vars, time.time())
         if self.worker and self.worker.is_alive():
             return

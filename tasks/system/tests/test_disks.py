@@ -1,9 +1,11 @@
 """Which disks may be formatted, and the copy to one. test/lab/vm/upkeep.test.ts moves a brick."""
 
+import json
 import os
 from pathlib import Path
 
 import devices
+import disks
 import move
 import pytest
 from cluster_os import fstab
@@ -56,3 +58,15 @@ def test_a_folder_that_is_in_use_is_not_copied(image, tmp_path):
     with open(image), pytest.raises(Failure, match=rf"still used by .*\({os.getpid()}\)"):
         move.copy_to(image, tmp_path)
     assert devices.is_blank(image, SIZE)
+
+
+def test_the_service_starts_again_only_when_the_move_has_died(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(disks, "RUN", tmp_path)
+    monkeypatch.setattr(disks, "RESUME", tmp_path / "resume")
+    disks.RESUME.write_text(json.dumps({"ends_maintenance": False, "hook": ["role", "touch"]}))
+    with disks.locked():
+        disks.undo_killed_move()
+        assert not Path("start").exists()
+    disks.undo_killed_move()
+    assert Path("start").exists() and not disks.RESUME.exists()
