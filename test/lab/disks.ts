@@ -52,3 +52,28 @@ export async function fill(node: TestNode, folder: string): Promise<void> {
   const filler = `${folder}/filler`
   await node.sh(`mountpoint ${folder} && { fallocate -l 4G ${filler}; cat /dev/zero >>${filler}; }`)
 }
+
+/** A container has no udev. Without it no disk gets its link, and systemd ignores those in fstab. */
+const WITHOUT_UDEV = {
+  '/usr/local/bin/udevadm': `for device; do :; done; mkdir -p /dev/disk/by-uuid
+    if uuid=$(blkid -p -s UUID -o value $device); then ln -sf $device /dev/disk/by-uuid/$uuid; fi`,
+  '/etc/systemd/system-generators/systemd-fstab-generator': `export SYSTEMD_SYSFS_CHECK=0
+    /usr/lib/systemd/system-generators/systemd-fstab-generator "$@"; sed -i /systemd-fsck@/d $1/*.mount; :`,
+}
+
+/** Prepares a node for `cluster-os disk add`. */
+export async function allowDisks(node: TestNode): Promise<void> {
+  await node.read('mkdir -p /etc/systemd/system-generators')
+  for (const [path, script] of Object.entries(WITHOUT_UDEV)) {
+    await put(node, Buffer.from(`#!/bin/sh\n${script}\n`), path)
+    await node.read(`chmod 755 ${path}`)
+  }
+}
+
+/** Returns the device of a disk that is blank at first, and connected until the node stops. */
+export function connectDisk(node: TestNode, name: string): Promise<string> {
+  // A loop device that is detached while it is open stays until it is closed.
+  return node.read(`set -e; truncate -s 600M /srv/${name}.img; device=$(losetup -f --show /srv/${name}.img)
+    systemd-run -q -p Type=exec -p StandardInput=file:$device sleep infinity
+    losetup -d $device; udevadm trigger $device; echo $device`)
+}
