@@ -88,14 +88,15 @@ def locked() -> Iterator[bool]:
 def resume_service() -> None:
     if (left := read_json(RESUME)) is None:
         return
+    # First: a service with its own mount namespace would keep the disk in use.
+    if os.path.ismount(move.NEW):
+        run("umount", "--lazy", move.NEW, timeout=None)
     try:
         if "hook" in left:
             call(left["hook"], "start")
     finally:
         if left["ends_maintenance"]:
             run("cluster-os", "maintenance", "--here", "--end", timeout=600)
-    if os.path.ismount(move.NEW):
-        run("umount", "--lazy", move.NEW, timeout=None)
     RESUME.unlink()
 
 
@@ -123,6 +124,7 @@ def add(asked: Namespace) -> None:
         afterwards.callback(resume_service)
         write_file(RESUME, json.dumps(left))
         maintenance(*["--force"] * asked.force)
+        log("keep the node on: the move starts now, and says when it has ended")
         # The wait may have taken days.
         if devices.disk_named(asked.device) != disk:
             raise Failure(f"{disk.device} has changed meanwhile, and was not formatted")
