@@ -17,6 +17,8 @@ RELEASE = "cluster-os/delete-when-down"
 RBAC = "rbac.authorization.k8s.io"
 # Set on the nodes that this program has seen as members, so that it removes no others.
 MEMBER = "cluster-os/node"
+# A node of the best tier has no such label.
+TIER = "cluster-os/tier"
 
 
 def user_of(name: str) -> str:
@@ -71,13 +73,16 @@ class Chores:
         wanted = others + [DOWN] * is_down + [MAINTENANCE] * (node.id in view.maintenance)
         is_changed = {each["key"] for each in wanted} != {each["key"] for each in taints}
         is_unlabelled = node in plan.serving(view) and SERVER_LABEL not in labels
-        if is_changed or known_as is None or is_unlabelled:
+        new_labels: dict[str, str | None] = {SERVER_LABEL: "true"} if is_unlabelled else {}
+        if labels.get(TIER, "0") != str(node.tier):
+            new_labels[TIER] = str(node.tier) if node.tier else None
+        if is_changed or known_as is None or new_labels:
             if is_down:
                 log(f"tainting {name}, which is down")
             metadata = {
                 "resourceVersion": item["metadata"]["resourceVersion"],
                 "annotations": {MEMBER: node.id},
-                "labels": {SERVER_LABEL: "true"} if is_unlabelled else {},
+                "labels": new_labels,
             }
             patch = {"metadata": metadata, "spec": {"taints": wanted}}
             api.call("PATCH", path, patch, "merge-patch+json")

@@ -36,6 +36,7 @@ def choose(volumes: list[Volume], current_id: str) -> Volume | None:
 def is_founder(view: View) -> bool:
     """The first node; or, if the role does not work on that one, the first where it does."""
     eligible = [node for node in view.nodes.values() if node.state == "up" and node.may_serve]
+    eligible.sort(key=lambda node: node.tier)
     first = eligible[:1] + [node for node in eligible if node.report][:1]
     return any(node.address == view.address for node in first)
 
@@ -57,14 +58,16 @@ def vacancies(view: View, volume: Volume) -> int:
 
 
 def applicants(view: View, volume: Volume) -> list[str]:
-    """While a copy is missing: the nodes that may take it if they have room, the largest first."""
+    """While a copy is missing: the nodes that may take it if they have room. Wired and steady
+    machines come first, and among those the largest disk, as the smallest limits the volume."""
     found = [
         node.address
         for node in view.nodes.values()
         if node.state == "up" and node.may_serve and (node.report or node.address == view.address)
         if node.address not in volume.servers
     ]
-    found.sort(key=lambda each: -view.report(each).disk_mib)
+    tiers = {each: view.node(each).tier for each in found}
+    found.sort(key=lambda each: (tiers[each] // 10, -view.report(each).disk_mib, tiers[each]))
     return found if vacancies(view, volume) else []
 
 

@@ -72,6 +72,7 @@ class Node:
     state: str
     may_serve: bool
     report: Report | None
+    tier: int = 0
 
 
 @dataclass(frozen=True)
@@ -176,7 +177,9 @@ def nodes_of(cluster: AgentView, own: str) -> dict[str, Node]:
             report = report_of(each.values, own) if is_member else None
             lacks_disk = each.is_up and report and each.values.get("no_disk") is True
             state = NO_DISK if lacks_disk else each.state
-            nodes[each.ipv4] = Node(each.name, each.ipv4, state, each.id in group, report)
+            nodes[each.ipv4] = Node(
+                each.name, each.ipv4, state, each.id in group, report, each.tier
+            )
     return nodes
 
 

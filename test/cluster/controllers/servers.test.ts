@@ -27,6 +27,7 @@ interface Case {
   leaving?: string
   outdated?: string
   purged?: string
+  wifi?: string
   /** They run an earlier release. */
   old?: string
   /** Their controllers have not reported yet. */
@@ -55,7 +56,11 @@ function observed(given: Case): Observed {
     .map((id) => [id, has('old', id) ? {} : { server: reportOf(id) }])
   const members = nodes
     .filter(({ state }) => state === 'up')
-    .map(({ id }) => ({ id, state: 'alive', details: {} }))
+    .map(({ id }) => ({
+      id,
+      state: 'alive',
+      details: { cpu: { architecture: 'x86_64' }, wifi: has('wifi', id) },
+    }))
   return { nodes, members, values: Object.fromEntries(values) } as unknown as Observed
 }
 
@@ -81,6 +86,9 @@ const CASES: readonly (readonly [string, Case, string])[] = [
   ['the first node that is up founds', { nodes: 'abc', down: 'a' }, 'found b'],
   ['nobody founds beside an earlier release', { nodes: 'ab', old: 'b', down: 'b' }, ''],
   ['nobody founds before all have reported', { nodes: 'ab', silent: 'b' }, ''],
+  ['a wired node founds', { nodes: 'abc', wifi: 'a' }, 'found b'],
+  ['a wired node joins first', { nodes: 'Abcd', set: 'a', wifi: 'b' }, 'join c'],
+  ['a working server on wifi stays', { nodes: 'ABCd', set: 'abc', wifi: 'a' }, ''],
   ['two members have one server', { nodes: 'Ab', set: 'a' }, ''],
   ['three grow one at a time', { nodes: 'Abc', set: 'a' }, 'join b'],
   ['it does not grow to an even number', { nodes: 'Abc', set: 'a', down: 'c' }, ''],

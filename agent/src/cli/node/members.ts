@@ -145,6 +145,13 @@ function memberRows(members: readonly MemberView[]): string[][] {
   return [['NAME', 'NODE', 'STATE', 'ADDRESS', 'NODE-ROLES', 'STATUS'], ...rows]
 }
 
+function machineRows({ details }: MemberView): string[][] {
+  const { cpu: { architecture, level } = {}, wifi, battery } = details ?? {}
+  if (architecture === undefined) return []
+  const words = [architecture, level && `level ${level}`, wifi && 'on wifi', battery && 'battery']
+  return [['machine', words.filter(Boolean).join(', ')]]
+}
+
 function detailRows(member: MemberView): string[][] {
   const { details } = member
   const gpus = details?.gpus?.map(({ model, memoryBytes }) => sized(model, memoryBytes)) ?? []
@@ -169,6 +176,7 @@ function detailRows(member: MemberView): string[][] {
     ['node roles', member.roles.join(', ') || '-'],
     ['coordinator', member.mayCoordinate ? 'eligible' : 'not eligible'],
     ['cpu', `${details?.cpu?.cores ?? '?'} x ${details?.cpu?.model ?? '?'}`],
+    ...machineRows(member),
     ['memory', size(details?.memory?.bytes)],
     ['gpus', gpus.join(', ') || '-'],
     ['disks', disks.join(', ') || '-'],

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import type { Settings } from '../../engine/settings/declaration.ts'
 import { tunnelHosts } from '../node/live-inventory.ts'
 import type { RoleReport } from '../node/published.ts'
+import { tiersOf } from '../placement/tiers.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
 import { builtInSettings, viewVars } from '../role-settings/view-vars.ts'
 import { type LocalView, secretsOf, usersOf } from '../rollout/inputs.ts'
@@ -102,6 +103,7 @@ export class Controllers {
     const { members } = cluster.placement
     const lan = new Map(members.map(({ id, addresses }) => [id, tunnelHosts(addresses)[0]]))
     const published = Object.fromEntries(roles.map((each) => [each, values.byId(each)]))
+    const tier = tiersOf(members)
     const inMaintenance = members.filter(({ details }) => details?.maintenance)
     return {
       role,
@@ -109,13 +111,16 @@ export class Controllers {
       paused: pausedUntilMs !== undefined,
       vars,
       secrets: secretsOf(work, cluster).values,
-      nodes: nodes.map(({ id, name, ipv4 = '', state, asleep }) => ({
+      nodes: nodes.map(({ id, name, ipv4 = '', state, asleep, cpu }) => ({
         id,
         name,
         ipv4,
         state,
         asleep,
         lan_address: lan.get(id),
+        architecture: cpu?.architecture,
+        cpu_level: cpu?.level,
+        tier: tier(id),
       })),
       maintenance: inMaintenance.map(({ id }) => id),
       groups: Object.fromEntries(

@@ -8,6 +8,7 @@ import type { ServerSet } from '../node/published.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { type PlacedMember, reportOf } from '../placement/placement.ts'
 import { Stored } from '../placement/stored.ts'
+import { tiersOf } from '../placement/tiers.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
 import { isTarget } from '../rollout/summary.ts'
@@ -89,7 +90,11 @@ export class Servers {
     this.#cancel()
   }
 
-  #pool(set: ServerSet | undefined, spec: ServersSpec, { nodes, values }: Observed): sets.Pool {
+  #pool(
+    set: ServerSet | undefined,
+    spec: ServersSpec,
+    { members, nodes, values }: Observed,
+  ): sets.Pool {
     const { clock, isRevoked, onChange } = this.#port
     const states = new Map<string, KnownNode['state']>(nodes.map(({ id, state }) => [id, state]))
     // A server that this node has never seen counts as down, not as departed.
@@ -113,6 +118,8 @@ export class Servers {
       isLost: leftMs(id) <= 0,
       report: serverReport(values[id]),
     }))
+    const tier = tiersOf(members)
+    candidates.sort((a, b) => tier(a.id) - tier(b.id))
     return { nodes: candidates, departed: having('left', 'revoked'), spec }
   }
 }

@@ -8,6 +8,7 @@ import { isPresent } from '../node/member-view.ts'
 import { briefOf, type RoleReport } from '../node/published.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
+import { tiersOf } from '../placement/tiers.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleSpec, TokenView } from '../reconciler/assignment.ts'
 import { isTarget } from '../rollout/summary.ts'
@@ -119,9 +120,12 @@ export class Leaders {
       ([, each]) => each.work?.service?.leader?.state.length,
     )
     const turn = stateful.filter(([name]) => name > role).length
+    const tier = tiersOf(members)
     return [0, 1, 2].flatMap((wanted) => {
       const ids = best.flatMap((each) => (rank(each) === wanted ? [each.id] : [])).toSorted()
-      return [...ids.splice(turn % ids.length), ...ids]
+      return [...Map.groupBy(ids, tier)]
+        .toSorted(([a], [b]) => a - b)
+        .flatMap(([, alike]) => [...alike.splice(turn % alike.length), ...alike])
     })
   }
 

@@ -1,6 +1,7 @@
 // Builds a node's published details (hardware and labels) and its health flags. The flags have
 // hysteresis, so that a value near a threshold does not cause repeated broadcasts.
 
+import type { Processor } from '../../shared/sys/machine.ts'
 import { type Health, MAX_DETAILS_BYTES } from '../protocol/record.ts'
 import { MAX_ENTRIES } from './parse-details.ts'
 import type { Published } from './published.ts'
@@ -45,7 +46,7 @@ function isShort(
 }
 
 export interface Machine {
-  readonly processor: { readonly model: string; readonly cores: number }
+  readonly processor: Processor
   readonly memoryBytes: number
   readonly gpus: readonly { readonly model: string; readonly memoryBytes?: number }[]
   readonly disks: readonly { readonly name: string; readonly bytes: number }[]
@@ -54,6 +55,8 @@ export interface Machine {
   readonly cluster?: Published | undefined
   readonly failingDisks?: readonly string[]
   readonly maintenance?: boolean
+  readonly wifi?: boolean
+  readonly battery?: boolean
 }
 
 /**
@@ -93,6 +96,8 @@ function spelled(machine: Machine, most: number): Buffer {
       cluster: machine.cluster,
       failingDisks: machine.failingDisks?.length ? machine.failingDisks : undefined,
       maintenance: machine.maintenance || undefined,
+      wifi: machine.wifi || undefined,
+      battery: machine.battery || undefined,
     }),
   )
 }

@@ -10,8 +10,11 @@ import {
   blockDevices,
   diskLeft,
   gpus,
+  hasBattery,
   hasNvidia,
+  interfaceNames,
   interfaceSpeeds,
+  isOnWifi,
   load,
   memoryBytes,
   memoryLeft,
@@ -169,6 +172,8 @@ function hardwareHere(gpuMemory: ReadonlyMap<string, number>): Hardware {
     gpus: gpus(gpuMemory),
     disks: blockDevices().map(({ name, bytes }) => ({ name, bytes })),
     speeds: Object.fromEntries(Object.entries(interfaceSpeeds()).filter(([name]) => isOurs(name))),
+    wifi: isOnWifi(interfaceNames().filter(isOurs)),
+    battery: hasBattery(),
   }
 }
 

@@ -15,7 +15,12 @@ import type {
 } from './published.ts'
 
 export interface Details {
-  readonly cpu?: { readonly model?: string; readonly cores?: number }
+  readonly cpu?: {
+    readonly model?: string
+    readonly cores?: number
+    readonly architecture?: string
+    readonly level?: number
+  }
   readonly memory?: { readonly bytes?: number }
   readonly gpus?: readonly { readonly model?: string; readonly memoryBytes?: number }[]
   readonly disks?: readonly { readonly name?: string; readonly bytes?: number }[]
@@ -25,6 +30,9 @@ export interface Details {
   /** The disks that SMART calls failing. */
   readonly failingDisks?: readonly string[]
   readonly maintenance?: boolean
+  /** It has no wired link. */
+  readonly wifi?: boolean
+  readonly battery?: boolean
 }
 
 /** Limits on string length and list size, beyond any real machine's needs. */
@@ -193,7 +201,12 @@ const PUBLISHED = fields<Published>({
 })
 
 const DETAILS = fields<Details>({
-  cpu: fields<NonNullable<Details['cpu']>>({ model: text, cores: number }),
+  cpu: fields<NonNullable<Details['cpu']>>({
+    model: text,
+    cores: number,
+    architecture: text,
+    level: number,
+  }),
   memory: fields<NonNullable<Details['memory']>>({ bytes: number }),
   gpus: listOf(
     fields<{ model?: string; memoryBytes?: number }>({ model: text, memoryBytes: number }),
@@ -204,6 +217,8 @@ const DETAILS = fields<Details>({
   cluster: PUBLISHED,
   failingDisks: listOf(text),
   maintenance: flag,
+  wifi: flag,
+  battery: flag,
 })
 
 function isObject(value: unknown): value is Raw {

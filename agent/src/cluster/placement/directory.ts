@@ -17,6 +17,8 @@ export interface KnownNode extends Selectable {
   readonly state: 'up' | 'down' | 'left' | 'revoked'
   /** It is down to save power. */
   readonly asleep?: true
+  /** An earlier release publishes none. */
+  readonly cpu?: { readonly architecture: string; readonly level?: number }
 }
 
 export interface DirectoryPort {
@@ -42,6 +44,13 @@ const choicesOf = ({ details }: PlacedMember): Choices | undefined => details?.c
 
 const inOrder = (members: readonly PlacedMember[]): Selectable[] =>
   members.map(selectable).toSorted((a, b) => (a.name < b.name ? -1 : 1))
+
+/** Controllers write these into configuration files, so other values are dropped. */
+function cpuOf({ details }: PlacedMember): Pick<KnownNode, 'cpu'> {
+  const { architecture = '', level = 0 } = details?.cpu ?? {}
+  if (!/^\w{1,16}$/.test(architecture)) return {}
+  return { cpu: { architecture, ...([1, 2, 3, 4].includes(level) && { level }) } }
+}
 
 export class Directory {
   readonly #port: DirectoryPort
@@ -69,7 +78,7 @@ export class Directory {
       before.delete(member.id)
       const isUnread = member.details === undefined && last !== undefined
       const state = isPresent(member) ? 'up' : member.state === 'left' ? 'left' : 'down'
-      const own = isUnread ? last : selectable(member)
+      const own = isUnread ? last : { ...selectable(member), ...cpuOf(member) }
       return { ...own, id: member.id, ipv4: member.overlayIpv4 ?? last?.ipv4, state }
     })
     const names = new Set(current.map(({ name }) => name))

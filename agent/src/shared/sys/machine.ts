@@ -1,17 +1,52 @@
 // This machine's hardware and health, read from the kernel.
 import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs'
-import { cpus, hostname, loadavg, totalmem } from 'node:os'
+import { cpus, hostname, loadavg, machine, totalmem } from 'node:os'
 
 export const machineName = (): string => hostname()
 
 export interface Processor {
   readonly model: string
   readonly cores: number
+  /** As `uname -m` prints it. */
+  readonly architecture?: string
+  /** Of x86-64 only: 1 to 4. */
+  readonly level?: number
+}
+
+/** The flags that levels 2, 3 and 4 of the x86-64 psABI add, by their names in Linux. */
+const LEVEL_FLAGS = [
+  'cx16 lahf_lm popcnt pni sse4_1 sse4_2 ssse3',
+  'avx avx2 bmi1 bmi2 f16c fma abm movbe xsave',
+  'avx512f avx512bw avx512cd avx512dq avx512vl',
+]
+
+/** Undefined if the text of /proc/cpuinfo has no x86 flags. */
+export function levelIn(cpuinfo: string): number | undefined {
+  const flags = /^flags\s*:(.*)$/m.exec(cpuinfo)?.[1]?.split(' ')
+  if (flags === undefined) return undefined
+  const lacking = LEVEL_FLAGS.findIndex((all) => all.split(' ').some((one) => !flags.includes(one)))
+  return 1 + (lacking < 0 ? LEVEL_FLAGS.length : lacking)
 }
 
 export function processor(): Processor {
   const all = cpus()
-  return { model: all[0]?.model.trim() ?? 'unknown', cores: all.length }
+  const [model, architecture] = [all[0]?.model.trim() ?? 'unknown', machine()]
+  const level = architecture === 'x86_64' ? levelIn(textOf('/proc/cpuinfo')) : undefined
+  return { model, cores: all.length, architecture, ...(level !== undefined && { level }) }
+}
+
+/** The battery of a mouse or a keyboard has the scope Device. */
+export function hasBattery(folder = '/sys/class/power_supply'): boolean {
+  const read = (name: string, file: string): string => textOf(`${folder}/${name}/${file}`).trim()
+  return namesIn(folder).some(
+    (name) => read(name, 'type') === 'Battery' && read(name, 'scope') !== 'Device',
+  )
+}
+
+/** Whether only wireless ones among these interfaces have a link. */
+export function isOnWifi(names: readonly string[], folder = '/sys/class/net'): boolean {
+  const linked = names.filter((name) => textOf(`${folder}/${name}/carrier`).trim() === '1')
+  return linked.length > 0 && linked.every((name) => existsSync(`${folder}/${name}/phy80211`))
 }
 
 export const memoryBytes = (): number => totalmem()

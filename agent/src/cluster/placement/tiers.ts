@@ -1,0 +1,28 @@
+// How well each member suits a leader or a server. A vacancy goes to the lowest tier.
+import { isPresent, type MemberView } from '../node/member-view.ts'
+
+const WIFI = 20
+/** A laptop may be closed or carried away. */
+const BATTERY = 10
+/**
+ * A machine gets one point for each of these sizes that it is below. They lie between the usual
+ * sizes, so that equal machines have one tier. No service gains from more memory.
+ */
+const MEMORY_BYTES = [2.5 * 2 ** 30, 6.5 * 2 ** 30]
+
+/**
+ * Returns the tier by node id. All tiers are 0 while a member of an earlier release is up, because
+ * all nodes must choose the same next server.
+ */
+export function tiersOf(members: readonly MemberView[]): (id: string) => number {
+  const isEarlier = ({ details }: MemberView): boolean =>
+    details !== undefined && details.cpu?.architecture === undefined
+  if (members.filter(isPresent).some(isEarlier)) return () => 0
+  const tiers = new Map<string, number>(members.map((member) => [member.id, tierOf(member)]))
+  return (id) => tiers.get(id) ?? 0
+}
+
+function tierOf({ details: { wifi, battery, memory } = {} }: MemberView): number {
+  const small = MEMORY_BYTES.filter((bytes) => (memory?.bytes ?? bytes) < bytes).length
+  return (wifi ? WIFI : 0) + (battery ? BATTERY : 0) + small
+}
