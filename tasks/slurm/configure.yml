@@ -68,8 +68,8 @@
   template: {src: job_submit.lua.j2, dest: /etc/slurm/job_submit.lua, mode: '0644'}
   when: "'JobSubmitPlugins' not in role_settings.slurm_settings"
 
-- name: Write the script that chooses how srun starts MPI
-  copy: {src: cli_filter.lua, dest: /etc/slurm/cli_filter.lua, mode: '0644'}
+- name: Write the script that chooses a job's CPUs, and how srun starts MPI
+  template: {src: cli_filter.lua.j2, dest: /etc/slurm/cli_filter.lua, mode: '0644'}
   when: "'CliFilterPlugins' not in role_settings.slurm_settings"
 
 - name: Install the program that sends job mail

@@ -48,10 +48,16 @@ slurm_gpu_kinds: "{{ slurm_host.gpus | map('regex_replace', '^[^:]*', 'gpu') | l
 slurm_gres: >-
   {% for kind in slurm_gpu_kinds | unique %}{{ kind }}:{{ slurm_gpu_kinds | select('equalto', kind) | list | length
   }}{{ '' if loop.last else ',' }}{% endfor %}
+# SLURM fills the nodes of the lowest weight first. Sizes count in powers of two, so that similar nodes weigh the same.
+slurm_powers: [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048]
+slurm_weight: >-
+  {{ 10000 * (slurm_host.gpus | length)
+     + 100 * (slurm_powers | select('lt', slurm_host.memory_mb | int / 1024) | list | length)
+     + (slurm_powers | select('le', slurm_host.cpus | int) | list | length) }}
 slurm_node_conf: >-
   RealMemory={{ slurm_memory_mb }}{{ ' Gres=' ~ slurm_gres if slurm_host.gpus else ''
   }}{{ ' CoreSpecCount=' ~ share_kubernetes_cpus if share_kubernetes_cpus | int > 0 else ''
-  }}{{ ' Feature=' ~ slurm_features | join(',') if slurm_features else '' }}
+  }}{{ ' Feature=' ~ slurm_features | join(',') if slurm_features else '' }} Weight={{ slurm_weight }}
 
 # `\Z`, because `$` also matches before a last newline.
 slurm_checks:
@@ -93,8 +99,7 @@ slurm_defaults:
   MaxNodeCount: "{{ role_settings.slurm_max_nodes }}"
   GresTypes: gpu
   MpiDefault: pmix
-  # It chooses pmi2 for MPICH, unless the site has a default of its own.
-  CliFilterPlugins: "{{ none if 'MpiDefault' in role_settings.slurm_settings else 'lua' }}"
+  CliFilterPlugins: lua
   ScronParameters: enable
   # srun and slurmstepd's PMIx listen on all addresses. role.yml closes this range to the LAN.
   SrunPortRange: 62000-65500

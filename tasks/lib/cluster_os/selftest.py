@@ -70,14 +70,17 @@ def output(*argv: str, user: str = "", stdin: str = "", limit_s: int = QUEUE_S +
 class Jobs:
     """Runs SLURM jobs as the request's user. Raises Skipped in a cluster without SLURM."""
 
-    def __init__(self, request: Request) -> None:
+    def __init__(self, request: Request, feature: str = "") -> None:
+        """Counts the nodes of this architecture, and with `feature` only those that have it."""
         if "slurm" not in request.built_in:
             raise Skipped("the built-in role slurm is off")
         if not os.path.exists("/etc/slurm/slurm.conf"):
             raise Failure("SLURM is not set up on this node; run the test on one of its nodes")
         # sinfo counts the cores that are reserved for Kubernetes as idle.
         listed = output("scontrol", "--oneliner", "show", "nodes")
-        nodes = re.findall(r" CPUAlloc=(\d+) CPUEfctv=(\d+) .*? State=(\S+)", listed)
+        other = re.compile(rf" Arch=(?!{os.uname().machine} )")
+        lines = [line for line in listed.splitlines() if feature in line and not other.search(line)]
+        nodes = re.findall(r" CPUAlloc=(\d+) CPUEfctv=(\d+) .*? State=(\S+)", "\n".join(lines))
         self.idle_cpus = [
             int(usable) - int(used)
             for used, usable, state in nodes

@@ -7,6 +7,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+import cpus
 import ends
 import slurm
 import watch
@@ -57,6 +58,9 @@ class Slurm(Controller):
 
     def reconcile(self, view: View) -> None:
         self.poll(view)
+        # A full disk must not stop the checks below.
+        with suppress(OSError):
+            cpus.write(ETC, view)
         if ASLEEP.exists():
             self.checked, self.warning = (None, 0), None
             return

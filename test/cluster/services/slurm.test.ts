@@ -96,6 +96,18 @@ test('only releases before 24.11 get the package with the link to PMIx', async (
   assert.match((await render('24.11.5-4', {}, shown)).text, /Link=False/)
 })
 
+test('a GPU weighs more than memory, and memory more than CPUs; similar nodes weigh the same', async () => {
+  const rows: [object, number][] = [
+    [{}, 404],
+    [{ memory_mb: '15300' }, 404],
+    [{ memory_mb: '1900', cpus: '64' }, 107],
+    [{ memory_mb: '1900', gpus: ['/dev/nvidia0'] }, 10_104],
+  ]
+  for (const [host, weight] of rows) {
+    assert.match((await render('24.11.5-4', host)).text, new RegExp(` Weight=${weight}\\b`))
+  }
+})
+
 test('GPUs are counted by model', async () => {
   const gpus = ['/dev/nvidia0:t4', '/dev/nvidia1:a100', '/dev/nvidia2:t4']
   assert.match((await render('24.11.5-4', { gpus })).text, / Gres=gpu:t4:2,gpu:a100:1\b/)
