@@ -42,5 +42,7 @@
         - /opt/cluster-os/modules.sh
         - /opt/cluster-os/lmod-messages.lua
         - /usr/local/bin/module
+        - /run/cluster-os-environments/archspec
+        - /run/cluster-os-environments/cpu-levels-v1
         - /var/lib/cluster-os-environments
         - /var/cache/cluster-os-environments

@@ -23,6 +23,7 @@ commands:
     options:
       --channel <old=new>: "add, build: replace a channel; may be repeated"
       --cuda <version>: "add, build: the CUDA version, or 0 for none (add: that of the nodes' drivers)"
+      --cpu-level <level>: "add, build: the x86-64 level that it needs, 1 to 4 (add: the nodes' lowest; build: 2)"
       --rebuild: "add: solve again even if the file is unchanged"
       --lock: "show: print the lock of the version in use"
       --out <file>: "build: the file to write (NAME-VERSION.env)"

@@ -50,7 +50,11 @@ export async function command(
   return operate({ kind: ENVIRONMENT, act, name: name ?? '', add }, flags, context)
 }
 
-function recipeOf(file: string, { channel = [], cuda = '' }: EnvFlags, context: CommandContext) {
+function recipeOf(file: string, flags: EnvFlags, context: CommandContext): Recipe {
+  const { channel = [], cuda = '', cpuLevel } = flags
+  if (cpuLevel !== undefined && !/^[1-4]$/.test(cpuLevel)) {
+    throw usage(`--cpu-level ${cpuLevel} is not an x86-64 level`, 'give 1, 2, 3 or 4')
+  }
   const replacements = channel.map((word): [string, string] => {
     const [, from, to] = /^([^=]+)=(.+)$/.exec(word) ?? []
     if (from !== undefined && to !== undefined) return [from, to]
@@ -61,8 +65,16 @@ function recipeOf(file: string, { channel = [], cuda = '' }: EnvFlags, context: 
   const notes = new Set<string>()
   const recipe = readRecipe(file, { replacements, cuda, note: (line) => notes.add(line) })
   for (const line of notes) context.writeError(`${escapeLine(line)}\n`)
-  return recipe
+  if (cpuLevel === undefined) return recipe
+  if (recipe.explicit.length > 0) throw alreadySolved(file)
+  return { ...recipe, cpu_level: Number(cpuLevel) }
 }
+
+const alreadySolved = (file: string): ClusterError =>
+  usage(
+    `--cpu-level does not apply to ${file}, which is already solved`,
+    'give its environment.yml',
+  )
 
 async function added(
   before: Before,
@@ -80,6 +92,7 @@ async function added(
     if (newest?.source === source && isKept) return entries
     entry = { version: newVersion(), source }
   } else {
+    if (flags.cpuLevel !== undefined) throw alreadySolved(file)
     if (kindOf(packed.name) !== ENVIRONMENT) {
       throw usage(`${file} is a data set`, `cluster-os data add ${shownName(packed.name)} FILE`)
     }

@@ -10,8 +10,9 @@ import type { ConfigView } from '../../../agent/src/cluster/config/active-config
 import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
 import { withoutKey, withValue } from '../../../agent/src/cluster/config/edit.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { type Kind, kindOf, shownName } from './kinds.ts'
+import { ENVIRONMENT, type Kind, kindOf, shownName } from './kinds.ts'
 import { listEnvironments, showEnvironment, versionsOf } from './show.ts'
 import {
   type Entry,
@@ -20,12 +21,14 @@ import {
   fromStick,
   ROLE,
   type VersionState,
+  versionStates,
 } from './state.ts'
 import { entriesOf, operatorView, ownerOf, readNodes, type View } from './view.ts'
 
 export interface EnvFlags extends ConfigFlags {
   readonly channel?: readonly string[]
   readonly cuda?: string
+  readonly cpuLevel?: string
   readonly rebuild?: boolean
   readonly lock?: boolean
   readonly out?: string
@@ -85,6 +88,10 @@ export async function operate(
   const code = await applyDocument({ document, name: title }, latest, flags, context)
   if (act !== 'remove' && (flags.wait !== true || code !== 0)) {
     context.write(`for its state on each node: cluster-os ${kind.command} show ${shown}\n`)
+  } else if (act === 'add' && kind === ENVIRONMENT) {
+    const nodes = await readNodes(await askMembers(flags, context), flags, context)
+    const note = versionStates(name, after, nodes)[0]?.note
+    if (note !== undefined) context.writeError(`note: ${escapeLine(note)}\n`)
   }
   return code
 }

@@ -25,6 +25,8 @@ export interface Recipe extends EnvironmentYml {
   readonly explicit: readonly string[]
   /** The CUDA version that the nodes' drivers have; empty for none. */
   readonly cuda: string
+  /** The x86-64 level to solve for, in place of the lowest among the nodes. */
+  readonly cpu_level?: number
 }
 
 const BUILD_LIST = /^\s*(?:-\s*)?(?:imported_envs|feedstock)\s*:/m

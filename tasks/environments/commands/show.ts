@@ -69,10 +69,16 @@ export function listEnvironments(
   write(`${table([head, ...rows.map((row) => row.slice(0, head.length))])}\n`)
 }
 
-const reasonOf = ({ node, state, error }: NodeState): { node: string; reason: string } => ({
-  node,
-  reason: error === undefined ? (WORDS[state] ?? state) : `${state}: ${error}`,
-})
+function reasonOf({ node, state, error, neededCpuLevel }: NodeState): {
+  node: string
+  reason: string
+} {
+  if (neededCpuLevel !== undefined) {
+    const fix = 'to solve for all nodes, add its environment.yml with --rebuild'
+    return { node, reason: `the CPU is below x86-64 level ${neededCpuLevel}; ${fix}` }
+  }
+  return { node, reason: error === undefined ? (WORDS[state] ?? state) : `${state}: ${error}` }
+}
 
 export function showEnvironment(
   view: View,
@@ -87,6 +93,7 @@ export function showEnvironment(
     `${name}/${each.version}: ${each.state}, on ${countOf(each)} nodes`,
     `  ${each.prefix}${each.bytes === undefined ? '' : `, ${sizeText(each.bytes)}`}`,
     ...reasonLines(each.nodes.map(reasonOf)).map((line) => `  ${line}`),
+    ...(each.note === undefined ? [] : [`  note: ${each.note}`]),
   ])
   if (versions.some(({ state }) => state === 'in use')) lines.push(useLine(stored))
   write(lines.map((line) => `${escapeLine(line)}\n`).join(''))

@@ -31,6 +31,9 @@ export interface NodeState {
   readonly isDefault: boolean
   readonly error?: string
   readonly image?: string
+  /** The x86-64 level that the version needs, if the node's CPU is below it. */
+  readonly neededCpuLevel?: number
+  readonly note?: string
 }
 
 export interface VersionState {
@@ -39,6 +42,8 @@ export interface VersionState {
   readonly state: 'in use' | 'failed' | 'rolling out' | 'previous' | 'over the limit'
   readonly bytes?: number
   readonly group?: string
+  /** Why packages are far behind their newest versions. */
+  readonly note?: string
   readonly nodes: readonly NodeState[]
 }
 
@@ -94,12 +99,15 @@ export function nodeState(node: NodeValues, name: string, version: string): Node
   const own = fieldsOf(fieldsOf(part['versions'])[key])
   const error = textOf(own['error'])
   const image = textOf(fieldsOf(part['artifacts'])[String(own['image'])])
+  const [level, note] = [Number(own['cpu_level']), textOf(own['note'])]
   return {
     node: node.name,
     state: textOf(own['state']) ?? 'waiting',
     isDefault: fieldsOf(partWith('defaults', name)['defaults'])[name] === version,
     ...(error === undefined ? {} : { error }),
     ...(image === undefined ? {} : { image }),
+    ...(level > Number(node.values['cpu_level']) && { neededCpuLevel: level }),
+    ...(note && { note }),
   }
 }
 
@@ -121,6 +129,7 @@ export function versionStates(
     const state = nodes.some(({ isDefault }) => isDefault) ? 'in use' : unused
     const prefix = `${ENVS_FOLDER}/${internal}/${version}`
     const known = { ...(typeof bytes === 'number' && { bytes }), ...(group && { group }) }
-    return { version, prefix, state, ...known, nodes }
+    const note = nodes.find((each) => each.note)?.note
+    return { version, prefix, state, ...known, ...(note && { note }), nodes }
   })
 }

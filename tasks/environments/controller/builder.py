@@ -10,6 +10,7 @@ from pathlib import Path
 from cluster_os.system import Failure
 
 from . import agent
+from .cluster import OF_ROLE
 from .common import ROOT, TOOL, Job
 
 CACHE = Path("/var/cache/cluster-os-environments")
@@ -52,11 +53,11 @@ class Builder(threading.Thread):
             each.mkdir(parents=True, exist_ok=True)
             shutil.chown(each, ACCOUNT)
         name, version = self.key.split("/")
-        job: Job = {
-            "name": name,
-            "version": version,
-            "recipe": json.loads(self._source.read_text()),
-        }
+        recipe = json.loads(self._source.read_text())
+        if name.startswith(OF_ROLE):
+            # A service must also run on an older machine that joins later.
+            recipe["portable"] = True
+        job: Job = {"name": name, "version": version, "recipe": recipe}
         (folder / "job.json").write_text(json.dumps(job))
         settings = folder / "variables"
         settings.touch(0o600)

@@ -83,6 +83,8 @@ def fetch(url: str, path: Path) -> None:
 
 def install(lines: list[str], prefix: Path, cache: Path, unpacked: Path) -> list[str]:
     """Returns the lock as it is kept: each package by its SHA-256, without credentials."""
+    comments = [line for line in lines if line.startswith("#")]
+    lines = [line for line in lines if line not in comments]
     folder = cache / "packages"
     paths: list[Path] = []
     with ThreadPoolExecutor(4) as pool:
@@ -106,4 +108,4 @@ def install(lines: list[str], prefix: Path, cache: Path, unpacked: Path) -> list
         if time.time() - old.stat().st_mtime > CACHE_DAYS * 86400:
             shutil.rmtree(old)
     urls = [without_credentials(line.partition("#")[0]) for line in lines]
-    return [f"{url}#{sha256_of(path)}" for url, path in zip(urls, paths, strict=True)]
+    return comments + [f"{url}#{sha256_of(path)}" for url, path in zip(urls, paths, strict=True)]

@@ -139,7 +139,7 @@ def module_key(key: str) -> str:
     return f"{module_name(name)}/{version}"
 
 
-def module_text(key: str) -> str:
+def module_text(key: str, unmet_level: int = 0) -> str:
     prefix = ENVS / key
     lines = [
         "-- Written by the role environments of Cluster-OS.",
@@ -149,6 +149,11 @@ def module_text(key: str) -> str:
         f'setenv("CONDA_DEFAULT_ENV", "{module_name(key.split("/")[0])}")',
         f'prepend_path("PATH", "{prefix}/bin")',
     ]
+    if unmet_level:
+        # At a prompt it still loads, so that jobs can be submitted with it.
+        why = f"{module_key(key)} cannot run on this node's CPU: use a job with --constraint=x86_64_v{unmet_level}"
+        lines.append('local report = os.getenv("SLURMD_NODENAME") and LmodError or LmodMessage')
+        lines.append(f'if mode() == "load" then report("{why}") end')
     if has_file(prefix, INFO, "activate.sh"):
         source = f'source_sh("bash", "{prefix / INFO / "activate.sh"}")'
         # `module show` would run the script, and a user's is trusted only by those who load it.
@@ -177,12 +182,16 @@ def kernel_file(name: str, kind: Kernel) -> Path:
     return USER_KERNELS / user / f"kernels/{KERNEL_PREFIX}{kind.tag}{user}.{last}/kernel.json"
 
 
-def offer(keys: set[str], defaults: dict[str, str]) -> None:
-    """Makes the modules, kernels and data sets' links those of `keys`, and no others."""
+def offer(keys: set[str], defaults: dict[str, str], unmet: dict[str, int] | None = None) -> None:
+    """Makes the modules, kernels and data sets' links those of `keys`, and no others.
+
+    `unmet`: the x86-64 levels of the versions that cannot run here.
+    """
+    unmet = unmet or {}
     data_sets.offer({name: version for name, version in defaults.items() if OF_DATA in name})
     defaults = {name: version for name, version in defaults.items() if OF_DATA not in name}
     files = {
-        MODULES / f"{module_key(key)}.lua": module_text(key)
+        MODULES / f"{module_key(key)}.lua": module_text(key, unmet.get(key, 0))
         for key in keys
         if key.split("/")[0] in defaults
     }
@@ -191,7 +200,7 @@ def offer(keys: set[str], defaults: dict[str, str]) -> None:
         default = f'module_version("{module_key(key)}", "default")\n'
         files[MODULES / module_name(name) / ".modulerc.lua"] = default
         for kind in KERNEL_KINDS:
-            if has_file(ENVS / key, *kind.marker.split("/")):
+            if key not in unmet and has_file(ENVS / key, *kind.marker.split("/")):
                 files[kernel_file(name, kind)] = kernel_text(key, kind)
     for path, text in files.items():
         write_file(path, text, 0o644)

@@ -44,6 +44,8 @@ class Entry:
     error: str = ""
     final: bool = False
     is_of_stick: bool = False
+    cpu_level: int = 1
+    note: str = ""
 
 
 def describe(versions: dict[str, Entry], defaults: dict[str, str]) -> dict[str, Any]:
@@ -52,13 +54,18 @@ def describe(versions: dict[str, Entry], defaults: dict[str, str]) -> dict[str, 
     artifacts = list(dict.fromkeys(each for each in named if each and each[0] != "/"))
     places = {artifact: at for at, artifact in enumerate(artifacts)}
     entries: dict[str, dict[str, object]] = {}
-    room = 4 * MAX_ERROR
+    room = note_room = 4 * MAX_ERROR
     for key, entry in versions.items():
         entries[key] = {"state": entry.state}
         if entry.image and entry.is_held:
             entries[key]["image"] = places[entry.image]
         if entry.is_of_stick:
             entries[key]["stick"] = True
+        if entry.cpu_level > 1:
+            entries[key]["cpu_level"] = entry.cpu_level
+        if entry.note and note_room > 0:
+            entries[key]["note"] = entry.note[:MAX_ERROR]
+            note_room -= min(len(entry.note), MAX_ERROR)
         if entry.state == "failed":
             error = " ".join(entry.error.encode("ascii", "ignore").decode().split())
             error = error[: max(60, min(room, MAX_ERROR))]

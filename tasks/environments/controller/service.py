@@ -13,10 +13,11 @@ from cluster_os.controller import Controller
 from cluster_os.system import ACCOUNTS, Failure, Waiting, read_json, write_file
 from cluster_os.view import Values, View
 
-from . import agent, cuda, data_sets, install, own, report, stick
+from . import agent, cpu, cuda, data_sets, install, own, report, stick
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
 from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
+from .fit import Fit
 from .image import OF_DATA, is_background
 from .old_versions import OldVersions
 from .own_builder import USERS, remove_tree
@@ -56,6 +57,7 @@ class Service(Controller):
         self.reports = report.Reports()
         self.driver = cuda.Driver()
         self.old_versions = OldVersions()
+        self.fit = Fit()
         self.in_use: set[str] | None = None
         # What the last step saw and when, if it left nothing to do.
         self.converged: tuple[object, float] | None = None
@@ -89,7 +91,8 @@ class Service(Controller):
         """True while something is in progress."""
         wanted, members = WANTED.read_bytes(), agent.members_of(view)
         groups = {"all", *(name for name, ids in view.groups.items() if view.me.id in ids)}
-        seen = (wanted, members, groups, local_changes(), view.revision)
+        self.fit.level, lowest = view.me.cpu_level, cpu.lowest(view)
+        seen = (wanted, members, groups, local_changes(), view.revision, self.fit.level, lowest)
         if self.converged and self.converged[0] == seen and time.monotonic() < self.converged[1]:
             return False
         cluster = Cluster(json.loads(wanted), members, self.reports)
@@ -100,6 +103,7 @@ class Service(Controller):
         self.in_use = None
         drivers = [self.driver.version(), *(peer.values.get("cuda") for peer in cluster.peers)]
         write_file(cuda.OF_CLUSTER, cuda.oldest(drivers), 0o644)
+        write_file(cpu.OF_CLUSTER, cpu.ARCHSPECS.get(lowest, "") + "\n", 0o644)
         self.collect_build(cluster)
         statuses = {
             version.key: self.converge(cluster, version, is_newest=version is versions[0])
@@ -267,8 +271,12 @@ class Service(Controller):
         kept = {key for key in statuses if key.split("/")[0] not in withheld}
         kept |= {f"{name}/{version}" for name, version in self.defaults.items()}
         offered = {n: version for n, version in self.defaults.items() if not n.startswith(OF_ROLE)}
-        install.offer(installed & kept, offered)
-        install.set_features([n for n in offered if cluster.has_all_defaults(n, installed)])
+        self.fit.update({key: self.images[key] for key in installed}, offered)
+        unmet = self.fit.unmet()
+        install.offer(installed & kept, offered, unmet)
+        runnable = installed - unmet.keys()
+        names = [name for name, version in offered.items() if f"{name}/{version}" in runnable]
+        install.set_features([name for name in names if cluster.has_all_defaults(name, runnable)])
         self.dropped = {k: self.dropped.get(k, time.time()) for k in self.images if k not in kept}
         for key in list(self.dropped):
             if (key not in installed or self.is_due(cluster, key)) and self.uninstall(key):
@@ -314,6 +322,7 @@ class Service(Controller):
                 status.note,
                 status.final,
                 version.is_of_stick,
+                *self.fit.of(key),
             )
         values, rest = report.split(entries, self.defaults, records)
         is_fetching = any(each.state == "fetching" for each in entries.values())
@@ -331,13 +340,16 @@ class Service(Controller):
         return {
             **values,
             **({"report": self.reports.own} if self.reports.own else {}),
+            **({"cpu_level": self.fit.level} if self.fit.level else {}),
             **({"cuda": driver} if (driver := self.driver.version()) else {}),
             **({"protection": {"warnings": warnings}} if warnings else {}),
             "background_artifacts": list(dict.fromkeys(background)),
             "artifact_names": {
                 each.image: key.split("/")[0] for key, each in entries.items() if each.image
             },
-            "status": f"building {builder.key}: {builder.progress}" if builder else "",
+            "status": f"building {builder.key}: {builder.progress}"
+            if builder
+            else self.fit.status(self.defaults),
         }
 
 
