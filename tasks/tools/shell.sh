@@ -20,6 +20,15 @@ case ${HOME-} in
   /shared/*) export PIP_COMPILE="${PIP_COMPILE-0}" ;;
 esac
 
+# Homes are shared, so conda solves for the oldest CPU of the cluster. A value of the user's own stays.
+if test "${CONDA_OVERRIDE_ARCHSPEC-}" = "${CLUSTER_OS_ARCHSPEC-}" && test -r /run/cluster-os-environments/archspec; then
+  if read -r CLUSTER_OS_ARCHSPEC </run/cluster-os-environments/archspec && test -n "$CLUSTER_OS_ARCHSPEC"; then
+    export CLUSTER_OS_ARCHSPEC CONDA_OVERRIDE_ARCHSPEC="$CLUSTER_OS_ARCHSPEC"
+  else
+    unset CLUSTER_OS_ARCHSPEC CONDA_OVERRIDE_ARCHSPEC
+  fi
+fi
+
 # Activation changes the calling shell, so it needs a function. Both prefer the user's own
 # installation: the one that has set CONDA_EXE or MAMBA_EXE, or that is first on the PATH.
 test "$(command -v conda)" = conda || conda() {
