@@ -1,5 +1,5 @@
-// (Campaign.) An older, smaller machine joins two newer ones. Its /proc/cpuinfo and /proc/meminfo are
-// replaced. The packages come from conda-forge.
+// (Campaign.) An older, smaller machine joins two newer ones. Its /proc/cpuinfo and /proc/meminfo
+// are replaced. The packages come from conda-forge.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { processor } from '../../agent/src/shared/sys/machine.ts'

@@ -4,6 +4,7 @@ import type { Finding, SourceFile } from './source.ts'
 /** Paths that any service may use: docs/development/decisions/0020-controllers.md. */
 const PUBLIC = [
   /^\/(?:var\/lib|run)\/cluster-os-environments\/roles\b/,
+  /^\/run\/cluster-os-environments\/(?:archspec|cpu-levels-v1)$/,
   // Users' caches, and the folders of the sockets that users' commands open.
   /^\/var\/cache\/cluster-os-users\b/,
   /^\/run\/cluster-os-(?:environments|backup)$/,

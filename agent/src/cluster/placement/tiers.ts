@@ -10,13 +10,14 @@ const BATTERY = 10
  */
 const MEMORY_BYTES = [2.5 * 2 ** 30, 6.5 * 2 ** 30]
 
+const isEarlier = ({ details }: MemberView): boolean =>
+  details !== undefined && details.cpu?.architecture === undefined
+
 /**
  * Returns the tier by node id. All tiers are 0 while a member of an earlier release is up, because
  * all nodes must choose the same next server.
  */
 export function tiersOf(members: readonly MemberView[]): (id: string) => number {
-  const isEarlier = ({ details }: MemberView): boolean =>
-    details !== undefined && details.cpu?.architecture === undefined
   if (members.filter(isPresent).some(isEarlier)) return () => 0
   const tiers = new Map<string, number>(members.map((member) => [member.id, tierOf(member)]))
   return (id) => tiers.get(id) ?? 0
