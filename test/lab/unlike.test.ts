@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { processor } from '../../agent/src/shared/sys/machine.ts'
+import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
 import { untilThere } from './agents.ts'
@@ -42,6 +43,7 @@ test.before(async () => {
   cluster = await Cluster.start(3, 'users,slurm,environments,tools')
   ;[first, second, old] = cluster.started.nodes as [TestNode, TestNode, TestNode]
   for (const node of [first, second]) await copyPacked(node, packed)
+  await trustLikeThisMachine(cluster.started.nodes)
   await cluster.join(first, second)
   operator = await Environments.on(first, cluster)
   await cluster.ready('slurm')
