@@ -77,17 +77,13 @@ test('a job that loads or inherits the environment avoids the older machine', as
   assert.match(await asUser(`srun bash -c 'module load fast; ${WHERE}'`), /^node[12]$/)
   assert.match(await asUser(`module load fast; salloc -Q srun ${WHERE}`), /^node[12]$/)
   await asUser(`printf '#!/bin/bash\\n#SBATCH -C x86_64\\nmodule load gcc fast\\n' >job.sh`)
+  assert.equal(await constraintOf("-C 'x86_64*1' job.sh"), 'x86_64*1')
   assert.equal(await constraintOf('job.sh'), 'x86_64&x86_64_v3')
   assert.equal(await constraintOf("--wrap 'conda activate fast'"), 'x86_64_v3')
   assert.equal(await constraintOf("--wrap 'echo fast # module load fast'"), '(null)')
 })
 
-for (const option of [
-  "-C 'env_fast|x86_64'",
-  "-C '[x86_64|env_fast]'",
-  "-C 'x86_64*1'",
-  '--prefer x86_64',
-]) {
+for (const option of ["-C 'env_fast|x86_64'", "-C '[x86_64|env_fast]'", '--prefer x86_64']) {
   test(`the level is added to ${option}`, async () => {
     assert.match(await asUser(`module load fast; srun -I60 ${option} ${WHERE}`), /^node[12]$/)
   })
