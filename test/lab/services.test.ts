@@ -111,6 +111,19 @@ test('site role: role move takes the service, its address and its last state to 
   assert.deepEqual(await cluster.running('counter'), [next.name])
 })
 
+test('site role: an agent that systemd stops hands over what its service writes last', async () => {
+  const before = named((await cluster.ready('counter', ({ copies }) => copies === 3)).leader)
+  const [folder, last] = ['/run/systemd/system/counter.service.d', '/var/lib/counter/last']
+  await before.read(`mkdir -p ${folder}
+    printf '[Service]\\nExecStop=+sh -c "sleep 2; touch ${last}"\\n' >${folder}/slow.conf
+    systemctl daemon-reload; systemctl stop cluster-os`)
+  cluster.lose(before)
+  const next = await cluster.ready('counter', ({ leader }) => leader !== names.get(before))
+  await before.read(`rm -r ${folder}; systemctl daemon-reload; systemctl start cluster-os`)
+  cluster.up.push(before)
+  await named(next.leader).read(`rm ${last}`)
+})
+
 test('site role: a hung agent loses its service before another node starts it, with the same count', async () => {
   const before = named((await cluster.ready('counter', ({ copies }) => copies === 3)).leader)
   assert.equal(await count(before, 'POST'), '5')
