@@ -15,7 +15,7 @@
         if command -v apt-get >/dev/null && [ -d /run/systemd/system ]; then
           echo "architecture $(dpkg --print-architecture)"
         fi
-        if dpkg-query -W -f '${Status}' cluster-os 2>/dev/null | grep -q 'ok installed'; then echo "installed yes"; fi
+        case $(dpkg-query -W -f '${Status}' cluster-os 2>/dev/null) in *'ok installed') echo "installed yes" ;; esac
         if command -v cluster-os >/dev/null; then cluster-os id || true; fi
         # A leader has the mesh address of its service on lo.
         echo "address $(ip -o -4 address show scope global | awk -F '[ /]+' '$2 != "cos0" && $2 != "lo" { print $4; exit }')"
