@@ -8,8 +8,9 @@ import type { TestNode } from '../nodes.ts'
 import type { ServicesLab } from './lab.ts'
 import { sacct, sbatch, untilRecorded } from './slurm.ts'
 
-const DUMP = 'var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
-const SNAPSHOT = '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
+export const DUMP = 'var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
+export const SNAPSHOT =
+  '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
 
 /** Waits until the standbys have a dump in which a job has this name. */
 async function untilCopied(standbys: readonly TestNode[], name: string): Promise<void> {

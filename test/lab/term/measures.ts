@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { request } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { seconds, timed } from '../../bench/ratios.ts'
+import { DUMP, SNAPSHOT } from '../acceptance/accounting-faults.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { sbatch, untilRecorded } from '../acceptance/slurm.ts'
 import { untilThere } from '../agents.ts'
@@ -70,11 +71,9 @@ async function addUser(lab: ServicesLab): Promise<number> {
 async function failOver(lab: ServicesLab): Promise<number> {
   const leader = await lab.cluster.leaderOf('accounting')
   const standbys = lab.othersOf(leader)
-  const dump = 'var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
-  const snapshot = '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
-  const bytes = Number(await leader.read(`stat -c %s /${dump}`))
+  const bytes = Number(await leader.read(`stat -c %s /${DUMP}`))
   console.log(`the dump has ${Math.round(bytes / 2 ** 20)} MiB`)
-  const isCopied = `sleep 1; test $(tar -xzOf ${snapshot} ${dump} | wc -c) -gt ${Math.round(0.99 * bytes)}`
+  const isCopied = `sleep 1; test $(tar -xzOf ${SNAPSHOT} ${DUMP} | wc -c) -gt ${Math.round(0.99 * bytes)}`
   for (const node of standbys) await untilThere(node, LIMIT_MS, isCopied)
   await lab.cluster.kill(leader)
   const time = await seconds(() => untilThere(standbys[0], LIMIT_MS, `${HISTORY} || ! sleep 2`))
