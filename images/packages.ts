@@ -25,20 +25,30 @@ const INSTALLER = [
   'grub-pc-bin',
   'grub-efi-amd64-signed',
   'shim-signed',
+  'efibootmgr',
   'pxelinux',
   'syslinux-common',
   'openssl',
 ]
 
-/** The kernel, and firmware for common wired and wireless adapters. */
+/** For common wired and wireless adapters, and AMD's GPUs. */
+const DEBIAN_FIRMWARE = [
+  'amd-graphics',
+  'atheros',
+  'bnx2',
+  'bnx2x',
+  'brcm80211',
+  'intel-misc',
+  'iwlwifi',
+  'libertas',
+  'mediatek',
+  'misc-nonfree',
+  'realtek',
+]
+
 const HARDWARE: Readonly<Record<Base, readonly string[]>> = {
   ubuntu2404: ['linux-image-generic', 'linux-firmware'],
-  debian13: [
-    'linux-image-amd64',
-    ...['iwlwifi', 'realtek', 'atheros', 'mediatek', 'brcm80211', 'bnx2', 'bnx2x'].map(
-      (vendor) => `firmware-${vendor}`,
-    ),
-  ],
+  debian13: ['linux-image-amd64', ...DEBIAN_FIRMWARE.map((name) => `firmware-${name}`)],
 }
 
 /** SLURM before 24.11 opens libpmix.so, which only this package has. */

@@ -91,6 +91,12 @@ const CASES: [sentence: string, disks: Disk[], list: string | Buffer, verdict: s
     '',
     NONE,
   ],
+  [
+    'a hidden NVMe disk needs a question',
+    [['unreadable', 'hidden'], ['blank']],
+    '',
+    "ask|the firmware's RAID mode hides a disk",
+  ],
   ['a small disk does not count', [['blank', 'fixed', IMAGE_BYTES], ['blank']], '', 'chosen|b'],
   ['a disk with 4096-byte sectors is left', [['blank', 'fixed', DISK_BYTES, 4096]], '', NONE],
   ['a listed disk goes before a blank one', [['blank'], ['ext4']], 'X\nSN-B\n', 'chosen|b'],
@@ -124,6 +130,7 @@ test('netboot accepts a machine unforced only if the installer then asks nothing
     ['older'],
     ['blank', 'removable'],
     ['blank', 'read-only'],
+    ['unreadable', 'hidden'],
     ['blank', 'fixed', IMAGE_BYTES],
     ['blank', 'fixed', DISK_BYTES, 4096],
   ]
@@ -134,7 +141,8 @@ test('netboot accepts a machine unforced only if the installer then asks nothing
       .slice(0, -1)
       .map((line) => line.replace(/^(.*)\|(.*)\|(.*)$/, '$1: $2 ($3)'))
     const about = { fingerprint: '', key: '', address: '', mac: '', model: '' }
-    for (const serials of [[], ['SN-A'], ['SN-A', 'SN-B']]) {
+    for (const named of [[], ['SN-A'], ['SN-A', 'SN-B']]) {
+      const serials = named.filter((serial) => disks.join().includes(serial))
       const accepted = chosen([{ ...about, state: 'waiting', disks }], [], serials, false)
       const result = decide(pair, serials.join('\n')).at(-1) ?? ''
       const title = JSON.stringify({ disks, serials, result })

@@ -63,6 +63,7 @@ function question({ disks }: Machine, serials: readonly string[]): string | unde
     return 'already has Cluster-OS'
   }
   if (named.length > 0) return named.length > 1 ? 'has several disks to erase' : undefined
+  if (disks.some((disk) => /^\S+: hidden /.test(disk))) return 'has a disk that RAID mode hides'
   const blank = disks.filter((disk) => /^\S+: blank /.test(disk))
   if (blank.length === 0) return 'has no blank disk'
   return blank.length > 1 ? 'has several blank disks' : undefined

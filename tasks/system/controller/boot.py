@@ -21,7 +21,7 @@ GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX panic=10 systemd.crash_reboot=1"
 IMAGE_SETTINGS = """GRUB_DISTRIBUTOR=Debian
 GRUB_TIMEOUT=1
 GRUB_TERMINAL=console
-GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX console=tty0 console=ttyS0,115200"
+GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX console=ttyS0,115200 console=tty0"
 GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX systemd.default_timeout_start_sec=600"
 GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX systemd.default_device_timeout_sec=600"
 """

@@ -30,6 +30,8 @@ test('the stick has the image, the seed and the other files on a FAT partition',
   assert.equal(statSync(at('stick')).mode & 0o777, 0o600)
   assert.match(sh('sfdisk --verify stick'), /No errors detected/)
   assert.match(sh('sfdisk --dump stick'), /stick1 : start= +6144, .*type=EBD0A0A2-.*\n.*stick15 /)
+  const mbr = sh('fdisk --type dos --list --output Boot,Start,Id stick')
+  assert.match(mbr, /^ +1 +ee\n\* +0 +0$/m)
   const read = (name: string): string => sh(`mtype -i stick@@3M ::${name}`)
   assert.equal(read('node.img.zst'), 'image\n')
   assert.equal(read('artifacts/env.squashfs'), 'large')

@@ -174,6 +174,7 @@ test('the second machine joins by the default wifi alone, under another identity
   )
   assert.match(second.banner, /addresses +[\d.]+ \(wlan0\)\s/)
   assert.match(await second.read('iw wlan0 link'), /SSID: TALKTALK665317/)
+  assert.equal(await second.read('iw wlan0 get power_save'), 'Power save: off')
   const own = [second.name, second.id, ...(await second.read(unique)).split('\n')]
   assert.equal(new Set([...others, ...own]).size, 8)
 })

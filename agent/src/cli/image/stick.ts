@@ -20,6 +20,12 @@ const MIB = 2 ** 20
 const SPARE_BYTES = 128 * MIB
 /** Microsoft basic data: Windows mounts no other type. */
 const DATA_PARTITION = 'EBD0A0A2-B9E5-4433-87C0-68B6B72699C7'
+/**
+ * Some BIOSes boot only a disk with an active MBR entry, and UEFI forbids that flag on the protective
+ * one. So the second entry is active, of type 0 and one sector long. sfdisk would remove it.
+ */
+const ACTIVE_ENTRY = Buffer.from('80000100000001000000000001000000', 'hex')
+const SECOND_ENTRY_OFFSET = 462
 
 const mebibytes = (bytes: number): number => Math.ceil(bytes / MIB)
 
@@ -46,6 +52,10 @@ export async function writeStick(
   await runTool(
     [...sfdisk, '--wipe-partitions=always', '-N', '1', target],
     `start=${start}, size=${sizeMib * 2048}, type=${DATA_PARTITION}, name=CLUSTER-OS\n`,
+  )
+  await runTool(
+    ['dd', `of=${target}`, 'bs=1', `seek=${SECOND_ENTRY_OFFSET}`, 'conv=notrunc'],
+    ACTIVE_ENTRY,
   )
   const format = ['-I', '--mbr=n', '-F', '32', '-n', 'CLUSTER-OS', '-h', start, '--offset', start]
   // Clusters of 1 KiB on a small file, because FAT32 needs 65,525 of them.

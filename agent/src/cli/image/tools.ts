@@ -24,7 +24,10 @@ export function checkTools(): void {
   })
 }
 
-export async function runTool(argv: readonly [string, ...string[]], input = ''): Promise<string> {
+export async function runTool(
+  argv: readonly [string, ...string[]],
+  input: string | Uint8Array = '',
+): Promise<string> {
   // mtools converts file names by the locale.
   const env = { PATH: searchPath(), LC_ALL: 'C.UTF-8', MTOOLS_SKIP_CHECK: '1' }
   const { code, stdout, stderr } = await runProgram(argv, { input, env, timeoutMs: LIMIT_MS })

@@ -6,7 +6,7 @@ import { ClusterError } from '../errors.ts'
 import { decodeUtf8 } from '../text/encoding.ts'
 
 export interface ProgramOptions {
-  input?: string
+  input?: string | Uint8Array
   /** The program's whole group is killed after this. */
   timeoutMs: number
   /** The same when it has printed more than this. */
