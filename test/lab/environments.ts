@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { withValue } from '../../agent/src/cluster/config/edit.ts'
+import type { Operator } from '../../lab/agents.ts'
 import { $ } from '../../lab/command.ts'
 import { type KnownEnvironment, packedFile } from '../../lab/packed.ts'
 import { ROOT } from '../../lab/site.ts'
@@ -34,7 +35,10 @@ export class Environments {
     this.#signing = signing
   }
 
-  static async on(node: TestNode, { desired }: Cluster): Promise<Environments> {
+  static async on(
+    node: TestNode,
+    { desired }: { desired: { operator: Operator } },
+  ): Promise<Environments> {
     return new Environments(node, (await desired.operator.moveTo(node.container)).join(' '))
   }
 

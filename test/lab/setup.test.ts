@@ -9,7 +9,7 @@ import { SMALL_RELEASE } from '../cli/image/small-release.ts'
 import { labSuite } from '../harness.ts'
 import { DEADLINE_MS, put, untilThere } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
-import { type Reply, Workstation } from './workstation.ts'
+import { CTRL_C, type Reply, reply, Workstation } from './workstation.ts'
 
 const test = labSuite('lab/setup', {
   covers: ['agent/src/cli', 'playbooks', 'tasks/slurm', 'tasks/system', 'tasks/users'],
@@ -17,7 +17,6 @@ const test = labSuite('lab/setup', {
   campaign: true,
 })
 
-const CTRL_C = '\x03'
 const SIGNED = '--password-file /root/password'
 /** Plain words, which no pattern for keys would find. */
 const CHOSEN = {
@@ -35,10 +34,6 @@ const CHOSEN = {
   email: 'augusta@example.edu',
 }
 
-const reply = (question: string, text = ''): Reply => [
-  new RegExp(`${question}.*: \\n?$`),
-  `${text}\r`,
-]
 const LOGIN = [reply('SSH password', CHOSEN.login), reply('sudo password', CHOSEN.login)]
 const KEY = reply('Password of the operator key', CHOSEN.operator)
 const USER = [reply('New password of the user', CHOSEN.user), reply('Confirm', CHOSEN.user)]

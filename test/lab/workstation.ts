@@ -20,12 +20,19 @@ echo 'correct horse' > /root/password`
 /** When the output since the last reply matches, these keys are typed. */
 export type Reply = readonly [seen: RegExp, keys: string | (() => Promise<string>)]
 
+export const CTRL_C = '\x03'
+
+export const reply = (question: string, text = ''): Reply => [
+  new RegExp(`${question}.*: \\n?$`),
+  `${text}\r`,
+]
+
 export class Workstation {
-  readonly #container: string
+  readonly container: string
   readonly #lab: Lab
 
   private constructor(container: string, lab: Lab) {
-    this.#container = container
+    this.container = container
     this.#lab = lab
   }
 
@@ -59,7 +66,7 @@ export class Workstation {
   }
 
   async sh(script: string): Promise<Ran> {
-    const ran = await $({ nothrow: true })`docker exec ${this.#container} sh -c ${script}`
+    const ran = await $({ nothrow: true })`docker exec ${this.container} sh -c ${script}`
     return { exitCode: ran.exitCode ?? -1, stdout: ran.stdout, stderr: ran.stderr }
   }
 
@@ -73,7 +80,7 @@ export class Workstation {
   /** Runs a command on a pseudo-terminal. A question that no reply expects gets Ctrl-C, and throws. */
   async converse(command: string, replies: readonly Reply[], exitCode = 0): Promise<string> {
     const script = ['script', '-qec', `stty cols 200 rows 50; exec ${command}`, '/dev/null']
-    const child = spawn('docker', ['exec', '-i', '-e', 'TERM=xterm', this.#container, ...script])
+    const child = spawn('docker', ['exec', '-i', '-e', 'TERM=xterm', this.container, ...script])
     const closed = once(child, 'close')
     child.stdin.on('error', () => undefined)
     const left = [...replies]
@@ -87,7 +94,7 @@ export class Workstation {
       if (keys === undefined && !/: \n$|assword.*: $/.test(news.slice(-200))) continue
       isLost ||= keys === undefined
       from = output.length
-      child.stdin.write(typeof keys === 'function' ? await keys() : (keys ?? '\x03'))
+      child.stdin.write(typeof keys === 'function' ? await keys() : (keys ?? CTRL_C))
     }
     const [code] = (await closed) as [number]
     const isAsExpected = code === exitCode && left.length === 0 && !isLost
@@ -113,6 +120,6 @@ export class Workstation {
   }
 
   async remove(): Promise<void> {
-    await $`docker rm -f ${this.#container}`
+    await $`docker rm -f ${this.container}`
   }
 }

@@ -8,6 +8,7 @@ import type { Workshop } from './workshop.ts'
 
 /** Without a route the guests could not reach chrony's pool, and they do not try either. */
 export const NO_TIME_POOL = 'sed -i /^pool/d /etc/chrony/chrony.conf'
+export const MESH_ADDRESS = "ip -4 -brief address show cos0 | awk -F '[ /]+' '{ print $3 }'"
 
 export interface Guest {
   readonly name: string

@@ -65,4 +65,22 @@ test('a disk with data is listed and left alone, until its name and ERASE are ty
   await machine.expect(/Verifying the image/)
 })
 
+test('a second installation needs ERASE for the first, and removes it', async () => {
+  const [old, fresh] = [await shop.blankDisk('old'), await shop.blankDisk('new')]
+  await $({ input: 'label: gpt\nname=cluster-os-1234-ABCD\n' })`sfdisk -q ${old}`
+  const before = [old, fresh].map(fileMark)
+  const devices = [device.stick(stick), device.sata(old, 'OLD-1'), device.nvme(fresh)]
+  const machine = new Machine('move', shop.folder, 'bios', devices)
+  for (const answer of ['no', 'ERASE']) {
+    await machine.expect(QUESTION)
+    assert.deepEqual([old, fresh].map(fileMark), before)
+    machine.type('nvme0n1')
+    await machine.expect(/\/dev\/sd. has Cluster-OS too[^]*Type ERASE to confirm/)
+    machine.type(answer)
+  }
+  assert.match(await machine.expect(QUESTION), /Cluster-OS is installed on \/dev\/nvme0n1/)
+  await machine.pullStick()
+  assert.equal((await $`wipefs ${old}`).stdout, '')
+})
+
 test.run()

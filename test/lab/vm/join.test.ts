@@ -7,11 +7,11 @@ import { fileMark } from '../../../agent/src/shared/sys/files.ts'
 import { $ } from '../../../lab/command.ts'
 import { labSuite } from '../../harness.ts'
 import { overlayOf, untilThere } from '../agents.ts'
-import { type Guest, joinedGuest, NO_TIME_POOL } from './guest.ts'
+import { type Guest, joinedGuest, MESH_ADDRESS, NO_TIME_POOL } from './guest.ts'
 import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
 import { accessPoint, START_ACCESS_POINT } from './wifi.ts'
-import { DISK_BYTES, IMAGE, Workshop } from './workshop.ts'
+import { DISK_BYTES, Workshop } from './workshop.ts'
 
 // It costs `make test-cluster` nothing, which leaves this folder out.
 const test = labSuite('lab/vm/join', {
@@ -37,8 +37,6 @@ let stick: string
 let room: Room | undefined
 let first: Guest
 
-const userData = (more: object = {}): string =>
-  `#cloud-config\n${JSON.stringify({ bootcmd: BOOT_COMMANDS, ...more })}\n`
 // The lab's node leads: an emulated machine is too slow for that.
 const seedOptions = (): string[] => ['--no-coordinate', '--ssh-key', shop.at('key.pub')]
 
@@ -47,7 +45,7 @@ test.before(async () => {
   await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
   stick = await shop.stick(shop.operator.seed('room', seedOptions()), [
     '--user-data',
-    shop.put('user-data', userData()),
+    shop.put('user-data', `#cloud-config\n${JSON.stringify({ bootcmd: BOOT_COMMANDS })}\n`),
     '--artifact',
     shop.put('large.bin', ARTIFACT),
     '--erase-disk',
@@ -70,7 +68,7 @@ async function theRoom(): Promise<Room> {
 async function joined(machine: Machine): Promise<Guest> {
   const { member } = await theRoom()
   const guest = await joinedGuest(machine, member, shop)
-  const mesh = await guest.read("ip -4 -brief address show cos0 | awk -F '[ /]+' '{ print $3 }'")
+  const mesh = await guest.read(MESH_ADDRESS)
   await guest.until(`grep -qwF ${mesh} /etc/hosts`)
   assert.equal(await guest.read('hostname --ip-address'), mesh)
   await untilThere(member, VM_LIMIT_MS, `getent hosts ${guest.name} | grep -qwF ${mesh}`)
@@ -184,16 +182,9 @@ test("the bare image joins by the seed's own wifi, with the seed on a CIDATA vol
   const [ssid, password] = ['Room "7" #b', 'it\'s "a" #secret\\']
   const wifi = ['--wifi-ssid', ssid, '--wifi-password-file', shop.put('wifi', password)]
   const seed = shop.operator.seed('wifi', [...seedOptions(), ...wifi])
-  const file = { path: '/etc/cluster-os/seed.yml', permissions: '0600', content: seed }
-  const cidata = await shop.volume('cidata', 'cidata', {
-    'user-data': userData({ write_files: [file] }),
-    'meta-data': 'instance-id: third\n',
-  })
-  await $`zstd -qd -o ${shop.at('third')} ${IMAGE.image}`
   const third = await joined(
     new Machine('third', shop.folder, 'uefi', [
-      device.nvme(await shop.blankDisk('third')),
-      device.volume('cidata', cidata),
+      ...(await shop.bareImage('third', seed, { bootcmd: BOOT_COMMANDS })),
       await (await theRoom()).cable(),
       await accessPoint(shop, 'own-ap', ssid, password),
     ]),

@@ -1,7 +1,7 @@
 // A QEMU guest with its serial console. It has no network unless the test gives it a tap.
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { accelerator, processor } from '../../../images/packer.ts'
@@ -22,6 +22,12 @@ export const VM_TOOLS = {
   xorriso: 'xorriso',
   dnsmasq: 'dnsmasq-base',
 }
+
+/** Without KVM, QEMU translates a library again for each new address, which doubles start times. */
+export const FIXED_ADDRESSES =
+  accelerator() === 'tcg'
+    ? 'echo kernel.randomize_va_space=0 | tee /etc/sysctl.d/emulated.conf | sysctl -p-'
+    : 'true'
 
 export type Firmware = 'bios' | 'uefi' | 'secure'
 
@@ -81,7 +87,7 @@ export const device = {
 function firmwareOptions(firmware: Firmware, vars: string): string[] {
   if (firmware === 'bios') return ['-machine', 'q35']
   const isSecure = firmware === 'secure'
-  copyFileSync(`${OVMF}/OVMF_VARS_4M${isSecure ? '.ms' : ''}.fd`, vars)
+  if (!existsSync(vars)) copyFileSync(`${OVMF}/OVMF_VARS_4M${isSecure ? '.ms' : ''}.fd`, vars)
   const code = `${OVMF}/OVMF_CODE_4M${isSecure ? '.secboot' : ''}.fd`
   return [
     '-machine',
@@ -108,7 +114,14 @@ export class Machine {
   /** How far `expect` has read. */
   #read = 0
 
-  constructor(name: string, folder: string, firmware: Firmware, devices: readonly string[][]) {
+  /** Machines with the same `board` share their UEFI variables. */
+  constructor(
+    name: string,
+    folder: string,
+    firmware: Firmware,
+    devices: readonly string[][],
+    board = name,
+  ) {
     const log = join(LOGS, `${name}.log`)
     mkdirSync(LOGS, { recursive: true })
     writeFileSync(log, '')
@@ -130,7 +143,7 @@ export class Machine {
       'stdio',
       '-monitor',
       `unix:${this.#monitor},server=on,wait=off`,
-      ...firmwareOptions(firmware, join(folder, `${name}.vars`)),
+      ...firmwareOptions(firmware, join(folder, `${board}.vars`)),
       ...devices.flat(),
     ])
     for (const stream of [this.#child.stdout, this.#child.stderr]) {

@@ -8,7 +8,7 @@ import type { TestNode } from '../nodes.ts'
 import { type Guest, joinedGuest, NO_TIME_POOL } from './guest.ts'
 import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
-import { IMAGE, Workshop } from './workshop.ts'
+import { Workshop } from './workshop.ts'
 
 const test = labSuite('lab/vm/power-cut', {
   covers: ['agent/src/cluster/leader', 'tasks/shared', 'tasks/slurm'],
@@ -50,18 +50,12 @@ test.before(async () => {
   await configure(0)
   await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
   const content = shop.operator.seed('guest', ['--ssh-key', shop.at('key.pub')])
-  const file = { path: '/etc/cluster-os/seed.yml', permissions: '0600', content }
-  const settings = { bootcmd: [NO_TIME_POOL], write_files: [file], hostname: 'guest' }
-  const cidata = await shop.volume('cidata', 'cidata', {
-    'user-data': `#cloud-config\n${JSON.stringify(settings)}\n`,
-    'meta-data': 'instance-id: guest\n',
+  const disks = await shop.bareImage('disk', content, {
+    bootcmd: [NO_TIME_POOL],
+    hostname: 'guest',
   })
-  await $`zstd -qd -o ${shop.at('disk')} ${IMAGE.image}`
   await untilLedBy('node2')
-  await boot('power-first', [
-    device.nvme(await shop.blankDisk('disk')),
-    device.volume('cidata', cidata),
-  ])
+  await boot('power-first', disks)
   assert.equal(guest.name, 'guest')
 })
 

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { accelerator, freePort } from '../../../images/packer.ts'
+import { freePort } from '../../../images/packer.ts'
 import { $ } from '../../../lab/command.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { until } from '../agents.ts'
 import { statusOn } from '../cluster.ts'
 import type { Ran } from '../nodes.ts'
-import { device, type Firmware, Machine, VM_LIMIT_MS } from './machine.ts'
+import { device, FIXED_ADDRESSES, type Firmware, Machine, VM_LIMIT_MS } from './machine.ts'
 import type { Workshop } from './workshop.ts'
 
 const DISK_BYTES = 32 * 2 ** 30
@@ -18,49 +18,60 @@ export class Solo {
   machine!: Machine
   readonly #shop: Workshop
   readonly #firmware: Firmware
-  readonly #port: number
+  readonly port: number
   #boots = 0
 
   private constructor(shop: Workshop, firmware: Firmware, port: number) {
     this.#shop = shop
     this.#firmware = firmware
-    this.#port = port
+    this.port = port
   }
 
   /** `options`: of `cluster-os usb`. */
   static async install(shop: Workshop, firmware: Firmware, options: string[] = []): Promise<Solo> {
     await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
     const seed = shop.operator.seed('room', ['--no-wifi', '--ssh-key', shop.at('key.pub')])
+    return Solo.fromStick(shop, firmware, await shop.stick(seed, options))
+  }
+
+  /** The stick must admit the workshop's `key`. */
+  static async fromStick(shop: Workshop, firmware: Firmware, stick: string): Promise<Solo> {
     await $`truncate --size ${DISK_BYTES} ${shop.at('disk')}`
-    const devices = [device.stick(await shop.stick(seed, options)), device.nvme(shop.at('disk'))]
-    const installer = new Machine(`solo-${firmware}`, shop.folder, firmware, devices)
-    assert.match(await installer.expect(/type reboot, to restart\./), /Cluster-OS is installed/)
+    const devices = [device.stick(stick), device.nvme(shop.at('disk'))]
+    const installer = new Machine(`solo-${firmware}`, shop.folder, firmware, devices, 'solo')
+    const said = await installer.expect(/type reboot, to restart\./)
+    assert.match(said, /Cluster-OS is installed/)
+    assert.doesNotMatch(said, /No UEFI boot entry/)
     await installer.pullStick()
     return new Solo(shop, firmware, await freePort())
   }
 
   /** Unlike other guests, it comes back when it reboots. */
   async boot(...devices: string[][]): Promise<void> {
-    const forward = `hostfwd=tcp:127.0.0.1:${this.#port}-:22`
+    const forward = `hostfwd=tcp:127.0.0.1:${this.port}-:22`
     const name = `solo-${this.#firmware}-${++this.#boots}`
-    this.machine = new Machine(name, this.#shop.folder, this.#firmware, [
-      device.nvme(this.#shop.at('disk')),
-      ['-netdev', `user,id=lan,restrict=on,${forward}`],
-      ['-device', 'virtio-net-pci,netdev=lan,romfile='],
-      ['-action', 'reboot=reset', '-smp', '2'],
-      ...devices,
-    ])
+    this.machine = new Machine(
+      name,
+      this.#shop.folder,
+      this.#firmware,
+      [
+        device.nvme(this.#shop.at('disk')),
+        ['-netdev', `user,id=lan,restrict=on,${forward}`],
+        ['-device', 'virtio-net-pci,netdev=lan,romfile='],
+        ['-action', 'reboot=reset', '-smp', '2'],
+        ...devices,
+      ],
+      'solo',
+    )
     await this.machine.expect(/login:/)
-    // QEMU translates a library again for each new address, which doubles a program's start time.
-    const fixed = 'echo kernel.randomize_va_space=0 | tee /etc/sysctl.d/emulated.conf | sysctl -p-'
-    await this.until(accelerator() === 'tcg' ? fixed : 'true')
+    await this.until(FIXED_ADDRESSES)
   }
 
   get #ssh(): string[] {
     const hosts = `UserKnownHostsFile=${this.#shop.at('known_hosts')}`
     return [
       '-p',
-      String(this.#port),
+      String(this.port),
       '-i',
       this.#shop.at('key'),
       '-o',

@@ -8,7 +8,7 @@ import { Operator } from '../../../lab/agents.ts'
 import { $ } from '../../../lab/command.ts'
 import { ensurePrograms } from '../../../lab/programs.ts'
 import { currentRun, makeLab, ROOT } from '../../../lab/site.ts'
-import { stopMachines, VM_TOOLS } from './machine.ts'
+import { device, stopMachines, VM_TOOLS } from './machine.ts'
 
 export const IMAGE = imageFiles('debian13')
 export const DISK_BYTES = 6 * 2 ** 30
@@ -66,6 +66,17 @@ export class Workshop {
     }
     await $`xorriso -as mkisofs -quiet -J -r -V ${label} -o ${this.at(`${name}.iso`)} ${this.at(name)}`
     return this.at(`${name}.iso`)
+  }
+
+  /** The devices of a machine that starts from the bare image, with its seed on a CIDATA volume. */
+  async bareImage(name: string, seed: string, settings: object): Promise<string[][]> {
+    const file = { path: '/etc/cluster-os/seed.yml', permissions: '0600', content: seed }
+    const cidata = await this.volume(`${name}-cidata`, 'cidata', {
+      'user-data': `#cloud-config\n${JSON.stringify({ ...settings, write_files: [file] })}\n`,
+      'meta-data': `instance-id: ${name}\n`,
+    })
+    await $`zstd -qd -o ${this.at(name)} ${IMAGE.image}`
+    return [device.nvme(await this.blankDisk(name)), device.volume('cidata', cidata)]
   }
 
   async close(): Promise<void> {

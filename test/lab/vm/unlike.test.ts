@@ -1,0 +1,112 @@
+// Two virtual machines of 2 GB with Nehalem CPUs join a newer lab node. The clock of one starts years
+// behind, and that of the other an hour ahead.
+import assert from 'node:assert/strict'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import { $ } from '../../../lab/command.ts'
+import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { labSuite } from '../../harness.ts'
+import { untilThere } from '../agents.ts'
+import { Environments } from '../environments.ts'
+import { type Guest, joinedGuest, MESH_ADDRESS, NO_TIME_POOL } from './guest.ts'
+import { FIXED_ADDRESSES, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
+import { Room } from './room.ts'
+import { Workshop } from './workshop.ts'
+
+const test = labSuite('lab/vm/unlike', {
+  covers: ['images', 'tasks/environments', 'tasks/slurm', 'tasks/system', 'tasks/wireguard'],
+  timeoutMs: VM_LIMIT_MS,
+})
+
+const HOUR_MS = 3_600_000
+
+let shop: Workshop
+let room: Room
+let operator: Environments
+let guests: [Guest, Guest]
+
+const until = (command: string) =>
+  untilThere(room.member, VM_LIMIT_MS, `{ ${command}; } || ! sleep 5`)
+const login = (script: string): string => `su - demo -c ${quoteWord(`cd /tmp; ${script}`)}`
+
+/** Returns once it has run a job. */
+async function join(hostname: string, clockErrorMs: number, cable: string[]): Promise<Guest> {
+  const seed = shop.operator.seed(hostname, ['--no-coordinate', '--ssh-key', shop.at('key.pub')])
+  const bootcmd = [NO_TIME_POOL, FIXED_ADDRESSES]
+  const disks = await shop.bareImage(hostname, seed, { hostname, bootcmd })
+  await $`truncate --size 16G ${shop.at(hostname)}`
+  const clock = new Date(Date.now() + clockErrorMs).toISOString().slice(0, 19)
+  const board = ['-cpu', 'Nehalem', '-rtc', `base=${clock}`]
+  const machine = new Machine(hostname, shop.folder, 'bios', [...disks, cable, board])
+  const guest = await joinedGuest(machine, room.member, shop)
+  const joined = Date.now()
+  await until(login(`srun --immediate=60 -w ${hostname} true`))
+  console.log(`${hostname} ran a job ${Math.round((Date.now() - joined) / 1000)} s after joining`)
+  return guest
+}
+
+test.before(async () => {
+  shop = await Workshop.open('users,slurm,system,environments')
+  await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
+  room = await Room.open(shop)
+  await trustLikeThisMachine(room.members)
+  await until('cluster-os status --wait')
+  // The roles start no chrony in a container. With -x it serves the time without setting it.
+  await room.member.read(`${NO_TIME_POOL} && systemd-run chronyd -n -x`)
+  operator = await Environments.on(room.member, { desired: shop })
+  await operator.operated('user add demo')
+  // It has builds for the levels 1 and 3.
+  await operator.operated(`env add fast ${await operator.write('dependencies: [libblasfeo]')}`)
+  await operator.addPacked('demo')
+})
+
+test.after(async () => {
+  await stopMachines()
+  await room.close()
+  await shop.close()
+})
+
+test('both step their clocks, and run a job', async () => {
+  const cables = [await room.cable(), await room.cable()] as const
+  guests = await Promise.all([
+    join('behind', -10 * 365 * 24 * HOUR_MS, cables[0]),
+    join('ahead', HOUR_MS, cables[1]),
+  ])
+  const steps = 'journalctl -u chrony -g stepped'
+  assert.match(await guests[0].read(steps), /stepped by \d{7,}\./)
+  assert.match(await guests[1].read(steps), /stepped by -3\d{3}\./)
+})
+
+test('numpy from a shared environment runs on the old CPU and on the new one', async () => {
+  await until('sinfo -h -n behind -o %f | grep -qw env_demo')
+  const python = "python -c 'import numpy as n; a = n.ones((99, 99)); print((a @ a).max())'"
+  const job = `module load demo; srun -N2 -w node1,behind ${python}`
+  assert.equal(await room.member.read(login(job)), '99.0\n99.0')
+})
+
+test('a job that needs a higher level never starts on the old CPU', async () => {
+  const where = 'printenv SLURMD_NODENAME'
+  assert.match(await room.member.read(login(`srun ${where}`)), /^(?:behind|ahead)$/)
+  assert.equal(await room.member.read(login(`module load fast; srun ${where}`)), 'node1')
+  const forced = await room.member.sh(login(`module load fast; srun -w behind ${where}`))
+  assert.match(forced.stderr, /node configuration is not available/)
+  const { stdout } = await room.member.sh('cluster-os status')
+  assert.match(stdout, /behind.*level 2\) cannot run fast/)
+})
+
+test('two nodes whose clocks were both set back connect again', async () => {
+  const [one, other] = guests
+  const pings = await Promise.all([other, one].map((guest) => guest.read(MESH_ADDRESS)))
+  // It ends the sessions, as three minutes would. The dates of the handshakes are kept.
+  const rekey = 'ip link set cos0 down && ip link set cos0 up && cos0-mesh reload'
+  for (const guest of guests) await guest.read('systemctl stop chrony; date -s +1hour')
+  for (const [index, guest] of guests.entries()) {
+    await guest.read(rekey)
+    await guest.until(`ping -c 1 ${pings[index]}`)
+  }
+  for (const guest of guests) await guest.read('date -s -1hour')
+  await one.read(rekey)
+  await one.read(`! ping -c 1 -w 20 ${pings[0]}`)
+  await one.until(`ping -c 1 ${pings[0]}`)
+})
+
+test.run()
