@@ -17,8 +17,9 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
+from cluster_os import site_proxy
 from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting, read_json, run
+from cluster_os.system import Failure, Waiting, read_json, read_text, run
 from cluster_os.view import Node, Values, View
 
 sys.path.insert(0, str(Path(__file__).parent))
@@ -95,6 +96,16 @@ def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
     apply(
         re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml.in").read_text())
     )
+
+
+def site_network() -> dict[str, str]:
+    """For the site's login, as the hub's pod has none of the node's files."""
+    found = site_proxy.variables()
+    return {
+        "proxy": found.get("https_proxy", ""),
+        "no_proxy": found.get("no_proxy", ""),
+        "authorities": read_text(site_proxy.AUTHORITIES),
+    }
 
 
 def remove() -> None:
@@ -205,6 +216,8 @@ class Hub(Controller):
         settings, prefix = read_settings(), view.environment("jupyter")
         for node in kubernetes_nodes(view):
             settings["names"] += [node.name, node.lan_address]
+        if oidc := settings["hub"].get("oidc"):
+            oidc.update(site_network())
         now, inputs = time.monotonic(), (settings, prefix, kubernetes)
         if inputs != self.inputs:
             self.inputs, self.changed_at, self.deployed_at = inputs, now, 0

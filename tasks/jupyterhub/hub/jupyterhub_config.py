@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import overview
+from certificate import CertificateHandler, is_issued_by_cluster
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
 from help_pages import HelpHandler
 from jupyterhub.handlers import default_handlers
@@ -25,15 +26,16 @@ c.JupyterHub.upgrade_db = True
 c.JupyterHub.allow_named_servers = True
 c.JupyterHub.named_server_limit_per_user = 3
 
+c.JupyterHub.template_vars = {"offers_certificate": is_issued_by_cluster()}
 c.JupyterHub.authenticator_class = ClusterAuthenticator
 if oidc := SETTINGS.get("oidc"):
     c.JupyterHub.authenticator_class = "site_login.SiteAuthenticator"
-    c.JupyterHub.template_vars = {"site_login": oidc.get("name", "your site's account")}
+    c.JupyterHub.template_vars["site_login"] = oidc.get("name", "your site's account")
 if SETTINGS.get("domain_url"):
     c.JupyterHub.subdomain_host = SETTINGS["domain_url"]
     c.JupyterHub.cookie_host_prefix_enabled = True
 default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/keys", KeysHandler)]
-default_handlers += [(HelpHandler.ROUTE, HelpHandler)]
+default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", CertificateHandler)]
 c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])

@@ -2,7 +2,9 @@
 
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
+import certifi
 import jwt
 from claims import check_issuer, identity
 from logins import ClusterAuthenticator
@@ -23,6 +25,19 @@ ENDPOINTS = {
 }
 
 
+def request_options() -> dict[str, Any]:
+    """The provider's own `ca` replaces the public authorities, and the site's add to them."""
+    options: dict[str, Any] = {}
+    if OIDC.get("ca") or OIDC.get("authorities"):
+        AUTHORITY.write_text(OIDC.get("ca") or f"{certifi.contents()}\n{OIDC['authorities']}")
+        options["ca_certs"] = str(AUTHORITY)
+    if proxy := OIDC.get("proxy"):
+        address = urlsplit(proxy)
+        options |= {"proxy_host": address.hostname, "proxy_port": address.port}
+        options["prepare_curl_callback"] = lambda curl: curl.setopt(curl.NOPROXY, OIDC["no_proxy"])
+    return options
+
+
 class SiteLoginHandler(OAuthLoginHandler):
     async def get(self) -> None:
         await self.authenticator.discover()
@@ -36,9 +51,7 @@ class SiteAuthenticator(ClusterAuthenticator, GenericOAuthenticator):
         self.scope, self.username_claim = ["openid", "email", "profile"], "sub"
         # The page keeps its form, and login.html adds the button.
         self.login_service = ""
-        if OIDC.get("ca"):
-            AUTHORITY.write_text(OIDC["ca"])
-            self.http_request_kwargs = {"ca_certs": str(AUTHORITY)}
+        self.http_request_kwargs = request_options()
 
     def login_url(self, base_url: str) -> str:
         return f"{base_url}login"

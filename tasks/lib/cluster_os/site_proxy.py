@@ -1,4 +1,4 @@
-"""The site's HTTP proxy, which the role system writes from its setting system_proxy."""
+"""The site's HTTP proxy and certificate authorities, which the role system writes."""
 
 import re
 import urllib.parse
@@ -9,6 +9,7 @@ from typing import Any
 from .system import read_text
 
 FILE = Path("/etc/cluster-os-proxy.env")
+AUTHORITIES = Path("/usr/local/share/ca-certificates/cluster-os-site.crt")
 
 
 def variables() -> dict[str, str]:

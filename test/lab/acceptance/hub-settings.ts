@@ -30,7 +30,7 @@ async function configure(lab: ServicesLab, { issuer, ca, secret }: Provider): Pr
     jupyterhub_sizes: [{ name: '<Tiny>', cpus: 0.5, memory: 1 }],
     jupyterhub_limits: { notebooks: 1 },
     jupyterhub_idle_minutes: 1,
-    jupyterhub_oidc: { issuer, ca, client_id: 'hub', name: 'Campus' },
+    jupyterhub_oidc: { issuer, ...(ca && { ca }), client_id: 'hub', name: 'Campus' },
   }
   await put(lab.node, Buffer.from(secret), '/root/oidc')
   const sealed = await lab.node.read('cluster-os config seal /root/oidc')
@@ -43,6 +43,37 @@ async function configure(lab: ServicesLab, { issuer, ca, secret }: Provider): Pr
 
 const onSite = (lab: ServicesLab, work: (browser: Browser) => Promise<void>) =>
   inBrowser(work, `MAP *hub.lab.test ${lab.node.ipv4}, `)
+
+async function signInByProxy(lab: ServicesLab): Promise<void> {
+  const { node, operator } = lab
+  const provider = await startProvider(node, `${HUB}/hub/oauth_callback`)
+  const { host, port } = new URL(provider.issuer)
+  await node.read(`set -e; apt-get -qq update; apt-get -qqy install tinyproxy-bin
+    printf 'Port 3128\\nConnectPort ${port}\\nLogFile "/root/proxy.log"\\n' >/root/proxy.conf
+    systemd-run -qG --unit site-proxy tinyproxy -d -c /root/proxy.conf`)
+  const vars = {
+    system_proxy: `http://${await node.read('hostname -i')}:3128`,
+    system_authorities: provider.ca,
+  }
+  try {
+    await operator.operated(`config set roles.system ${quoteWord(JSON.stringify({ vars }))}`)
+    await configure(lab, { ...provider, ca: '' })
+    const redirect = `curl -ski --connect-to ::${node.ipv4}: ${HUB}/hub/oauth_login`
+    await untilThere(
+      node,
+      CONVERGED_MS,
+      `${redirect} | grep -i '^location: ${provider.issuer}' || ! sleep 2`,
+    )
+    await onSite(lab, async (browser) => {
+      assert.equal(await (await signIn(browser, 'other')).innerText('#login_widget span'), 'other')
+    })
+    await node.read(`grep -F 'CONNECT ${host}' /root/proxy.log`)
+  } finally {
+    provider.stop()
+    await operator.operated("config set roles.system '{}'")
+    await node.read('systemctl stop site-proxy')
+  }
+}
 
 export function hubSettingTests(test: Suite, lab: ServicesLab): void {
   test.campaign(
@@ -71,6 +102,10 @@ export function hubSettingTests(test: Suite, lab: ServicesLab): void {
         provider.stop()
       }
     },
+  )
+
+  test.campaign("settings: the site's login uses the site's proxy and authority", () =>
+    signInByProxy(lab),
   )
 
   test.campaign('settings: an admin logs in by password, and sees use and backups', () =>

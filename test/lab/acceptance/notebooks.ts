@@ -56,6 +56,9 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       const verify = `-CAfile ${authority} -verify_ip ${ipv4} -verify_return_error`
       await node.read(`openssl s_client -connect ${ipv4}:30443 ${verify} </dev/null 2>&1`)
     }
+    assert.match(await node.read(`curl -sk ${lab.hubUrl}/hub/login`), /href="\/hub\/cluster\.crt"/)
+    const offered = await node.read(`curl -sk ${lab.hubUrl}/hub/cluster.crt`)
+    assert.equal(offered, await node.read(`cat ${authority}`))
     const submit = `from node import *; asyncio.run(gate(ask="submit", user="root", script="#!/bin/sh"))`
     const asked = await node.sh(`kubectl -n jupyter exec deploy/hub -- python -Bc '${submit}'`)
     assert.match(asked.stderr, /RuntimeError: no such user/)
