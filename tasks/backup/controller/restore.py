@@ -17,8 +17,8 @@ PROGRAM = Path(__file__).resolve().parent.parent / "run"
 MAX_PATH = 4096
 # The job has to fit into one argument.
 MAX_PIPES = 50
-# A list is one message, which each node on its way holds in memory.
-MAX_LISTED = 100_000
+# A list is one message, and commands/client.ts takes 128 MiB.
+MAX_LISTED = 1_000_000
 
 
 def path_in(folders: list[str], given: object, what: str) -> Path:

@@ -5,7 +5,7 @@ import { escapeLine } from '../../engine/output/escape.ts'
 export function table(rows: readonly (readonly string[])[]): string {
   const shown = rows.map((row) => row.map((cell) => escapeLine(cell)))
   const widths = (shown[0] ?? []).map((_, column) =>
-    Math.max(...shown.map((row) => row[column]?.length ?? 0)),
+    shown.reduce((widest, row) => Math.max(widest, row[column]?.length ?? 0), 0),
   )
   return shown
     .map((row) =>
