@@ -1,11 +1,11 @@
 # The benchmark's target, included by the Makefile. Peers are Debian's ansible and ansible-mitogen,
 # and pyinfra of PyPI. The rows are in test/bench/rows.ts; PEERS='mitogen pyinfra' leaves out others.
 ROUNDS ?= 5
-BENCH_SUITE := $(filter membership slurm shared backup environments kubernetes changes room up users,$(SUITE))
+BENCH_SUITE := $(filter membership slurm shared backup environments kubernetes changes memory room up users,$(SUITE))
 
 .PHONY: bench
 
-# bench: time playbooks and transfers against other tools, or SUITE=transfer, membership, slurm, shared, backup, environments, kubernetes, changes, room, up or users; ROUNDS=5 ROWS='a b' WRITE=1
+# bench: time playbooks and transfers against other tools, or SUITE=transfer, membership, slurm, shared, backup, environments, kubernetes, changes, memory, room, up or users; ROUNDS=5 ROWS='a b' WRITE=1
 bench: setup build
 ifneq ($(SUITE),transfer)
 	@$(RUNTIME) test/bench/$(if $(BENCH_SUITE),$(BENCH_SUITE)/bench.ts,bench.ts) $(ROUNDS) \

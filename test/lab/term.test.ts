@@ -37,7 +37,8 @@ test.before(async () => {
 
 test.after(() => lab.cluster.started.remove())
 
-test('the cluster gets an admin and a backup disk', async () => {
+test('the cluster gets volumes, an admin and a backup disk', async () => {
+  await lab.operator.operated('config enable apps')
   await lab.operate('user add teacher --user-password-file /root/demo-password')
   await lab.operator.operated("config set roles.jupyterhub.vars.jupyterhub_admins '[teacher]'")
   await addDisk(lab.nodes[1], 'usb', 8000)
