@@ -107,7 +107,7 @@ export function readSection(heading: string): string {
 /** Replaces a section's table, and the date and the machine above it. */
 export function writeTable(heading: string, lines: readonly string[]): void {
   const table = `${new Date().toISOString().slice(0, 10)}, ${machine()}\n\n${lines.join('\n')}\n`
-  const dated = /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*|^It is \*\*not run\*\* yet\.\n/m
+  const dated = /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m
   writeSection(
     heading,
     readSection(heading).replace(dated, () => table),
