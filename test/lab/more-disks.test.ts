@@ -123,6 +123,17 @@ test('disks that are connected later are used, and status shows the heal', async
   assert.equal(await diskOfJob(), device)
 })
 
+test('a new disk replaces a missing one, and gets all files', async () => {
+  await bootWithoutDisks()
+  await connectDisk(three, 'scratch')
+  const command = add(await connectDisk(three, 'new'), 'shared')
+  assert.match((await one.sh(command)).stderr, /to start with an empty one, add --force/)
+  await pauseHeal()
+  await one.read(`${command} --force`)
+  await healOnceShown('receiving /shared: [0-9]*% of')
+  await assertInService()
+})
+
 async function bootWithoutDisks(): Promise<void> {
   await cluster.kill(three)
   // Not `restart`, which refuses a node with failed mounts.
