@@ -29,7 +29,8 @@ export const FIXED_ADDRESSES =
     ? 'echo kernel.randomize_va_space=0 | tee /etc/sysctl.d/emulated.conf | sysctl -p-'
     : 'true'
 
-export type Firmware = 'bios' | 'uefi' | 'secure'
+/** An arm64 machine is given its kernel, and needs none. */
+export type Firmware = 'bios' | 'uefi' | 'secure' | 'arm64'
 
 const drive = (id: string, file: string, more = ''): string[] => {
   const format = file.endsWith('.qcow2') ? 'qcow2' : 'raw'
@@ -85,6 +86,7 @@ export const device = {
 }
 
 function firmwareOptions(firmware: Firmware, vars: string): string[] {
+  if (firmware === 'arm64') return ['-machine', 'virt']
   if (firmware === 'bios') return ['-machine', 'q35']
   const isSecure = firmware === 'secure'
   if (!existsSync(vars)) copyFileSync(`${OVMF}/OVMF_VARS_4M${isSecure ? '.ms' : ''}.fd`, vars)
@@ -126,7 +128,8 @@ export class Machine {
     mkdirSync(LOGS, { recursive: true })
     writeFileSync(log, '')
     this.#monitor = join(folder, `${name}.monitor`)
-    this.#child = spawn('qemu-system-x86_64', [
+    const isArm = firmware === 'arm64'
+    this.#child = spawn(isArm ? 'qemu-system-aarch64' : 'qemu-system-x86_64', [
       '-nodefaults',
       '-no-reboot',
       '-display',
@@ -134,9 +137,9 @@ export class Machine {
       '-m',
       '2048',
       '-accel',
-      accelerator(),
+      isArm ? 'tcg' : accelerator(),
       '-cpu',
-      processor(),
+      isArm ? 'cortex-a72' : processor(),
       '-device',
       'virtio-rng-pci',
       '-serial',

@@ -1,9 +1,7 @@
 // Machines boot the installer from a member, beside a DHCP server that knows nothing of it.
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { fileMark } from '../../../agent/src/shared/sys/files.ts'
 import { $ } from '../../../lab/command.ts'
-import { ROOT } from '../../../lab/site.ts'
 import type { Machine as Listed } from '../../../tasks/netboot/commands/machines.ts'
 import { labSuite } from '../../harness.ts'
 import { untilThere } from '../agents.ts'
@@ -23,10 +21,7 @@ let shop: Workshop
 let room: Room
 
 async function operate(...words: string[]): Promise<string> {
-  const HOME = shop.at('operator')
-  const env = { ...process.env, HOME, CLUSTER_OS_PASSWORD_FILE: join(HOME, 'password') }
-  const main = join(ROOT, 'agent/src/bin/cli.ts')
-  const ran = await $({ env, nothrow: true })`${process.execPath} ${main} ${words} ${room.via}`
+  const ran = await shop.operate([...words, ...room.via]).nothrow()
   if (ran.exitCode !== 0) throw new Error(`${words.join(' ')}: ${ran.stdout}${ran.stderr}`)
   return ran.stdout
 }

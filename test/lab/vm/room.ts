@@ -25,11 +25,11 @@ export class Room {
     this.member = lab.nodes[0] as TestNode
   }
 
-  static async open(shop: Workshop, count = 1): Promise<Room> {
+  static async open(shop: Workshop, count = 1, deb = IMAGE.deb): Promise<Room> {
     const room = new Room(await startNodes(count, { base: SERVICES_BASE }))
     try {
       const seed = shop.operator.seed('lab')
-      for (const { container } of room.members) await installAgent(container, IMAGE.deb, seed, true)
+      for (const { container } of room.members) await installAgent(container, deb, seed, true)
       await room.#serveDhcp(shop.at('leases'))
     } catch (error) {
       await room.close()

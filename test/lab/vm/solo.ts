@@ -1,11 +1,9 @@
 // A cluster of one virtual machine, made by the README's commands. Its network has no router and no
 // name server, and one port of this machine leads to its SSH service.
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '../../../images/packer.ts'
 import { $ } from '../../../lab/command.ts'
-import { ROOT } from '../../../lab/site.ts'
 import { until } from '../agents.ts'
 import { statusOn } from '../cluster.ts'
 import type { Ran } from '../nodes.ts'
@@ -113,14 +111,8 @@ export class Solo {
 
   /** An operator's command, on this machine. */
   async operate(...words: string[]): Promise<Ran> {
-    const HOME = this.#shop.at('operator')
-    const env = { ...process.env, HOME, CLUSTER_OS_PASSWORD_FILE: join(HOME, 'password') }
     const via = ['--via', 'root@127.0.0.1', `--via-options=${this.#ssh.join(' ')}`]
-    const main = join(ROOT, 'agent/src/bin/cli.ts')
-    const { exitCode, stdout, stderr } = await $({
-      env,
-      nothrow: true,
-    })`${process.execPath} ${main} ${words} ${via}`
+    const { exitCode, stdout, stderr } = await this.#shop.operate([...words, ...via]).nothrow()
     return { exitCode: exitCode ?? 1, stdout, stderr }
   }
 

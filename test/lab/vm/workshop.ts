@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { ProcessPromise } from 'zx/core'
 import { imageFiles } from '../../../images/image.ts'
 import { Operator } from '../../../lab/agents.ts'
 import { $ } from '../../../lab/command.ts'
@@ -34,6 +35,13 @@ export class Workshop {
   put(name: string, content: string | Buffer): string {
     writeFileSync(this.at(name), content, { mode: 0o600 })
     return this.at(name)
+  }
+
+  /** A command with the operator's keys, on this machine. */
+  operate(words: readonly string[]): ProcessPromise {
+    const HOME = this.at('operator')
+    const env = { ...process.env, HOME, CLUSTER_OS_PASSWORD_FILE: join(HOME, 'password') }
+    return $({ env })`${process.execPath} ${join(ROOT, 'agent/src/bin/cli.ts')} ${words}`
   }
 
   async stick(seed: string, options: readonly string[] = []): Promise<string> {
