@@ -29,12 +29,15 @@ interface Row {
 
 /** Headings, in lowercase and with letters only. */
 const COLUMNS = {
-  login: /^(?:user(?:name)?|(?:sis)?login(?:name|id)?|netid|benutzername|anmeldename)$/,
-  email: /^(?:student)?e?mail(?:address|adresse)?$/,
-  'student number': /^(?:idnumber|student(?:number|no|id)|sisuserid|matrikelnummer)$/,
+  login:
+    /^(?:user(?:name)?|(?:sis)?login(?:name|id)?|netid|benutzername|anmeldename|nomdutilisateur|nombredeusuario)$/,
+  email:
+    /^(?:(?:student|adresse)?e?mail(?:address|adresse)?|(?:adressede)?courriel|(?:direccionde)?correo(?:electronico)?)$/,
+  'student number':
+    /^(?:idnumber|student(?:number|no|id)|sisuserid|matrikelnummer|numerodidentification|numerodeid)$/,
   'full name': /^(?:(?:full|student)?name|student)$/,
-  'first name': /^(?:first(?:name)?|givenname|forename|vorname)$/,
-  'last name': /^(?:last(?:name)?|surname|familyname|nachname)$/,
+  'first name': /^(?:first(?:name)?|givenname|forename|vorname|prenom|nombre)$/,
+  'last name': /^(?:last(?:name)?|surname|familyname|nachname|nom(?:defamille)?|apellidos?)$/,
 }
 type Column = keyof typeof COLUMNS
 const IDENTIFYING: readonly Column[] = ['login', 'email', 'student number']
@@ -43,8 +46,17 @@ const MAX_ROWS = 5000
 const MAX_CELLS = 500_000
 /** What spreadsheets put into a cell that has no value, or below the last row. */
 const NOT_A_LOGIN = /^(?:total|sum|count|null|none|nan|true|false)$/
+const TOTALS = /^(?:(?:grand|sub)?totals?|sum|count|average|(?:gesamt)?summe|gesamt|anzahl|somme)$/
+/** Below this, the sum of the student numbers may be the next student's number. */
+const MIN_SUM = 1000
+/** Letters of other code pages, as Windows-1252 reads them. */
+const GARBLED = /[\u0080-\u009f¡-©¯³¹¼-¿×÷]/
 
-const lettersOf = (cell: string): string => cell.toLowerCase().replaceAll(/[^a-z]/g, '')
+const lettersOf = (cell: string): string =>
+  cell
+    .normalize('NFD')
+    .toLowerCase()
+    .replaceAll(/[^a-z]/g, '')
 
 const columnsOf = ({ cells }: Row): (Column | undefined)[] =>
   cells.map((cell) =>
@@ -82,17 +94,45 @@ function rowsOf(text: string, delimiter: string): { rows: Row[]; brokenAt?: numb
   }
 }
 
+const hasAddress = (cell: string): boolean => cell.includes('@')
+
+/** For a list with no known heading. Its header is made up, and has the line 0. */
+function addressTableOf(read: ReturnType<typeof rowsOf>) {
+  const first = read.rows.findIndex(({ cells }) => cells.some(hasAddress))
+  const rows = read.rows.slice(first)
+  const cells = rows.flatMap((row) => [...row.cells.entries()])
+  const addresses = cells.filter(([, cell]) => hasAddress(cell))
+  const [place, ...others] = new Set(addresses.map(([at]) => at))
+  const isSplit = addresses.some(([, cell]) => !/[,;\s]/.test(cell))
+  if (place === undefined || others.length > 0 || !isSplit || first > MAX_TITLE_ROWS) return []
+  const length = Math.max(...rows.map((row) => row.cells.length))
+  const columns = Array.from({ length }, (_, at): Column | undefined =>
+    at === place ? 'email' : undefined,
+  )
+  const notes = [
+    `no heading is known: only the addresses in column ${place + 1} are read`,
+    ...read.rows.slice(0, first).map(({ line }) => `line ${line} is skipped: it has no address`),
+  ]
+  const header: Row = { line: 0, cells: [] }
+  return [{ ...read, rows, header, columns, notes }]
+}
+
 /** The header is the row with the most known headings, by whichever delimiter gives the most. */
 function tableOf(text: string, file: string) {
-  const candidates = [',', ';', '\t'].flatMap((delimiter) => {
-    const read = rowsOf(text, delimiter)
-    return read.rows.slice(0, MAX_TITLE_ROWS).flatMap((header) => {
+  const readings = [',', ';', '\t'].map((delimiter) => rowsOf(text, delimiter))
+  const candidates = readings.flatMap((read) =>
+    read.rows.slice(0, MAX_TITLE_ROWS).flatMap((header) => {
       const columns = columnsOf(header)
       const isHeader = IDENTIFYING.some((column) => columns.includes(column))
-      return isHeader ? [{ ...read, header, columns, known: columns.filter(Boolean).length }] : []
-    })
-  })
-  const [best] = candidates.toSorted((a, b) => b.known - a.known)
+      const used = columns.flatMap((column, at) =>
+        column ? [`${column} from "${header.cells[at]}"`] : [],
+      )
+      const notes = [`line ${header.line} is the header: ${used.join(', ')}`]
+      return isHeader ? [{ ...read, header, columns, notes, known: used.length }] : []
+    }),
+  )
+  const best =
+    candidates.toSorted((a, b) => b.known - a.known)[0] ?? readings.flatMap(addressTableOf)[0]
   if (best !== undefined) return best
   throw new ClusterError('USAGE', `${file} has no column of login names, addresses or numbers`, {
     hint: 'it needs a header with Username, Email or Student number, and commas, semicolons or tabs between the cells',
@@ -127,6 +167,12 @@ function personOf(line: number, cell: (of: Column) => string, prefix: string): P
   return { line, name, comment, email, isDerived: cell('login') === '' || given.includes('@') }
 }
 
+/** By its label, or by its number. `sum`: of the numbers of the people above it. */
+function isTotals(cells: readonly string[], number: number, sum: number): boolean {
+  const isSum = number === sum && sum >= MIN_SUM
+  return number > 0 && (isSum || TOTALS.test(lettersOf(cells.join(''))))
+}
+
 function* duplicates(people: readonly Person[]): Generator<Problem> {
   const seen = new Map<string, number>()
   for (const { line, name, email } of people) {
@@ -154,18 +200,16 @@ function plainText(decoded: string, file: string): string {
 
 /** `decoded`: as `decodeText` gives it. `prefix` goes before a name that starts with a digit. */
 export function readClassList(decoded: string, file: string, prefix: string): ClassList {
-  const { rows, header, columns, brokenAt } = tableOf(plainText(decoded, file), file)
-  const used = columns.flatMap((column, at) =>
-    column ? [`${column} from "${header.cells[at]}"`] : [],
-  )
-  const notes = [`line ${header.line} is the header: ${used.join(', ')}`]
-  if (hasRawBytes(decoded)) notes.push('the file is not UTF-8, and was read as Windows-1252')
+  const { rows, header, columns, brokenAt, notes } = tableOf(plainText(decoded, file), file)
+  const isWindows = hasRawBytes(decoded)
+  if (isWindows) notes.push('the file is not UTF-8, and was read as Windows-1252')
   const problems: Problem[] = brokenAt === undefined ? [] : [[brokenAt, 'its quotes do not match']]
   const twice = columns.find((column, at) => column && columns.indexOf(column) < at)
   if (twice)
     return { people: [], notes, problems: [[header.line, `two columns give the ${twice}`]] }
   const isCanvas = header.cells.map(lettersOf).includes('sisloginid')
   const people: Person[] = []
+  let sum = 0
   for (const { line, cells } of rows.filter((row) => String(row.cells) !== String(header.cells))) {
     const cell = (column: Column): string => {
       const text = cells[columns.indexOf(column)] ?? ''
@@ -176,13 +220,21 @@ export function readClassList(decoded: string, file: string, prefix: string): Cl
       (!IDENTIFYING.some(cell) && ['', 'Points Possible'].includes(cell('full name')))
     const isRagged = cells.slice(columns.length).some(Boolean)
     const person = isRagged ? 'it has more cells than the header' : personOf(line, cell, prefix)
+    const number = Number(cell('login')) || Number(cell('student number')) || 0
     if (line < header.line) {
       // Sorting a sheet with its header puts people there.
       const isFull = columns.every((column, at) => !column || cells[at])
       if (typeof person !== 'string' && isFull) problems.push([line, 'it is above the header'])
     } else if (isCanvas && isOfCanvas) notes.push(`line ${line} is skipped: Canvas has added it`)
     else if (typeof person === 'string') problems.push([line, person])
-    else people.push(person)
+    else if (person.email === '' && isTotals(cells, number, people.length > 1 ? sum : 0)) {
+      problems.push([line, 'it is a row of totals; delete it'])
+    } else if (isWindows && GARBLED.test(person.comment)) {
+      problems.push([line, `"${person.comment}" is garbled; save the file as CSV UTF-8`])
+    } else {
+      people.push(person)
+      sum += number
+    }
   }
   if (people.length + problems.length === 0)
     problems.push([header.line, 'nobody is listed below it'])
