@@ -3,6 +3,7 @@
 import ctypes
 
 from cluster_os.system import Failure, succeeds
+from guessable import weakness
 from store import HASH, SSH_KEY
 
 MIN_PASSWORD = 8
@@ -19,6 +20,11 @@ def hash_of(password: str, name: str) -> str:
         raise Failure("The password has an invisible character, such as a tab.")
     if password.lower() == name:
         raise Failure("The password cannot be your login name.")
+    if form := weakness(password, name):
+        raise Failure(
+            f"That password is easy to guess: it is little more than {form}. "
+            "Use several words, with spaces between them."
+        )
     library = ctypes.CDLL("libcrypt.so.1")
     library.crypt.restype = library.crypt_gensalt.restype = ctypes.c_char_p
     salt = library.crypt_gensalt(None, ctypes.c_ulong(0), None, 0)

@@ -45,6 +45,21 @@ def test_a_bad_password_is_refused(password):
         hash_of(password, "jane.doe")
 
 
+@pytest.mark.parametrize(
+    "password",
+    ["password", "Sunflower1!", "P@ssw0rd2027", "17.03.2005", "1qaz2wsx", "1q2w3e4r5t6y"]
+    + ["qwertzuiop123456", "kiwi7kiwi7kiwi7", "JaneDoe-2027!"],
+)
+def test_a_password_of_a_common_form_is_refused(password):
+    with pytest.raises(Failure, match="easy to guess"):
+        hash_of(password, "jane.doe")
+
+
+@pytest.mark.parametrize("password", ["another one", "greenkettlesong", "x7Kp2mQv", "зелёный чай"])
+def test_several_words_or_random_characters_are_accepted(password):
+    assert hash_of(password, "jane.doe")
+
+
 @pytest.mark.parametrize("text", ["BEGIN OPENSSH PRIVATE KEY", "ssh-ed25519 AAAA", "hello"])
 def test_a_bad_key_is_refused(text):
     with pytest.raises(Failure, match=r"\.pub"):
