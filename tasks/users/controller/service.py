@@ -133,7 +133,10 @@ class Logins(Controller):
     def invited(self, token: str) -> Account:
         account = next((each for each in self.accounts if each.is_invited_by(token)), None)
         if account is None:
-            raise Failure("This link is not valid. Check that it is complete, and your newest.")
+            raise Failure(
+                "This link is not valid, or not yet. If it is new, open it again in a few minutes. "
+                "Otherwise check that it is complete, and your newest."
+            )
         if account.key in self.store.records:
             raise Failure("This link has been used. Log in, or ask for a new link.")
         if time.time() > account.invited_until or not account.is_active:

@@ -18,7 +18,7 @@ def logins(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("change", "token", "message"),
     [
-        ({}, digest("token"), "not valid"),
+        ({}, digest("token"), "not valid.*a few minutes"),
         ({"invitation": ""}, "", "not valid"),
         ({"password": "$6$x"}, "token", "not valid"),
         ({"invitation": f"1:5:{digest('token')}"}, "token", "expired"),

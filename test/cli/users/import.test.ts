@@ -111,6 +111,23 @@ test('an invitation replaces a password, and a password an invitation', async ()
   assert.deepEqual(await has(), [[false, true]])
 })
 
+test('adding and removing a user prints no diff, except with --check', async () => {
+  assert.match(await done(user('add ann --check')), /^\+ +"?ann/m)
+  for (const [words, line] of [
+    ['add ann', /^adding the account ann, with uid \d+\nversion/],
+    ['add ann --groups a,b --comment Ann', /^changing the account ann: comment, groups\nversion/],
+    ['add ann', /^this is already active/],
+    ['remove ann', /^removing ann\nversion/],
+  ] as const) {
+    assert.match(await done(user(words)), line)
+    await active()
+  }
+})
+
+test('without --wait, an import says that its links do not work yet', async () => {
+  assert.match(await done(importOf('Login\nann')), /links work once .*status --wait/)
+})
+
 test('mistakes change nothing', async () => {
   for (const [flags, message] of [
     ['--group physics', /needs the hub's https address/],

@@ -89,6 +89,9 @@ export async function applyWithInvitations(
     context.write(
       `invitations: ${escapeLine(file)}\nSend each person their own link. It works once, until ${until}.\n`,
     )
+    if (flags.wait !== true) {
+      context.write('The links work once the nodes have the change: cluster-os status --wait\n')
+    }
   }
   return applyDocument({ ...change, onSigned }, view, flags, context)
 }

@@ -73,13 +73,12 @@ export async function userCommand(
     refuseExpired(named)
     return applyWithInvitations({ invited: named, others: [], uids }, view, flags, context)
   }
-  const document =
-    act === 'add'
-      ? withUsers(view, [await entryOf(name, named[0], uids, flags, context)])
-      : withoutUsers(view, words)
+  const entry = act === 'add' ? await entryOf(name, named[0], uids, flags, context) : undefined
+  const document = entry ? withUsers(view, [entry]) : withoutUsers(view, words)
   const change = { document: uids.recorded(document), name: `user ${name}` }
   if (flags.check === true) return checkDocument(change, view, flags, context)
-  const code = await applyDocument(change, view, flags, context)
+  context.write(entry ? summaryOf(entry, named[0]) : `removing ${words.join(', ')}\n`)
+  const code = await applyDocument({ ...change, hidesDifference: true }, view, flags, context)
   if (act === 'add' && flags.wait === true && code === 0) {
     context.write(`the account ${name} is ready\n`)
   }
@@ -89,6 +88,13 @@ export async function userCommand(
     )
   }
   return code
+}
+
+function summaryOf(entry: Entry, before: User | undefined): string {
+  if (before === undefined) return `adding the account ${entry.name}, with uid ${entry.uid}\n`
+  const keys = Object.keys(entry) as (keyof Entry)[]
+  const changed = keys.filter((key) => String(entry[key]) !== String(before[key]))
+  return changed.length === 0 ? '' : `changing the account ${entry.name}: ${changed.join(', ')}\n`
 }
 
 function refuseExpired(users: readonly User[]): void {
