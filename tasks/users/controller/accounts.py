@@ -4,6 +4,7 @@ import hashlib
 import hmac
 import pwd
 import time
+from collections.abc import Container
 from dataclasses import dataclass
 
 
@@ -43,3 +44,13 @@ class Account:
 
 def digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:32]
+
+
+def links_report(accounts: list[Account], used_keys: Container[str]) -> str:
+    """For `user list`: the version, a digest of the invitations by name, and one bit for each.
+
+    A list of names would exceed the 8 KiB that a node may publish.
+    """
+    invited = sorted((each for each in accounts if each.invitation), key=lambda each: each.name)
+    used = sum(1 << at for at, each in enumerate(invited) if each.key in used_keys)
+    return f"1:{digest(' '.join(each.invitation for each in invited))}:{used:x}"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import host_trust
 import machine
-from accounts import Account, digest
+from accounts import Account, digest, links_report
 from cluster_os import wire
 from cluster_os.controller import Controller, wake
 from cluster_os.system import Failure, read_json
@@ -181,6 +181,7 @@ class Logins(Controller):
         warnings = [{"what": what, "fix": "see: cluster-os doctor"}] if is_stuck else []
         return {
             "credentials": self.digest(),
+            "links": links_report(self.accounts, self.store.records),
             **host_trust.published(bool(self.clashes)),
             "local_values": {"socket": str(SOCKET)},
             "protection": {"warnings": warnings},

@@ -109,6 +109,8 @@ test('an invitation replaces a password, and a password an invitation', async ()
   assert.deepEqual(await has(), [[true, false]])
   await done(user(`invite jane.doe ${LINKS} --force`))
   assert.deepEqual(await has(), [[false, true]])
+  // No node reports on the link.
+  assert.match(await done(user('list')), /^jane\.doe .* invited/m)
 })
 
 test('adding and removing a user prints no diff, except with --check', async () => {

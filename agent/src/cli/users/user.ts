@@ -14,6 +14,7 @@ import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
 import { activeConfig, applyDocument, checkDocument } from '../config/config-apply.ts'
 import { Uids } from '../config/uids.ts'
+import { askMembers } from '../node/members.ts'
 import { waitLimitMs } from '../node/services.ts'
 import {
   checkEntry,
@@ -26,6 +27,7 @@ import {
 } from './entries.ts'
 import { importUsers } from './import.ts'
 import { applyWithInvitations } from './invitations.ts'
+import { linkStates } from './link-states.ts'
 
 const flagsOf = (names: string, ...actions: string[]) =>
   names.split(' ').map((name) => [name, actions] as const)
@@ -40,6 +42,12 @@ const OWN_FLAGS = Object.fromEntries([
   ...flagsOf('json', 'list'),
 ])
 const HASH_ROUNDS = 100_000
+const PASSWORD_BY_LINK = {
+  used: 'yes',
+  unused: 'link unused',
+  expired: 'link expired',
+  unknown: 'invited',
+}
 
 export async function userCommand(
   [action, ...words]: readonly string[],
@@ -105,24 +113,28 @@ function refuseExpired(users: readonly User[]): void {
   })
 }
 
-function list(users: readonly User[], { json }: UserFlags, context: CommandContext): number {
+async function list(
+  users: readonly User[],
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<number> {
+  const links = linkStates(users, await askMembers(flags, context), nowS())
   const shown = users.map(({ password, invitation, ...user }) => ({
     ...user,
     hasPassword: password !== undefined,
     isInvited: invitation !== undefined,
+    link: links.get(user.name),
   }))
   const hasDays = users.some(({ expires }) => expires)
-  const rows = shown.map(
-    ({ name, uid, groups, keys, hasPassword, isInvited, expires, comment }) => [
-      name,
-      String(uid),
-      groups.join(',') || '-',
-      String(keys.length),
-      hasPassword ? 'yes' : isInvited ? 'invited' : 'no',
-      ...(hasDays ? [expires ?? '-'] : []),
-      comment,
-    ],
-  )
+  const rows = shown.map(({ name, uid, groups, keys, hasPassword, link, expires, comment }) => [
+    name,
+    String(uid),
+    groups.join(',') || '-',
+    String(keys.length),
+    hasPassword ? 'yes' : link ? PASSWORD_BY_LINK[link] : 'no',
+    ...(hasDays ? [expires ?? '-'] : []),
+    comment,
+  ])
   const head = [
     'NAME',
     'UID',
@@ -132,7 +144,9 @@ function list(users: readonly User[], { json }: UserFlags, context: CommandConte
     ...(hasDays ? ['EXPIRES'] : []),
     'COMMENT',
   ]
-  context.write(`${json === true ? JSON.stringify(shown, null, 2) : table([head, ...rows])}\n`)
+  context.write(
+    `${flags.json === true ? JSON.stringify(shown, null, 2) : table([head, ...rows])}\n`,
+  )
   return 0
 }
 
