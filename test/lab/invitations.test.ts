@@ -5,12 +5,14 @@ import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { linksOf, PASSWORD } from './acceptance/students.ts'
 import { DEADLINE_MS, put, untilThere } from './agents.ts'
+import { startBareHub } from './bare-hub.ts'
+import { inBrowser, logIn } from './browser.ts'
 import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { classList } from './logins.ts'
 
 const test = labSuite('lab/invitations', {
-  covers: ['tasks/users', 'agent/src/cli/users'],
+  covers: ['tasks/users', 'tasks/jupyterhub', 'agent/src/cli/users'],
   timeoutMs: 600_000,
   campaign: true,
 })
@@ -63,6 +65,19 @@ test('user list shows whose link is used, unused or expired', async () => {
       .map(({ name, hasPassword, isInvited }) => [name, hasPassword, isInvited]),
     [['student.2', false, true]],
   )
+})
+
+test('the hub takes the e-mail address for the login name, and says how to get a password', async () => {
+  await redeem(5, PASSWORD)
+  const url = await startBareHub(lab.node)
+  await inBrowser(async (browser) => {
+    const page = await logIn(browser, url, ' Student.5@example.edu', PASSWORD)
+    assert.match(await page.innerText('nav'), /student\.5\s/)
+    for (const address of ['student.5@other.edu', 'student.6@example.edu']) {
+      const refused = await logIn(browser, url, address, PASSWORD)
+      assert.match(await refused.innerText('form'), /Invalid username.*invitation.*new link/s)
+    }
+  })
 })
 
 test.run()

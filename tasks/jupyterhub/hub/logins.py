@@ -3,6 +3,7 @@
 import asyncio
 import json
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -22,6 +23,7 @@ PASSWD = LAST_DAYS.with_name("passwd")
 # Our table in the hub's database: whose logins and tokens each name has.
 UIDS = "cluster_os_uids_v1"
 SWEEP_S = 5
+MAX_ADDRESS = 254
 THROTTLE = Throttle()
 
 
@@ -167,7 +169,11 @@ class ClusterAuthenticator(Authenticator):
     async def authenticate(self, handler: Any, data: dict[str, str] | None) -> str | None:
         if data is None:
             return None
-        name = data["username"].strip().lower()[:64]
+        name = data["username"].strip().lower()[:MAX_ADDRESS]
+        if "@" in name:
+            # An unknown address fails below, as an unknown name does.
+            with suppress(RuntimeError):
+                name = await gate(ask="owner", email=name)
         return name if await is_password(handler, name, data["password"]) else None
 
     async def refresh_user(self, user: Any, handler: Any = None) -> bool:

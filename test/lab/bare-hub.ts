@@ -1,0 +1,49 @@
+// The real hub and its gate as units of one node, for labs without Kubernetes. It can log users in
+// and start notebooks in SLURM jobs on that node. The paths are those of hub.yaml.in.
+import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
+import { copyPacked, PACKED, packedFor } from '../../lab/packed.ts'
+import { DEADLINE_MS, untilThere } from './agents.ts'
+import type { TestNode } from './nodes.ts'
+
+const ROLE = '/usr/share/cluster-os/tasks/jupyterhub'
+const FILES = `import accounts, json, pathlib
+users = json.load(open("/var/lib/cluster-os-logins/accounts.json"))["users"]
+accounts.write_accounts(users, "/home")
+accounts.SETTINGS.write_text(json.dumps({"roles": []}))
+hub = {"admins": [], "max_hours": 24, "has_slurm": True, "sizes": [{"name": "Small"}]}
+pathlib.Path("/secret/settings.json").write_text(json.dumps(hub))`
+
+/** For the users that the node has now. Gives the hub's address. */
+export async function startBareHub(node: TestNode): Promise<string> {
+  const files = await packedFor(['jupyterhub'])
+  await copyPacked(
+    node,
+    files.filter((file) => file.endsWith('/role.jupyter.env')),
+  )
+  await node.read(`set -e; umask 022
+    packed=${PACKED}/role.jupyter.env
+    prefix=$(unsquashfs -cat $packed bin/jupyterhub | sed -n '1s,^#!\\(.*\\)/bin/.*,\\1,p')
+    mkdir -p $prefix /secret /gate /state /run/cluster-os-environments /etc/slurm/features.d
+    unsquashfs -quiet -no-progress -force -dest $prefix $packed
+    cd ${ROLE}; python3 -Bc ${quoteWord(FILES)}
+    ln -s ${ROLE}/hub /config
+    ln -s /var/lib/cluster-os-jupyterhub/accounts /etc/accounts
+    cp -r notebook /usr/local/lib/cluster-os-notebook
+    chmod 755 /usr/local/lib/cluster-os-notebook/start
+    echo {} >/run/cluster-os-environments/roles.json
+    echo jupyter >/etc/slurm/features.d/jupyterhub
+    for name in cookie selftest; do $prefix/bin/openssl rand -hex 32 | tr -d '\\n' >/secret/$name; done
+    $prefix/bin/openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=hub -keyout - >/secret/tls.pem
+    touch /secret/names
+    useradd --uid 60900 --home-dir /state hub
+    chown hub /state
+    unit=/run/systemd/system/hub-gate
+    sed 's,^ListenStream=.*,ListenStream=/gate/socket,' templates/*gate.socket.j2 >$unit.socket
+    sed 's,{{ jupyterhub_tool }},${ROLE},' templates/*gate@.service.j2 >$unit@.service
+    systemctl start hub-gate.socket
+    systemd-run --unit hub --uid hub --working-directory /state -E PATH=$prefix/bin:/usr/bin \\
+      -E PYTHONPATH=/config $prefix/bin/jupyterhub -f /config/jupyterhub_config.py \\
+      --JupyterHub.hub_connect_url=http://127.0.0.1:8081`)
+  await untilThere(node, DEADLINE_MS, "curl -fsk --noproxy '*' https://127.0.0.1:8443/hub/health")
+  return `https://${node.ipv4}:8443`
+}
