@@ -10,6 +10,9 @@ JOB_REASONS = {
     "BeginTime": "its start time has not come",
     "JobHeld.*": "it is on hold",
     "(Assoc|QOS).*": "you have reached a limit on your jobs",
+    "Reservation|ReqNodeNotAvail, (May be r|R)eserved.*": (
+        "the nodes are reserved, for example by the timetable, now or before its time would be up"
+    ),
     "ReqNodeNotAvail.*|Nodes required.*|NodeDown": "the nodes that it needs are down or closed",
     "Partition(Down|Inactive)": "the queue is closed",
 }

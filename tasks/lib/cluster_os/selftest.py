@@ -84,8 +84,10 @@ class Jobs:
         self.idle_cpus = [
             int(usable) - int(used)
             for used, usable, state in nodes
-            if not re.search("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN|FUTURE", state)
+            if not re.search("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN|FUTURE|RESERVED", state)
         ]
+        if not self.idle_cpus and any("RESERVED" in state for *_, state in nodes):
+            raise Skipped("the nodes are reserved; see: sinfo -T")
         if not self.idle_cpus:
             raise Failure("no node takes jobs; see: sinfo -R")
         self.user = request.user

@@ -16,6 +16,7 @@ from cluster_os.lister import Lister
 from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
 from recovery import BY_SLURM, Recovery, resume_command
+from rooms import Rooms
 from saver import Saver
 from slurm import NodeState
 
@@ -47,6 +48,7 @@ class Slurm(Controller):
     def __init__(self) -> None:
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
+        self.rooms = Rooms()
         self.listers: dict[str, Lister] = {}
         # What the last good check of this node rested on, and how long it holds.
         self.checked: tuple[object, float] = (None, 0)
@@ -60,6 +62,7 @@ class Slurm(Controller):
         self.poll(view)
         # A full disk must not stop the checks below.
         with suppress(OSError):
+            self.rooms.keep_awake(view)
             cpus.write(ETC, view)
         if ASLEEP.exists():
             self.checked, self.warning = (None, 0), None
@@ -88,7 +91,7 @@ class Slurm(Controller):
             self.marks, self.queue_warnings, self.queue = {}, [], watch.QueueWatch()
         elif now - self.polled_at >= POLL_S / 2:
             self.polled_at = now
-            with suppress(Failure):
+            with suppress(Failure, OSError):
                 nodes, jobs = slurm.read_nodes(), watch.read_jobs()
                 reporting = [view.nodes.get(each) for each in view.published["slurm"]]
                 marks = watch.marks_of(nodes, {n.name for n in reporting if n and n.is_up})
@@ -96,7 +99,11 @@ class Slurm(Controller):
                     self.marks = marks
                     self.saver.request()
                 closed = [] if SHUTDOWN.exists() else watch.read_closed_partitions()
-                self.queue_warnings = self.queue.warnings(nodes, jobs, closed, now)
+                self.rooms.lead(view, nodes, may_wake=not SHUTDOWN.exists())
+                # The timetable leaves nodes idle on purpose.
+                free = [node for node in nodes if node.name not in self.rooms.booked]
+                self.queue_warnings = self.queue.warnings(free, jobs, closed, now)
+                self.queue_warnings += self.rooms.warnings()
 
     def stamp(self, view: View) -> object:
         """Changes with what the check of this node reads. It starts no program."""

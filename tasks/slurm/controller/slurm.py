@@ -1,5 +1,6 @@
 """Asks slurmctld about nodes, and runs the role's scripts."""
 
+import os
 import re
 from dataclasses import dataclass
 from pathlib import Path
@@ -55,6 +56,11 @@ def parse_nodes(text: str) -> list[NodeState]:
 
 def ask(*argv: str) -> str:
     return run(*argv, timeout=TIMEOUT_S)
+
+
+def ask_in_seconds(*argv: str) -> str:
+    """Dates are printed as seconds since 1970."""
+    return run(*argv, timeout=TIMEOUT_S, env=os.environ | {"SLURM_TIME_FORMAT": "%s"})
 
 
 def read_nodes(*names: str) -> list[NodeState]:

@@ -67,6 +67,25 @@ argument_specs:
         type: str
         default: 10m
         context: {units: *seconds, min: 10, max: 3600, takes: a time from 10s to 1h}
+      slurm_timetable:
+        description: >-
+          Weekly `hours` in which the group `nodes` is kept for a `course`, or without one is closed to jobs.
+        type: list
+        elements: dict
+        options:
+          nodes: {type: str, required: true, context: {strict: true, pattern: '\w{1,64}', takes: the name of a group of nodes}}
+          course: {type: str, context: {strict: true, pattern: '[a-z_][a-z0-9._-]{0,31}', takes: the name of a group of users}}
+          hours:
+            type: str
+            required: true
+            context:
+              strict: true
+              pattern: '((Mon|Tue|Wed|Thu|Fri|Sat|Sun)(-(Mon|Tue|Wed|Thu|Fri|Sat|Sun))?(, ?(?=[A-Z])| (?=[0-9]))){1,7}([01]?[0-9]|2[0-3]):[0-5][0-9]-(([01]?[0-9]|2[0-3]):[0-5][0-9]|24:00)'
+              takes: 'days and hours, such as Tue 10:00-12:00 or "Mon-Wed,Fri 8:00-18:00"'
+        context:
+          strict: true
+          max_items: 100
+          takes: 'a list of up to 100 entries, such as [{nodes: room, course: physics, hours: Tue 10:00-12:00}]'
       slurm_chrony:
         description: Nodes follow the leader's clock; `false` leaves the clock alone.
         type: bool
