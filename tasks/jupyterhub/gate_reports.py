@@ -73,6 +73,17 @@ def slurm() -> list[dict[str, object]]:
     return [slurm_node(line) for line in lines if line.startswith("NodeName=")]
 
 
+def lessons() -> list[dict[str, list[str]]]:
+    """The timetable's lessons that admit notebooks now. The others have no user but root."""
+    listed = run("scontrol", "--oneliner", "show", "reservations", timeout=60)
+    found = re.findall(r"(?m)^ReservationName=timetable-for-.* Nodes=(\S+) .* Users=(\S+)", listed)
+    return [
+        {"users": users.split(","), "nodes": run("scontrol", "show", "hostnames", nodes).split()}
+        for nodes, users in found
+        if users != "root"
+    ]
+
+
 def use_by_user() -> dict[str, Counter[str]]:
     """In steps of some days, as slurmdbd and sacct each hold a whole answer in memory."""
     options = ["-anXPT", "--format=JobIDRaw,User,ElapsedRaw,AllocCPUS,AllocTRES"]
@@ -135,6 +146,7 @@ def report(name: str, user: str) -> object:
     common: dict[str, Callable[[], object]] = {
         "status": status,
         "slurm": slurm,
+        "lessons": lessons,
         "usage": usage,
         "history": lambda: of_role("monitoring", "history"),
         "backups": lambda: of_role("backup", "list")[-10:],

@@ -4,12 +4,14 @@ import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { DEADLINE_MS, untilThere } from './agents.ts'
+import { startBareHub } from './bare-hub.ts'
+import { inBrowser, logIn } from './browser.ts'
 import { Cards, isRunning } from './cards.ts'
 import { Cluster, untilSlowly } from './cluster.ts'
 import { Environments } from './environments.ts'
 
 const test = labSuite('lab/timetable', {
-  covers: ['tasks/slurm'],
+  covers: ['tasks/slurm', 'tasks/jupyterhub'],
   timeoutMs: 900_000,
   campaign: true,
 })
@@ -137,6 +139,20 @@ test('a new leader keeps the lesson, and admits a latecomer', async () => {
   await untilJob(notebook, '^RUNNING')
   await lab.node.read(`scancel ${notebook}`)
   notebook = (await submit('late', NOTEBOOK)).id
+  await untilJob(notebook, '^RUNNING node2 timetable-for-physics')
+})
+
+test('a student who only presses Start gets JupyterLab in the reservation', async () => {
+  const url = await startBareHub(lab.nodes[1])
+  await lab.nodes[1].read("echo 'demo:my own words' | chpasswd")
+  await until('sinfo -h -n node2 -o %f | grep jupyter')
+  await lab.node.read(`scancel ${notebook}`)
+  await inBrowser(async (browser) => {
+    const page = await logIn(browser, url, 'demo', 'my own words')
+    await page.getByRole('button', { name: 'Start' }).click()
+    await page.waitForURL(/\/user\/demo\/lab/, { timeout: DEADLINE_MS })
+  })
+  notebook = await lab.node.read('squeue -h -u demo -n jupyter -o %i')
   await untilJob(notebook, '^RUNNING node2 timetable-for-physics')
 })
 

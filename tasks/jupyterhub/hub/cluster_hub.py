@@ -37,6 +37,13 @@ async def nodes_of(place: str, wait_s: float = 3) -> list[dict[str, Any]]:
     return [each for each in (await found).get("value", []) if each.get("takes_notebooks", True)]
 
 
+async def room_of(user: str) -> list[dict[str, Any]]:
+    """The nodes that the timetable keeps for this user's lesson now."""
+    lessons = (await report("lessons", 5)).get("value", []) if "slurm" in PLACES else []
+    names = {name for each in lessons if user in each["users"] for name in each["nodes"]}
+    return [each for each in await nodes_of("slurm", 20) if each["name"] in names] if names else []
+
+
 class ClusterSpawner(WrapSpawner):
     """Its state is the user's checked choice and account, from which the child is made again."""
 
@@ -65,6 +72,10 @@ class ClusterSpawner(WrapSpawner):
 
     async def options_from_form(self, form: dict[str, list[str]]) -> dict[str, Any]:
         options = checked({name: values[0] for name, values in form.items()})
+        # The form preselects Kubernetes, and a pod cannot use a reservation.
+        if options["where"] == "kubernetes" and (room := await room_of(self.user.name)):
+            if sizes.prefers_room(options, room, await nodes_of("kubernetes")):
+                options["where"] = "slurm"
         # A refusal here shows on the form itself.
         await self.admit(options)
         return options

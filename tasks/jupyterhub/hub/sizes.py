@@ -55,3 +55,10 @@ def outlook(size: Size, nodes: list[dict[str, Any]]) -> str:
     if any(each["is_open"] and fits(size, each["free"]) for each in nodes):
         return "now"
     return "later" if not nodes or any(fits(size, each["total"]) for each in nodes) else "never"
+
+
+def prefers_room(size: Size, room: list[dict[str, Any]], pods: list[dict[str, Any]]) -> bool:
+    """Whether a notebook goes to the SLURM nodes of a lesson, and not to Kubernetes' nodes."""
+    if not any(each["is_open"] and fits(size, each["total"]) for each in room):
+        return False
+    return outlook(size, room) == "now" or outlook(size, pods) != "now"

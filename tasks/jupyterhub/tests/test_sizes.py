@@ -36,3 +36,12 @@ def test_a_size_has_to_fit_one_node_and_a_closed_node_may_return():
     assert [sizes.outlook(size(n), [node, node]) for n in (2, 3, 5)] == ["now", "later", "never"]
     assert sizes.outlook(size(1), [node | {"is_open": False}]) == "later"
     assert sizes.outlook(size(1), []) == "later"
+
+
+def test_a_notebook_goes_to_the_lesson_unless_only_kubernetes_can_start_it():
+    size, none = {"cpus": 1, "memory": 1, "gpus": 0}, {"cpus": 0, "memory": 0, "gpus": 0}
+    free = {"is_open": True, "total": size, "free": size}
+    full = free | {"free": none}
+    assert sizes.prefers_room(size, [free], [free]) and sizes.prefers_room(size, [full], [full])
+    assert not sizes.prefers_room(size, [full], [free])
+    assert not sizes.prefers_room(size, [full | {"total": none}, free | {"is_open": False}], [full])
