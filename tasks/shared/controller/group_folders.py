@@ -1,4 +1,5 @@
 """Each group's folders: `common` for all its members, and `handouts` that only its teachers write.
+A course also has `teachers`, which only they open.
 
 They lie in a folder that only root can write, so no link of a user leads root elsewhere.
 """
@@ -15,7 +16,7 @@ from view import View
 GROUPS = MOUNT / "groups"
 TEACHERS = "-teachers"
 # The volume, and the groups whose folders this node has seen to.
-DONE = STATE / "group-folders-v1.json"
+DONE = STATE / "group-folders-v2.json"
 
 
 def wanted(view: View) -> dict[str, list[int]]:
@@ -60,6 +61,8 @@ def make(view: View, source: str) -> None:
             make_folder(GROUPS / name, members, 0o750)
             make_folder(GROUPS / name / "common", members, 0o2770)
             make_folder(GROUPS / name / "handouts", teachers, 0o2775)
+            if teachers and claim(GROUPS / name / "teachers", 0o2770):
+                make_folder(GROUPS / name / "teachers", teachers, 0o2770)
         except OSError as error:
             log(f"{GROUPS / name} is left as it is: {error}")
     write_json(DONE, {"source": source, "groups": groups})

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import group_folders
+import member_folders
 from cluster_os.system import ACCOUNTS, Failure, run, succeeds
 from home_files import SKELETON, entries
 from namesakes import swap_home
@@ -22,7 +23,7 @@ HOMES = MOUNT / "home"
 PUBLIC = MOUNT / "public"
 # By user: `local`, the earlier home; `copied_ns`, when it was last copied; `source`, the volume that
 # has the finished home, and `created_ns`, of which account; `staged_ns`, set while a copy waits to be
-# put in place.
+# put in place; `groups`, the memberships that have their folders.
 RECORDS = STATE / "homes.json"
 # By user: why the home has not moved yet.
 DELAYS = RUN / "delays.json"
@@ -60,9 +61,9 @@ def is_advancing() -> bool:
 
 def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
     """The users whose home is not where it belongs."""
-    records = read_object(RECORDS)
+    records, settings = read_object(RECORDS), read_settings()
     # The role users gives a new account its shared home at once, and this role may not know it yet.
-    is_off = is_off or not read_settings().get("homes", True)
+    is_off = is_off or not settings.get("homes", True)
     names = [each.name for each in ACCOUNTS.glob("*")] if is_off else users
     found = []
     for name in sorted(names):
@@ -74,6 +75,7 @@ def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
         record = records.get(name, {})
         # A user who was removed and added again may have lost the home meanwhile.
         is_done = is_shared and record.get("source") == source and not is_new(name, record)
+        is_done &= record.get("groups", {}) == settings.get("memberships", {}).get(name, {})
         if not is_done if name in users else is_shared:
             found.append(name)
     return found
@@ -135,7 +137,7 @@ def is_busy(account: pwd.struct_passwd) -> bool:
 
 
 def move_in(
-    account: pwd.struct_passwd, node: str, source: str, notify: Callable[[str], None]
+    account: pwd.struct_passwd, view: View, node: str, source: str, notify: Callable[[str], None]
 ) -> None:
     name, home = account.pw_name, HOMES / account.pw_name
     make_home(account, home)
@@ -159,7 +161,9 @@ def move_in(
     if staged_ns:
         as_user(account, str(PROGRAM), "place", str(home), node)
         remember(name, copied_ns=staged_ns, staged_ns=0)
-    remember(name, source=source, created_ns=created_ns(name))
+    member_folders.make(view, account, home, partial(as_user, account))
+    groups = view.memberships.get(name, {})
+    remember(name, source=source, created_ns=created_ns(name), groups=groups)
 
 
 def move_out(account: pwd.struct_passwd) -> None:
@@ -215,7 +219,7 @@ def work(node: str) -> None:
             try:
                 if account and name in view.users:
                     swap_home(HOMES / name, account.pw_uid, view.former_uids.get(name, []))
-                    move_in(account, node, source, partial(note, name))
+                    move_in(account, view, node, source, partial(note, name))
                 elif account:
                     move_out(account)
                 delays.pop(name, None)

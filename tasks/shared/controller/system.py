@@ -49,7 +49,12 @@ def write_users(users: list[dict[str, Any]]) -> None:
     uids = {user["name"]: user["uid"] for user in users}
     former_uids = {user["name"]: user["former_uids"] for user in users}
     groups = {group["name"]: group["gid"] for user in users for group in user["groups"]}
-    write_json(USERS, {"users": uids, "former_uids": former_uids, "groups": groups})
+    memberships = {
+        user["name"]: {e["name"]: groups.get(e["name"] + "-teachers", 0) for e in user["groups"]}
+        for user in users
+    }
+    values = {"users": uids, "former_uids": former_uids, "groups": groups}
+    write_json(USERS, values | {"memberships": memberships})
 
 
 def read_settings() -> dict[str, Any]:

@@ -85,6 +85,8 @@ class View:
     former_uids: dict[str, list[int]]
     # The users' groups, with the gids that the cluster has given them.
     groups: dict[str, int]
+    # By user and group, the gid of the group's teachers, or 0.
+    memberships: dict[str, dict[str, int]]
     brick_folder: str
     replace_after_s: int
     abandon: tuple[str, ...]
@@ -201,6 +203,7 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         former_uids=given.get("former_uids", {}),
         users={name: uid for name, uid in users.items() if matches(PLAIN_NAME, name)},
         groups={k: gid for k, gid in given.get("groups", {}).items() if matches(PLAIN_NAME, k)},
+        memberships=given.get("memberships", {}),
         brick_folder=folder,
         replace_after_s=int(after[:-1]) * 60 ** "smh".index(after[-1]),
         abandon=tuple(abandon),

@@ -55,7 +55,7 @@ def test_steps_wait_for_the_users_and_keep_the_last_list(machine: Machine) -> No
     ann = {"name": "ann", "uid": 7, "former_uids": [6], "groups": [{"name": "lab", "gid": 9}]}
     assert machine.run(users=[ann]) == machine.run(users=None) == ["mount"]
     lists = {"users": {"ann": 7}, "former_uids": {"ann": [6]}, "groups": {"lab": 9}}
-    assert read_settings() == {"homes": True, **lists}
+    assert read_settings() == {"homes": True, "memberships": {"ann": {"lab": 0}}, **lists}
 
 
 def test_steps_wait_for_the_playbook_to_write_a_new_brick_folder(machine: Machine) -> None:
