@@ -1,14 +1,17 @@
 // (Campaign.) Two courses on one node, with their students and teachers.
+import assert from 'node:assert/strict'
+import { copyPacked, packedFile, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { DEADLINE_MS, untilThere } from './agents.ts'
 import { Cluster } from './cluster.ts'
+import { gradingTests, regradingTests, submittingTests } from './course/grading.ts'
 import { handInTests } from './course/hand-in.ts'
-import { PEOPLE } from './course/people.ts'
+import { PEOPLE, PHYSICS } from './course/people.ts'
 import { Environments } from './environments.ts'
 
 const test = labSuite('lab/course', {
-  covers: ['tasks/lib', 'tasks/shared'],
+  covers: ['tasks/lib', 'tasks/shared', 'tasks/nbgrader'],
   timeoutMs: 900_000,
   campaign: true,
 })
@@ -16,7 +19,9 @@ const test = labSuite('lab/course', {
 const lab = new ServicesLab()
 
 test.before(async () => {
-  lab.cluster = await Cluster.start(1, 'users,shared')
+  const packed = [...(await packedFor(['nbgrader'])), await packedFile('demo')]
+  lab.cluster = await Cluster.start(1, 'users,shared,slurm,environments')
+  await copyPacked(lab.node, packed)
   await lab.cluster.join(lab.node)
   lab.operator = await Environments.on(lab.node, lab.cluster)
   await lab.cluster.ready('mesh')
@@ -30,5 +35,26 @@ test.before(async () => {
 test.after(() => lab.cluster.started.remove())
 
 handInTests(test, lab)
+
+test("hand-in: a user who joins later gets a folder, and keeps a file of the link's name", async () => {
+  const folder = '/shared/groups/algebra/hand-in/max'
+  await lab.as('max', 'echo mine >algebra-shared')
+  await lab.operator.operated('user add max --groups algebra,physics')
+  await untilThere(lab.node, DEADLINE_MS, `test -g ${folder}`)
+  assert.equal(await lab.as('max', `touch ${folder}/a; cat algebra-shared`), 'mine')
+})
+
+test('nbgrader: one command switches it on', async () => {
+  await lab.operator.operated('config enable nbgrader')
+  assert.match(await lab.as('ada', 'nbgrader --version'), /nbgrader version/)
+})
+submittingTests(test, lab)
+gradingTests(test, lab)
+regradingTests(test, lab)
+test('nbgrader: switching it off removes the command, and keeps the grades', async () => {
+  await lab.operator.configure(['roles', 'nbgrader', 'state'], 'off')
+  const links = 'test ! -L /usr/local/bin/nbgrader -a ! -L /opt/cluster-os/nbgrader'
+  await untilThere(lab.node, DEADLINE_MS, `${links} -a -s ${PHYSICS}/teachers/gradebook.db`)
+})
 
 test.run()

@@ -42,7 +42,7 @@ test('every row of selftest passes, and no node has built anything', async () =>
   assert.doesNotMatch(stdout, /^skipped/m)
   assert.match(stdout, /^ok +environments +demo is installed on 2 nodes/m)
   assert.match(await nodes[1].read("runuser -l demo -c 'conda --version'"), /^conda \d/)
-  assert.equal(await nodes[0].read(`ls ${PACKED}`), 'role.apps.env')
+  assert.equal(await nodes[0].read(`ls ${PACKED}`), 'role.apps.env\nrole.nbgrader.env')
   for (const node of nodes)
     await node.read('! ls /var/cache/cluster-os-environments/downloads/packages')
 })

@@ -1,0 +1,1 @@
+"""Fits nbgrader to the cluster: courses from groups, hand-in folders, and grading in jobs."""

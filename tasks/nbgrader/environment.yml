@@ -1,0 +1,14 @@
+# The environment role.nbgrader. cluster_nbgrader extends the classes of exactly this nbgrader.
+channels: [conda-forge]
+dependencies:
+  - python=3.12
+  - bubblewrap
+  - alembic
+  - ipykernel=7
+  - nbclient=0.11
+  - nbconvert-core=7
+  - notebook=7
+  - sqlalchemy=2
+  - pip
+  - pip:
+      - nbgrader==0.9.6

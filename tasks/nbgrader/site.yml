@@ -1,0 +1,24 @@
+# nbgrader for every course, with grading in sandboxed jobs: docs/use/assignments.md.
+- name: Set up nbgrader
+  hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Check that the roles which it needs are on
+      assert:
+        that: "['users', 'shared', 'slurm', 'environments'] is subset(cluster_os_roles)"
+        fail_msg: nbgrader needs the roles users, shared, slurm and environments
+        quiet: true
+
+    - name: Create the folder for requests
+      file: {path: /var/lib/cluster-os-environments/roles, state: directory, mode: '0755'}
+
+    - name: Request the environment role.nbgrader
+      template: {src: environment.json.j2, dest: /var/lib/cluster-os-environments/roles/nbgrader.json, mode: '0644'}
+      notify: Wake the role environments
+
+    - name: Put nbgrader on the PATH
+      file: {src: "{{ playbook_dir }}/launch", dest: /usr/local/bin/nbgrader, state: link}
+  handlers:
+    - name: Wake the role environments
+      command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module
