@@ -9,6 +9,9 @@
       register: nbgrader_links
       changed_when: nbgrader_links.stdout != ''
 
+    - name: Remove it from JupyterLab
+      file: {path: /opt/cluster-os/jupyter.d/nbgrader, state: absent}
+
     - name: Release the environment
       file: {path: "{{ item }}", state: absent}
       loop: [/opt/cluster-os/nbgrader, /var/lib/cluster-os-environments/roles/nbgrader.json]

@@ -19,6 +19,12 @@
 
     - name: Put nbgrader on the PATH
       file: {src: "{{ playbook_dir }}/launch", dest: /usr/local/bin/nbgrader, state: link}
+
+    - name: Create the folder for JupyterLab's configuration
+      file: {path: /opt/cluster-os/jupyter.d, state: directory, mode: '0755'}
+
+    - name: Add nbgrader to JupyterLab
+      file: {src: "{{ playbook_dir }}/config", dest: /opt/cluster-os/jupyter.d/nbgrader, state: link}
   handlers:
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

@@ -7,11 +7,12 @@ import { DEADLINE_MS, untilThere } from './agents.ts'
 import { Cluster } from './cluster.ts'
 import { gradingTests, regradingTests, submittingTests } from './course/grading.ts'
 import { handInTests } from './course/hand-in.ts'
+import { jupyterLabTests } from './course/jupyterlab.ts'
 import { PEOPLE, PHYSICS } from './course/people.ts'
 import { Environments } from './environments.ts'
 
 const test = labSuite('lab/course', {
-  covers: ['tasks/lib', 'tasks/shared', 'tasks/nbgrader'],
+  covers: ['tasks/lib', 'tasks/shared', 'tasks/nbgrader', 'tasks/jupyterhub/notebook'],
   timeoutMs: 900_000,
   campaign: true,
 })
@@ -51,6 +52,7 @@ test('nbgrader: one command switches it on', async () => {
 submittingTests(test, lab)
 gradingTests(test, lab)
 regradingTests(test, lab)
+jupyterLabTests(test, lab)
 test('nbgrader: switching it off removes the command, and keeps the grades', async () => {
   await lab.operator.configure(['roles', 'nbgrader', 'state'], 'off')
   const links = 'test ! -L /usr/local/bin/nbgrader -a ! -L /opt/cluster-os/nbgrader'

@@ -1,0 +1,26 @@
+"""Adds nbgrader to the JupyterLab of a course's member, from the environment role.nbgrader.
+
+Its packages come last, so that the server keeps its own. Formgrader stays off: it grades without the
+sandbox, and shows students' HTML in the teacher's session.
+"""
+
+import sys
+from pathlib import Path
+
+from jupyter_core.paths import jupyter_path
+
+c = get_config()  # type: ignore[name-defined]  # noqa: F821
+
+ROLE = Path(__file__).resolve().parent.parent
+PREFIX = Path("/opt/cluster-os/nbgrader")
+PACKAGES = PREFIX / f"lib/python3.{sys.version_info.minor}/site-packages"
+
+sys.path += [str(ROLE), str(ROLE.parent / "lib")]
+from cluster_os.hand_in import own_courses  # noqa: E402
+
+if PACKAGES.is_dir() and own_courses():
+    sys.path.append(str(PACKAGES))
+    extensions = str(PREFIX / "share/jupyter/labextensions")
+    c.LabApp.labextensions_path = [*jupyter_path("labextensions"), extensions]
+    for name in ("assignment_list", "validate_assignment"):
+        c.ServerApp.jpserver_extensions.update({f"nbgrader.server_extensions.{name}": True})
