@@ -13,7 +13,12 @@ const test = suite('cli/role-settings/check')
 const catalog = builtInCatalog('.')
 const fitsSchema = new Ajv2020({ allowUnionTypes: true }).compile(configSchema())
 
-const desired = (text: string) => withServices(parseDesired(text, 'test'), SERVICES)
+/** Not all roles can be on at once. */
+const WITH_SETTINGS = SERVICES.filter(
+  (role) => operatorNames(catalog.get(role)?.settings).length > 0,
+)
+
+const desired = (text: string) => withServices(parseDesired(text, 'test'), WITH_SETTINGS)
 const check = (text: string, before = ''): string =>
   checkSettings(desired(text), catalog, desired(before))
     .map(({ kind, message }) => `${kind}: ${message}`)

@@ -51,14 +51,7 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
 
   test("the hub has the cluster's certificate, and acts for ordinary users only", async () => {
     const { node } = lab
-    const authority = '/var/lib/cluster-os-kubernetes/server-ca.crt'
-    for (const { ipv4 } of lab.nodes) {
-      const verify = `-CAfile ${authority} -verify_ip ${ipv4} -verify_return_error`
-      await node.read(`openssl s_client -connect ${ipv4}:30443 ${verify} </dev/null 2>&1`)
-    }
-    assert.match(await node.read(`curl -sk ${lab.hubUrl}/hub/login`), /href="\/hub\/cluster\.crt"/)
-    const offered = await node.read(`curl -sk ${lab.hubUrl}/hub/cluster.crt`)
-    assert.equal(offered, await node.read(`cat ${authority}`))
+    await assertCertificate(lab)
     const submit = `from node import *; asyncio.run(gate(ask="submit", user="root", script="#!/bin/sh"))`
     const asked = await node.sh(`kubectl -n jupyter exec deploy/hub -- python -Bc '${submit}'`)
     assert.match(asked.stderr, /RuntimeError: no such user/)
@@ -137,4 +130,16 @@ async function assertHelp(page: Page): Promise<void> {
   await page.waitForURL(/jobs\.html$/)
   assert.match(await page.innerText('#help'), /sbatch/)
   await page.goto(form)
+}
+
+async function assertCertificate(lab: ServicesLab): Promise<void> {
+  const { node } = lab
+  const authority = '/var/lib/cluster-os-kubernetes/server-ca.crt'
+  for (const { ipv4 } of lab.nodes) {
+    const verify = `-CAfile ${authority} -verify_ip ${ipv4} -verify_return_error`
+    await node.read(`openssl s_client -connect ${ipv4}:30443 ${verify} </dev/null 2>&1`)
+  }
+  assert.match(await node.read(`curl -sk ${lab.hubUrl}/hub/login`), /href="\/hub\/cluster\.crt"/)
+  const offered = await node.read(`curl -sk ${lab.hubUrl}/hub/cluster.crt`)
+  assert.equal(offered, await node.read(`cat ${authority}`))
 }

@@ -1,5 +1,5 @@
-// Two virtual machines of 2 GB with Nehalem CPUs join a newer lab node. The clock of one starts years
-// behind, and that of the other an hour ahead.
+// Two virtual machines of 2 GB with Nehalem CPUs join a newer lab node. The clock of one starts
+// years behind, and that of the other an hour ahead.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { $ } from '../../../lab/command.ts'

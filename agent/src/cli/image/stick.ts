@@ -21,8 +21,8 @@ const SPARE_BYTES = 128 * MIB
 /** Microsoft basic data: Windows mounts no other type. */
 const DATA_PARTITION = 'EBD0A0A2-B9E5-4433-87C0-68B6B72699C7'
 /**
- * Some BIOSes boot only a disk with an active MBR entry, and UEFI forbids that flag on the protective
- * one. So the second entry is active, of type 0 and one sector long. sfdisk would remove it.
+ * Some BIOSes boot only a disk with an active MBR entry, and UEFI forbids that flag on the
+ * protective one. So a second entry is active, of type 0 and one sector long.
  */
 const ACTIVE_ENTRY = Buffer.from('80000100000001000000000001000000', 'hex')
 const SECOND_ENTRY_OFFSET = 462
