@@ -3,7 +3,15 @@
 // for `ip` and `wg`.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { suite } from '../../../harness.ts'
@@ -26,6 +34,7 @@ program(
   readFileSync(SOURCE, 'utf8')
     .replace('/etc/cluster-os/wireguard', folder)
     .replace('/run/cos0.endpoints', at('told'))
+    .replace('/run/cos0.stepped', at('stepped'))
     .replaceAll('/sys/class/net', at('net')),
 )
 writeFileSync(at('cos0.key'), 'secret\n')
@@ -244,6 +253,19 @@ test('a peer from which both handshake messages and no data have arrived is rese
   rmSync(at('dump'))
   const [, reset = ''] = readFileSync(at('set'), 'utf8').split('\n')
   assert.deepEqual(reset.match(/\w remove/g), ['A remove'])
+})
+
+test('a peer whose last handshake stays in the future is a difference after three minutes', () => {
+  setPeers({ A: ['10.1.0.5'], B: ['10.1.0.6'] })
+  setNetwork({})
+  const nowS = Math.floor(Date.now() / 1000)
+  writeFileSync(at('dump'), `own\nB\t-\t-\t-\t${nowS + 3600}\t999\t999\n`)
+  placesTold()
+  assert.equal(call('differences'), '')
+  utimesSync(at('stepped'), nowS - 300, nowS - 300)
+  assert.equal(call('differences'), 'B\n')
+  rmSync(at('dump'))
+  assert.equal(call('differences'), '')
 })
 
 test.run()
