@@ -3,6 +3,7 @@
 
 import { join } from 'node:path'
 import { defaultServices } from '../../cluster/bundles/builtin.ts'
+import { MAX_ROLES } from '../../cluster/config/document.ts'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { sealKey } from '../../cluster/identity/encrypted-key.ts'
 import { type Cluster, isName } from '../../cluster/identity/files/cluster-file.ts'
@@ -134,6 +135,11 @@ export function distributionOf(flags: ClusterFlags): string[] {
 export function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
   if (text === 'all' || text === 'none') return text === 'all' ? defaultServices() : []
   const names = text.split(',')
+  if (new Set(names).size >= MAX_ROLES) {
+    throw new ClusterError('USAGE', `at most ${MAX_ROLES - 1} services can be on`, {
+      hint: 'leave out one that you do not need',
+    })
+  }
   const unknown = names.find((name) => !SERVICES.includes(name))
   if (unknown === undefined) return SERVICES.filter((name) => names.includes(name))
   throw new ClusterError('USAGE', `there is no service ${JSON.stringify(unknown)}`, {

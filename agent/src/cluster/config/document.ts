@@ -49,7 +49,7 @@ export interface Desired {
 }
 
 /** One node must be able to coordinate all roles, and the voters' role needs one of its leases. */
-const MAX_ROLES = MAX_LEADER_LEASES - 1
+export const MAX_ROLES = MAX_LEADER_LEASES - 1
 
 const builtIn = new Map(BUILT_IN.map(({ name }) => [name, makeRole(name, {})]))
 
