@@ -2,10 +2,8 @@
 
 import fcntl
 import json
-import re
 import sys
 from collections.abc import Callable
-from contextlib import suppress
 
 from cluster_os.system import Failure, read_text
 
@@ -18,8 +16,6 @@ from .slurmdbd import Slurmdbd
 WARN_BYTES = 128 * 2**20
 # Exists while some accounts or limits wait for another try.
 UNFINISHED = RUN / "unfinished"
-# Exists from a change until slurmctld is known to have it.
-UNCONFIRMED = RUN / "unconfirmed"
 
 
 def read_plan() -> Plan:
@@ -38,7 +34,6 @@ def sync() -> None:
     if is_finished:
         UNFINISHED.unlink()
     if done:
-        UNCONFIRMED.touch()
         print("\n".join(done))
         # slurmctld holds the ids of new accounts, so the next leader must have the same.
         database.dump(is_urgent=True)
@@ -62,28 +57,11 @@ def maintain() -> None:
             sync()
         if database.LOADED.exists():
             catch_up()
-        if UNCONFIRMED.exists():
-            # slurmctld may be down. The next call tries again.
-            with suppress(Failure):
-                confirm()
     finally:
         try:
             database.dump(is_urgent=False)
         finally:
             report()
-
-
-def confirm() -> None:
-    """slurmdbd sends a change only once. If slurmctld missed a user, it rereads the accounts."""
-    cached = run(["scontrol", "show", "assoc_mgr", "flags=assoc"])
-    known = set(re.findall(r" Account=(\S+) UserName=([^\s(]+)", cached))
-    users = read_plan()["users"]
-    wanted = {(account, name) for name in users for account, _ in users[name]["accounts"]}
-    # With none, it has not connected yet, and will read them all.
-    if known and wanted - known:
-        run(["scontrol", "reconfigure"])
-        print("slurmctld had missed new users, and was reconfigured")
-    UNCONFIRMED.unlink()
 
 
 def catch_up() -> None:
