@@ -10,7 +10,7 @@ import re
 from pathlib import Path
 
 from cluster_os.progress import left_text, size_text
-from cluster_os.system import read_json, write_file
+from cluster_os.system import Failure, read_json, write_file
 from cluster_os.view import Values
 from restic import CHECKPOINT, TAG, Backup, Repository, Skip, confined
 from settings import STATE, UNFINISHED, Say
@@ -19,6 +19,10 @@ from settings import STATE, UNFINISHED, Say
 PARENTS = STATE / "parents-v1.json"
 LATER = STATE / "tmp-later"
 STAGES = 8
+# restic 0.18 deadlocks without a message if an upload fails while it queues its last pack.
+STALL_S = 3600
+STALLED = "restic has made no progress for an hour; check whether the target is full"
+COUNTERS = ("files_done", "bytes_done", "total_files", "error_count")
 
 
 def store(
@@ -70,12 +74,18 @@ def copy(
     repository: Repository, words: list[str], mounts: dict[str, str], skip: Skip, say: Say
 ) -> Values:
     summary: Values = {}
+    counted: list[object] = []
+    advanced_s = 0
     command = ["backup", "--json", "--host=cluster-os", *words]
     with repository.stream(*command, prefix=confined(mounts), skip=skip) as output:
         for message in (json.loads(line) for line in output if line.startswith(b"{")):
             if message["message_type"] == "summary":
                 summary = message
-            elif message.get("seconds_elapsed"):
+            elif elapsed_s := message.get("seconds_elapsed"):
+                if counted != (counters := [message.get(key) for key in COUNTERS]):
+                    counted, advanced_s = counters, elapsed_s
+                elif elapsed_s - advanced_s > STALL_S:
+                    raise Failure(STALLED)
                 done, total = (size_text(message.get(k, 0)) for k in ("bytes_done", "total_bytes"))
                 left = left_text(message.get("seconds_remaining", 0))
                 say(f"{message.get('files_done', 0)} files, {done} of {total}{left}")
