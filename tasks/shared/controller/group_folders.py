@@ -9,12 +9,12 @@ import os
 import stat
 from pathlib import Path
 
+from cluster_os.hand_in import TEACHERS
 from cluster_os.system import log
 from system import MOUNT, STATE, read_object, write_json
 from view import View
 
 GROUPS = MOUNT / "groups"
-TEACHERS = "-teachers"
 # The volume, and the groups whose folders this node has seen to.
 DONE = STATE / "group-folders-v2.json"
 

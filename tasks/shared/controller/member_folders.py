@@ -5,8 +5,9 @@ import pwd
 from collections.abc import Callable
 from pathlib import Path
 
+from cluster_os.hand_in import TEACHERS
 from cluster_os.system import Failure, log
-from group_folders import GROUPS, TEACHERS, claim, make_folder, wanted
+from group_folders import GROUPS, claim, make_folder, wanted
 from namesakes import swap_home
 from view import View
 

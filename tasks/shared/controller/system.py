@@ -7,6 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from cluster_os.hand_in import TEACHERS
 from cluster_os.system import invocation, read_json, read_text, run, write_file
 
 PROGRAM = Path(__file__).resolve().parent.parent / "run"
@@ -50,7 +51,7 @@ def write_users(users: list[dict[str, Any]]) -> None:
     former_uids = {user["name"]: user["former_uids"] for user in users}
     groups = {group["name"]: group["gid"] for user in users for group in user["groups"]}
     memberships = {
-        user["name"]: {e["name"]: groups.get(e["name"] + "-teachers", 0) for e in user["groups"]}
+        user["name"]: {e["name"]: groups.get(e["name"] + TEACHERS, 0) for e in user["groups"]}
         for user in users
     }
     values = {"users": uids, "former_uids": former_uids, "groups": groups}
