@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+from cluster_os.hand_in import TEACHERS
 from cluster_os.system import read_json, write_file
 from cluster_os.view import Values
 
@@ -26,6 +27,11 @@ def read_settings() -> Values:
     return {**users, **json.loads(SETTINGS.read_text())}
 
 
+def courses_taught(user: Values) -> list[str]:
+    groups = {group["name"] for group in user["groups"]}
+    return sorted(name for name in groups if name + TEACHERS in groups)
+
+
 def write_accounts(users: list[Values], homes: str) -> None:
     uids = {user["name"]: user["uid"] for user in users}
     gids = {group["name"]: group["gid"] for user in users for group in user["groups"]}
@@ -34,6 +40,8 @@ def write_accounts(users: list[Values], homes: str) -> None:
     groups = [("root", 0), ("hub", 60900), *uids.items(), *gids.items()]
     last_days = {user["name"]: user.get("expires", "9999-12-31") for user in users}
     emails = {user["name"]: user.get("email", "") for user in users}
+    teachers = {user["name"]: own for user in users if (own := courses_taught(user))}
+    write_file(ACCOUNTS / "teachers-v1.json", json.dumps(teachers), 0o644)
     write_file(ACCOUNTS / "passwd", "".join(f"{line}\n" for line in passwd), 0o644)
     write_file(ACCOUNTS / "group", "".join(f"{name}:x:{gid}:\n" for name, gid in groups), 0o644)
     write_file(LAST_DAYS, json.dumps(last_days) + "\n", 0o644)

@@ -19,11 +19,11 @@ from typing import Any
 
 from cluster_os import site_proxy
 from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting, read_json, read_text, run
+from cluster_os.system import Failure, Waiting, read_json, read_text, run, write_file
 from cluster_os.view import Node, Values, View
 
 sys.path.insert(0, str(Path(__file__).parent))
-from accounts import SETTINGS, read_settings, write_accounts  # noqa: E402
+from accounts import ACCOUNTS, SETTINGS, read_settings, write_accounts  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
@@ -36,6 +36,8 @@ RENEW_S = 180 * DAY_S
 STARTUP_S = 600
 # The Service hub-api of hub.yaml.in.
 HUB_API = ("10.43.0.80", 8081)
+# The hub's settings that it reads from its node, so that a change needs no restart. None is secret.
+LIVE = {"admins", "has_marketplace", "idle_minutes", "limits", "max_hours", "name", "sizes"}
 
 
 def kubectl(*words: str, stdin: str = "") -> str:
@@ -73,6 +75,12 @@ def certificate(
     return {"tls.pem": pem, "names": " ".join(every), "issued": str(int(time.time()))}
 
 
+def restart_digest(secret: dict[str, str]) -> str:
+    hub = {k: v for k, v in json.loads(secret["settings.json"]).items() if k not in LIVE}
+    fixed = json.dumps([{**secret, "settings.json": hub}, PROGRAM], sort_keys=True)
+    return hashlib.sha256(fixed.encode()).hexdigest()[:16]
+
+
 def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
     apply(json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "jupyter"}}))
     found = kubectl("get", "secret", "hub", "--ignore-not-found", "--output=json")
@@ -89,7 +97,7 @@ def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
         }
         # Either fails if another server has been faster, and the controller tries again.
         kubectl("replace" if found else "create", "-f", "-", stdin=json.dumps(secret))
-    digest = hashlib.sha256(json.dumps([data, PROGRAM], sort_keys=True).encode()).hexdigest()[:16]
+    digest = restart_digest(data)
     values = {"PREFIX": prefix, "HERE": HERE, "PORT": settings["port"], "DIGEST": digest}
     values["NAMES"] = " ".join(sorted(names_of(settings)))
     values["UIDS"] = sorted(uid for uid in settings["users"].values() if uid >= 1000)
@@ -211,6 +219,8 @@ class Hub(Controller):
             if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
                 raise Waiting("the hub is being installed")
             return
+        live = {key: value for key, value in settings["hub"].items() if key in LIVE}
+        write_file(ACCOUNTS / "settings-v1.json", json.dumps(live), 0o644)
         if view.users is not None and "homes" in settings:
             write_accounts(view.users, settings["homes"])
         settings, prefix = read_settings(), view.environment("jupyter")

@@ -15,13 +15,13 @@ from typing import Any
 
 from cluster_os import wire
 from cluster_os.system import Failure, run, write_file
-from cluster_os.view import read_view
 
 sys.path.insert(0, str(Path(__file__).parent))
+import gate_class  # noqa: E402
 import gate_jobs  # noqa: E402
 import gate_keys  # noqa: E402
 import gate_reports  # noqa: E402
-from gate_users import Refusal, account_of, as_user, groups_of, last_day_of, settings  # noqa: E402
+from gate_users import Refusal, account_of, as_user, ask_users, groups_of, last_day_of, settings  # noqa: E402
 
 # For the controller: why the hub's database is not being saved.
 UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
@@ -34,17 +34,6 @@ def is_password(name: str, password: object) -> bool:
     check, typed = ["/usr/sbin/unix_chkpwd", name, "nonull"], str(password).encode()
     is_plain = typed != b"" and b"\0" not in typed
     return is_plain and subprocess.run(check, input=typed + b"\0").returncode == 0
-
-
-def ask_users(ask: str, request: dict[str, Any], *fields: str) -> object:
-    """Passes these fields, and no others, on to the role users."""
-    path = read_view("jupyterhub").local.get("users", {}).get("socket")
-    if not path:
-        raise Refusal("Passwords and keys cannot be changed now. Try again in a minute.")
-    with wire.request_here(
-        Path(path), {"ask": ask, **{e: str(request[e]) for e in fields}}
-    ) as users:
-        return users.result()
 
 
 def end_orphan(job: int) -> str:
@@ -94,6 +83,12 @@ def answer(request: dict[str, Any]) -> object:
         case "keys" if request["source"] == "hub":
             gate_keys.find(account, "hub", request["id"])
             return ask_users("delete-key", request, "user")
+        case "roster":
+            return gate_class.roster(account, request["course"])
+        case "work":
+            return gate_class.handed_in(account, request["course"])
+        case "teach":
+            return gate_class.act(request)
         case "account":
             own = {"uid": account.pw_uid, "gid": account.pw_gid, "home": account.pw_dir}
             return own | {"groups": groups_of(account)}

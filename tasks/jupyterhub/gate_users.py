@@ -4,10 +4,13 @@ import os
 import pwd
 import subprocess
 import time
+from pathlib import Path
 from typing import Any
 
 from accounts import LAST_DAYS, read_settings
+from cluster_os import wire
 from cluster_os.system import read_json
+from cluster_os.view import read_view
 
 Account = pwd.struct_passwd
 
@@ -39,6 +42,17 @@ def groups_of(account: Account) -> list[int]:
     """Not the system's groups, such as sudo, docker or slurm."""
     groups = os.getgrouplist(account.pw_name, account.pw_gid)
     return [gid for gid in groups if gid >= 1000 and gid not in range(60000, 65536)]
+
+
+def ask_users(ask: str, request: dict[str, Any], *fields: str) -> Any:
+    """Passes these fields, and no others, on to the role users."""
+    path = read_view("users").local.get("users", {}).get("socket")
+    if not path:
+        raise Refusal("Passwords and keys cannot be changed now. Try again in a minute.")
+    with wire.request_here(
+        Path(path), {"ask": ask, **{e: str(request[e]) for e in fields}}
+    ) as users:
+        return users.result()
 
 
 def as_user(

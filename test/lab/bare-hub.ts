@@ -9,8 +9,8 @@ const ROLE = '/usr/share/cluster-os/tasks/jupyterhub'
 const FILES = `import accounts, json, pathlib
 users = json.load(open("/var/lib/cluster-os-logins/accounts.json"))["users"]
 accounts.write_accounts(users, "/home")
-accounts.SETTINGS.write_text(json.dumps({"roles": []}))
 hub = {"admins": [], "max_hours": 24, "has_slurm": True, "sizes": [{"name": "Small"}]}
+accounts.SETTINGS.write_text(json.dumps({"roles": [], "hub": hub}))
 pathlib.Path("/secret/settings.json").write_text(json.dumps(hub))`
 
 /** For the users that the node has now. Gives the hub's address. */

@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+import class_page
 import overview
 from certificate import CertificateHandler, is_issued_by_cluster
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
@@ -36,6 +37,8 @@ if SETTINGS.get("domain_url"):
     c.JupyterHub.cookie_host_prefix_enabled = True
 default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/keys", KeysHandler)]
 default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", CertificateHandler)]
+default_handlers += class_page.HANDLERS
+c.JupyterHub.template_vars["courses"] = class_page.courses_of
 c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])

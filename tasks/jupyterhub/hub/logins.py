@@ -51,7 +51,7 @@ def log_out(db: Any, user: Any, tokens: list[Any]) -> None:
 
 
 class Sweep:
-    """Logs expired and removed users out, and stops their notebooks."""
+    """Logs expired and removed users out, and stops their notebooks. Promotes new admins."""
 
     def __init__(self, hub: Any) -> None:
         self.hub = hub
@@ -63,6 +63,11 @@ class Sweep:
         self.ended &= gone
         await asyncio.gather(*map(self.end, gone - self.ended))
         await self.end_replaced()
+        for user in self.hub.db.query(orm.User).filter(orm.User.name.in_(SETTINGS["admins"])).all():
+            if not user.admin:
+                user.admin = True
+                roles.assign_default_roles(self.hub.db, user)
+                self.hub.db.commit()
 
     async def end_replaced(self) -> None:
         """A name may get a new owner between two sweeps, or while the hub is down."""
@@ -165,6 +170,9 @@ class ClusterAuthenticator(Authenticator):
             ("/invite", InviteHandler),
             ("/password", PasswordHandler),
         ]
+
+    def is_admin(self, handler: Any, authentication: dict[str, Any]) -> bool | None:
+        return authentication["name"] in SETTINGS["admins"] or None
 
     async def authenticate(self, handler: Any, data: dict[str, str] | None) -> str | None:
         if data is None:

@@ -10,15 +10,35 @@ from typing import Any
 from tornado import web
 
 # A hub that restarts during an upgrade still has the earlier release's settings.
-SETTINGS: dict[str, Any] = {"sizes": [], "limits": {}} | json.loads(
-    Path("/secret/settings.json").read_text()
-)
+AT_START = {"sizes": [], "limits": {}} | json.loads(Path("/secret/settings.json").read_text())
 # The gate takes 64 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
 SLOTS = {
     kind: asyncio.Semaphore(count)
     for kind, count in {"job": 24, "report": 16, "disk": 2, "keys": 4, "login": 16}.items()
 }
 MAX_ANSWER = 2**23
+
+
+def node_file(name: str) -> dict[str, Any]:
+    """One that the node's controller keeps current. Empty until it has written it."""
+    path = Path("/etc/accounts", name)
+    return dict(json.loads(path.read_text())) if path.exists() else {}
+
+
+class Settings:
+    """Read them at each use: those in deploy.py's LIVE change while the hub runs."""
+
+    def __getitem__(self, key: str) -> Any:
+        return (AT_START | node_file("settings-v1.json"))[key]
+
+    def get(self, key: str, default: object = None) -> Any:
+        try:
+            return self[key]
+        except KeyError:
+            return default
+
+
+SETTINGS = Settings()
 
 
 class Refusal(web.HTTPError):

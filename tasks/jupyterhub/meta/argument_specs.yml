@@ -2,6 +2,11 @@
 argument_specs:
   main:
     options:
+      jupyterhub_title:
+        description: The cluster's name on the hub's pages.
+        type: str
+        default: Cluster-OS
+        context: {pattern: '.{1,64}', takes: one line of up to 64 characters}
       jupyterhub_port:
         description: The hub's port on every node.
         type: int
@@ -10,7 +15,10 @@ argument_specs:
       jupyterhub_names:
         description: DNS names for the certificate, besides the nodes' names and addresses.
         type: list
-        context: {strict: true, takes: 'a list such as [hub.example.org]'}
+        context:
+          strict: true
+          takes: 'a list such as [hub.example.org]'
+          on_change: &restart the hub restarts; notebooks keep running, and browsers reconnect
       jupyterhub_admins:
         description: >-
           Users who may open everybody's notebooks, and see use and backups. One who is taken off the list stays admin
@@ -71,6 +79,7 @@ argument_specs:
         context:
           pattern: '([a-z0-9]([a-z0-9-]*[a-z0-9])?[.])+[a-z][a-z0-9-]*'
           takes: 'a DNS name in lowercase, such as hub.example.org'
+          on_change: *restart
       jupyterhub_oidc:
         description: The site's login. It needs `issuer`, `client_id` and the role's secret `oidc_secret`.
         type: dict
@@ -80,8 +89,9 @@ argument_specs:
           name: {type: str, context: {strict: true}}
           claim: {type: str, context: {strict: true}}
           ca: {type: str, context: {strict: true}}
-        context: {strict: true, also: [null]}
+        context: {strict: true, also: [null], on_change: *restart}
       jupyterhub_oidc_trust_email:
         description: Accepts an address that comes without `email_verified`.
         type: bool
         default: false
+        context: {on_change: *restart}

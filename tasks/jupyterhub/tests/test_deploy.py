@@ -1,10 +1,11 @@
+import json
 import select
 import socket
 
 import pytest
 from cluster_os.system import run
 from cluster_os.view import Node, View
-from deploy import LOCKED, is_answering, kubernetes_nodes, protection, url_of
+from deploy import LOCKED, is_answering, kubernetes_nodes, protection, restart_digest, url_of
 
 
 @pytest.mark.parametrize(("days", "count"), [(29, 1), (31, 0)])
@@ -54,3 +55,11 @@ def test_the_url_follows_a_death_and_the_certificates_names_do_not():
     # The settings of 4e8a9fbb, during an upgrade.
     assert url_of({"port": 30443}, view) == "https://[fd00::3]:30443"
     assert url_of({}, view) is None
+
+
+def test_only_settings_that_the_hub_reads_at_its_start_restart_it():
+    def digest(**hub):
+        return restart_digest({"settings.json": json.dumps(hub)})
+
+    assert digest() == digest(admins=["ada"], sizes=[{"name": "Small"}])
+    assert digest() != digest(domain_url="https://hub.example.org")

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from accounts import Account
 from cluster_os.system import log, read_json, read_text, run, succeeds, write_file
+from reset_links import link_in
 from store import HASH, Store
 
 STATE = Path("/var/lib/cluster-os-logins")
@@ -39,6 +40,12 @@ def watch_shadow(on_change: Callable[[], None]) -> None:
     threading.Thread(target=follow, daemon=True).start()
 
 
+def wanted_hash(account: Account, store: Store) -> str:
+    if own := store.records.get(account.key):
+        return "*" if link_in(own) else own.hash
+    return account.password or "*"
+
+
 def sync_passwords(accounts: list[Account], store: Store) -> None:
     """Takes what `passwd` has changed into the store, and then makes /etc/shadow follow the store."""
     found, before = shadow_hashes(), read_json(APPLIED) or {}
@@ -46,11 +53,7 @@ def sync_passwords(accounts: list[Account], store: Store) -> None:
         if HASH.fullmatch(found.get(name, "")) and found[name] not in last["hashes"]:
             log(f"{name} has a new password")
             store.set(last["key"], found[name])
-    wanted = {
-        each: own.hash if (own := store.records.get(each.key)) else each.password or "*"
-        for each in accounts
-        if each.name in found
-    }
+    wanted = {each: wanted_hash(each, store) for each in accounts if each.name in found}
 
     def record(hashes_of: Callable[[Account], list[str]]) -> None:
         write_file(

@@ -15,6 +15,7 @@ from cluster_os.controller import Controller, wake
 from cluster_os.system import Failure, read_json
 from cluster_os.view import Node, Values, View, known_fields
 from credentials import hash_of, ssh_key_of
+from reset_links import VALID_S, link_in, new_link, resets_report, state_of
 from store import Store
 
 PORT = 646
@@ -126,22 +127,45 @@ class Logins(Controller):
                 return self.invited(request["token"]).name
             if request["ask"] == "set":
                 return self.set(request)
+            if request["ask"] == "states":
+                return {e.name: state_of(e, self.store.records.get(e.key)) for e in self.accounts}
+            if request["ask"] == "reset":
+                return self.reset(request["user"])
             if request["ask"] == "delete-key":
                 return self.delete_key(request["user"])
         raise Failure("the request is not understood")
 
     def invited(self, token: str) -> Account:
-        account = next((each for each in self.accounts if each.is_invited_by(token)), None)
-        if account is None:
-            raise Failure(
-                "This link is not valid, or not yet. If it is new, open it again in a few minutes. "
-                "Otherwise check that it is complete, and your newest."
-            )
-        if account.key in self.store.records:
-            raise Failure("This link has been used. Log in, or ask for a new link.")
-        if time.time() > account.invited_until or not account.is_active:
-            raise Failure("This link has expired. Ask for a new one.")
-        return account
+        for account in self.accounts:
+            record = self.store.records.get(account.key)
+            link = link_in(record)
+            if not (link and link.matches(token)):
+                if not account.is_invited_by(token):
+                    continue
+                if link:
+                    raise Failure("Your teacher has made a newer link. Use that one.")
+                if record:
+                    raise Failure("This link has been used. Log in, or ask for a new link.")
+            if state_of(account, record) == "expired":
+                raise Failure("This link has expired. Ask for a new one.")
+            return account
+        raise Failure(
+            "This link is not valid, or not yet. If it is new, open it again in a few minutes. "
+            "Otherwise check that it is complete, unused, and your newest."
+        )
+
+    def reset(self, name: str) -> Values:
+        """Replaces the password, and the key saved in the hub, by a link. The caller checks who asks."""
+        with self.lock:
+            account = next((each for each in self.accounts if each.name == name), None)
+            if account is None or not account.is_active:
+                raise Failure(f"The account {name} has ended. Ask the operator to extend it.")
+            if state_of(account, self.store.records.get(account.key)) == "none":
+                raise Failure(f"{name} has no password login. Only the operator can add one.")
+            token, stored = new_link()
+            self.store.set(account.key, stored, "")
+        self.spread()
+        return {"token": token, "days": VALID_S // 86400}
 
     def set(self, request: Values) -> str:
         """By a `token`, or for a `user` whose password the caller has checked."""
@@ -182,6 +206,7 @@ class Logins(Controller):
         return {
             "credentials": self.digest(),
             "links": links_report(self.accounts, self.store.records),
+            "resets": resets_report(self.accounts, self.store.records),
             **host_trust.published(bool(self.clashes)),
             "local_values": {"socket": str(SOCKET)},
             "protection": {"warnings": warnings},

@@ -4,6 +4,7 @@ import pytest
 from accounts import Account, digest
 from cluster_os.system import Failure
 from credentials import hash_of, ssh_key_of
+from reset_links import new_link, resets_report
 from service import Logins
 
 ANN = Account("ann", 2000, invitation=f"1:{2**33}:{digest('token')}")
@@ -64,3 +65,15 @@ def test_several_words_or_random_characters_are_accepted(password):
 def test_a_bad_key_is_refused(text):
     with pytest.raises(Failure, match=r"\.pub"):
         ssh_key_of(text)
+
+
+def test_a_teachers_link_works_on_another_node_until_it_expires(logins, monkeypatch):
+    logins.accounts = [ann := replace(ANN, password="$6$x", invitation="")]
+    token, stored = new_link()
+    logins.store.merge({ann.key: [1, stored, ""]})
+    assert logins.invited(token) == ann
+    assert resets_report([ann], logins.store.records).endswith(":1:0")
+    monkeypatch.setattr("time.time", lambda: 2**33)
+    assert resets_report([ann], logins.store.records).endswith(":0:1")
+    with pytest.raises(Failure, match="expired"):
+        logins.invited(token)

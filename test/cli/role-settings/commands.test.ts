@@ -87,6 +87,16 @@ for (const [file, text] of [
   })
 }
 
+test('setting or unsetting a value prints its side effect', async () => {
+  write('web/site.yml', '- hosts: all\n')
+  write('web/meta/argument_specs.yml', SPECS.replace('unit: seconds', 'on_change: it restarts'))
+  assert.equal(await change('deploy HOME/web -e web_timeout=5'), '')
+  assert.equal(await change('config set roles.web.vars.web_mode safe'), '')
+  for (const words of ['set roles.web.vars.web_timeout 6', 'unset roles.web.vars.web_timeout']) {
+    assert.match(await change(`config ${words}`), /web_timeout: it restarts/)
+  }
+})
+
 test('neither a broken declaration nor a stored mistake blocks a change', async () => {
   write('web/site.yml', '- hosts: all\n')
   write('web/meta/argument_specs.yml', SPECS.replace('unit: seconds', 'pattern: "("'))

@@ -11,13 +11,17 @@ import {
   parseDesired,
   withServices,
 } from '../../cluster/config/document.ts'
-import { checkSettings, type Finding } from '../../cluster/role-settings/check-config.ts'
+import {
+  checkSettings,
+  type Finding,
+  sideEffects,
+} from '../../cluster/role-settings/check-config.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { warn } from '../../shared/warnings.ts'
 import { activeDesired, loadCatalog } from './load.ts'
 
-/** Throws DESIRED for a wrong value that the active configuration lacks. Unknown names warn. */
+/** Throws DESIRED for a new wrong value. Warns of unknown names and of side effects. */
 export async function refuseWrongSettings(
   document: string,
   view: ConfigView,
@@ -25,10 +29,13 @@ export async function refuseWrongSettings(
   context: CommandContext,
 ): Promise<void> {
   const desired = withServices(parseDesired(document, 'the document'), view.services ?? [])
-  const findings = await introduced(desired, activeDesired(view), flags, context)
+  const { findings, effects } = await introduced(desired, activeDesired(view), flags, context)
   const refused = findings.find(({ kind }) => kind === 'value')
   for (const finding of findings) if (finding !== refused) warn(finding.message)
-  if (refused === undefined) return
+  if (refused === undefined) {
+    for (const effect of effects) warn(effect)
+    return
+  }
   throw new ClusterError('DESIRED', refused.message, {
     hint: `nothing was changed; see: cluster-os config settings ${refused.role}`,
   })
@@ -45,7 +52,7 @@ export async function warnOfSettings(document: string, context: CommandContext):
 export async function settingNotes(flags: AskFlags, context: CommandContext): Promise<Diagnosis[]> {
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   const initial = activeDesired({ ...view, documents: [] })
-  const findings = await introduced(activeDesired(view), initial, flags, context)
+  const { findings } = await introduced(activeDesired(view), initial, flags, context)
   return findings.map(({ key, role, message }) => ({
     what: message,
     mend: `see cluster-os config settings ${role}; to remove it: cluster-os config unset ${key}`,
@@ -58,9 +65,13 @@ async function introduced(
   before: Desired,
   flags: AskFlags,
   context: CommandContext,
-): Promise<Finding[]> {
+): Promise<{ findings: Finding[]; effects: string[] }> {
   const isAffected = ({ name, vars }: DesiredRole): boolean =>
     !isDeepStrictEqual([desired.vars, vars], [before.vars, before.roles.get(name)?.vars ?? {}])
-  if (![...desired.roles.values()].some(isAffected)) return []
-  return checkSettings(desired, await loadCatalog(desired, isAffected, flags, context), before)
+  if (![...desired.roles.values()].some(isAffected)) return { findings: [], effects: [] }
+  const catalog = await loadCatalog(desired, isAffected, flags, context)
+  return {
+    findings: checkSettings(desired, catalog, before),
+    effects: sideEffects(desired, catalog, before),
+  }
 }

@@ -1,4 +1,4 @@
-// What a cluster gets once it has nodes: a time zone, a first user and test jobs.
+// What a cluster gets once it has nodes: its name, a time zone, a first user and test jobs.
 import { UIDS } from '../../cluster/config/users.ts'
 import { isSshKey } from '../../cluster/identity/files/seed-file.ts'
 import { RELEASED } from '../../cluster/services/released.ts'
@@ -8,7 +8,7 @@ import { newPasswordOf } from '../common/password-prompt.ts'
 import { checkEntry } from '../users/entries.ts'
 import { keysIn } from '../users/user.ts'
 import { type Dialog, refuse } from './dialog.ts'
-import type { Target } from './keys.ts'
+import { KEYS_CREATED, type Target } from './keys.ts'
 import type { Step } from './steps.ts'
 
 /** `accounts`: names that the machines already use. */
@@ -72,15 +72,19 @@ function askZone(isNew: boolean, dialog: Dialog): Promise<string> {
 export function firstUseSteps(target: Target, host: string, dialog: Dialog): Step[] {
   const { user = 'none', timezone = 'keep' } = dialog.state.answers
   const via = ['--via', host, ...target.words]
-  const { role, setting } = RELEASED.timezone
-  const zone: Step = {
-    title: 'set the time zone',
-    id: `timezone ${timezone}`,
-    argv: ['cluster-os', 'config', 'set', `roles.${role}.vars.${setting}`, timezone, ...via],
+  const set = (key: 'timezone' | 'title', value: string, title: string): Step => {
+    const { role, setting } = RELEASED[key]
+    const words = ['config', 'set', `roles.${role}.vars.${setting}`, value, ...via]
+    return { title, id: `${key} ${value}`, argv: ['cluster-os', ...words] }
   }
+  const isOwn = target.clusterId === undefined || dialog.state.done.includes(KEYS_CREATED)
+  const hasPages = isOwn && target.services.includes(RELEASED.title.role)
   const as = user === 'none' ? [] : ['--user', user]
   return [
-    ...(timezone === 'keep' ? [] : [zone]),
+    ...(hasPages
+      ? [set('title', JSON.stringify(target.name), 'name the cluster on its web pages')]
+      : []),
+    ...(timezone === 'keep' ? [] : [set('timezone', timezone, 'set the time zone')]),
     ...(user === 'none' ? [] : [userStep(user, via, dialog)]),
     { title: 'run test jobs', argv: ['cluster-os', 'selftest', '--wait', ...as, ...via] },
   ]

@@ -20,6 +20,8 @@ export interface Target {
 
 const { flag: DISTRIBUTION, marker: UPSTREAM } = RELEASED.distribution
 
+export const KEYS_CREATED = 'keys'
+
 export async function askTarget(dialog: Dialog): Promise<Target> {
   const { flags, state, context } = dialog
   const names = clusterNames(context)
@@ -71,6 +73,8 @@ export async function keySteps(target: Target, dialog: Dialog): Promise<Step[]> 
   const step: Step = {
     title: "create the cluster's keys",
     argv: ['cluster-os', 'cluster', 'init', '--name', name, ...choices],
+    id: KEYS_CREATED,
+    isAtomic: true,
     advice: /\nTo add nodes:[^]*/,
     prepare: async () => {
       const ask = (): Promise<string> =>

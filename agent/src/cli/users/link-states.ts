@@ -1,4 +1,4 @@
-// Whether invitations were used. Only the nodes know: see `links_report` in their controller.
+// Whether links were used. Only the nodes know: see their `links_report` and `resets_report`.
 import { createHash } from 'node:crypto'
 import { hasExpired, type User } from '../../cluster/config/users.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
@@ -8,28 +8,51 @@ import { RELEASED } from '../../cluster/services/released.ts'
 /** `unknown`: no node that is up reports on the invitations of this configuration. */
 export type LinkState = 'used' | 'unused' | 'expired' | 'unknown'
 
-/** By name, for the users who have an invitation. */
+/** The bit fields of each node that reports on this list. */
+function reportsOn(
+  list: readonly unknown[],
+  key: string,
+  members: readonly MemberView[],
+): bigint[][] {
+  const digest = createHash('sha256').update(list.join(' ')).digest('hex').slice(0, 32)
+  return members.filter(isPresent).flatMap(({ details }) => {
+    const report = parseValues(details?.cluster?.roles?.[RELEASED.accountsRole]?.values)?.[key]
+    if (typeof report !== 'string' || !/^1(?::[\da-f]+)+$/.test(report)) return []
+    const [, about, ...fields] = report.split(':')
+    return about === digest ? [fields.map((field) => BigInt(`0x${field}`))] : []
+  })
+}
+
+const hasBit = (field: bigint | undefined, at: number): boolean =>
+  (((field ?? 0n) >> BigInt(at)) & 1n) === 1n
+
+/** By name, for the users who have an invitation, or a teacher's link in place of their password. */
 export function linkStates(
   users: readonly User[],
   members: readonly MemberView[],
   nowS: number,
 ): Map<string, LinkState> {
-  const invited = users
-    .filter((user) => user.invitation)
-    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-  const listed = invited.map(({ invitation }) => invitation).join(' ')
-  const digest = createHash('sha256').update(listed).digest('hex').slice(0, 32)
-  const reports = members.filter(isPresent).flatMap(({ details }) => {
-    const report = parseValues(details?.cluster?.roles?.[RELEASED.accountsRole]?.values)?.['links']
-    const found = typeof report === 'string' ? /^1:(\w+):([\da-f]+)$/.exec(report) : null
-    return found?.[1] === digest ? [BigInt(`0x${found[2]}`)] : []
-  })
-  const used = reports.reduce((all, bits) => all | bits, 0n)
+  const sorted = users.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const invited = sorted.filter((user) => user.invitation)
+  const reports = reportsOn(
+    invited.map(({ invitation }) => invitation),
+    'links',
+    members,
+  )
   const stateOf = (user: User, at: number): LinkState => {
+    if (user.password !== undefined) return 'used'
     if (reports.length === 0) return 'unknown'
-    if (((used >> BigInt(at)) & 1n) === 1n) return 'used'
+    if (reports.some(([used]) => hasBit(used, at))) return 'used'
     const untilS = Number(user.invitation?.split(':')[1])
     return nowS > untilS || hasExpired(user, nowS) ? 'expired' : 'unused'
   }
-  return new Map(invited.map((user, at) => [user.name, stateOf(user, at)]))
+  const states = new Map(invited.map((user, at) => [user.name, stateOf(user, at)]))
+  const names = sorted.map(({ name }) => name)
+  for (const [unused, expired] of reportsOn(names, 'resets', members)) {
+    for (const [at, name] of names.entries()) {
+      if (hasBit(unused, at)) states.set(name, 'unused')
+      if (hasBit(expired, at)) states.set(name, 'expired')
+    }
+  }
+  return states
 }

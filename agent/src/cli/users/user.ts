@@ -131,7 +131,7 @@ async function list(
     String(uid),
     groups.join(',') || '-',
     String(keys.length),
-    hasPassword ? 'yes' : link ? PASSWORD_BY_LINK[link] : 'no',
+    link ? PASSWORD_BY_LINK[link] : hasPassword ? 'yes' : 'no',
     ...(hasDays ? [expires ?? '-'] : []),
     comment,
   ])

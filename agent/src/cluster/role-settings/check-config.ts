@@ -40,6 +40,20 @@ export function checkSettings(desired: Desired, catalog: Catalog, before?: Desir
   })
 }
 
+/** The declared side effects of the change from `before`, in the roles that are on in both. */
+export function sideEffects(desired: Desired, catalog: Catalog, before: Desired): string[] {
+  return [...desired.roles.values()].flatMap((role) => {
+    const earlier = before.roles.get(role.name)
+    if (role.isOff || earlier === undefined || earlier.isOff) return []
+    const old = { ...before.vars, ...earlier.vars }
+    const now = { ...desired.vars, ...role.vars }
+    return Object.keys({ ...old, ...now }).flatMap((name) => {
+      const effect = findSetting(catalog.get(role.name)?.settings, name)?.context.on_change
+      return effect && !isDeepStrictEqual(old[name], now[name]) ? [`${name}: ${effect}`] : []
+    })
+  })
+}
+
 function variablesOf({ vars, roles }: Desired): Variable[] {
   return [{ name: undefined, vars }, ...roles.values()].flatMap(({ name: role, vars: own }) =>
     Object.entries(own).map(([name, value]) => ({

@@ -16,6 +16,8 @@ export const RELEASED = {
   jobsRole: 'slurm',
   /** Where `setup --timezone` stores its value. */
   timezone: { role: 'system', setting: 'system_timezone' },
+  /** Where `setup` stores the name of a cluster that it creates, for its web pages. */
+  title: { role: 'jupyterhub', setting: 'jupyterhub_title' },
   /** Prefixes of the units in a `report` that are not named `cluster-os-*`. */
   packagedUnits: 'slurm munge gluster chrony k3s kube etcd containerd systemd-networkd'.split(' '),
   /** `cluster init --kubernetes upstream` stores the marker among the cluster's services. */

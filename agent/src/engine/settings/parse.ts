@@ -16,6 +16,7 @@ const Context = z.object({
   strict: z.boolean().optional(),
   takes: z.string().optional(),
   default_text: z.string().optional(),
+  on_change: z.string().optional(),
   set_by: z.string().optional(),
   read_by: z.array(z.string()).optional(),
 })

@@ -1,0 +1,94 @@
+"""What a course's teacher may see of its students, and do for them."""
+
+import grp
+import json
+import os
+import pwd
+import shutil
+import subprocess
+import syslog
+from pathlib import Path
+from typing import Any
+
+from cluster_os.hand_in import TEACHERS, students_of
+from gate_users import Account, Refusal, account_of, as_user, ask_users, groups_of, settings
+
+# Each is an ordinary group on a node that lacks its program, and gives root on another.
+ROOT_GROUPS = {"sudo", "wheel", "admin", "docker", "lxd", "incus-admin", "libvirt"}
+DEVICE_GROUPS = {"users", "audio", "video", "render", "dialout", "plugdev"}
+
+
+def groups_by_name(account: Account) -> dict[str, int]:
+    gids = os.getgrouplist(account.pw_name, account.pw_gid)
+    return {grp.getgrgid(gid).gr_name: gid for gid in gids}
+
+
+def students(teacher: Account, course: str) -> list[Account]:
+    if not {course, course + TEACHERS} <= groups_by_name(teacher).keys():
+        raise Refusal("You are not a teacher of that course.")
+    uids = settings()["users"]
+    return [each for each in students_of(course) if uids.get(each.pw_name) == each.pw_uid]
+
+
+def has_sudo_rule(name: str) -> bool:
+    if not shutil.which("sudo"):
+        return False
+    listed = subprocess.run(
+        ["sudo", "-nlU", name], env={"PATH": os.defpath}, capture_output=True, check=False
+    )
+    return b"is not allowed to run sudo" not in listed.stdout
+
+
+def privilege_of(account: Account) -> str:
+    """Empty for an ordinary student. Whoever has a link can take the account."""
+    groups, ordinary = groups_by_name(account), groups_of(account)
+    if any(name.endswith(TEACHERS) for name in groups):
+        return "is a teacher"
+    if account.pw_name in settings()["hub"]["admins"]:
+        return "is an admin"
+    for name, gid in groups.items():
+        if name in ROOT_GROUPS or (gid not in ordinary and name not in DEVICE_GROUPS):
+            return f"is in the system's group {name}"
+    return "may use sudo" if has_sudo_rule(account.pw_name) else ""
+
+
+def roster(teacher: Account, course: str) -> list[dict[str, str]]:
+    accounts, states = students(teacher, course), ask_users("states", {})
+    return [
+        {"login": each.pw_name, "name": each.pw_gecos, "password": states.get(each.pw_name, "")}
+        for each in accounts
+    ]
+
+
+def handed_in(teacher: Account, course: str) -> Any:
+    students(teacher, course)
+    if "shared" not in settings()["roles"]:
+        raise Refusal("the role shared is off")
+    program = str(Path(__file__).with_name("list_work.py"))
+    return json.loads(as_user(teacher, "nice", "python3", "-IB", program, course, limit_s=1500))
+
+
+def new_link(student: str, is_hub_admin: bool) -> Any:
+    if why := "is an admin" if is_hub_admin else privilege_of(pwd.getpwnam(student)):
+        raise Refusal(f"{student} {why}. Only the operator can make that link.")
+    return ask_users("reset", {"user": student}, "user")
+
+
+def act(request: dict[str, Any]) -> object:
+    """Makes a link, or permits the hub to stop the student's notebooks. Refusals are logged too."""
+    action, teacher, course, student = (
+        str(request[key])[:64] for key in ("action", "user", "course", "student")
+    )
+    outcome = "refused"
+    try:
+        if student not in [each.pw_name for each in students(account_of(teacher), course)]:
+            raise Refusal(f"{student} is not a student of {course}.")
+        answer = new_link(student, request["is_admin"]) if action == "link" else None
+        outcome = "allowed"
+        return answer
+    finally:
+        syslog.openlog("cluster-os-class", facility=syslog.LOG_AUTHPRIV)
+        # The unit discards lower levels.
+        syslog.syslog(
+            syslog.LOG_WARNING, f"{outcome}: {action=!a} {teacher=!a} {course=!a} {student=!a}"
+        )

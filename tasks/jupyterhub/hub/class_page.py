@@ -1,0 +1,90 @@
+"""The page "Class", for a course's teachers. The node's gate decides what each may see and do."""
+
+import asyncio
+from datetime import UTC
+from typing import Any
+
+from jupyterhub import orm
+from node import CACHE, Refusal, gate, node_file, report
+from overview import Page
+from tornado import web
+
+
+def courses_of(user: Any) -> list[str]:
+    """Those that the user teaches."""
+    return list(node_file("teachers-v1.json").get(user.name, [])) if user else []
+
+
+class FirstClassHandler(Page):
+    @web.authenticated
+    def get(self) -> None:
+        if not (courses := courses_of(self.current_user)):
+            raise Refusal("This page is for the teachers of a course.", 403)
+        self.redirect(f"{self.hub.base_url}class/{courses[0]}")
+
+
+class ClassHandler(Page):
+    async def ask(self, ask: str, course: str, **request: object) -> Any:
+        return await gate(ask=ask, user=self.current_user.name, course=course, **request)
+
+    def activity(self, login: str) -> dict[str, object]:
+        if (user := orm.User.find(self.db, login)) is None:
+            return {"notebooks": []}
+        spawners = self.users[user.id].spawners.values() if user.id in self.users else []
+        return {
+            "seen_at": user.last_activity and user.last_activity.replace(tzinfo=UTC).timestamp(),
+            "notebooks": [
+                {"pending": each.pending, **(each.chosen or {}).get("options", {})}
+                for each in spawners
+                if each.active
+            ],
+        }
+
+    async def show_class(self, course: str, **values: object) -> None:
+        try:
+            students = await self.ask("roster", course)
+        except RuntimeError as error:
+            is_own = course in courses_of(self.current_user)
+            raise Refusal(str(error), 503 if is_own else 403) from error
+        work, usage = await asyncio.gather(
+            CACHE.get(("work", course), lambda: self.ask("work", course, report="work"), 60, 3),
+            report("usage", 300, wait_s=3),
+        )
+        use = {each["name"]: each for each in usage.get("value", {}).get("users", [])}
+        rows = [e | self.activity(e["login"]) | {"use": use.get(e["login"])} for e in students]
+        await self.show("class.html", course=course, rows=rows, work=work, usage=usage, **values)
+
+    async def stop_notebooks(self, user: Any) -> None:
+        for name, spawner in list(user.spawners.items()):
+            if spawner.pending == "spawn":
+                spawner.is_cancelled = True
+                await asyncio.wait([spawner._spawn_future], timeout=30)
+            if spawner.active and not spawner.pending:
+                await self.stop_single_user(user, name)
+
+    @web.authenticated
+    async def get(self, course: str) -> None:
+        await self.show_class(course)
+
+    @web.authenticated
+    async def post(self, course: str) -> None:
+        action, student = (self.get_body_argument(key)[:64] for key in ("action", "student"))
+        if action not in ("link", "stop"):
+            raise Refusal("The action is link or stop.")
+        user = self.find_user(student)
+        try:
+            link = await self.ask(
+                "teach", course, action=action, student=student, is_admin=bool(user and user.admin)
+            )
+        except RuntimeError as error:
+            self.set_status(403)
+            return await self.show_class(course, error=str(error))
+        if action == "link":
+            url = f"https://{self.request.host}{self.hub.base_url}invite#{link['token']}"
+            return await self.show_class(course, link=link | {"url": url, "student": student})
+        if user:
+            await self.stop_notebooks(user)
+        self.redirect(self.request.path)
+
+
+HANDLERS = [("/class/?", FirstClassHandler), (r"/class/([\w.-]{1,32})", ClassHandler)]

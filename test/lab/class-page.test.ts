@@ -1,0 +1,152 @@
+// (Campaign.) The page "Class" in a browser, with the real hub on one of two nodes.
+import assert from 'node:assert/strict'
+import type { Browser, Page } from 'playwright-core'
+import { labSuite } from '../harness.ts'
+import { ServicesLab } from './acceptance/lab.ts'
+import { follow, linksOf, PASSWORD, save } from './acceptance/students.ts'
+import { DEADLINE_MS, untilThere } from './agents.ts'
+import { startBareHub } from './bare-hub.ts'
+import { openBrowser } from './browser.ts'
+import { Cluster } from './cluster.ts'
+import { Environments } from './environments.ts'
+import { isPassword, untilPassword } from './logins.ts'
+
+const test = labSuite('lab/class-page', {
+  covers: ['tasks/users', 'tasks/jupyterhub', 'agent/src/cli/users'],
+  timeoutMs: 600_000,
+  campaign: true,
+})
+
+const USERS = `users:
+  ada: {groups: [physics, physics-teachers]}
+  colleague: {groups: [physics, physics-teachers]}
+  emmy: {groups: [physics, algebra, algebra-teachers]}
+  lise: {groups: [physics, video], comment: <i>Lise</i>}
+  otto: {groups: [physics]}
+  olga: {groups: [algebra]}
+  boss: {groups: [physics]}
+  rooted: {groups: [physics, sudo]}
+  builder: {groups: [physics, docker]}
+  ruled: {groups: [physics]}
+  keyed: {groups: [physics]}
+  gone: {groups: [physics], expires: 2020-01-01}
+`
+const INVITED = 'ada boss builder colleague emmy lise olga otto rooted ruled'.split(' ')
+const PAGE = '/hub/class/physics'
+const FRESH = 'a fresh start'
+
+const lab = new ServicesLab()
+let browser: Browser
+let links: string[]
+let teacher: Page
+
+const until = (command: string) => untilThere(lab.node, DEADLINE_MS, command)
+const row = (name: string) => teacher.locator(`[data-student=${name}]`)
+const invitation = (name: string) => links[INVITED.indexOf(name)]
+const problemOf = async (link?: string) => (await follow(browser, link)).innerText('#problem')
+
+async function enter(link?: string, password = PASSWORD): Promise<Page> {
+  const page = await follow(browser, link)
+  await save(page, { password, again: password })
+  return page
+}
+
+async function newLink(name: string): Promise<string> {
+  await teacher.goto(PAGE)
+  await row(name).getByText('New link').click()
+  return teacher.innerText('#link')
+}
+
+async function refusal(page: Page, student: string, action = 'link', path = PAGE) {
+  const form = { _xsrf: await page.evaluate<string>('jhdata.xsrf_token'), student, action }
+  const answer = await page.request.post(path, { form, timeout: DEADLINE_MS })
+  assert.equal(answer.status(), 403, student)
+  return answer.text()
+}
+
+test.before(async () => {
+  lab.cluster = await Cluster.start(2, 'users')
+  await lab.cluster.join(...lab.nodes)
+  lab.operator = await Environments.on(lab.node, lab.cluster)
+  await lab.operator.operated(`config apply ${await lab.operator.write(USERS)}`)
+  links = await linksOf(lab, `invite ${INVITED.join(' ')} --url ${await startBareHub(lab.node)}`)
+  browser = await openBrowser()
+  teacher = await enter(invitation('ada'))
+  teacher.on('dialog', (dialog) => void dialog.accept())
+})
+test.after(async () => {
+  await browser.close()
+  await lab.cluster.started.remove()
+})
+
+test('a teacher sees her students, and a student sees no class', async () => {
+  const student = await enter(invitation('lise'))
+  await teacher.getByRole('link', { name: 'Class' }).click()
+  assert.match(await row('lise').innerText(), /<i>Lise<\/i> lise\s+set.*min ago/s)
+  assert.match(await row('otto').innerText(), /link unused.*never/s)
+  assert.equal(await row('olga').or(row('ada')).count(), 0)
+  assert.equal(await student.getByRole('link', { name: 'Class' }).count(), 0)
+  for (const [page, path] of [
+    [student, PAGE],
+    [student, '/hub/class'],
+    [teacher, '/hub/class/algebra'],
+    [teacher, '/hub/admin'],
+  ] as const) {
+    assert.equal((await page.request.get(path)).status(), 403, path)
+  }
+  assert.match(await refusal(student, 'otto'), /not a teacher/)
+})
+
+test('a new link ends the password on every node, and sets another once', async () => {
+  await untilPassword(lab.nodes, 'lise', PASSWORD)
+  const replaced = await newLink('lise')
+  const link = await newLink('lise')
+  await teacher.reload()
+  assert.match(await row('lise').innerText(), /link unused/)
+  await until("cluster-os user list | grep '^lise .* link unused'")
+  for (const node of lab.nodes) {
+    await untilThere(node, DEADLINE_MS, `! ${isPassword('lise', PASSWORD)}`)
+  }
+  assert.match(await problemOf(replaced), /not valid/)
+  assert.match(await problemOf(invitation('lise')), /newer link/)
+  await enter(link, FRESH)
+  await untilPassword(lab.nodes, 'lise', FRESH)
+  await until("cluster-os user list | grep '^lise .* yes '")
+  assert.match(await problemOf(link), /not valid/)
+  const log = await lab.node.read('journalctl -o cat')
+  assert.match(log, /allowed: action='link' teacher='ada' course='physics' student='lise'/)
+  assert.ok(!log.includes(link.split('#')[1] ?? ''))
+})
+
+test("she is refused for another course's student, a teacher, an admin and anybody with sudo", async () => {
+  const boss = await enter(invitation('boss'))
+  await lab.node.read(`echo 'ruled ALL=(ALL) ALL' >/etc/sudoers.d/ruled
+    echo '{"admins": ["boss"]}' >/etc/accounts/settings-v1.json`)
+  while ((await boss.request.get('/hub/admin')).status() !== 200) await boss.waitForTimeout(500)
+  for (const [name, reason] of Object.entries({
+    olga: /olga is not a student of physics/,
+    root: /root is not a student/,
+    colleague: /colleague is not a student/,
+    emmy: /emmy is a teacher/,
+    boss: /boss is an admin/,
+    rooted: /group sudo/,
+    builder: /group docker/,
+    ruled: /may use sudo/,
+    keyed: /no password login/,
+    gone: /has ended/,
+  })) {
+    assert.match(await refusal(teacher, name), reason)
+  }
+  assert.match(await refusal(teacher, 'olga', 'stop'), /not a student/)
+  assert.match(await refusal(teacher, 'olga', 'link', '/hub/class/algebra'), /not a teacher/)
+  await lab.node.read(isPassword('boss', PASSWORD))
+  await until(`journalctl -t cluster-os-class | grep "refused: .*student='boss'"`)
+})
+
+test("the operator's link replaces a teacher's", async () => {
+  const link = await newLink('otto')
+  await linksOf(lab, 'invite otto --url https://hub.invalid')
+  assert.match(await problemOf(link), /not valid/)
+})
+
+test.run()
