@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { dumpTests, historyTests, limitTests } from './acceptance/accounting.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
+import { assignmentTests } from './acceptance/assignment.ts'
 import { backupTests } from './acceptance/backups.ts'
 import { classroomTests } from './acceptance/classroom.ts'
 import { copiedScriptTests } from './acceptance/copied-scripts.ts'
@@ -70,6 +71,8 @@ kubernetesTests(test, lab)
 notebookTests(test, lab)
 
 classroomTests(test, lab)
+
+assignmentTests(test, lab)
 
 backupTests(test, lab)
 

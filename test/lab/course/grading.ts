@@ -11,7 +11,7 @@ function cell(id: string, source: string, points?: number): object {
   return { cell_type: 'code', id, source, metadata, outputs: [], execution_count: null }
 }
 
-const RIGHT = 'def square(x): return x * x'
+export const RIGHT = 'def square(x): return x * x'
 const SOURCE = JSON.stringify({
   nbformat: 4,
   nbformat_minor: 5,
@@ -22,8 +22,9 @@ const SOURCE = JSON.stringify({
     cell('hidden', '### BEGIN HIDDEN TESTS\nassert square(3) == 9\n### END HIDDEN TESTS', 2),
   ],
 })
-const RELEASE = `mkdir -p source/ps1; echo ${quoteWord(SOURCE)} >source/ps1/p.ipynb
-  echo 4 >source/ps1/data; nbgrader generate_assignment ps1; nbgrader release_assignment ps1`
+export const WRITE_SOURCE = `mkdir -p source/ps1; echo ${quoteWord(SOURCE)} >source/ps1/p.ipynb
+  echo 4 >source/ps1/data`
+const RELEASE = `${WRITE_SOURCE}; nbgrader generate_assignment ps1; nbgrader release_assignment ps1`
 
 const PRYING = `import glob, os, socket
 paths = ['${TEACHERS}/gradebook.db', '${TEACHERS}/submitted/lise', '${PHYSICS}/hand-in/lise',
@@ -46,7 +47,7 @@ const submit = (code: string, course = 'physics', name = 'ps1'): string =>
   cd ${course}/${name}; python3 -c ${quoteWord(ANSWER)} ${quoteWord(code)}; nbgrader submit ${name}
   cd "$(ls -d ~/${course}-shared/hand-in/$USER/${name}+* | tail -1)"`
 
-async function marks(lab: CourseLab): Promise<string> {
+export async function marks(lab: CourseLab): Promise<string> {
   const csv = await lab.as('ada', `nbgrader export; tail -n +2 ${TEACHERS}/grades.csv`)
   const rows = csv.split('\r\n').map((line) => line.split(','))
   const texts = rows.map((row) => `${row[3]} ${row[9]}${Number(row[11]) > 0 ? ' late' : ''}`)

@@ -12,7 +12,7 @@ import { passwordsOf } from '../remote/ssh-contact.ts'
 import { Dialog, flagOf, oneOf, refuse } from './dialog.ts'
 import { askFirstUse, firstUseSteps } from './first-use.ts'
 import { checkHosts, hostsIn } from './hosts.ts'
-import { askTarget, keySteps, type Target } from './keys.ts'
+import { askTarget, KEYS_CREATED, keySteps, type Target } from './keys.ts'
 import type { SetupFlags } from './options.ts'
 import { type RunCli, runSteps, type Step } from './steps.ts'
 import { askStick, STICK_WRITTEN, stickSteps } from './stick.ts'
@@ -116,7 +116,7 @@ async function byStick(target: Target, folder: string, dialog: Dialog): Promise<
   if (wantsStick && flags.node === undefined) {
     await askStick(target, dialog)
     await askFirstUse(target, [], dialog)
-    state.done.length = 0
+    state.done.length = state.done[0] === KEYS_CREATED ? 1 : 0
     return { steps: stickSteps(target, folder, dialog) }
   }
   const host = await dialog.answer('node', {
