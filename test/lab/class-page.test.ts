@@ -31,7 +31,8 @@ const USERS = `users:
   keyed: {groups: [physics]}
   gone: {groups: [physics], expires: 2020-01-01}
 `
-const INVITED = 'ada boss builder colleague emmy lise olga otto rooted ruled'.split(' ')
+/** In the order of USERS, as their links are. */
+const INVITED = 'ada colleague emmy lise otto olga boss rooted builder ruled'.split(' ')
 const PAGE = '/hub/class/physics'
 const FRESH = 'a fresh start'
 

@@ -81,17 +81,17 @@ async function endLesson(lab: ServicesLab, page: Page): Promise<void> {
 }
 
 async function teach(lab: ServicesLab, browser: Browser): Promise<void> {
-  const links = await linksOf(lab, 'invite ada lise max otto')
+  const links = await linksOf(lab, 'invite ada lise otto max')
   const teacher = await arrive(browser, links[0])
   await lab.as('ada', `cd ${TEACHERS}; ${WRITE_SOURCE}`)
   await teacher.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
   await nbgrader(lab, teacher, 'generate_assignment ps1', 'release_assignment ps1')
   const lise = await arrive(browser, links[1])
   await answer(lise, RIGHT)
-  const otto = await arrive(browser, links[3])
+  const otto = await arrive(browser, links[2])
   await answer(otto, 'def square(x): return x + x')
   await nbgrader(lab, teacher, `db assignment add ps1 --duedate "$(date '+%F %T.%6N %z')"`)
-  const max = await arrive(browser, links[2])
+  const max = await arrive(browser, links[3])
   await answer(max, RIGHT)
   const steps = ['collect', 'autograde', 'generate_feedback', 'release_feedback']
   const log = await nbgrader(lab, teacher, ...steps.map((step) => `${step} ps1`))
