@@ -1,14 +1,12 @@
 // An emulated arm64 machine with Debian 13 joins an x86-64 lab node by `join`. It reaches no archive,
 // so its disk has the packages already.
 import assert from 'node:assert/strict'
-import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { ensurePackage } from '../../../lab/agents.ts'
 import { $ } from '../../../lab/command.ts'
 import { labSuite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
 import { arm64Devices } from './arm64-disk.ts'
 import { Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
-import { Room } from './room.ts'
+import { asDemo, Room } from './room.ts'
 import { Workshop } from './workshop.ts'
 
 const test = labSuite('lab/vm/arm64', {
@@ -21,10 +19,6 @@ let room: Room
 let ssh: string[]
 let address: string
 
-const until = (command: string) =>
-  untilThere(room.member, VM_LIMIT_MS, `{ ${command}; } || ! sleep 5`)
-const login = (script: string): string => `su - demo -c ${quoteWord(`cd /tmp; ${script}`)}`
-
 test.before(async () => {
   shop = await Workshop.open('users,slurm')
   await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
@@ -33,14 +27,14 @@ test.before(async () => {
   const devices = await arm64Devices(shop)
   room = await Room.open(shop, 1, await ensurePackage())
   const machine = new Machine('arm64', shop.folder, 'arm64', [...devices, await room.cable()])
-  await until('cluster-os status --wait')
+  await room.until('cluster-os status --wait')
   await shop.operate(['user', 'add', 'demo', '--wait', ...room.via])
   await machine.expect(/login:/)
   const leases = shop.at('leases')
   address = (
     await $`until test -s ${leases}; do sleep 1; done; cut -d ' ' -f 3 ${leases}`
   ).stdout.trim()
-  await until(`ssh-keyscan -t ed25519 ${address}`)
+  await room.until(`ssh-keyscan -t ed25519 ${address}`)
 })
 
 test.after(async () => {
@@ -51,19 +45,19 @@ test.after(async () => {
 
 test('it joins, and becomes a node of SLURM with its architecture as a feature', async () => {
   await shop.operate(['join', `root@${address}`, `--ssh-common-args=${ssh.join(' ')}`])
-  await until("sinfo -h -n arm -o '%t %f' | grep -qx 'idle aarch64'")
+  await room.until("sinfo -h -n arm -o '%t %f' | grep -qx 'idle aarch64'")
 })
 
 test('a job runs on the architecture that it was submitted from', async () => {
-  await until('grep -qx x86_64 /etc/slurm/cpu-defaults-v1')
-  assert.equal(await room.member.read(login('srun uname -m')), 'x86_64')
+  await room.until('grep -qx x86_64 /etc/slurm/cpu-defaults-v1')
+  assert.equal(await room.member.read(asDemo('srun uname -m')), 'x86_64')
   const job = "srun sh -c 'uname -m; squeue -h -j $SLURM_JOB_ID -o %f'"
-  const there = await $`ssh -n -F /dev/null ${ssh} root@${address} ${login(job)}`
+  const there = await $`ssh -n -F /dev/null ${ssh} root@${address} ${asDemo(job)}`
   assert.equal(there.stdout, 'aarch64\naarch64\n')
 })
 
 test('a constraint sends a job to the other architecture', async () => {
-  assert.equal(await room.member.read(login('srun -C aarch64 uname -m')), 'aarch64')
+  assert.equal(await room.member.read(asDemo('srun -C aarch64 uname -m')), 'aarch64')
 })
 
 test('the self-test passes', async () => {

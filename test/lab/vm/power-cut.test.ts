@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { $ } from '../../../lab/command.ts'
 import { labSuite } from '../../harness.ts'
-import { put, untilThere } from '../agents.ts'
+import { put } from '../agents.ts'
 import type { TestNode } from '../nodes.ts'
 import { type Guest, joinedGuest, NO_TIME_POOL } from './guest.ts'
 import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
@@ -25,17 +25,15 @@ let room: Room
 let cable: string[]
 let guest: Guest
 
-const until = (command: string) =>
-  untilThere(room.member, VM_LIMIT_MS, `{ ${command}; } || ! sleep 3`)
 const untilLedBy = (name: string) =>
-  until(`cluster-os status | grep -q 'slurm: .*leader ${name}, state kept'`)
+  room.until(`cluster-os status | grep -q 'slurm: .*leader ${name}, state kept'`)
 
 async function configure(replaces: number, ...paused: string[]): Promise<void> {
   const more = (role: string) => (paused.includes(role) ? 'paused: 2100-01-01T00:00:00Z' : '')
   const config = `groups: {leaders: {nodes: [node2, guest]}}
 roles: {mesh: {${more('mesh')}}, slurm: {leader_group: leaders, failover_after: 30s, ${more('slurm')}}}\n`
   await put(room.member, shop.operator.config(config, replaces), '/root/desired.yml')
-  await until('cluster-os config apply /root/desired.yml')
+  await room.until('cluster-os config apply /root/desired.yml')
 }
 
 async function boot(name: string, disks: string[][]): Promise<void> {
@@ -67,8 +65,8 @@ test.after(async () => {
 
 test('the queue and its scripts survive a power cut just after a failover', async () => {
   const [voter, leader] = room.members as [TestNode, TestNode]
-  await until('sinfo -h -n guest -o %t | grep -qx idle')
-  await until("cluster-os status | grep -q 'slurm: .*3/3 up to date'")
+  await room.until('sinfo -h -n guest -o %t | grep -qx idle')
+  await room.until("cluster-os status | grep -q 'slurm: .*3/3 up to date'")
   // An emulated machine is too slow to coordinate rounds. A paused role fails over without one.
   await configure(1, 'mesh', 'slurm')
   await untilLedBy('node2')
@@ -76,7 +74,7 @@ test('the queue and its scripts survive a power cut just after a failover', asyn
   await voter.read(`for n in $(seq ${JOBS}); do ${submit}; done`)
   const queue = `tar -xzOf "$(ls -t ${SPOOL}/*-*.gz | head -n 1)" var/lib/slurm/slurmctld/job_state`
   await guest.until(`${queue} | grep -q job-${JOBS}`)
-  await until(
+  await room.until(
     `cluster-os roles --json | python3 -c 'import json, sys; sys.exit(len(json.load(sys.stdin)["voters"]) < 3)'`,
   )
   await guest.read(`sync; ${NO_WRITEBACK}`)
@@ -90,13 +88,15 @@ test('the queue and its scripts survive a power cut just after a failover', asyn
   await untilLedBy('guest')
   // The mesh routes the controller's address.
   await configure(2, 'slurm')
-  await until('jobs=$(squeue -h -o %i) && for job in $jobs; do scontrol release $job; done')
-  await until('jobs=$(squeue -h) && test -z "$jobs"')
+  await room.until('jobs=$(squeue -h -o %i) && for job in $jobs; do scontrol release $job; done')
+  await room.until('jobs=$(squeue -h) && test -z "$jobs"')
   assert.equal(await voter.read('sort /tmp/ran'), await voter.read(`seq ${JOBS}`))
 })
 
 test('a disk that SMART calls failing shows in status, doctor and the metrics', async () => {
-  await until("cluster-os status | grep -q 'guest: SMART reports that the disk nvme0n1 is failing'")
+  await room.until(
+    "cluster-os status | grep -q 'guest: SMART reports that the disk nvme0n1 is failing'",
+  )
   assert.match((await room.member.sh('cluster-os doctor')).stdout, /nvme0n1 is failing/)
   assert.match(await room.member.read('cluster-os metrics'), /risks\{source="disk"\} 1/)
 })

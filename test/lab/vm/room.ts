@@ -2,14 +2,18 @@
 // names no router and no name server, so that guests reach only each other and the lab.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { installAgent } from '../../../lab/agents.ts'
 import { $ } from '../../../lab/command.ts'
 import { SERVICES_BASE } from '../../../lab/image.ts'
+import { untilThere } from '../agents.ts'
 import { type Started, startNodes, type TestNode } from '../nodes.ts'
-import { device } from './machine.ts'
+import { device, VM_LIMIT_MS } from './machine.ts'
 import { IMAGE, type Workshop } from './workshop.ts'
 
 const NAME = `vm${process.pid}`
+
+export const asDemo = (script: string): string => `su - demo -c ${quoteWord(`cd /tmp; ${script}`)}`
 
 export class Room {
   readonly member: TestNode
@@ -43,6 +47,11 @@ export class Room {
     const { folder } = this.#lab.lab
     const ssh = `-i ${folder}/id_ed25519 -o UserKnownHostsFile=${folder}/known_hosts`
     return ['--via', `root@${this.member.ipv4}`, `--via-options=${ssh}`]
+  }
+
+  /** Waits until the command succeeds on the first member. */
+  until(command: string): Promise<void> {
+    return untilThere(this.member, VM_LIMIT_MS, `{ ${command}; } || ! sleep 3`)
   }
 
   /** In a namespace of its own, where it can answer nobody else. */

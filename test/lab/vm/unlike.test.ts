@@ -1,15 +1,13 @@
 // Two virtual machines of 2 GB with Nehalem CPUs join a newer lab node. The clock of one starts
 // years behind, and that of the other an hour ahead.
 import assert from 'node:assert/strict'
-import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { $ } from '../../../lab/command.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import { labSuite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
 import { Environments } from '../environments.ts'
 import { type Guest, joinedGuest, MESH_ADDRESS, NO_TIME_POOL } from './guest.ts'
 import { FIXED_ADDRESSES, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
-import { Room } from './room.ts'
+import { asDemo, Room } from './room.ts'
 import { Workshop } from './workshop.ts'
 
 const test = labSuite('lab/vm/unlike', {
@@ -24,10 +22,6 @@ let room: Room
 let operator: Environments
 let guests: [Guest, Guest]
 
-const until = (command: string) =>
-  untilThere(room.member, VM_LIMIT_MS, `{ ${command}; } || ! sleep 5`)
-const login = (script: string): string => `su - demo -c ${quoteWord(`cd /tmp; ${script}`)}`
-
 /** Returns once it has run a job. */
 async function join(hostname: string, clockErrorMs: number, cable: string[]): Promise<Guest> {
   const seed = shop.operator.seed(hostname, ['--no-coordinate', '--ssh-key', shop.at('key.pub')])
@@ -39,7 +33,7 @@ async function join(hostname: string, clockErrorMs: number, cable: string[]): Pr
   const machine = new Machine(hostname, shop.folder, 'bios', [...disks, cable, board])
   const guest = await joinedGuest(machine, room.member, shop)
   const joined = Date.now()
-  await until(login(`srun --immediate=60 -w ${hostname} true`))
+  await room.until(asDemo(`srun --immediate=60 -w ${hostname} true`))
   console.log(`${hostname} ran a job ${Math.round((Date.now() - joined) / 1000)} s after joining`)
   return guest
 }
@@ -49,7 +43,7 @@ test.before(async () => {
   await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
   room = await Room.open(shop)
   await trustLikeThisMachine(room.members)
-  await until('cluster-os status --wait')
+  await room.until('cluster-os status --wait')
   // The roles start no chrony in a container. With -x it serves the time without setting it.
   await room.member.read(`${NO_TIME_POOL} && systemd-run chronyd -n -x`)
   operator = await Environments.on(room.member, { desired: shop })
@@ -77,17 +71,17 @@ test('both step their clocks, and run a job', async () => {
 })
 
 test('numpy from a shared environment runs on the old CPU and on the new one', async () => {
-  await until('sinfo -h -n behind -o %f | grep -qw env_demo')
+  await room.until('sinfo -h -n behind -o %f | grep -qw env_demo')
   const python = "python -c 'import numpy as n; a = n.ones((99, 99)); print((a @ a).max())'"
   const job = `module load demo; srun -N2 -w node1,behind ${python}`
-  assert.equal(await room.member.read(login(job)), '99.0\n99.0')
+  assert.equal(await room.member.read(asDemo(job)), '99.0\n99.0')
 })
 
 test('a job that needs a higher level never starts on the old CPU', async () => {
   const where = 'printenv SLURMD_NODENAME'
-  assert.match(await room.member.read(login(`srun ${where}`)), /^(?:behind|ahead)$/)
-  assert.equal(await room.member.read(login(`module load fast; srun ${where}`)), 'node1')
-  const forced = await room.member.sh(login(`module load fast; srun -w behind ${where}`))
+  assert.match(await room.member.read(asDemo(`srun ${where}`)), /^(?:behind|ahead)$/)
+  assert.equal(await room.member.read(asDemo(`module load fast; srun ${where}`)), 'node1')
+  const forced = await room.member.sh(asDemo(`module load fast; srun -w behind ${where}`))
   assert.match(forced.stderr, /node configuration is not available/)
   const { stdout } = await room.member.sh('cluster-os status')
   assert.match(stdout, /behind.*level 2\) cannot run fast/)
