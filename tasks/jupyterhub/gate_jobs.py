@@ -20,6 +20,14 @@ HISTORY = {"id": "JobID", "name": "JobName", "state": "State", "time": "Elapsed"
 HISTORY |= {"where": "NodeList", "number": "JobIDRaw", "folder": "WorkDir"}
 
 
+def duration(text: str) -> str:
+    """As H:MM:SS. squeue writes 0:37 where sacct writes 00:00:37, and both put days in front."""
+    if not (found := re.fullmatch(r"(?:(\d+)-)?(?:(\d+):)?(\d+):(\d+)", text)):
+        return text
+    days, hours, minutes, seconds = map(int, found.groups("0"))
+    return f"{24 * days + hours}:{minutes:02}:{seconds:02}"
+
+
 def parse(text: str, mark: str, names: list[str]) -> list[Job]:
     """Each field ends with `mark`, which is random: a job's name may hold any character."""
     fields = text.split(mark)[:-1]
@@ -33,6 +41,7 @@ def parse(text: str, mark: str, names: list[str]) -> list[Job]:
             "link": ID.findall(job["id"])[0],
             "name": job["name"][:200],
             "state": job["state"].partition(" ")[0],
+            "time": duration(job["time"]),
         }
         for job in jobs
     ]

@@ -1,6 +1,7 @@
 """The start form, and the spawner that waits for a notebook in a pod or in a SLURM job."""
 
 import asyncio
+import math
 import time
 from collections.abc import AsyncIterator
 from typing import Any
@@ -10,12 +11,12 @@ from job_spawner import JobSpawner
 from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.pages import SpawnHandler
 from jupyterhub.user import User
-from node import CACHE, SETTINGS, Refusal, gate, report
-from pod_spawner import PodSpawner, pod_config, pod_nodes
+from node import SETTINGS, Refusal, gate
+from places import PLACES, STARTS, nodes_for, report_of
+from pod_spawner import PodSpawner, pod_config
 from tornado import web
 from wrapspawner import WrapSpawner
 
-PLACES = {"kubernetes": "Kubernetes", **({"slurm": "SLURM"} if SETTINGS["has_slurm"] else {})}
 # Time in the queue does not count for somebody who waits in a browser.
 START_S = 300
 PROGRESS = {"submitting": 5, "waiting": 20, "starting": 50}
@@ -28,20 +29,6 @@ def checked(asked: dict[str, Any]) -> dict[str, Any]:
         return {"where": where, **sizes.checked(asked, SETTINGS["sizes"], SETTINGS["max_hours"])}
     except ValueError as error:
         raise Refusal(str(error)) from error
-
-
-async def nodes_of(place: str, wait_s: float = 3) -> list[dict[str, Any]]:
-    """Those that take notebooks; the list is empty while the scheduler does not answer."""
-    is_slurm = place == "slurm"
-    found = report(place, 5, "", wait_s) if is_slurm else CACHE.get("pods", pod_nodes, 5, wait_s)
-    return [each for each in (await found).get("value", []) if each.get("takes_notebooks", True)]
-
-
-async def room_of(user: str) -> list[dict[str, Any]]:
-    """The nodes that the timetable keeps for this user's lesson now."""
-    lessons = (await report("lessons", 5)).get("value", []) if "slurm" in PLACES else []
-    names = {name for each in lessons if user in each["users"] for name in each["nodes"]}
-    return [each for each in await nodes_of("slurm", 20) if each["name"] in names] if names else []
 
 
 class ClusterSpawner(WrapSpawner):
@@ -57,13 +44,14 @@ class ClusterSpawner(WrapSpawner):
         return ClusterSpawner.form
 
     async def form(self) -> str:
-        nodes = dict(zip(PLACES, await asyncio.gather(*map(nodes_of, PLACES)), strict=True))
+        nodes = await nodes_for(self.user.name)
         choices = []
         for each in SETTINGS["sizes"]:
             size = checked({"size": each["name"]})
-            outlook = {place: sizes.outlook(size, own) for place, own in nodes.items()}
+            outlook = sizes.outlooks(size, nodes)
             is_allowed = not sizes.above_limit(size, [], SETTINGS["limits"])
-            if is_allowed and set(outlook.values()) != {"never"}:
+            if is_allowed and (best := sizes.best_place(size, nodes)):
+                outlook[""] = outlook[best]
                 choices.append(size | {"name": each["name"], "outlook": outlook})
         template = self.user.settings["jinja2_env"].get_template("start.html")
         fields = sizes.number_fields(SETTINGS["max_hours"])
@@ -71,11 +59,13 @@ class ClusterSpawner(WrapSpawner):
         return str(await template.render_async(values, idle=SETTINGS.get("idle_minutes")))
 
     async def options_from_form(self, form: dict[str, list[str]]) -> dict[str, Any]:
-        options = checked({name: values[0] for name, values in form.items()})
-        # The form preselects Kubernetes, and a pod cannot use a reservation.
-        if options["where"] == "kubernetes" and (room := await room_of(self.user.name)):
-            if sizes.prefers_room(options, room, await nodes_of("kubernetes")):
-                options["where"] = "slurm"
+        asked = {name: values[0] for name, values in form.items()}
+        options = checked(asked | {"where": asked.get("where") or "kubernetes"})
+        if not asked.get("where"):
+            options["where"] = sizes.best_place(options, await nodes_for(self.user.name, 8))
+            if not options["where"]:
+                raise Refusal("No node is large enough for that.")
+        STARTS[self] = options, time.time()
         # A refusal here shows on the form itself.
         await self.admit(options)
         return options
@@ -112,7 +102,8 @@ class ClusterSpawner(WrapSpawner):
         return child
 
     async def admit(self, options: dict[str, Any]) -> None:
-        if sizes.outlook(options, await nodes_of(options["where"], 20)) == "never":
+        nodes = (await report_of(options["where"], 20)).get("value", [])
+        if sizes.outlook(options, sizes.for_notebooks(nodes)) == "never":
             raise Refusal(f"No node of {PLACES[options['where']]} is large enough for that.")
         others = [e for e in self.user.spawners.values() if e is not self and e.active and e.chosen]
         running = [each.chosen["options"] for each in others]
@@ -124,6 +115,17 @@ class ClusterSpawner(WrapSpawner):
     async def start(self) -> Any:
         self.chosen, self.child_spawner, self.port, self.is_cancelled = None, None, 0, False
         self.is_orphan, options = False, checked(self.user_options)
+        STARTS[self] = options, math.inf
+        try:
+            return await self.start_child(options)
+        finally:
+            self.leave_queue()
+
+    def leave_queue(self) -> None:
+        options, at = STARTS[self]
+        STARTS[self] = options, min(at, time.time())
+
+    async def start_child(self, options: dict[str, Any]) -> Any:
         account = await gate(ask="account", user=self.user.name)
         await self.admit(options)
         self.chosen = {"options": options, "account": account}
@@ -138,6 +140,8 @@ class ClusterSpawner(WrapSpawner):
         deadline, is_saved = time.monotonic() + START_S, False
         while not (await asyncio.wait([starting], timeout=1))[0]:
             stage, text = self.child_spawner.stage()
+            if stage == "starting":
+                self.leave_queue()
             if stage == "waiting" and isinstance(self.handler, SpawnHandler):
                 deadline = time.monotonic() + START_S
             if stage != "submitting" and not is_saved:

@@ -27,7 +27,10 @@ c.JupyterHub.upgrade_db = True
 c.JupyterHub.allow_named_servers = True
 c.JupyterHub.named_server_limit_per_user = 3
 
-c.JupyterHub.template_vars = {"offers_certificate": is_issued_by_cluster()}
+c.JupyterHub.template_vars = {
+    "cluster_name": lambda _user: SETTINGS.get("name") or "Cluster-OS",
+    "offers_certificate": is_issued_by_cluster(),
+}
 c.JupyterHub.authenticator_class = ClusterAuthenticator
 if oidc := SETTINGS.get("oidc"):
     c.JupyterHub.authenticator_class = "site_login.SiteAuthenticator"

@@ -6,7 +6,8 @@ from typing import Any
 
 from jupyterhub.handlers import BaseHandler
 from node import CACHE, SETTINGS, Refusal, gate, report
-from plots import plots_of
+from places import nodes_for
+from plots import plots_of, ticks_of
 from reasons import of_job
 from tornado import web
 
@@ -24,6 +25,7 @@ class ClusterHandler(Page):
     async def get(self) -> None:
         name, is_admin = self.current_user.name, self.current_user.admin
         wanted = {
+            "free": nodes_for(name),
             "status": report("status", 10),
             "history": report("history", 60),
             # Counting a large home takes minutes.
@@ -41,7 +43,8 @@ class ClusterHandler(Page):
             zip(wanted, await asyncio.gather(*wanted.values()), strict=True)
         )
         plots = plots_of(history["series"]) if (history := found["history"].get("value")) else []
-        await self.show("cluster.html", **found, plots=plots, is_admin=is_admin)
+        ticks = ticks_of(history["step"] * len(history["series"]["nodes"])) if history else []
+        await self.show("cluster.html", **found, plots=plots, ticks=ticks, is_admin=is_admin)
 
 
 class JobHandler(Page):

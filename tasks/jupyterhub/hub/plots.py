@@ -1,4 +1,4 @@
-"""Turns a history into the lines of small SVG plots."""
+"""Turns a history into the lines and axes of small SVG plots."""
 
 import math
 from typing import Any
@@ -23,6 +23,19 @@ def path_of(points: list[float | None], top: float) -> str:
     return "".join(parts)
 
 
+def ticks_of(span_s: float) -> list[tuple[float, str]]:
+    """The positions and labels of the time axis: now, and up to three round times before."""
+    unit_s, unit = (
+        (60, "min") if span_s < 7200 else (3600, "h") if span_s < 172800 else (86400, "d")
+    )
+    span = span_s / unit_s
+    step = next((each for each in (1, 2, 3, 6, 12) if span < 4 * each), 30)
+    return [
+        (round(WIDTH * (1 - ago / span), 1), f"{ago} {unit} ago" if ago else "now")
+        for ago in range(0, int(span) + 1, step)
+    ]
+
+
 def plots_of(series: dict[str, list[float | None]]) -> list[dict[str, Any]]:
     plots = []
     for title, fixed_top, labels in PLOTS:
@@ -33,7 +46,9 @@ def plots_of(series: dict[str, list[float | None]]) -> list[dict[str, Any]]:
         known = {label: [e for e in own if e is not None] for label, own in points.items()}
         if not any(known.values()):
             continue
-        top = fixed_top or max(1, math.ceil(max(max(own, default=0) for own in known.values())))
+        highest = max(max(own, default=0) for own in known.values())
+        # Even, so that the middle of the axis is a whole number.
+        top = fixed_top or 2 * max(1, math.ceil(highest / 2))
         lines = [
             {"label": label, "path": path_of(points[label], top), "last": own[-1], "max": max(own)}
             for label, own in known.items()

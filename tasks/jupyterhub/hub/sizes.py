@@ -1,9 +1,12 @@
-"""What a notebook may ask for, and whether it fits."""
+"""What a notebook may ask for, and where it fits."""
 
 import math
 from typing import Any
 
 Size = dict[str, float]
+Nodes = list[dict[str, Any]]
+# None: that scheduler does not answer.
+Places = dict[str, Nodes | None]
 UNITS = {"cpus": "CPUs", "memory": "GiB of memory", "gpus": "GPUs"}
 
 
@@ -50,15 +53,60 @@ def fits(size: Size, room: Size) -> bool:
     return all(size[key] <= room[key] for key in UNITS)
 
 
-def outlook(size: Size, nodes: list[dict[str, Any]]) -> str:
+def outlook(size: Size, nodes: Nodes) -> str:
     """`now`, `later` or `never`."""
     if any(each["is_open"] and fits(size, each["free"]) for each in nodes):
         return "now"
     return "later" if not nodes or any(fits(size, each["total"]) for each in nodes) else "never"
 
 
-def prefers_room(size: Size, room: list[dict[str, Any]], pods: list[dict[str, Any]]) -> bool:
+def prefers_room(size: Size, room: Nodes, pods: Nodes) -> bool:
     """Whether a notebook goes to the SLURM nodes of a lesson, and not to Kubernetes' nodes."""
     if not any(each["is_open"] and fits(size, each["total"]) for each in room):
         return False
     return outlook(size, room) == "now" or outlook(size, pods) != "now"
+
+
+def for_notebooks(nodes: Nodes | None) -> Nodes:
+    return [each for each in nodes or [] if each.get("takes_notebooks", True)]
+
+
+def with_room(nodes: Nodes, room: set[str]) -> Nodes:
+    """Marks the nodes of the user's lesson, and closes the other reserved ones."""
+    return [
+        each | {"is_room": True}
+        if each.get("name") in room
+        else each | {"is_open": each["is_open"] and "+reserved" not in each.get("reason", "")}
+        for each in nodes
+    ]
+
+
+def after_starts(nodes: Nodes, starts: list[dict[str, Any]]) -> Nodes:
+    """An estimate: each notebook takes the first node that it fits, a lesson's nodes first."""
+    nodes = sorted(map(dict.copy, nodes), key=lambda each: not each.get("is_room"))
+    for start in starts:
+        size = start | {"cpus": math.ceil(start["cpus"])} if start["where"] == "slurm" else start
+        for node in for_notebooks(nodes):
+            if node["is_open"] and fits(size, node["free"]):
+                node["free"] = {key: node["free"][key] - size[key] for key in UNITS}
+                break
+    return nodes
+
+
+def outlooks(size: Size, places: Places) -> dict[str, str]:
+    """For each place `now`, `later`, `never` or `unknown`."""
+    found = dict.fromkeys(places, "unknown")
+    for place, nodes in places.items():
+        if nodes is not None:
+            found[place] = outlook(size, own) if (own := for_notebooks(nodes)) else "never"
+    return found
+
+
+def best_place(size: Size, places: Places) -> str | None:
+    """The lesson's room, or else the first place with the best outlook. None: it fits nowhere."""
+    room = [each for each in for_notebooks(places.get("slurm")) if each.get("is_room")]
+    if prefers_room(size, room, places["kubernetes"] or []):
+        return "slurm"
+    found = outlooks(size, places)
+    ranked = (each for best in ("now", "later", "unknown") for each in found if found[each] == best)
+    return next(ranked, None)

@@ -45,3 +45,38 @@ def test_a_notebook_goes_to_the_lesson_unless_only_kubernetes_can_start_it():
     assert sizes.prefers_room(size, [free], [free]) and sizes.prefers_room(size, [full], [full])
     assert not sizes.prefers_room(size, [full], [free])
     assert not sizes.prefers_room(size, [full | {"total": none}, free | {"is_open": False}], [full])
+
+
+def node(free, total=4, **more):
+    return {"total": size(total, 64), "free": size(free, 64), "is_open": True} | more
+
+
+@pytest.mark.parametrize(
+    ("pods", "jobs", "best"),
+    [
+        ([node(2)], [node(4)], "kubernetes"),
+        ([node(1)], [node(2)], "slurm"),
+        ([node(0)], [node(0)], "kubernetes"),
+        ([node(1, 1)], [node(0)], "slurm"),
+        ([node(1, 1)], [node(4, takes_notebooks=False)], None),
+        ([node(1, 1)], None, "slurm"),
+        (None, [node(0)], "slurm"),
+        (None, None, "kubernetes"),
+        ([node(4)], [node(4, name="ours", reason="idle+reserved")], "slurm"),
+        ([node(0)], [node(4, name="theirs", reason="idle+reserved")], "kubernetes"),
+    ],
+)
+def test_a_notebook_goes_where_there_is_room(pods, jobs, best):
+    places = {"kubernetes": pods, "slurm": jobs and sizes.with_room(jobs, {"ours"})}
+    assert sizes.best_place(size(2), places) == best
+
+
+def test_a_class_that_starts_between_two_reports_fills_both_places():
+    reports, starts = {"kubernetes": [node(1)], "slurm": [node(1), node(2)]}, []
+    for _ in range(6):
+        places = {
+            place: sizes.after_starts(nodes, [each for each in starts if each["where"] == place])
+            for place, nodes in reports.items()
+        }
+        starts.append(size(0.5) | {"where": sizes.best_place(size(0.5), places)})
+    assert [each["where"] for each in starts] == 2 * ["kubernetes"] + 3 * ["slurm"] + ["kubernetes"]
