@@ -49,13 +49,19 @@ export async function logIn(browser: Browser, url: string, user: string, passwor
   await page.fill('#username_input', user)
   await page.fill('#password_input', password)
   await page.click('#login_submit')
-  await page.locator('.login_error, #where').waitFor()
+  await page.locator('.login_error, #spawn_form').waitFor()
   return page
 }
 
-/** From the spawn page to an empty notebook on the environment's kernel. */
-export async function startNotebook(page: Page, place: string, kernel: string): Promise<void> {
+export async function choosePlace(page: Page, place: string): Promise<void> {
+  await page.waitForLoadState()
+  if (await page.isHidden('#where')) await page.click('#more summary')
   await page.selectOption('#where', { label: place })
+}
+
+/** From the start form to an empty notebook on the environment's kernel. */
+export async function startNotebook(page: Page, place: string, kernel: string): Promise<void> {
+  await choosePlace(page, place)
   await page.getByRole('button', { name: 'Start' }).click()
   // The workspace in the shared home would open the last server's notebook, not the launcher.
   await page.waitForURL(/\/user\/[^/]+\/lab/)
@@ -84,9 +90,7 @@ export async function screenshot(page: Page, name: string, fullPage = false): Pr
 
 export async function stopNotebook(page: Page): Promise<void> {
   await page.goto('/hub/home')
-  // The button's handler is loaded after the page.
-  await page.waitForFunction('window._jupyterhub_page_loaded')
-  await page.click('#stop')
-  await page.locator('#stop').waitFor({ state: 'hidden' })
+  await page.getByRole('button', { name: 'Stop my notebook' }).click()
+  await page.getByRole('link', { name: 'Start my notebook' }).waitFor()
   await page.goto('/hub/spawn')
 }

@@ -51,7 +51,7 @@ async function firstSeenByHub(): Promise<string> {
   const browser = await openBrowser()
   try {
     const page = await logIn(browser, `https://${lab.node.ipv4}:30443`, 'demo', lab.password)
-    assert.ok(await page.isVisible('#where'))
+    assert.ok(await page.isVisible('#spawn_form'))
   } finally {
     await browser.close()
   }

@@ -75,7 +75,7 @@ test('the hub takes the e-mail address for the login name, and says how to get a
     assert.match(await page.innerText('nav'), /student\.5\s/)
     for (const address of ['student.5@other.edu', 'student.6@example.edu']) {
       const refused = await logIn(browser, url, address, PASSWORD)
-      assert.match(await refused.innerText('form'), /Invalid username.*invitation.*new link/s)
+      assert.match(await refused.innerText('form'), /Invalid login name.*invitation.*new link/s)
     }
   })
 })

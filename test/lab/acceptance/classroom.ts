@@ -33,10 +33,10 @@ export function classroomTests(test: Suite, lab: ServicesLab): void {
       await save(page, { password: 'short', again: 'short', ssh_key: key })
       assert.match(await page.innerText('#problem'), /at least 8/)
       await save(page, { password: PASSWORD, again: PASSWORD })
-      assert.ok(await page.isVisible('#where'), await page.innerText('body'))
+      assert.ok(await page.isVisible('#spawn_form'), await page.innerText('body'))
       assert.match(await (await follow(browser, links[0])).innerText('#problem'), /has been used/)
       const elsewhere = await logIn(browser, page.url(), 'student.0', PASSWORD)
-      assert.ok(await elsewhere.isVisible('#where'))
+      assert.ok(await elsewhere.isVisible('#spawn_form'))
       await page.getByRole('link', { name: 'Password' }).click()
       await page.waitForURL(/password/)
       const fresh = { password: 'another one', again: 'another one' }

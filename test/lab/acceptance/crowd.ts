@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import type { Suite } from '../../harness.ts'
 import { untilThere } from '../agents.ts'
-import { inBrowser, newPage, screenshot, stopNotebook } from '../browser.ts'
+import { choosePlace, inBrowser, newPage, screenshot, stopNotebook } from '../browser.ts'
 import { CONVERGED_MS } from '../cluster.ts'
 import type { ServicesLab } from './lab.ts'
 import { importClass, PASSWORD } from './students.ts'
@@ -48,7 +48,7 @@ const isRunning = (page: Page): boolean => page.url().includes('/user/')
 async function start(page: Page, place: string): Promise<void> {
   await page.route('**/user/*/static/**', (route) => route.abort())
   await page.goto('/hub/spawn')
-  await page.selectOption('#where', { label: place })
+  await choosePlace(page, place)
   await page.getByRole('button', { name: 'Start' }).click()
 }
 
@@ -73,7 +73,7 @@ async function restartHub(lab: ServicesLab, pages: Page[]): Promise<void> {
   await untilThere(lab.node, CONVERGED_MS, `curl -fskm 5 ${lab.hubUrl}/hub/health || ! sleep 1`)
   for (const page of late) {
     await page.goto('/hub/spawn')
-    await page.locator('#where').waitFor()
+    await page.locator('#spawn_form').waitFor()
   }
 }
 
@@ -96,7 +96,7 @@ export function crowdTests(test: Suite, lab: ServicesLab): void {
         assert.ok(running && leaving && waiting.length > 0)
         await screenshot(leaving, 'waiting.png')
         await leaving.getByRole('button', { name: 'Cancel' }).click()
-        await leaving.getByRole('button', { name: 'Start My Server' }).waitFor()
+        await leaving.getByRole('link', { name: 'Start my notebook' }).waitFor()
         await stopNotebook(running)
         await Promise.any(waiting.map((page) => page.waitForURL(/\/user\/.*\/lab/)))
       }

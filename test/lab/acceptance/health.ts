@@ -33,7 +33,7 @@ function drainTests(test: Suite, lab: ServicesLab): void {
     }
     await inBrowser(async (browser) => {
       const page = await logIn(browser, lab.hubUrl, 'demo', lab.password)
-      await page.getByRole('link', { name: 'Cluster' }).click()
+      await page.getByRole('link', { name: 'Cluster', exact: true }).click()
       await page.locator('#health', { hasText: /degraded.*node2: takes no jobs/s }).waitFor()
     })
     await first.read('cluster-os status --wait')

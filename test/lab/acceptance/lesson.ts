@@ -58,7 +58,9 @@ async function readClusterPage(lab: ServicesLab, page: Page): Promise<void> {
   await untilShown(page, '#disk', /student\.0 held .*week1/s)
   await untilShown(page, '#history', /up: 3 now/)
   await untilShown(page, '#queue tr', /later\s*student\.0\s*waiting.*on hold/s)
-  await untilShown(page, '#services tr', /slurm\s*ok\s*3 of 3/)
+  await untilShown(page, '#services', /\d+ of \d+ services are healthy/)
+  await untilShown(page, '#free', /Kubernetes\)\s+[\d.]+ CPU.*SLURM\)\s+3 CPUs/s)
+  await untilShown(page, '#nodes tr', /0 of 1\s+\(\d+ more for Kubernetes/)
   assert.equal(await page.locator('main i, #usage, #backups').count(), 0)
   await screenshot(page, 'cluster.png', true)
   await page.setViewportSize({ width: 360, height: 700 })
@@ -108,7 +110,10 @@ export function lessonTests(test: Suite, lab: ServicesLab, password: string): vo
       await page.goto(`/hub/user-redirect/git-pull?${query.toString()}`)
       await untilSlowly('the form shows what is free', async () => {
         await page.reload()
-        return /Free in SLURM: 3 CPUs.*Small.*starts now/s.test(await page.innerText('form'))
+        const outlook = await page.textContent('[for=size1] [data-place=kubernetes]')
+        return /starts now.*Free in SLURM: 3 CPUs/s.test(
+          `${outlook} ${await page.textContent('#free')}`,
+        )
       })
       await screenshot(page, 'start.png', true)
       await page.getByRole('button', { name: 'Start' }).click()

@@ -66,7 +66,7 @@ export function lostNodeTests(test: Suite, lab: ServicesLab): void {
       await untilThere(third, CONVERGED_MS, `curl -fskm 5 ${url}/hub/health || ! sleep 2`)
       await inBrowser(async (browser) => {
         const page = await logIn(browser, url, 'demo', PASSWORD)
-        await page.getByRole('link', { name: 'Cluster' }).click()
+        await page.getByRole('link', { name: 'Cluster', exact: true }).click()
         await page.locator('#nodes tr', { hasText: /node1\s*down/ }).waitFor()
         await page.locator('#history', { hasText: 'up: 2 now, at most 3' }).waitFor()
         assert.match(await page.innerText('#health'), /degraded.*node1: down/s)

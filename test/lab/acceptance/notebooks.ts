@@ -22,7 +22,7 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       ]
       for (const [user = '', password = ''] of strangers) {
         const refused = await logIn(browser, url, user, password)
-        assert.match(await refused.innerText('.login_error'), /Invalid username or password/)
+        assert.match(await refused.innerText('.login_error'), /Invalid login name or password/)
         await refused.close()
       }
       const page = await logIn(browser, url, 'demo', lab.password)
