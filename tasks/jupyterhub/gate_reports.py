@@ -63,6 +63,7 @@ def slurm_node(line: str) -> dict[str, object]:
             "gpus": gpus - gpus_in(node["AllocTRES"]),
         },
         "is_open": not CLOSED.search(node["State"]),
+        "is_reserved": "RESERVED" in node["State"],
         "reason": reason.partition(" [")[0] or node["State"].lower(),
         "takes_notebooks": "jupyter" in node["AvailableFeatures"].split(","),
     }

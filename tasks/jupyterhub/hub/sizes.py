@@ -76,7 +76,7 @@ def with_room(nodes: Nodes, room: set[str]) -> Nodes:
     return [
         each | {"is_room": True}
         if each.get("name") in room
-        else each | {"is_open": each["is_open"] and "+reserved" not in each.get("reason", "")}
+        else each | {"is_open": each["is_open"] and not each.get("is_reserved")}
         for each in nodes
     ]
 

@@ -62,8 +62,8 @@ def node(free, total=4, **more):
         ([node(1, 1)], None, "slurm"),
         (None, [node(0)], "slurm"),
         (None, None, "kubernetes"),
-        ([node(4)], [node(4, name="ours", reason="idle+reserved")], "slurm"),
-        ([node(0)], [node(4, name="theirs", reason="idle+reserved")], "kubernetes"),
+        ([node(4)], [node(4, name="ours", is_reserved=True)], "slurm"),
+        ([node(0)], [node(4, name="theirs", is_reserved=True)], "kubernetes"),
     ],
 )
 def test_a_notebook_goes_where_there_is_room(pods, jobs, best):
