@@ -15,8 +15,8 @@ import member_folders
 from cluster_os.system import ACCOUNTS, Failure, run, succeeds
 from home_files import SKELETON, entries
 from namesakes import swap_home
-from system import MOUNT, PROGRAM, RUN, STATE, read_object, read_settings, write_json
-from units import answers, mounted_source
+from system import MOUNT, PROGRAM, RUN, STATE, USERS, read_object, read_settings, write_json
+from units import MOUNTED, answers, mounted_source
 from view import View, view_of
 
 HOMES = MOUNT / "home"
@@ -55,8 +55,9 @@ def is_new(name: str, record: dict[str, Any]) -> bool:
 
 
 def is_advancing() -> bool:
-    """The homes of a whole class take minutes on a busy cluster."""
-    return any(e.exists() and time.time() - e.stat().st_mtime < 60 for e in (RECORDS, PREPARED))
+    """Work has arrived, or a step has ended, within a minute. A whole class takes several."""
+    signs = (USERS, ACCOUNTS, MOUNTED, PREPARED, group_folders.DONE, RECORDS)
+    return any(e.exists() and time.time() - e.stat().st_mtime < 60 for e in signs)
 
 
 def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
