@@ -9,6 +9,7 @@ import { ROOT } from './site.ts'
 
 export const LAB_ENVIRONMENT = 'demo'
 const AUTHORITIES = '/etc/ssl/certs/ca-certificates.crt'
+const RESOLVERS = ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf']
 
 /** Nodes reach the internet through this machine, and so through its proxy, if it has one. */
 export async function trustLikeThisMachine(nodes: readonly NodeDescription[]): Promise<void> {
@@ -17,6 +18,19 @@ export async function trustLikeThisMachine(nodes: readonly NodeDescription[]): P
   for (const { container } of nodes) {
     await $({ input })`docker exec -i ${container} sh -c ${`cat > ${AUTHORITIES}`}`
   }
+}
+
+/**
+ * Gives pods this machine's name servers, as Docker's resolver answers only on a node's loopback.
+ * Call it before the agents start.
+ */
+export async function resolveInPods(nodes: readonly NodeDescription[]): Promise<void> {
+  const servers = RESOLVERS.filter((path) => existsSync(path))
+    .map((path) => readFileSync(path, 'utf8').match(/^nameserver\s+(?!127\.)\d+(\.\d+){3}/gm))
+    .find(Boolean)
+  if (!servers) return
+  const script = 'printf "%s\\n" "$@" >/etc/resolv.pods.conf'
+  for (const { container } of nodes) await $`docker exec ${container} sh -c ${script} sh ${servers}`
 }
 
 /** Call it before the agents start. False where this machine cannot pack, as without root. */

@@ -25,7 +25,12 @@ import {
   startNew,
 } from './containers.ts'
 import { ensureDaemon } from './daemon.ts'
-import { addLabEnvironment, putEnvironments, trustLikeThisMachine } from './environment.ts'
+import {
+  addLabEnvironment,
+  putEnvironments,
+  resolveInPods,
+  trustLikeThisMachine,
+} from './environment.ts'
 import { completeFounding, putFounding, signFounding } from './founding.ts'
 import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from './image.ts'
 import { writeInventory } from './inventory.ts'
@@ -139,6 +144,7 @@ async function runByAgent(
   const isNew = joining.length === nodes.length
   const hasEnvironments = services.includes('environments')
   if (hasEnvironments) await trustLikeThisMachine(lacking)
+  await resolveInPods(lacking)
   const isPacked = isNew && hasEnvironments && (await putEnvironments(nodes, services))
   if (lacking.length > 0) {
     say(`installing the agent on ${lacking.map(({ name }) => name).join(', ')}`)

@@ -35,7 +35,7 @@ class Chores:
         items = api.call("GET", "/api/v1/nodes?resourceVersion=0")["items"]
         is_pending = [self._sync_node(api, item, view, plan) for item in items]
         names = [node.name for node in view.nodes.values()]
-        wanted = (names, plan, settings["worker_access"], settings["dns_forward"])
+        wanted = (names, plan, settings["worker_access"])
         if wanted != self._done:
             self._distribution.keep_only(plan.nodes(view))
             bind(api, "proxy", "system:node-proxier", names)
@@ -44,7 +44,7 @@ class Chores:
                 api, "admin", "cluster-admin", names if settings["worker_access"] == "admin" else []
             )
             allow_selftest(api, names)
-            self._distribution.install_addons(settings)
+            self._distribution.install_addons()
             self._done = wanted
         return any(is_pending)
 

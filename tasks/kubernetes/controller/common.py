@@ -29,7 +29,6 @@ class Settings(TypedDict):
     reserved_cpus: int
     reserved_mb: int
     worker_access: str
-    dns_forward: bool
     mutating: bool
     artifact_folder: str
     artifacts: dict[str, str]

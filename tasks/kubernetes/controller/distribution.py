@@ -61,7 +61,7 @@ class Distribution(ABC):
     def keep_only(self, servers: list[Node]) -> None:  # noqa: B027
         """Removes other members from etcd, where deleting their Node does not."""
 
-    def install_addons(self, settings: Settings) -> None:  # noqa: B027
+    def install_addons(self) -> None:  # noqa: B027
         """What the distribution does not bring by itself."""
 
     def last_snapshot(self) -> float:

@@ -22,6 +22,8 @@ NODE = ("kubelet", "kube-proxy", "kube-network")
 CONTAINERD = "/run/kube-containerd/containerd.sock"
 API_NAMES = ["kubernetes", "kubernetes.default", "kubernetes.default.svc", "10.43.0.1", "localhost"]
 SNAPSHOT_S = 12 * 3600
+# Pods cannot reach Docker's resolver, so lab/environment.ts lists the servers behind it.
+LAB_RESOLVERS = Path("/etc/resolv.pods.conf")
 
 
 def etcdctl(*words: str, at: str = "127.0.0.1") -> str:
@@ -147,9 +149,8 @@ class Upstream(Distribution):
             if url not in map(peer_url, servers):
                 etcdctl("member", "remove", f"{member['ID']:x}")
 
-    def install_addons(self, settings: Settings) -> None:
-        forward = "import /tmp/forward" if settings["dns_forward"] else ""
-        manifest = (TOOL / "upstream/coredns.yaml").read_text().replace("#FORWARD", forward)
+    def install_addons(self) -> None:
+        manifest = (TOOL / "upstream/coredns.yaml").read_text()
         kubectl = [f"{PROGRAMS}/bin/kubectl", f"--kubeconfig={KUBECONFIG}"]
         run(*kubectl, "apply", "--server-side", "--force-conflicts", "-f", "-", stdin=manifest)
 
@@ -222,7 +223,8 @@ def kubelet_config(me: Node, settings: Settings) -> dict[str, object]:
             "nodefs.available": "1%",
             "imagefs.available": "1%",
         }
-        config |= {"cgroupDriver": "cgroupfs", "oomScoreAdj": 0, "resolvConf": ""}
+        resolvers = str(LAB_RESOLVERS) if LAB_RESOLVERS.exists() else ""
+        config |= {"cgroupDriver": "cgroupfs", "oomScoreAdj": 0, "resolvConf": resolvers}
         config |= {"evictionHard": eviction, "imageGCHighThresholdPercent": 100}
     return config
 

@@ -27,7 +27,7 @@ items:
             fallthrough
           }
           kubernetes cluster.local in-addr.arpa
-          #FORWARD
+          import /tmp/forward
         }
   - apiVersion: apps/v1
     kind: DaemonSet
@@ -45,13 +45,14 @@ items:
             - name: coredns
               image: localhost/base:1
               imagePullPolicy: Never
-              # `forward` refuses to start on a node that has no name server.
+              # `forward` refuses to start on a node that has no name server, and would ask itself on loopback.
               command:
                 - sh
                 - -c
                 - |
                   echo '# No name server.' >/tmp/forward
-                  ! grep -q '^nameserver' /etc/resolv.conf || echo 'forward . /etc/resolv.conf' >/tmp/forward
+                  ! grep '^nameserver' /etc/resolv.conf | grep -qv ' 127[.]' ||
+                    echo 'forward . /etc/resolv.conf' >/tmp/forward
                   exec /coredns -conf /etc/coredns/Corefile
               env:
                 - {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "5"}

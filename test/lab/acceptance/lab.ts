@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { join, resolve } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { $ } from '../../../lab/command.ts'
-import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { resolveInPods, trustLikeThisMachine } from '../../../lab/environment.ts'
 import { copyPacked, packedFile, packedFor } from '../../../lab/packed.ts'
 import { servicesOf } from '../../../lab/services.ts'
 import { ROOT } from '../../../lab/site.ts'
@@ -65,6 +65,7 @@ export class ServicesLab {
     for (const node of this.nodes) await prepare?.(node)
     await Promise.all(this.nodes.map((node) => copyPacked(node, packed)))
     await trustLikeThisMachine(this.nodes)
+    await resolveInPods(this.nodes)
     await this.cluster.join(...this.nodes)
     this.operator = await Environments.on(this.node, this.cluster)
     await this.cluster.ready('mesh')
