@@ -1,4 +1,4 @@
-"""An extension of the notebook server: it stops an idle server, finds users' kernels and limits the proxy."""
+"""An extension of the notebook server: it stops an idle server, and sets up the modules beside it."""
 
 import os
 import time
@@ -7,20 +7,13 @@ from importlib.util import find_spec
 from typing import Any
 
 import psutil
+from cluster_handouts import explain_wrong_links
+from cluster_kernels import set_defaults
 from cluster_ports import restrict_proxy
-from jupyter_client.kernelspec import KernelSpecManager
-from jupyter_core.paths import jupyter_data_dir
 from tornado.ioloop import PeriodicCallback
 
 # Of one core. A program in a terminal may compute without any output.
 BUSY_SHARE = 0.05
-
-
-class KernelSpecs(KernelSpecManager):
-    """The server loads nothing from the home, but a kernel is the user's own program anyway."""
-
-    def _kernel_dirs_default(self) -> list[str]:
-        return [os.path.join(jupyter_data_dir(), "kernels"), *super()._kernel_dirs_default()]
 
 
 def cpu_seconds() -> float:
@@ -53,10 +46,13 @@ def _jupyter_server_extension_points() -> list[dict[str, str]]:
 
 
 def _load_jupyter_server_extension(server: Any) -> None:
-    # The packed environment of an earlier release may have no proxy.
+    # The packed environment of an earlier release may have neither package.
     if "SLURM_JOB_ID" in os.environ and find_spec("jupyter_server_proxy"):
         restrict_proxy()
+    if find_spec("nbgitpuller"):
+        explain_wrong_links()
     # Not for a Jupyter that the user starts from here.
     if limit_s := 60 * float(os.environ.pop("CLUSTER_OS_IDLE_MINUTES", 0)):
         watch = IdleWatch(server, limit_s)
         PeriodicCallback(watch, 1000 * watch.every_s).start()
+    set_defaults(server)

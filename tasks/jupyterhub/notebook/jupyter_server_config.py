@@ -15,7 +15,9 @@ NO_GALLERY = {"EXTENSIONS_GALLERY": "{{}}"}
 
 sys.path.append(str(HERE))
 c.ServerApp.jpserver_extensions = {"cluster_notebook": True}
-c.ServerApp.kernel_spec_manager_class = "cluster_notebook.KernelSpecs"
+c.ServerApp.kernel_spec_manager_class = "cluster_kernels.KernelSpecs"
+c.ServerApp.kernel_manager_class = "cluster_kernels.Kernels"
+c.ServerApp.contents_manager_class = "cluster_kernels.Contents"
 
 # JupyterLab would ask the internet for news, updates and extensions.
 c.LabApp.news_url = None
@@ -35,8 +37,8 @@ if prefix := json.loads(ENVIRONMENTS.read_text()).get("vscode", {}).get("prefix"
     c.ServerProxy.servers = {
         "vscode": {
             "command": [
-                f"{prefix}/bin/node",
-                f"{prefix}/share/code-server/out/node/entry.js",
+                str(HERE / "vscode"),
+                prefix,
                 f"--config={RUNTIME}/vscode.yaml",
                 f"--session-socket={RUNTIME}/vscode",
                 # Only this user can open it, and this server checks the login.

@@ -5,6 +5,7 @@ import { untilThere } from '../agents.ts'
 import { inBrowser, logIn, runCell, screenshot, startNotebook } from '../browser.ts'
 import { CONVERGED_MS } from '../cluster.ts'
 import { untilPassword } from '../logins.ts'
+import { firstMinutesTests } from './first-minutes.ts'
 import type { ServicesLab } from './lab.ts'
 import { lessonTests } from './lesson.ts'
 import { follow, importClass, PASSWORD, save } from './students.ts'
@@ -54,6 +55,7 @@ export function classroomTests(test: Suite, lab: ServicesLab): void {
     }))
 
   lessonTests(test, lab, 'another one')
+  firstMinutesTests(test, lab, 'another one')
   keyTests(test, lab)
   refusalTests(test, lab)
 }
