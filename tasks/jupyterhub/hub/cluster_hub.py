@@ -167,6 +167,10 @@ class ClusterSpawner(WrapSpawner):
             return 1
         return await super().poll()
 
+    async def poll_and_notify(self) -> Any:
+        """An end during the start would stop the polling before the hub listens for it."""
+        return None if self.pending == "spawn" else await super().poll_and_notify()
+
     def get_state(self) -> dict[str, Any]:
         return {**super().get_state(), "child_conf": {}, "chosen": self.chosen}
 

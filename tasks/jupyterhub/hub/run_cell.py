@@ -67,7 +67,7 @@ async def start(user: str, where: str) -> None:
 
 async def execute(user: str, code: str) -> None:
     api = f"/user/{user}/selftest/api/kernels"
-    kernel = (await call("GET", api) or [await call("POST", api, {})])[0]["id"]
+    kernel = (await call("GET", api) or [await call("POST", api, {"name": "python3"})])[0]["id"]
     channel = await websocket_connect(request(f"wss://{BASE}{api}/{kernel}/channels"))
     name = uuid.uuid4().hex
     header = {"msg_id": name, "msg_type": "execute_request", "session": name, "version": "5.3"}

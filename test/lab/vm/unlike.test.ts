@@ -78,6 +78,7 @@ test('numpy from a shared environment runs on the old CPU and on the new one', a
 })
 
 test('a job that needs a higher level never starts on the old CPU', async () => {
+  await room.until('sinfo -h -n behind -o %t | grep -qx idle')
   const where = 'printenv SLURMD_NODENAME'
   assert.match(await room.member.read(asDemo(`srun ${where}`)), /^(?:behind|ahead)$/)
   assert.equal(await room.member.read(asDemo(`module load fast; srun ${where}`)), 'node1')
