@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { follow, linksOf, PASSWORD, save } from './acceptance/students.ts'
+import { follow, linkOf, linksOf, PASSWORD, save } from './acceptance/students.ts'
 import { DEADLINE_MS, untilThere } from './agents.ts'
 import { startBareHub } from './bare-hub.ts'
 import { openBrowser } from './browser.ts'
@@ -31,19 +31,16 @@ const USERS = `users:
   keyed: {groups: [physics]}
   gone: {groups: [physics], expires: 2020-01-01}
 `
-/** In the order of USERS, as their links are. */
-const INVITED = 'ada colleague emmy lise otto olga boss rooted builder ruled'.split(' ')
+const INVITED = 'ada colleague emmy lise otto olga boss rooted builder ruled'
 const PAGE = '/hub/class/physics'
 const FRESH = 'a fresh start'
 
 const lab = new ServicesLab()
 let browser: Browser
-let links: string[]
 let teacher: Page
 
 const until = (command: string) => untilThere(lab.node, DEADLINE_MS, command)
 const row = (name: string) => teacher.locator(`[data-student=${name}]`)
-const invitation = (name: string) => links[INVITED.indexOf(name)]
 const problemOf = async (link?: string) => (await follow(browser, link)).innerText('#problem')
 
 async function enter(link?: string, password = PASSWORD): Promise<Page> {
@@ -70,9 +67,9 @@ test.before(async () => {
   await lab.cluster.join(...lab.nodes)
   lab.operator = await Environments.on(lab.node, lab.cluster)
   await lab.operator.operated(`config apply ${await lab.operator.write(USERS)}`)
-  links = await linksOf(lab, `invite ${INVITED.join(' ')} --url ${await startBareHub(lab.node)}`)
+  await linksOf(lab, `invite ${INVITED} --url ${await startBareHub(lab.node)}`)
   browser = await openBrowser()
-  teacher = await enter(invitation('ada'))
+  teacher = await enter(await linkOf(lab, 'ada'))
   teacher.on('dialog', (dialog) => void dialog.accept())
 })
 test.after(async () => {
@@ -81,7 +78,7 @@ test.after(async () => {
 })
 
 test('a teacher sees her students, and a student sees no class', async () => {
-  const student = await enter(invitation('lise'))
+  const student = await enter(await linkOf(lab, 'lise'))
   await teacher.getByRole('link', { name: 'Class' }).click()
   assert.match(await row('lise').innerText(), /<i>Lise<\/i> lise\s+set.*min ago/s)
   assert.match(await row('otto').innerText(), /link unused.*never/s)
@@ -109,7 +106,7 @@ test('a new link ends the password on every node, and sets another once', async 
     await untilThere(node, DEADLINE_MS, `! ${isPassword('lise', PASSWORD)}`)
   }
   assert.match(await problemOf(replaced), /not valid/)
-  assert.match(await problemOf(invitation('lise')), /newer link/)
+  assert.match(await problemOf(await linkOf(lab, 'lise')), /newer link/)
   await enter(link, FRESH)
   await untilPassword(lab.nodes, 'lise', FRESH)
   await until("cluster-os user list | grep '^lise .* yes '")
@@ -120,7 +117,7 @@ test('a new link ends the password on every node, and sets another once', async 
 })
 
 test("she is refused for another course's student, a teacher, an admin and anybody with sudo", async () => {
-  const boss = await enter(invitation('boss'))
+  const boss = await enter(await linkOf(lab, 'boss'))
   await lab.node.read(`echo 'ruled ALL=(ALL) ALL' >/etc/sudoers.d/ruled
     echo '{"admins": ["boss"]}' >/etc/accounts/settings-v1.json`)
   while ((await boss.request.get('/hub/admin')).status() !== 200) await boss.waitForTimeout(500)

@@ -118,6 +118,19 @@ test('a named notebook that is slow to stop says so until it has stopped', () =>
     await assertPage(page, /Start a notebook/)
   }))
 
+test('the hub keeps polling a notebook that has ended during its start', async () => {
+  const script = `import asyncio, cluster_hub
+async def main():
+    spawner = cluster_hub.ClusterSpawner()
+    spawner._spawn_pending = True
+    spawner.start_polling()
+    await spawner.poll_and_notify()
+    print(spawner._poll_callback is not None)
+asyncio.run(main())`
+  const python = '/opt/cluster-os/envs/role.jupyter/*/bin/python'
+  assert.equal(await lab.node.read(`cd /config; ${python} -Bc '${script}'`), 'True')
+})
+
 test('a reserved node is not free; a named notebook waits, fails, is cancelled and removed', () =>
   as('demo', async (page) => {
     const reservation = 'ReservationName=repair'

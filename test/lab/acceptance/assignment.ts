@@ -9,7 +9,7 @@ import { CONVERGED_MS } from '../cluster.ts'
 import { marks, RIGHT, WRITE_SOURCE } from '../course/grading.ts'
 import { TEACHERS } from '../course/people.ts'
 import type { ServicesLab } from './lab.ts'
-import { follow, linksOf, PASSWORD, save } from './students.ts'
+import { follow, linkOf, linksOf, PASSWORD, save } from './students.ts'
 
 const LIST = 'Login,Name\nlise,Student One\notto,Student Two\nmax,Student Three\nsam,Student Four\n'
 const HUB_POD = 'kubectl -n jupyter get pods -l app=hub -o name'
@@ -81,17 +81,17 @@ async function endLesson(lab: ServicesLab, page: Page): Promise<void> {
 }
 
 async function teach(lab: ServicesLab, browser: Browser): Promise<void> {
-  const links = await linksOf(lab, 'invite ada lise otto max')
-  const teacher = await arrive(browser, links[0])
+  await linksOf(lab, 'invite ada lise otto max')
+  const teacher = await arrive(browser, await linkOf(lab, 'ada'))
   await lab.as('ada', `cd ${TEACHERS}; ${WRITE_SOURCE}`)
   await teacher.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
   await nbgrader(lab, teacher, 'generate_assignment ps1', 'release_assignment ps1')
-  const lise = await arrive(browser, links[1])
+  const lise = await arrive(browser, await linkOf(lab, 'lise'))
   await answer(lise, RIGHT)
-  const otto = await arrive(browser, links[2])
+  const otto = await arrive(browser, await linkOf(lab, 'otto'))
   await answer(otto, 'def square(x): return x + x')
   await nbgrader(lab, teacher, `db assignment add ps1 --duedate "$(date '+%F %T.%6N %z')"`)
-  const max = await arrive(browser, links[3])
+  const max = await arrive(browser, await linkOf(lab, 'max'))
   await answer(max, RIGHT)
   const steps = ['collect', 'autograde', 'generate_feedback', 'release_feedback']
   const log = await nbgrader(lab, teacher, ...steps.map((step) => `${step} ps1`))

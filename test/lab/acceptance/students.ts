@@ -13,6 +13,10 @@ export async function linksOf(lab: ServicesLab, words: string): Promise<string[]
   return (await lab.node.read('cat /root/links.csv')).match(/https:[^"]+/g) ?? []
 }
 
+/** From the last `linksOf`. */
+export const linkOf = (lab: ServicesLab, name: string): Promise<string> =>
+  lab.node.read(`grep '^"${name}"' /root/links.csv | grep -o 'https:[^"]*'`)
+
 /** student.0, student.1 and so on. */
 export async function importClass(lab: ServicesLab, count: number): Promise<string[]> {
   await put(lab.node, Buffer.from(classList(count)), '/root/class.csv')
