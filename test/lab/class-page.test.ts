@@ -82,6 +82,8 @@ test('a teacher sees her students, and a student sees no class', async () => {
   await teacher.getByRole('link', { name: 'Class' }).click()
   assert.match(await row('lise').innerText(), /<i>Lise<\/i> lise\s+set.*min ago/s)
   assert.match(await row('otto').innerText(), /link unused.*never/s)
+  await teacher.setViewportSize({ width: 375, height: 700 })
+  assert.equal(await teacher.evaluate('document.documentElement.scrollWidth'), 375)
   assert.equal(await row('olga').or(row('ada')).count(), 0)
   assert.equal(await student.getByRole('link', { name: 'Class' }).count(), 0)
   for (const [page, path] of [

@@ -9,6 +9,8 @@ import type { ServicesLab } from './lab.ts'
 import { importClass, PASSWORD } from './students.ts'
 
 const STUDENTS = 30
+/** Three pods and three jobs. */
+const FITTING = 6
 const NOTEBOOKS = 10
 const PLACES = ['Kubernetes', 'SLURM']
 const WAITING = /number \d+ in the queue: .*(free|come first)/
@@ -43,12 +45,10 @@ async function arrive(browser: Browser, lab: ServicesLab, links: string[]): Prom
   return pages
 }
 
-const isRunning = (page: Page): boolean => page.url().includes('/user/')
-
-async function start(page: Page, place: string): Promise<void> {
+async function start(page: Page, place?: string): Promise<void> {
   await page.route('**/user/*/static/**', (route) => route.abort())
   await page.goto('/hub/spawn')
-  await choosePlace(page, place)
+  if (place) await choosePlace(page, place)
   await page.getByRole('button', { name: 'Start' }).click()
 }
 
@@ -64,7 +64,7 @@ const settled = (page: Page) =>
  */
 async function restartHub(lab: ServicesLab, pages: Page[]): Promise<void> {
   const late = pages.slice(0, PLACES.length)
-  await Promise.all(late.map((page, at) => start(page, PLACES[at] ?? '')))
+  await Promise.all(late.map((page, at) => start(page, PLACES[at])))
   await Promise.all(late.map(settled))
   const kubectl = 'kubectl -n jupyter'
   await lab.node.read(`${kubectl} delete pod -l app=hub; ${kubectl} rollout status deployment/hub`)
@@ -81,18 +81,22 @@ export function crowdTests(test: Suite, lab: ServicesLab): void {
   test.campaign('crowd: thirty log in, ten start notebooks, and whoever waits sees why', () =>
     inBrowser(async (browser) => {
       const pages = await arrive(browser, lab, await importClass(lab, STUDENTS))
-      const ten = pages.slice(0, NOTEBOOKS)
-      await Promise.all(ten.map((page, n) => start(page, PLACES[n % 2] ?? '')))
-      await Promise.all(ten.map(settled))
+      const [first, rest] = [pages.slice(0, FITTING), pages.slice(FITTING, NOTEBOOKS)]
+      await Promise.all(first.map((page) => start(page)))
+      await Promise.all(first.map((page) => page.waitForURL(/\/user\/.*\/lab/)))
+      const inJobs = await lab.node.read('squeue -ho %u')
+      await Promise.all(rest.map((page, n) => start(page, PLACES[n % 2])))
+      await Promise.all(rest.map(settled))
       const pods = 'kubectl -n jupyter get pods -l app!=hub --field-selector status.phase=Running'
       const asked = await lab.node.read(
         `for pod in $(${pods} -o name); do kubectl -n jupyter exec $pod -- sh -c 'sacct >&2 && sinfo -ho %D'; done`,
       )
       assert.equal(asked, '3\n3\n3', "SLURM answers a pod on every node, also on its leader's")
-      for (const at of PLACES.keys()) {
-        const own = ten.filter((_, n) => n % 2 === at)
-        const [running] = own.filter(isRunning)
-        const [leaving, ...waiting] = own.filter((page) => !isRunning(page))
+      for (const [at, place] of PLACES.entries()) {
+        const running = first.find(
+          (_, n) => inJobs.includes(`student.${n}`) === (place === 'SLURM'),
+        )
+        const [leaving, ...waiting] = rest.filter((_, n) => n % 2 === at)
         assert.ok(running && leaving && waiting.length > 0)
         await screenshot(leaving, 'waiting.png')
         await leaving.getByRole('button', { name: 'Cancel' }).click()
