@@ -26,9 +26,11 @@ async function useLauncher(lab: ServicesLab, page: Page): Promise<void> {
   await page.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
   await page.getByRole('tab', { name: `${USER}@` }).waitFor()
   await page.locator('.xterm-screen').click()
-  await page.keyboard.type('python -c "import numpy; print(numpy.e)" >~/first.log 2>&1\n')
+  await page.keyboard.type(
+    'echo $(python -c "import numpy; print(numpy.e)"; pip -V) >~/first.log\n',
+  )
   await untilThere(lab.node, CONVERGED_MS, `test -s ~${USER}/first.log`)
-  assert.match(await lab.as(USER, 'cat first.log'), /^2\.718/)
+  assert.match(await lab.as(USER, 'cat first.log'), /^2\.718.*envs\/demo/)
 }
 
 async function useHandout(page: Page): Promise<void> {
