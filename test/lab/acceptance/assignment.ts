@@ -1,4 +1,4 @@
-// (Campaign.) An assignment from its release to the marks, all in browsers. The teacher is no admin.
+// (Campaign.) An assignment from its release to the marks, in browsers. The teacher is no admin.
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { copyPacked, packedFor } from '../../../lab/packed.ts'
