@@ -119,9 +119,9 @@ test('a named notebook that is slow to stop says so until it has stopped', () =>
   }))
 
 test('the hub keeps polling a notebook that has ended during its start', async () => {
-  const script = `import asyncio, cluster_hub
+  const script = `import asyncio, cluster_hub, traitlets.config
 async def main():
-    spawner = cluster_hub.ClusterSpawner()
+    spawner = cluster_hub.ClusterSpawner(config=traitlets.config.Config())
     spawner._spawn_pending = True
     spawner.start_polling()
     await spawner.poll_and_notify()

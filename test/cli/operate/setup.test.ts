@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import type { Dialog } from '../../../agent/src/cli/setup/dialog.ts'
+import { firstUseSteps } from '../../../agent/src/cli/setup/first-use.ts'
 import { type HostFacts, problemsOf } from '../../../agent/src/cli/setup/hosts.ts'
 import { checkSpace } from '../../../agent/src/cli/setup/workstation.ts'
 import { parseSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
@@ -37,6 +39,19 @@ test('with flags alone it writes a stick for the tested combination, then wants 
   assert.deepEqual([wifi, sshKeys], ['off', ['ssh-ed25519 AAAA']])
   assert.ok(!existsSync(/--seed (\S+)/.exec(said)?.[1] ?? '/'), 'the seed was left behind')
   assert.match((await failed('setup')).message, /setup needs --node/)
+})
+
+test('it sets the title of a cluster that it has created, and of no other', async () => {
+  for (const [name, count] of [
+    ['room', 1],
+    ['lab', 0],
+  ] as const) {
+    await done(`${STICK} ${WITH} --restart --name ${name} -o HOME/${name}.img`)
+    const state = { ...(JSON.parse(readFileSync(STATE, 'utf8')) as object), answers: {} }
+    const target = { name, clusterId: 'id', services: ['jupyterhub'], distribution: '', words: [] }
+    const steps = firstUseSteps(target, 'node', { state } as Dialog)
+    assert.equal(steps.filter(({ argv }) => argv.includes(`"${name}"`)).length, count)
+  }
 })
 
 test('a wrong answer is asked for again, and no password is shown or saved', async () => {
