@@ -56,9 +56,7 @@ class ClassHandler(Page):
 
     async def stop_notebooks(self, user: Any) -> None:
         for name, spawner in list(user.spawners.items()):
-            if spawner.pending == "spawn":
-                spawner.is_cancelled = True
-                await asyncio.wait([spawner._spawn_future], timeout=30)
+            await spawner.cancel_start()
             if spawner.active and not spawner.pending:
                 await self.stop_single_user(user, name)
 

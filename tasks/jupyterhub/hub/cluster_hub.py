@@ -153,6 +153,11 @@ class ClusterSpawner(WrapSpawner):
             if time.monotonic() > deadline:
                 raise Refusal(f"It has not started in {START_S} s. Last state: {text}", 504)
 
+    async def cancel_start(self) -> None:
+        if self.pending == "spawn":
+            self.is_cancelled = True
+            await asyncio.wait([self._spawn_future], timeout=30)
+
     async def progress(self) -> AsyncIterator[dict[str, object]]:
         shown = ""
         while self.pending:
@@ -188,7 +193,6 @@ class CancelHandler(BaseHandler):
     @web.authenticated
     async def post(self) -> None:
         name = self.get_body_argument("server", "")
-        if (spawner := self.current_user.spawners.get(name)) and spawner.pending == "spawn":
-            spawner.is_cancelled = True
-            await asyncio.wait([spawner._spawn_future], timeout=30)
+        if spawner := self.current_user.spawners.get(name):
+            await spawner.cancel_start()
         self.redirect(f"{self.hub.base_url}home")
