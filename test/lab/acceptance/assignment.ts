@@ -128,7 +128,6 @@ export function assignmentTests(test: Suite, lab: ServicesLab): void {
     await lab.operate('user remove ada lise max otto sam')
     await lab.operate('config unset roles.jupyterhub.vars')
     await lab.operator.configure(['roles', 'nbgrader', 'state'], 'off')
-    const left = 'squeue -h && kubectl -n jupyter get pods -o name -l app!=hub'
-    await untilThere(lab.node, CONVERGED_MS, `left=$(${left}) && test -z "$left" || ! sleep 1`)
+    await lab.untilNothingRuns()
   })
 }

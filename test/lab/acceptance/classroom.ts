@@ -121,12 +121,7 @@ function refusalTests(test: Suite, lab: ServicesLab): void {
             '4',
           )
           await lab.operator.operated(`user ${ending}`)
-          const running = 'squeue -h && kubectl -n jupyter get pods -o name -l app!=hub'
-          await untilThere(
-            lab.node,
-            CONVERGED_MS,
-            `left=$(${running}) && test -z "$left" || ! sleep 1`,
-          )
+          await lab.untilNothingRuns()
           assert.match((await page.request.get('/hub/home')).url(), /\/hub\/login/)
           const again = await logIn(browser, page.url(), `student.${n}`, PASSWORD)
           assert.ok(await again.isVisible('.login_error'))

@@ -106,8 +106,7 @@ export function crowdTests(test: Suite, lab: ServicesLab): void {
       }
       await restartHub(lab, pages.slice(NOTEBOOKS))
       await lab.operator.operated(`user remove ${pages.map((_, n) => `student.${n}`).join(' ')}`)
-      const left = 'squeue -h && kubectl -n jupyter get pods -o name -l app!=hub'
-      await untilThere(lab.node, CONVERGED_MS, `left=$(${left}) && test -z "$left" || ! sleep 1`)
+      await lab.untilNothingRuns()
     }),
   )
 }

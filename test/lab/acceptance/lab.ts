@@ -8,8 +8,8 @@ import { resolveInPods, trustLikeThisMachine } from '../../../lab/environment.ts
 import { copyPacked, packedFile, packedFor } from '../../../lab/packed.ts'
 import { servicesOf } from '../../../lab/services.ts'
 import { ROOT } from '../../../lab/site.ts'
-import { put } from '../agents.ts'
-import { Cluster, statusOn, untilSlowly } from '../cluster.ts'
+import { put, untilThere } from '../agents.ts'
+import { Cluster, CONVERGED_MS, statusOn, untilSlowly } from '../cluster.ts'
 import { Environments } from '../environments.ts'
 import { converge } from '../kubernetes.ts'
 import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
@@ -104,6 +104,12 @@ export class ServicesLab {
       async () => (pattern ?? /^\[\]$/).test(await read()),
       read,
     )
+  }
+
+  /** Waits until no job and no notebook's pod is left. */
+  untilNothingRuns(): Promise<void> {
+    const left = 'squeue -h && kubectl -n jupyter get pods -o name -l app!=hub'
+    return untilThere(this.node, CONVERGED_MS, `left=$(${left}) && test -z "$left" || ! sleep 1`)
   }
 
   /** Runs a bash script in the user's login shell, which starts in their home. */
