@@ -8,6 +8,7 @@ import { ROOT } from '../lab/site.ts'
 import { baseNamed, ensureNodeImage } from './image.ts'
 import { readManifest } from './manifest.ts'
 import { distributionNamed, packedNames, packParts, putBeside } from './pack.ts'
+import { archiveLicences } from './packed-licences.ts'
 import { billOfMaterials } from './sbom.ts'
 import { DIST, filesIn, main, run, say, VERSION, writeSums } from './step.ts'
 
@@ -46,7 +47,15 @@ await main(async () => {
   for (const name of packedNames(image)) copyFileSync(join(files.folder, name), join(part, name))
   const texts = await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ${LICENCES}`
   writeFileSync(join(part, basename(LICENCES)), texts.stdout)
-  const bill = billOfMaterials(readManifest(manifest), readComponents(DIST), process.versions.node)
+  say('collecting the licences of the packed environments')
+  const packed = await archiveLicences(
+    packedNames(image)
+      .filter((name) => name.endsWith('.env'))
+      .map((name) => join(part, name)),
+    join(part, `${files.name}-packed-licences.tar.gz`),
+  )
+  const bundled = readComponents(DIST)
+  const bill = billOfMaterials(readManifest(manifest), bundled, process.versions.node, packed)
   writeFileSync(join(part, `${files.name}.cdx.json`), `${JSON.stringify(bill, null, 2)}\n`)
   await writeSums(part)
   if (key !== '') {

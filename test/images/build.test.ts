@@ -129,7 +129,12 @@ test('the bill of materials and the licences cover each bundled package once', (
   const bundled = componentsOf(ROOT, ['agent/a.ts', ...files.map((file) => `node_modules/${file}`)])
   assert.equal(bundled.length, 2)
   const manifest = { name: 'n', base: { name: 'debian13' }, agent: {}, packages: PACKAGES }
-  const bill = JSON.stringify(billOfMaterials(manifest as unknown as Manifest, bundled, '24'))
+  const helm = { name: 'helm', version: '4', purl: 'pkg:conda/helm@4', licence: 'Apache 2' }
+  const packed = [{ name: 'role.apps', version: '0', packages: [helm] }]
+  const bill = JSON.stringify(
+    billOfMaterials(manifest as unknown as Manifest, bundled, '24', packed),
+  )
+  assert.ok(bill.includes('"pkg:conda/helm@4","licenses":[{"license":{"name":"Apache 2"}}]'))
   assert.ok(bill.includes('"pkg:deb/debian/libstdc%2B%2B6@1%3A14-2?arch=amd64"'))
   assert.match(bill, /"pkg:npm\/%40noble\/ed25519@/)
   assert.match(licenceTexts(bundled), /==== ssh2 \S+ ====\n\nCopyright/)

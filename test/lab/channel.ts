@@ -42,6 +42,7 @@ export function makeChannel(folder: string, packages: readonly Package[]): Recor
     const all = {
       ...files,
       'info/index.json': JSON.stringify(index),
+      'info/licenses/LICENSE': `The licence of ${name}\n`,
       'info/paths.json': JSON.stringify({ paths, paths_version: 1 }),
     }
     for (const [path, content] of Object.entries(all)) {

@@ -69,6 +69,7 @@ def build(job: Job, cache: Path) -> None:
         lock += [f"# pip {without_credentials(line)}" for line in pinned]
     (prefix / INFO).mkdir()
     (prefix / INFO / "lock.txt").write_text("\n".join(lock) + "\n")
+    conda.copy_licences(work / "unpacked", prefix / INFO / "licences")
     (prefix / INFO / "activate.sh").write_text(activation(job, prefix))
     finish(prefix)
     # The image of a user's own environment is made by another account.

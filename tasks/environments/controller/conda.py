@@ -109,3 +109,9 @@ def install(lines: list[str], prefix: Path, cache: Path, unpacked: Path) -> list
             shutil.rmtree(old)
     urls = [without_credentials(line.partition("#")[0]) for line in lines]
     return comments + [f"{url}#{sha256_of(path)}" for url, path in zip(urls, paths, strict=True)]
+
+
+def copy_licences(unpacked: Path, folder: Path) -> None:
+    """conda does not install them, and a packed environment may be passed on."""
+    for texts in unpacked.glob("*/info/licenses"):
+        shutil.copytree(texts, folder / texts.parents[1].name, symlinks=True)

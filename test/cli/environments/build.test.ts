@@ -1,7 +1,9 @@
 // Builds on this machine: `env build` with channels in folders, and the pip section in a venv.
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { unpackLicences } from '../../../images/packed-licences.ts'
 import { ensurePrograms } from '../../../lab/programs.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { readRecipe } from '../../../tasks/environments/commands/recipe.ts'
@@ -36,7 +38,7 @@ function build(files: Files, variables: object = LOCAL, folder = folderWith({}))
     assert.equal(status, 0, stderr)
     return execFileSync('unsquashfs', ['-cat', out, path], { encoding: 'utf8' })
   }
-  return { status, stdout, stderr, read, lock: () => read('.cluster-os/lock.txt') }
+  return { status, stdout, stderr, out, read, lock: () => read('.cluster-os/lock.txt') }
 }
 
 const packagesOf = (lock: string): string[] => lock.match(/[^/]+\/noarch\/[a-z]+/g) ?? []
@@ -60,6 +62,17 @@ test('a file builds from its own channel without conda-forge, and without pip', 
   )
   assert.deepEqual(packagesOf(lock()), ['bare/noarch/python'])
   assert.match(stdout, /pip is left out.*\n.*without conda-forge/)
+})
+
+test('a release lists the packages of a packed environment, with their licence texts', async () => {
+  const { out } = build({ 'e.yml': 'dependencies: [a]' })
+  const texts = folderWith({})
+  const { packages: listed } = await unpackLicences(out, texts)
+  assert.deepEqual(
+    listed.map(({ purl }) => purl),
+    ['pkg:conda/a@1?build=0&subdir=noarch'],
+  )
+  assert.equal(readFileSync(join(texts, 'test/a-1-0/LICENSE'), 'utf8'), 'The licence of a\n')
 })
 
 const FAILURES: readonly (readonly [dependencies: string, message: RegExp])[] = [
@@ -147,11 +160,15 @@ test("a project that fails to build is named, with its program's error", () => {
   )
 })
 
-test.campaign('an old pip from conda-forge stays, and its pip list is installed', () => {
+test.campaign('an old pip from conda-forge stays, and its pip list is installed', async () => {
   const text = 'dependencies: [python=3.8, pip=20.3, {pip: [tqdm==4.66.5]}]'
-  const { lock, read } = build({ 'e.yml': text }, {})
+  const { lock, read, out } = build({ 'e.yml': text }, {})
   assert.match(lock(), /\/pip-20\.3.*# pip tqdm==4.66.5 --hash=sha256:/s)
   assert.match(read('lib/python3.8/site-packages/tqdm-4.66.5.dist-info/METADATA'), /^Name: tqdm/m)
+  const texts = folderWith({})
+  const { packages: listed } = await unpackLicences(out, texts)
+  assert.ok(listed.some(({ purl }) => purl === 'pkg:pypi/tqdm@4.66.5'))
+  assert.match(readFileSync(join(texts, 'test/tqdm-4.66.5/LICENCE'), 'utf8'), /Mozilla Public/)
 })
 
 test.campaign('a requirements.txt builds, with a checkout that takes its version from git', () => {
