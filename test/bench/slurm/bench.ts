@@ -10,7 +10,7 @@ import { Cluster } from '../../lab/cluster.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { type Pair, type Row, runRows, timed } from '../ratios.ts'
 import { failover, inOrder } from './failover.ts'
-import { PEER, startPeer } from './peer.ts'
+import { PEER, sameWork, startPeer } from './peer.ts'
 
 const HEADING = '## SLURM and MPI'
 const shared = mkdtempSync(join(tmpdir(), 'cluster-os-bench-'))
@@ -71,9 +71,9 @@ const ROWS: readonly Row[] = [
   {
     id: 'srun',
     title: '`srun -N3 hostname`, warm, with accounting',
-    peer: 'static SLURM',
+    peer: 'static SLURM with the same prolog, epilog and accounting',
     unit: 's',
-    target: 0.6,
+    target: 1,
     measure: () =>
       both((slurm) => `for run in $(seq 10); do ${slurm} srun -N3 hostname || exit; done`, 10),
   },
@@ -112,7 +112,7 @@ const ROWS: readonly Row[] = [
     title: "the controller's machine dies, until a new job has run",
     peer: 'backup controller, shared folder, `SlurmctldTimeout=10`',
     unit: 's',
-    target: 0.6,
+    target: 0.7,
     measure: death,
   },
 ]
@@ -120,7 +120,8 @@ const ROWS: readonly Row[] = [
 try {
   await cluster.join(...cluster.started.nodes)
   await cluster.ready('accounting')
-  await startPeer(await inOrder(cluster))
+  const nodes = await inOrder(cluster)
+  await startPeer(nodes, await sameWork(nodes[0]))
   await both((slurm) => `${slurm} srun -N3 hostname`)
   await runRows(HEADING, ROWS)
 } finally {

@@ -9,7 +9,15 @@ export const PEER = 'SLURM_CONF=/etc/slurm-peer/slurm.conf'
 
 const FOLDER = '/etc/slurm-peer'
 
-async function settingsOf(nodes: readonly TestNode[]): Promise<string> {
+/** Our prologs, epilog and accounting. The peer becomes a second cluster in our database. */
+export async function sameWork(node: TestNode): Promise<string[]> {
+  const keys = 'TaskProlog|Prolog|Epilog|AccountingStorage(Type|Host)|JobAcctGather(Type|Frequency)'
+  const lines = await node.read(`cd /etc/slurm; grep -hE '^(${keys})=' slurm.conf accounting.conf`)
+  // The scripts name their files by the job's id.
+  return [...lines.split('\n'), 'FirstJobId=50000000']
+}
+
+async function settingsOf(nodes: readonly TestNode[], more: readonly string[]): Promise<string> {
   const addresses = await Promise.all(nodes.map(overlayOf))
   const hardware = await nodes[0]?.read("slurmd -C | head -n 1 | cut -d ' ' -f 2-")
   return [
@@ -30,6 +38,7 @@ async function settingsOf(nodes: readonly TestNode[]): Promise<string> {
     'ProctrackType=proctrack/linuxproc',
     'TaskPlugin=task/affinity',
     'ReturnToService=2',
+    ...more,
     ...nodes.map(({ name }, at) => `NodeName=${name} NodeAddr=${addresses[at]} ${hardware}`),
     'PartitionName=all Nodes=ALL Default=YES',
     '',
@@ -37,9 +46,12 @@ async function settingsOf(nodes: readonly TestNode[]): Promise<string> {
 }
 
 /** Starts it afresh: the first node is its controller, the second the backup. */
-export async function startPeer(nodes: readonly [TestNode, ...TestNode[]]): Promise<void> {
+export async function startPeer(
+  nodes: readonly [TestNode, ...TestNode[]],
+  more: readonly string[] = [],
+): Promise<void> {
   const [first] = nodes
-  const settings = Buffer.from(await settingsOf(nodes))
+  const settings = Buffer.from(await settingsOf(nodes, more))
   const run = `systemd-run --quiet --collect --setenv=${PEER}`
   await Promise.all(nodes.map((node) => node.sh('systemctl stop peer-slurmd peer-slurmctld')))
   await first.read('rm -rf /mnt/shared/state && install -d -o slurm -g slurm /mnt/shared/state')
