@@ -104,6 +104,7 @@ for (const folder of ['playbooks', 'tasks']) putTree(folder, `usr/share/cluster-
 putTree('tasks/lib/cluster_os', 'usr/lib/python3/dist-packages/cluster_os')
 // Hints name pages of it.
 putTree('docs', 'usr/share/doc/cluster-os/docs')
+put(join(ROOT, 'CHANGELOG.md'), 'usr/share/doc/cluster-os/CHANGELOG.md', 0o644)
 put(join(ROOT, 'LICENSE'), 'usr/share/doc/cluster-os/copyright', 0o644)
 putHelp()
 putLicences()

@@ -11,7 +11,16 @@ import { labSuite } from '../harness.ts'
 
 const test = labSuite('lab/build', { covers: ['agent'], timeoutMs: 300_000 })
 
-const PARTS = ['agent', 'docs', 'playbooks', 'tasks', 'LICENSE', 'package.json', 'tsconfig.json']
+const PARTS = [
+  'agent',
+  'docs',
+  'playbooks',
+  'tasks',
+  'CHANGELOG.md',
+  'LICENSE',
+  'package.json',
+  'tsconfig.json',
+]
 const LATER_S = Date.UTC(2090, 4, 3, 2, 1) / 1000
 /** Field e_machine of an ELF file's head, and what stands for aarch64 there. */
 const MACHINE_AT = 18
