@@ -50,7 +50,6 @@ test.before(async () => {
   await operator.operated('user add demo')
   // It has builds for the levels 1 and 3.
   await operator.operated(`env add fast ${await operator.write('dependencies: [libblasfeo]')}`)
-  await operator.addPacked('demo')
 })
 
 test.after(async () => {
@@ -71,6 +70,8 @@ test('both step their clocks, and run a job', async () => {
 })
 
 test('numpy from a shared environment runs on the old CPU and on the new one', async () => {
+  // Not before the first jobs: its download takes an emulated CPU for ten minutes.
+  await operator.addPacked('demo')
   await room.until('sinfo -h -n behind -o %f | grep -qw env_demo')
   const python = "python -c 'import numpy as n; a = n.ones((99, 99)); print((a @ a).max())'"
   const job = `module load demo; srun -N2 -w node1,behind ${python}`
