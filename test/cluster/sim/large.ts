@@ -56,8 +56,11 @@ export function runLarge({ seed, nodes, changes, crashes }: LargeTrial): Large {
     world.at(node.index * STARTS_EVERY_MS, () => world.start(node))
   }
   const joinedMs = passUntil(world, () => world.nodes.every((one) => known(one) === nodes - 1))
-  // Wait for the receipts, which are signed for a while after the joins.
-  world.run(world.nowMs + 120_000 + 150 * nodes)
+  // The cluster is idle once each node has its two receipts, which are signed long after the joins.
+  const isSigned = ({ id, machine }: SimNode): boolean =>
+    (world.cluster.trustStoreOf(machine)?.receipts(id) ?? 0) >= 2
+  passUntil(world, () => world.nodes.every(isSigned))
+  world.run(world.nowMs + IDLE_MS)
   const idle = passIdle(world)
   const changeMs = Array.from({ length: changes }, (_, at) => change(world, at))
   const crashMs = Array.from({ length: crashes }, () => kill(world, 1))
