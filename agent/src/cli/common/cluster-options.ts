@@ -115,7 +115,7 @@ export const CLUSTER_OPTIONS = {
   user: [
     ['--uid <number>', 'add: the uid (an unused one)'],
     ['--same-person', "add, import: give a removed user's uid and files back"],
-    ['--groups <names>', 'add: further groups, a,b; those that a node lacks are created'],
+    ['--groups <names>', 'add: further groups, a,b; replaces those of an existing user'],
     ['--comment <text>', 'add: the full name'],
     ['--shell <path>', 'add: the login shell (/bin/bash)'],
     ['--ssh-key <file>', 'add: file with the public SSH keys, one a line'],
