@@ -9,7 +9,7 @@ from .background import Background
 from .progress import size_text
 from .view import Values
 
-# Of the disk. By default /shared refuses writes at 12 %, and Kubernetes evicts pods at 15 %.
+# Of the disk. By default /shared refuses writes at 12 %.
 MIN_FREE = 0.2
 MIN_RETAINED = 0.01
 COUNT_EVERY_S = 300

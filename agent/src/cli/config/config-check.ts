@@ -6,7 +6,12 @@ import { compareVersions } from '../../cluster/bundles/bundle.ts'
 import type { AskFlags } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
-import { type DesiredRole, parseDesired } from '../../cluster/config/document.ts'
+import {
+  type DesiredRole,
+  MAX_ROLES,
+  parseDesired,
+  withServices,
+} from '../../cluster/config/document.ts'
 import type { Peers } from '../../cluster/gate/client.ts'
 import type { NodeId } from '../../cluster/protocol/encoding/node-id.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -27,6 +32,7 @@ export async function refuseLosses(
   const roles = [...parseDesired(document, 'the document').roles.values()]
   for (const role of roles) refuseLowerFloor(role, view)
   refuseUserChanges(document, view)
+  refuseDisplaced(document, view)
   const before = runBy(view)
   const isNew = ({ bundle, isOff }: DesiredRole): boolean =>
     bundle !== undefined && !isOff && !before.includes(bundle)
@@ -60,6 +66,18 @@ function refuseUserChanges(document: string, { documents }: ConfigView): void {
       hint: `write "uid: ${kept}": the user's files belong to it`,
     })
   }
+}
+
+/** A default service that the document does not name gives way when too many roles are on. */
+function refuseDisplaced(document: string, { documents, services = [] }: ConfigView): void {
+  const rolesOf = (text: string) => withServices(parseDesired(text, 'the document'), services).roles
+  const [before, after] = [rolesOf(documents.at(-1)?.text ?? ''), rolesOf(document)]
+  const lost = services.filter((name) => before.get(name)?.isOff === false && !after.has(name))
+  if (lost.length === 0) return
+  const message = `at most ${MAX_ROLES} roles can be on, so this would switch off ${lost.join(', ')}`
+  throw new ClusterError('DESIRED', message, {
+    hint: 'merge roles of your own, or first run: cluster-os config set roles.NAME.state off',
+  })
 }
 
 /** The bundles of the roles that are on in the active configuration. */
