@@ -228,6 +228,18 @@ test('a revoked node is removed, and the munge key rotates under a running job',
   await untilState(cluster.first, id, 'COMPLETED')
 })
 
+// A second munged stands for a node that has not got the new key yet.
+const HOLD_WITH_OLD_KEY = `set -e; cd "$(mktemp -d)"; mungekey --create --keyfile key
+munged --force --key-file key --socket socket --pid-file pid --log-file log --seed-file seed
+{ cat /etc/slurm/slurm.conf; echo "AuthInfo=socket=$PWD/socket"; } >slurm.conf
+{ SLURM_CONF=$PWD/slurm.conf cluster-os-slurm node-hold || echo failed; } >output 2>&1 &
+until grep -qs 'authentication error' output; do sleep 0.2; done
+cp /etc/slurm/slurm.conf .; wait; kill "$(cat pid)"; cat output`
+
+test('the hold of a shutdown waits while the munge key is replaced', async () => {
+  assert.match(await cluster.first.read(HOLD_WITH_OLD_KEY), /waiting for SLURM's controller$/)
+})
+
 test('a node that leaves with --drain finishes its job first, and stays drained', async () => {
   const leader = await cluster.leaderOf('slurm')
   const leaving = cluster.up.find((node) => node !== leader) as TestNode
