@@ -107,7 +107,7 @@ async function sign(file: string, flags: BundleFlags, context: CommandContext): 
   if (dateS < notBefore || dateS > notAfter) {
     const [from, until] = [utcText(notBefore), utcText(notAfter)]
     throw new ClusterError('ADMISSION', `the operator key is valid from ${from} until ${until}`, {
-      hint: `the local time is ${utcText(dateS)}; create a new key with the root key: cluster-os operator add NAME`,
+      hint: `the local time is ${utcText(dateS)}; renew the key with the root key: cluster-os operator renew`,
     })
   }
   const signed = signBundle(bytes, await operatorHand(folder, cluster, flags, context), dateS)

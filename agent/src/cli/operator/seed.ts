@@ -180,7 +180,7 @@ function boundsOf(flags: SeedFlags, { operator }: Cluster): Bounds {
       hint:
         operator.body.notAfter > now
           ? 'shorten the validity of the seed: --expires'
-          : 'create a new key with the root key: cluster-os operator add NAME',
+          : 'renew it with the root key: cluster-os operator renew',
     })
   }
   return {
