@@ -28,6 +28,7 @@ const CONDA_TEXTS = '.cluster-os/licences'
 const CONDA_RECORDS = 'conda-meta/*.json'
 const PIP_RECORDS = 'lib/python3.*/site-packages/*.dist-info'
 const encode = encodeURIComponent
+const normal = (name: string): string => name.toLowerCase().replaceAll(/[-_.]+/g, '-')
 
 function condaPackages(root: string): Found[] {
   return globSync(join(root, CONDA_RECORDS)).map((file) => {
@@ -42,7 +43,6 @@ function condaPackages(root: string): Found[] {
 
 /** conda's Python packages have such records too, so the lock says which came by pip. */
 function pipPackages(root: string): Found[] {
-  const normal = (name: string): string => name.toLowerCase().replaceAll(/[-_.]+/g, '-')
   const lock = readFileSync(join(root, '.cluster-os/lock.txt'), 'utf8')
   const pinned = new Set(lock.match(/(?<=^# pip )[\w.-]+(?===| @ )/gm)?.map(normal))
   return globSync(join(root, PIP_RECORDS)).flatMap((record) => {

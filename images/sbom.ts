@@ -1,5 +1,5 @@
-// The software bill of materials of a release, in CycloneDX 1.5: the packages of the image, with
-// Node and the bundled npm packages as parts of the package cluster-os, and the packed environments.
+// The software bill of materials of a release, in CycloneDX 1.5: the packages of the image and of
+// the packed environments. Node and the bundled npm packages are parts of the package cluster-os.
 import type { Component } from '../agent/licences.ts'
 import type { Manifest } from './manifest.ts'
 import type { PackedContents } from './packed-licences.ts'

@@ -150,14 +150,13 @@ test('a role whose bundle no member has is not begun, and none is stopped for it
 })
 
 test('a role that would take the place of a default service is refused', async () => {
-  const apply = (file: string): string => `apply HOME/${file} --check`
   const on = 'backup: {}, apps: {}, nbgrader: {}, nvidia: {}, netboot: {}'
   write('full.yml', `roles: {${on}}\n`)
-  const { message, hint } = await failed(`config ${apply('full.yml')} --socket ${agent.socket}`)
+  const { message, hint } = await failed(`config apply HOME/full.yml -C --socket ${agent.socket}`)
   assert.equal(message, 'at most 15 roles can be on, so this would switch off system')
   assert.match(hint ?? '', /roles\.NAME\.state off/)
   write('room.yml', `roles: {${on}, tools: {state: off}}\n`)
-  assert.match(await config(apply('room.yml')), /^\+roles/m)
+  assert.match(await config('apply HOME/room.yml -C'), /^\+roles/m)
 })
 
 test('a floor that was set is neither lowered nor left out', async () => {
