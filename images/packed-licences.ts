@@ -24,7 +24,18 @@ export interface PackedContents {
 /** A package, and the files and folders with its licence texts. */
 type Found = PackedPackage & { readonly folder: string; readonly texts: readonly string[] }
 
+interface CondaRecord {
+  readonly name: string
+  readonly version: string
+  readonly build: string
+  readonly subdir: string
+  readonly license?: string | null
+  readonly files: readonly string[]
+}
+
 const CONDA_TEXTS = '.cluster-os/licences'
+/** GCC's libraries have their texts only there. */
+const INSTALLED_TEXTS = 'share/licenses'
 const CONDA_RECORDS = 'conda-meta/*.json'
 const PIP_RECORDS = 'lib/python3.*/site-packages/*.dist-info'
 const encode = encodeURIComponent
@@ -32,11 +43,13 @@ const normal = (name: string): string => name.toLowerCase().replaceAll(/[-_.]+/g
 
 function condaPackages(root: string): Found[] {
   return globSync(join(root, CONDA_RECORDS)).map((file) => {
-    const record = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string | undefined>
-    const { name = '', version = '', build = '', subdir = '', license } = record
+    const record = JSON.parse(readFileSync(file, 'utf8')) as CondaRecord
+    const { name, version, build, subdir, license, files } = record
     const folder = basename(file, '.json')
     const purl = `pkg:conda/${name}@${encode(version)}?build=${encode(build)}&subdir=${subdir}`
-    const texts = globSync(join(root, CONDA_TEXTS, folder, '*'))
+    const installed = files.filter((path) => path.startsWith(`${INSTALLED_TEXTS}/`))
+    const own = globSync(join(root, CONDA_TEXTS, folder, '*'))
+    const texts = own.length > 0 ? own : installed.map((path) => join(root, path))
     return { name, version, purl, licence: license ?? undefined, folder, texts }
   })
 }
@@ -47,8 +60,9 @@ function pipPackages(root: string): Found[] {
   const pinned = new Set(lock.match(/(?<=^# pip )[\w.-]+(?===| @ )/gm)?.map(normal))
   return globSync(join(root, PIP_RECORDS)).flatMap((record) => {
     const metadata = readFileSync(join(record, 'METADATA'), 'utf8')
+    // A field of several lines is a licence's text, not its name.
     const field = (key: string): string | undefined =>
-      new RegExp(`^${key}: (.+)$`, 'm').exec(metadata)?.[1]
+      new RegExp(`^${key}: (.+)$(?!\\n[ \\t])`, 'm').exec(metadata)?.[1]
     const [name, version] = [normal(field('Name') ?? ''), field('Version') ?? '']
     if (!pinned.delete(name)) return []
     const purl = `pkg:pypi/${name}@${encode(version)}`
@@ -67,7 +81,8 @@ export async function unpackLicences(file: string, target: string): Promise<Pack
   await ensurePrograms({ unsquashfs: 'squashfs-tools' })
   return withPrivateFolder(async (work) => {
     const root = join(work, 'root')
-    await run(['unsquashfs', '-q', '-d', root, file, '.cluster-os', CONDA_RECORDS, PIP_RECORDS])
+    const wanted = ['.cluster-os', INSTALLED_TEXTS, CONDA_RECORDS, PIP_RECORDS]
+    await run(['unsquashfs', '-q', '-d', root, file, ...wanted])
     const found = [...condaPackages(root), ...pipPackages(root)]
     const packages = found.map(({ folder, texts, ...each }) => {
       const own = join(target, packed.name, folder)
