@@ -12,7 +12,8 @@ import { Workshop } from './workshop.ts'
 
 const test = labSuite('lab/vm/unlike', {
   covers: ['images', 'tasks/environments', 'tasks/slurm', 'tasks/system', 'tasks/wireguard'],
-  timeoutMs: VM_LIMIT_MS,
+  // The first test waits for a boot, and then for the roles.
+  timeoutMs: 2 * VM_LIMIT_MS,
 })
 
 const HOUR_MS = 3_600_000
