@@ -22,6 +22,11 @@ async function both(script: (slurm: string) => string, times = 1): Promise<Pair>
   return [ours / times, (await timed(cluster.first, script(`env ${PEER}`))) / times]
 }
 
+async function warmPeer(more: readonly string[] = []): Promise<void> {
+  await startPeer(await inOrder(cluster), more)
+  await both((slurm) => `${slurm} srun -N3 hostname`)
+}
+
 /** One death for both: the node is our leader and the peer's controller. */
 async function death(): Promise<Pair> {
   await startPeer(await inOrder(cluster))
@@ -74,6 +79,7 @@ const ROWS: readonly Row[] = [
     peer: 'static SLURM with the same prolog, epilog and accounting',
     unit: 's',
     target: 1,
+    prepare: async () => warmPeer(await sameWork(cluster.first)),
     measure: () =>
       both((slurm) => `for run in $(seq 10); do ${slurm} srun -N3 hostname || exit; done`, 10),
   },
@@ -83,6 +89,7 @@ const ROWS: readonly Row[] = [
     peer: 'default scheduler settings',
     unit: 's',
     target: 1 / 3,
+    prepare: warmPeer,
     measure: () =>
       both(
         (slurm) =>
@@ -120,9 +127,6 @@ const ROWS: readonly Row[] = [
 try {
   await cluster.join(...cluster.started.nodes)
   await cluster.ready('accounting')
-  const nodes = await inOrder(cluster)
-  await startPeer(nodes, await sameWork(nodes[0]))
-  await both((slurm) => `${slurm} srun -N3 hostname`)
   await runRows(HEADING, ROWS)
 } finally {
   await cluster.started.remove()
