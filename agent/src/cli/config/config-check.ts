@@ -7,6 +7,7 @@ import type { AskFlags } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import {
+  type Desired,
   type DesiredRole,
   MAX_ROLES,
   parseDesired,
@@ -29,11 +30,13 @@ export async function refuseLosses(
   flags: AskFlags,
   context: CommandContext,
 ): Promise<void> {
-  const roles = [...parseDesired(document, 'the document').roles.values()]
+  const wanted = parseDesired(document, 'the document')
+  const roles = [...wanted.roles.values()]
   for (const role of roles) refuseLowerFloor(role, view)
-  refuseUserChanges(document, view)
-  refuseDisplaced(document, view)
-  const before = runBy(view)
+  const active = parseDesired(view.documents.at(-1)?.text ?? '', 'the active configuration')
+  refuseUserChanges(wanted, active)
+  refuseDisplaced(wanted, active, view.services ?? [])
+  const before = runBy(active)
   const isNew = ({ bundle, isOff }: DesiredRole): boolean =>
     bundle !== undefined && !isOff && !before.includes(bundle)
   if (!roles.some(isNew)) return
@@ -57,10 +60,9 @@ export async function refuseLosses(
 }
 
 /** Files belong to a uid, so a user keeps it. */
-function refuseUserChanges(document: string, { documents }: ConfigView): void {
-  const before = parseDesired(documents.at(-1)?.text ?? '', 'the active configuration').users ?? []
-  for (const { name, uid } of parseDesired(document, 'the document').users ?? []) {
-    const kept = before.find((user) => user.name === name)?.uid ?? uid
+function refuseUserChanges(wanted: Desired, active: Desired): void {
+  for (const { name, uid } of wanted.users ?? []) {
+    const kept = active.users?.find((user) => user.name === name)?.uid ?? uid
     if (kept === uid) continue
     throw new ClusterError('DESIRED', `the user ${name} has the uid ${kept}, not ${uid}`, {
       hint: `write "uid: ${kept}": the user's files belong to it`,
@@ -69,9 +71,9 @@ function refuseUserChanges(document: string, { documents }: ConfigView): void {
 }
 
 /** A default service that the document does not name gives way when too many roles are on. */
-function refuseDisplaced(document: string, { documents, services = [] }: ConfigView): void {
-  const rolesOf = (text: string) => withServices(parseDesired(text, 'the document'), services).roles
-  const [before, after] = [rolesOf(documents.at(-1)?.text ?? ''), rolesOf(document)]
+function refuseDisplaced(wanted: Desired, active: Desired, services: readonly string[]): void {
+  const before = withServices(active, services).roles
+  const after = withServices(wanted, services).roles
   const lost = services.filter((name) => before.get(name)?.isOff === false && !after.has(name))
   if (lost.length === 0) return
   const message = `at most ${MAX_ROLES} roles can be on, so this would switch off ${lost.join(', ')}`
@@ -81,9 +83,8 @@ function refuseDisplaced(document: string, { documents, services = [] }: ConfigV
 }
 
 /** The bundles of the roles that are on in the active configuration. */
-function runBy({ documents }: ConfigView): (string | undefined)[] {
-  const inForce = parseDesired(documents.at(-1)?.text ?? '', 'the active configuration')
-  return [...inForce.roles.values()].flatMap(({ bundle, isOff }) => (isOff ? [] : [bundle]))
+function runBy(active: Desired): (string | undefined)[] {
+  return [...active.roles.values()].flatMap(({ bundle, isOff }) => (isOff ? [] : [bundle]))
 }
 
 const isLate = (): Error => new Error('late')
