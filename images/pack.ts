@@ -45,6 +45,18 @@ const digest = (...files: readonly string[]): string =>
     .digest('hex')
     .slice(0, 10)
 
+/** Of the builder's module and all that it imports, so that a change in them packs again. */
+export function builderDigest(folder = join(BUILDER, 'controller')): string {
+  const files = new Set([join(folder, 'build.py')])
+  for (const file of files) {
+    const imports = readFileSync(file, 'utf8').matchAll(/^ *from \.(\w*) import (.*)/gm)
+    for (const [, module = '', names = ''] of imports) {
+      for (const name of (module || names).split(', ')) files.add(join(folder, `${name}.py`))
+    }
+  }
+  return digest(...files)
+}
+
 export function distributionNamed(name: string): string {
   if (['', 'k3s', 'upstream'].includes(name)) return name
   throw new ClusterError('USAGE', `KUBERNETES=${name} is not known`, { hint: 'k3s or upstream' })
@@ -72,8 +84,7 @@ async function packEnvironment(name: string, template: string, title: string): P
     cwd: dirname(template),
   })`${process.execPath} ${join(ROOT, 'agent/src/bin/cli.ts')} ${words} ${task}`
   const version = digest(recipe)
-  const builder = digest(join(BUILDER, 'controller/build.py'))
-  return cached(`${name}-${version}-${builder}`, async (folder) => {
+  return cached(`${name}-${version}-${builderDigest()}`, async (folder) => {
     say(`packing ${title}`)
     await ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
     writeFileSync(

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { packParts } from '../images/pack.ts'
+import { builderDigest, packParts } from '../images/pack.ts'
 import { labDistribution } from './agents.ts'
 import { $ } from './command.ts'
 import type { NodeDescription } from './node.ts'
@@ -62,7 +62,7 @@ export type KnownEnvironment = keyof typeof SOURCES
 /** Built once for each text of its file and of the builder. Gives the packed file's path. */
 export async function packedFile(name: KnownEnvironment): Promise<string> {
   const text = readFileSync(join(ROOT, SOURCES[name]), 'utf8')
-  const builder = readFileSync(join(ROOT, 'tasks/environments/controller/build.py'))
+  const builder = builderDigest()
   const version = createHash('sha256').update(text).update(builder).digest('hex').slice(0, 10)
   const folder = join(ROOT, '.cache/packed-environments', version)
   const file = join(folder, `${name}.env`)
