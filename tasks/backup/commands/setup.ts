@@ -93,11 +93,12 @@ export async function setup(
   const password = before?.secrets['password'] ?? (sealed && openValue(sealed, discoverySecret))
   const target = await readTarget(address, password ?? randomToken(32), flags)
   const write = (): void => putPrivate(file, Buffer.from(recoveryText({ cluster, target })))
-  // Before there is a repository that only this password opens.
-  if (before === undefined) write()
+  // A new password is saved before there is a repository that only it opens.
+  if (!password) write()
   await change((text) => text, flags, context)
   const count = await ask<number>({ ask: 'setup', target }, context)
   if (count > 0 && !configured?.vars['backup_target'] && flags.force !== true) {
+    if (before === undefined) write()
     throw new ClusterError('BACKUP', 'the target has backups from before this cluster was set up', {
       hint: `to restore them: cluster-os backup recover ${file}; to add to them, use --force`,
     })
