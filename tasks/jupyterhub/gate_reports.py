@@ -85,6 +85,13 @@ def lessons() -> list[dict[str, list[str]]]:
     ]
 
 
+def time_limits() -> dict[str, int]:
+    """The longest job of each user who has a limit in their default account, in minutes."""
+    listed = run("scontrol", "--oneliner", "show", "assoc_mgr", "flags=assoc", timeout=60)
+    found = re.findall(r" UserName=([^\s(]+)\(.* DefAssoc=Yes .* MaxWallPJ=(\d+)", listed)
+    return {user: int(minutes) for user, minutes in found}
+
+
 def use_by_user() -> dict[str, Counter[str]]:
     """In steps of some days, as slurmdbd and sacct each hold a whole answer in memory."""
     options = ["-anXPT", "--format=JobIDRaw,User,ElapsedRaw,AllocCPUS,AllocTRES"]
@@ -148,6 +155,7 @@ def report(name: str, user: str) -> object:
         "status": status,
         "slurm": slurm,
         "lessons": lessons,
+        "time_limits": time_limits,
         "usage": usage,
         "history": lambda: of_role("monitoring", "history"),
         "backups": lambda: of_role("backup", "list")[-10:],

@@ -143,6 +143,11 @@ test('a new leader keeps the lesson, and admits a latecomer', async () => {
 })
 
 test('a student who only presses Start gets JupyterLab in the reservation', async () => {
+  // Less than the start form proposes to users without a limit.
+  await lab.operate(
+    "config set roles.accounting.vars.accounting_group_limits '{physics: {time: 2h}}'",
+  )
+  await until('scontrol show assoc_mgr flags=assoc users=demo | grep MaxWallPJ=120')
   const url = await startBareHub(lab.nodes[1])
   await lab.nodes[1].read("echo 'demo:my own words' | chpasswd")
   await until('sinfo -h -n node2 -o %f | grep jupyter')

@@ -12,7 +12,7 @@ from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.pages import SpawnHandler
 from jupyterhub.user import User
 from node import SETTINGS, Refusal, gate
-from places import PLACES, STARTS, nodes_for, report_of
+from places import PLACES, STARTS, job_minutes_of, nodes_for, report_of
 from pod_spawner import PodSpawner, pod_config
 from tornado import web
 from wrapspawner import WrapSpawner
@@ -44,7 +44,8 @@ class ClusterSpawner(WrapSpawner):
         return ClusterSpawner.form
 
     async def form(self) -> str:
-        nodes = await nodes_for(self.user.name)
+        name = self.user.name
+        nodes, job_minutes = await asyncio.gather(nodes_for(name), job_minutes_of(name))
         choices = []
         for each in SETTINGS["sizes"]:
             size = checked({"size": each["name"]})
@@ -54,12 +55,16 @@ class ClusterSpawner(WrapSpawner):
                 outlook[""] = outlook[best]
                 choices.append(size | {"name": each["name"], "outlook": outlook})
         template = self.user.settings["jinja2_env"].get_template("start.html")
-        fields = sizes.number_fields(SETTINGS["max_hours"])
+        fields = sizes.number_fields(SETTINGS["max_hours"], job_minutes)
         values = {"places": PLACES, "nodes": nodes, "choices": choices, "fields": fields}
         return str(await template.render_async(values, idle=SETTINGS.get("idle_minutes")))
 
     async def options_from_form(self, form: dict[str, list[str]]) -> dict[str, Any]:
-        asked = {name: values[0] for name, values in form.items()}
+        asked: dict[str, Any] = {name: values[0] for name, values in form.items()}
+        # A link such as /hub/spawn?size=Small has no hours.
+        if "hours" not in asked:
+            job_minutes = await job_minutes_of(self.user.name, 8)
+            asked["hours"] = sizes.default_hours(SETTINGS["max_hours"], job_minutes)
         options = checked(asked | {"where": asked.get("where") or "kubernetes"})
         if not asked.get("where"):
             options["where"] = sizes.best_place(options, await nodes_for(self.user.name, 8))

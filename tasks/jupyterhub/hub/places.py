@@ -1,6 +1,7 @@
 """What Kubernetes and SLURM have free for one user."""
 
 import asyncio
+import math
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -24,6 +25,12 @@ async def room_of(user: str, wait_s: float) -> set[str]:
     """The nodes that the timetable keeps for this user's lesson now."""
     lessons = (await report("lessons", 5, "", wait_s)).get("value", []) if "slurm" in PLACES else []
     return {name for each in lessons if user in each["users"] for name in each["nodes"]}
+
+
+async def job_minutes_of(user: str, wait_s: float = 3) -> float:
+    """The user's time limit in SLURM. Infinite if there is none, or SLURM does not answer."""
+    found = await report("time_limits", 30, "", wait_s) if "slurm" in PLACES else {}
+    return float(found.get("value", {}).get(user, math.inf))
 
 
 async def nodes_for(user: str, wait_s: float = 3) -> sizes.Places:

@@ -10,13 +10,20 @@ Places = dict[str, Nodes | None]
 UNITS = {"cpus": "CPUs", "memory": "GiB of memory", "gpus": "GPUs"}
 
 
-def number_fields(max_hours: float) -> dict[str, tuple[str, float, float, float, float]]:
+def default_hours(max_hours: float, job_minutes: float = math.inf) -> float:
+    """In whole steps, and within the user's time limit in SLURM, which refuses a longer job."""
+    return min(max_hours, max(min(4 * 60, job_minutes) // 30 / 2, 0.5))
+
+
+def number_fields(
+    max_hours: float, job_minutes: float = math.inf
+) -> dict[str, tuple[str, float, float, float, float]]:
     """The label, the default, the least, the most, and the step."""
     return {
         "cpus": ("CPUs", 1, 0.5, 1024, 0.5),
         "memory": ("Memory in GiB", 1, 0.5, 65536, 0.5),
         "gpus": ("GPUs", 0, 0, 64, 1),
-        "hours": ("Stop after (hours)", min(4, max_hours), 0.5, max_hours, 0.5),
+        "hours": ("Stop after (hours)", default_hours(max_hours, job_minutes), 0.5, max_hours, 0.5),
     }
 
 

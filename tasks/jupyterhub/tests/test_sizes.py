@@ -25,6 +25,14 @@ def test_a_bad_request_is_refused(asked):
         sizes.checked(asked, SIZES, 24)
 
 
+@pytest.mark.parametrize(
+    ("max_hours", "job_minutes", "hours"),
+    [(24, 10080, 4), (24, 120, 2), (24, 100, 1.5), (1, 120, 1), (24, 10, 0.5)],
+)
+def test_the_default_hours_fit_the_time_limit_and_the_form(max_hours, job_minutes, hours):
+    assert sizes.default_hours(max_hours, job_minutes) == hours
+
+
 def test_limits_count_all_notebooks_of_a_user():
     assert sizes.above_limit(size(2), [size(2)], {"cpus": 4}) == ""
     assert "4 CPUs in all" in sizes.above_limit(size(2), [size(2.5)], {"cpus": 4})
