@@ -1,5 +1,5 @@
-// Writes a staged tree as a .deb where there is no dpkg-deb, as on macOS. The format is deb(5): an
-// ar archive of a version and two tar files.
+// Writes a staged tree as a .deb, without dpkg-deb, which many workstations lack. The format is
+// deb(5): an ar archive of a version and two tar files. A node unpacks gzip much faster than xz.
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -25,7 +25,8 @@ export function writeDeb(stage: string, file: string, epochS: number): void {
 function tarOf(folder: string, epochS: number): Buffer {
   const entries = (path: string): Buffer[] => {
     const stat = statSync(join(folder, path))
-    const mode = stat.mode & 0o777
+    // A folder's mode must not depend on the umask here.
+    const mode = stat.isDirectory() ? 0o755 : stat.mode & 0o777
     if (!stat.isDirectory()) {
       const bytes = readFileSync(join(folder, path))
       const padding = Buffer.alloc((BLOCK - (bytes.length % BLOCK)) % BLOCK)

@@ -14,7 +14,6 @@ import {
   renameSync,
   rmSync,
   statSync,
-  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
@@ -27,7 +26,7 @@ import { PROGRAMS } from './src/cli/common/program-digest.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
 const PARTS = join(ROOT, 'agent/package')
-/** This runs as a bundle, in an installation by npm: the programs are built, and dpkg may be missing. */
+/** This runs as a bundle, in an installation by npm: the programs are built. */
 const IS_INSTALLED = basename(import.meta.dirname) === 'dist'
 const OUT = resolve(process.argv[3] ?? join(ROOT, 'dist'))
 const LIB = 'usr/lib/cluster-os'
@@ -109,15 +108,9 @@ put(join(ROOT, 'LICENSE'), 'usr/share/doc/cluster-os/copyright', 0o644)
 putHelp()
 putLicences()
 putControl()
-normalise(stage)
-const env = { ...process.env, SOURCE_DATE_EPOCH: EPOCH }
 // Half a package, of a build that was ended, must not get the name.
 const part = `${stage}.part`
-if (IS_INSTALLED || process.platform !== 'linux') writeDeb(stage, part, Number(EPOCH))
-else {
-  // Threads cut the input at places that depend on the machine.
-  await $({ env })`dpkg-deb --root-owner-group -Zxz -z1 --threads-max=1 --build ${stage} ${part}`
-}
+writeDeb(stage, part, Number(EPOCH))
 renameSync(part, target)
 const digest = createHash('sha256').update(readFileSync(target)).digest('hex')
 const mebibytes = Math.round(statSync(target).size / 2 ** 20)
@@ -223,17 +216,4 @@ function filesUnder(folder: string, below = ''): string[] {
       const path = join(below, entry.name)
       return entry.isDirectory() ? filesUnder(folder, path) : [path]
     })
-}
-
-/**
- * Folders get the mode that they have on every system, whatever the umask here, and all one time.
- */
-function normalise(folder: string): void {
-  chmodSync(folder, 0o755)
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name)
-    if (entry.isDirectory()) normalise(path)
-    else utimesSync(path, Number(EPOCH), Number(EPOCH))
-  }
-  utimesSync(folder, Number(EPOCH), Number(EPOCH))
 }

@@ -88,6 +88,8 @@ test.before(async () => {
   desk = await Workstation.start(started.lab)
   await desk.installTarball()
   await desk.read('rm .ssh/known_hosts; cp /mnt/lab/id_ed25519.pub .ssh')
+  // As on a workstation that runs no Debian.
+  await desk.read('mv /usr/bin/dpkg-deb /root')
   // As Debian's installer leaves a machine: one account, with a password for SSH and sudo.
   await three.read(`useradd -m -G sudo owner && echo 'owner:${CHOSEN.login}' | chpasswd
     printf 'Match User owner\\nPasswordAuthentication yes\\nPubkeyAuthentication no\\n' >> /etc/ssh/sshd_config
@@ -168,7 +170,8 @@ test('it ends with a first job, and the login that it names works', async () => 
 })
 
 test('it writes a stick, and finishes once it has the address of a member', async () => {
-  await desk.read(`set -e; apt-get -qq update; apt-get -qy install fdisk dosfstools mtools
+  await desk.read(`set -e; mv /root/dpkg-deb /usr/bin
+    apt-get -qq update; apt-get -qy install fdisk dosfstools mtools
     ${SMALL_RELEASE}`)
   const flags = '--name room --image release/n.img.zst -o stick --wifi-ssid campus --user bob'
   const wifi = [reply('Wifi password', CHOSEN.wifi), reply('Confirm', CHOSEN.wifi)]

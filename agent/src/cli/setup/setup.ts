@@ -16,7 +16,7 @@ import { askTarget, KEYS_CREATED, keySteps, type Target } from './keys.ts'
 import type { SetupFlags } from './options.ts'
 import { type RunCli, runSteps, type Step } from './steps.ts'
 import { askStick, STICK_WRITTEN, stickSteps } from './stick.ts'
-import { checkProgram, checkSpace } from './workstation.ts'
+import { checkSpace } from './workstation.ts'
 
 const STICK_FLAGS = ['image', 'out', 'network', 'wifiSsid', 'wifiPasswordFile', 'node'] as const
 /** Node's runtime, unpacked and packed, with room to spare. */
@@ -79,7 +79,6 @@ function withImplied(flags: SetupFlags): SetupFlags {
 async function bySsh(target: Target, dialog: Dialog): Promise<Plan> {
   // Throws where this installation cannot build the package.
   void new NodePackages([], dialog.context)
-  checkProgram('dpkg-deb', 'building the package')
   await withPrivateFolder(
     async (folder) => checkSpace(dirname(folder), PACKAGE_BYTES, 'building the package'),
     'disk',
