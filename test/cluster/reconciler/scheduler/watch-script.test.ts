@@ -1,6 +1,7 @@
 // Goal: the watcher reports each drift, and queries systemd only when the answer may have changed.
 // Method: the package's program, polling once a second in a test folder, with a fake agent and
 // systemctl.
+import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -82,6 +83,19 @@ test('systemd is not asked while no unit moves, and one that stops then is told'
     put('run/systemd/units/invocation:a.service', '')
   })
   await nextDrift('told')
+})
+
+test('a systemd that does not answer is no drift, and hides none in the files', async () => {
+  await nextDrift('told', () => {
+    put('file', '')
+    keep()
+    // It ends as after a timeout, and the file drifts at the third look.
+    const third = 'test $(wc -l < asked) = 3 && rm file'
+    put('systemctl', `#!/bin/sh\ncd "$(dirname "$0")"; echo >> asked; ${third}; exit 124\n`)
+    put('asked', '')
+    put('run/systemd/units/invocation:a.service', '')
+  })
+  await nextDrift('told', () => assert.equal(timesAsked(), 4))
 })
 
 test.run()
