@@ -87,6 +87,8 @@
         systemctl --no-reload mask systemd-networkd-wait-online.service
         systemctl --no-reload enable systemd-networkd.service cluster-os-first-boot.service \
           cluster-os-first-boot-end.service cluster-os-console.service cluster-os-stick-artifacts.service
+      # In spite of --no-reload, each unit's SysV script would reload systemd: minutes without KVM.
+      environment: {SYSTEMD_OFFLINE: '1'}
       register: image_units
       changed_when: "'Created' in image_units.stderr or 'Removed' in image_units.stderr"
 
