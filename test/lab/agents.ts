@@ -10,10 +10,18 @@ import type { TestNode } from './nodes.ts'
 /** For any condition in a lab. It only ends a test that hangs; `make bench` measures speed. */
 export const DEADLINE_MS = 120_000
 
+/** Straight from the socket: the command line takes ten times as long to start. */
+export async function askOn<T>(node: Pick<TestNode, 'sh'>, question: string): Promise<T[]> {
+  const ask = `socket(S, 1, 1, 0); connect(S, pack "Sa*", 1, "/run/cluster-os/agent.sock") or exit 1;
+    alarm 10; syswrite S, qq({"ask":"${question}"}\\n); print <S>`
+  const { exitCode, stdout } = await node.sh(`perl -e '${ask}'`)
+  const lines = exitCode === 0 ? stdout.split('\n').filter(Boolean) : []
+  return lines.filter((line) => !line.startsWith('{"error"')).map((line) => JSON.parse(line) as T)
+}
+
 /** What a node's agent knows; none where it does not answer. */
-export async function membersOn(node: TestNode): Promise<MemberView[]> {
-  const { exitCode, stdout } = await node.sh('cluster-os members --json')
-  return exitCode === 0 ? (JSON.parse(stdout) as MemberView[]) : []
+export function membersOn(node: TestNode): Promise<MemberView[]> {
+  return askOn<MemberView>(node, 'members')
 }
 
 /** Names of the members that a node holds to be in a state. */
@@ -27,8 +35,7 @@ export async function namesOn(node: TestNode, state = 'alive'): Promise<string[]
 
 /** A node's view of coordinators and voters; undefined if its agent does not answer. */
 export async function rolesOn(node: TestNode): Promise<RolesView | undefined> {
-  const { exitCode, stdout } = await node.sh('cluster-os roles --json')
-  return exitCode === 0 ? (JSON.parse(stdout) as RolesView) : undefined
+  return (await askOn<RolesView>(node, 'roles'))[0]
 }
 
 /** Whom anybody knows as coordinator is one and is known to all; not so while another is to come. */
@@ -59,7 +66,7 @@ export async function until(
     if (performance.now() - startMs > limitMs) {
       throw new Error(`not within ${limitMs} ms: ${what}; ${await state()}`)
     }
-    await pause(systemClock, 100)
+    await pause(systemClock, 300)
   }
   return performance.now() - startMs
 }

@@ -4,7 +4,7 @@ import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import type { ServiceStatus } from '../../agent/src/cluster/rollout/summary.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
-import { put, rolesOn, until } from './agents.ts'
+import { askOn, put, rolesOn, until } from './agents.ts'
 import { Desired } from './desired.ts'
 import { type NodesOptions, type Started, startNodes, type TestNode } from './nodes.ts'
 
@@ -134,15 +134,6 @@ export class Cluster {
   }
 }
 
-/** Straight from the socket: the command line takes ten times as long to start. */
-export async function askOn<T>(node: Pick<TestNode, 'sh'>, question: string): Promise<T[]> {
-  const ask = `socket(S, 1, 1, 0); connect(S, pack "Sa*", 1, "/run/cluster-os/agent.sock") or exit 1;
-    alarm 10; syswrite S, qq({"ask":"${question}"}\\n); print <S>`
-  const { exitCode, stdout } = await node.sh(`perl -e '${ask}'`)
-  const lines = exitCode === 0 ? stdout.split('\n').filter(Boolean) : []
-  return lines.map((line) => JSON.parse(line) as T)
-}
-
 export async function statusOn(node: Pick<TestNode, 'sh'>): Promise<Status | undefined> {
   return (await askOn<Status>(node, 'status'))[0]
 }
@@ -154,6 +145,6 @@ export function untilSlowly(
   state?: () => Promise<string>,
 ): Promise<number> {
   const look = async (): Promise<boolean> =>
-    (await condition()) || new Promise((resolve) => setTimeout(() => resolve(false), 400))
+    (await condition()) || new Promise((resolve) => setTimeout(() => resolve(false), 200))
   return until(what, CONVERGED_MS, look, state)
 }

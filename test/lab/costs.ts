@@ -4,7 +4,8 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HostPlan } from '../../agent/src/cli/run/plan-roles.ts'
 import { isPresent, type MemberView } from '../../agent/src/cluster/node/member-view.ts'
-import { askOn, type Cluster, statusOn, untilSlowly } from './cluster.ts'
+import { askOn } from './agents.ts'
+import { type Cluster, statusOn, untilSlowly } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
 
 /** A member publishes that it is due well within this time. */
