@@ -1,7 +1,7 @@
 // (Campaign.) A home full of odd files goes through a backup, its user's restore, and the recovery of
 // the cluster on a new machine. It shares no lab, as it destroys its cluster of one node.
 import assert from 'node:assert/strict'
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
@@ -67,6 +67,13 @@ test('odd files, and files that change or vanish, give a complete backup', async
   await lab.node.read('systemctl stop churn; cluster-os backup check')
   await $`docker exec ${lab.node.container} tar -C /srv/usb -c backup | tar -C ${kept} -x`
   await untilThere(lab.node, DEADLINE_MS, "cluster-os status | grep '^copies.*restore-test'")
+})
+
+test('a target that is refused gets no recovery file', async () => {
+  const file = join(kept, 'refused.json')
+  const setup = lab.fromOutside('backup', 'setup', 'node9:/srv/usb/backup', '--out', file)
+  await assert.rejects(setup, /node9/)
+  assert.equal(existsSync(file), false)
 })
 
 test("the user's restore gives the same hashes, and the sparse file stays sparse", async () => {

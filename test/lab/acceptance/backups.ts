@@ -124,9 +124,7 @@ export function backupFaultTests(test: Suite, lab: ServicesLab): void {
     const holder = lab.nodes[1]
     await untilThere(holder, DEADLINE_MS, 'umount /srv/usb')
     assertFails(await now(), /not mounted/)
-    const setup = `backup setup ${USB_TARGET} --out /root/unused.json`
-    assertFails(await lab.operator.operate(setup), /not mounted/)
-    await lab.node.read('test ! -e /root/unused.json')
+    assertFails(await lab.operator.operate(`backup setup ${USB_TARGET}`), /not mounted/)
     await lab.untilRisk(/not mounted/)
     assert.equal(await holder.read('ls -A /srv/usb; sh /srv/usb.sh'), '')
     await fill(holder, '/srv/usb')
