@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { $ } from '../../../lab/command.ts'
 import { membersOn, overlayOf } from '../agents.ts'
 import type { TestNode } from '../nodes.ts'
-import type { Machine } from './machine.ts'
+import { FIXED_ADDRESSES, Machine } from './machine.ts'
 import type { Workshop } from './workshop.ts'
 
 /** Without a route the guests could not reach chrony's pool, and they do not try either. */
@@ -47,4 +47,19 @@ export async function joinedGuest(
   const listed = (await membersOn(member)).find(({ hostname }) => hostname === name)
   assert.ok(listed, `${name} is no member`)
   return { name, id: listed.id, banner, read, until }
+}
+
+/** Boots the bare image with a seed that lets it neither vote nor lead. `devices` has its cable. */
+export async function startWorker(
+  hostname: string,
+  devices: readonly string[][],
+  member: TestNode,
+  shop: Workshop,
+): Promise<Guest> {
+  const seed = shop.operator.seed(hostname, ['--no-coordinate', '--ssh-key', shop.at('key.pub')])
+  const bootcmd = [NO_TIME_POOL, FIXED_ADDRESSES]
+  const disks = await shop.bareImage(hostname, seed, { hostname, bootcmd })
+  await $`truncate --size 16G ${shop.at(hostname)}`
+  const machine = new Machine(hostname, shop.folder, 'bios', [...disks, ...devices])
+  return joinedGuest(machine, member, shop)
 }

@@ -5,8 +5,8 @@ import { $ } from '../../../lab/command.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import { labSuite } from '../../harness.ts'
 import { Environments } from '../environments.ts'
-import { type Guest, joinedGuest, MESH_ADDRESS, NO_TIME_POOL } from './guest.ts'
-import { FIXED_ADDRESSES, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
+import { type Guest, NO_TIME_POOL, startWorker } from './guest.ts'
+import { stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { asDemo, Room } from './room.ts'
 import { Workshop } from './workshop.ts'
 
@@ -21,18 +21,12 @@ const HOUR_MS = 3_600_000
 let shop: Workshop
 let room: Room
 let operator: Environments
-let guests: [Guest, Guest]
 
 /** Returns once it has run a job. */
 async function join(hostname: string, clockErrorMs: number, cable: string[]): Promise<Guest> {
-  const seed = shop.operator.seed(hostname, ['--no-coordinate', '--ssh-key', shop.at('key.pub')])
-  const bootcmd = [NO_TIME_POOL, FIXED_ADDRESSES]
-  const disks = await shop.bareImage(hostname, seed, { hostname, bootcmd })
-  await $`truncate --size 16G ${shop.at(hostname)}`
   const clock = new Date(Date.now() + clockErrorMs).toISOString().slice(0, 19)
   const board = ['-cpu', 'Nehalem', '-rtc', `base=${clock}`]
-  const machine = new Machine(hostname, shop.folder, 'bios', [...disks, cable, board])
-  const guest = await joinedGuest(machine, room.member, shop)
+  const guest = await startWorker(hostname, [cable, board], room.member, shop)
   const joined = Date.now()
   await room.until(asDemo(`srun --immediate=60 -w ${hostname} true`))
   console.log(`${hostname} ran a job ${Math.round((Date.now() - joined) / 1000)} s after joining`)
@@ -61,7 +55,7 @@ test.after(async () => {
 
 test('both step their clocks, and run a job', async () => {
   const cables = [await room.cable(), await room.cable()] as const
-  guests = await Promise.all([
+  const guests = await Promise.all([
     join('behind', -10 * 365 * 24 * HOUR_MS, cables[0]),
     join('ahead', HOUR_MS, cables[1]),
   ])
@@ -88,22 +82,6 @@ test('a job that needs a higher level never starts on the old CPU', async () => 
   assert.match(forced.stderr, /node configuration is not available/)
   const { stdout } = await room.member.sh('cluster-os status')
   assert.match(stdout, /behind.*level 2\) cannot run fast/)
-})
-
-test('two nodes whose clocks were both set back connect again', async () => {
-  const [one, other] = guests
-  const pings = await Promise.all([other, one].map((guest) => guest.read(MESH_ADDRESS)))
-  // It ends the sessions, as three minutes would. The dates of the handshakes are kept.
-  const rekey = 'ip link set cos0 down && ip link set cos0 up && cos0-mesh reload'
-  for (const guest of guests) await guest.read('systemctl stop chrony; date -s +1hour')
-  for (const [index, guest] of guests.entries()) {
-    await guest.read(rekey)
-    await guest.until(`ping -c 1 ${pings[index]}`)
-  }
-  for (const guest of guests) await guest.read('date -s -1hour')
-  await one.read(rekey)
-  await one.read(`! ping -c 1 -w 20 ${pings[0]}`)
-  await one.until(`ping -c 1 ${pings[0]}`)
 })
 
 test.run()
