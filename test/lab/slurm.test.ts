@@ -19,6 +19,7 @@ import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 const test = labSuite('lab/slurm', {
   covers: ['tasks/slurm', 'tasks/users', 'agent/src/cluster/leader'],
   timeoutMs: LAB_LIMIT_MS,
+  campaign: true,
 })
 
 const ALLREDUCE = `from mpi4py import MPI
