@@ -72,6 +72,15 @@ test('changed files get the next version, unchanged ones none, and a higher role
   assert.match(await deploy(), /^web 3\.0\.0: was 2\.0\.1/)
 })
 
+test('--check predicts nothing for a role that reads a variable of the agent, and says which', async () => {
+  write('web/tasks/main.yml', '- name: Copy\n  template: {src: list.j2, dest: /etc/list}\n')
+  for (const name of ['cluster_os_artifacts', 'cluster_os_users', 'cluster_os_node_id']) {
+    write('web/templates/list.j2', `{{ cluster_os_ipv4 }} {{ ${name} }}\n`)
+    const output = await done(there(`deploy HOME/web --check ${WITH}`))
+    assert.match(output, new RegExp(`^no prediction for the nodes: the role reads ${name},`, 'm'))
+  }
+})
+
 test('a role that members cannot run is refused at its own file, before any password', async () => {
   write('bad/tasks/main.yml', `${TASK}  run_once: true\n`)
   const { error, stderr, asked } = await call(there('deploy HOME/bad'))

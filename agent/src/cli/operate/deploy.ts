@@ -199,9 +199,13 @@ async function upload(
   return digest
 }
 
+/** The variables that an agent adds to a play, and the inventory lacks. */
+const AGENT_VARIABLE =
+  /\bcluster_os_(?:artifacts|artifact_folder|departed|groups|group_names|initial_roles|node_id|published|roles|users|user_groups)\b/
+
 /** Runs the playbook on the members in check mode. */
 async function predict(
-  { role }: Bundle,
+  { role, files }: Bundle,
   folder: string,
   document: string,
   flags: DeployFlags,
@@ -212,6 +216,12 @@ async function predict(
   const needs = Object.keys({ ...role.service?.secrets, ...said?.secrets })
   if (role.hasSecret || role.service?.leader !== undefined || needs.length > 0) {
     context.write('no prediction for the nodes: the role needs a leader or secrets to run\n')
+    return 0
+  }
+  for (const { content } of files) {
+    const name = AGENT_VARIABLE.exec(Buffer.from(content).toString('latin1'))?.[0]
+    if (name === undefined) continue
+    context.write(`no prediction for the nodes: the role reads ${name}, which only agents have\n`)
     return 0
   }
   const limit = said?.group === undefined ? {} : { limit: groupName(said.group) }
