@@ -68,12 +68,10 @@ export function start(lab: Started['lab'], trial: Trial): Running {
   writeFileSync(join(folder, 'hosts.yml'), JSON.stringify(hosts, undefined, 2))
   const output = trial.output ?? 'json'
   const words = ['run', join(folder, 'play.yml'), '-i', join(folder, 'hosts.yml')]
-  // Do not inherit the test runner's colour setting.
-  const { FORCE_COLOR: _, ...inherited } = process.env
   const { process: child, ended } = launch(
     process.execPath,
     [join(ROOT, 'agent/src/bin/cli.ts'), ...words, '--output', output, ...(trial.args ?? [])],
-    { cwd: folder, env: { ...inherited, ...trial.environment }, timeout: RUN_LIMIT_MS },
+    { cwd: folder, env: { ...process.env, ...trial.environment }, timeout: RUN_LIMIT_MS },
   )
   const rowsIn = ({ stdout, stderr }: Ran): Row[] =>
     output === 'json' ? rowsOf(stdout, stderr) : []

@@ -77,7 +77,7 @@ export function start(place: Place, words: readonly string[], how: How = {}): St
   const script = `${before}; exec "$@"`
   const child = spawn('/bin/sh', ['-c', script, 'sh', process.execPath, main, ...words], {
     cwd,
-    env: { ...process.env, XDG_STATE_HOME: join(place.folder, 'state'), FORCE_COLOR: undefined },
+    env: { ...process.env, XDG_STATE_HOME: join(place.folder, 'state') },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   const chunks = { out: '', err: '' }

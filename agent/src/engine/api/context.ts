@@ -44,6 +44,6 @@ export function paintFor(isTerminal: boolean, environment: CommandContext['envir
   return makePaint(
     isTerminal,
     environment('NO_COLOR') !== undefined,
-    environment('FORCE_COLOR') !== undefined,
+    ![undefined, '0', 'false'].includes(environment('FORCE_COLOR')),
   )
 }
