@@ -94,6 +94,16 @@ test.campaign(
   },
 )
 
+test.campaign('an interface that is deleted just as a play ends is made again', async () => {
+  const watched = '/var/lib/cluster-os/roles/mesh/watch-0'
+  const isIdle = 'test $(systemctl is-active cluster-os-mesh) = inactive'
+  await untilThere(node(1), MESHED_WITHIN_MS, `test -e ${watched}/good && ${isIdle}`)
+  // A play's last step records the state that drift is measured against.
+  await node(1).read(`ip link del cos0; sleep 2; /usr/lib/cluster-os/watch keep ${watched}`)
+  await untilThere(node(1), MESHED_WITHIN_MS, 'test -e /sys/class/net/cos0')
+  await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
+})
+
 test('who joins gets its tunnels, and one that is in use loses nothing meanwhile', async () => {
   const address = await overlayOf(node(2))
   const pinging = node(1).sh(`echo $$ > /run/ping.pid; exec ping -i 0.2 ${address}`)
