@@ -2,6 +2,7 @@
 
 import socket
 import threading
+import time
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
@@ -12,7 +13,7 @@ import restore
 import skipped
 from cluster_os import wire
 from cluster_os.system import Failure
-from cluster_os.view import Values, View
+from cluster_os.view import Node, Values, View
 from jobs import Jobs
 from restic import choose, opened
 from settings import PORT, RUN, Say, Target, target_of
@@ -21,6 +22,7 @@ SOCKET = RUN / "user.sock"
 FOR_USERS = ("list", "restore")
 # Each holds the repository's index in memory.
 MAX_READERS = 4
+START_S = 30
 
 
 class Server:
@@ -46,7 +48,7 @@ class Server:
         # `setup` and `recover` bring one that is not configured yet.
         target = Target(**request["target"]) if "target" in request else target_of(view)
         if connection.socket.family == socket.AF_UNIX:
-            with wire.request(view, target.node(view), PORT, request) as other:
+            with wire.request(view, self._node_of(target), PORT, request) as other:
                 return other.result(say)
         if request["ask"] not in FOR_USERS:
             return self._operate(request, target, say)
@@ -58,6 +60,14 @@ class Server:
                 return self._look_up(request, target, say)
         finally:
             own.release()
+
+    def _node_of(self, target: Target) -> Node:
+        """`setup` asks once the agent shows all nodes ready, and this view lags behind that."""
+        for _ in range(START_S):
+            if not target.is_starting(self._current()):
+                break
+            time.sleep(1)
+        return target.node(self._current())
 
     def _operate(self, request: Values, target: Target, say: Say) -> Any:
         ask, at = request["ask"], request.get("at", "")

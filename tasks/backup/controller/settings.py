@@ -50,6 +50,11 @@ class Target:
                 return node
         raise Failure(f"the target is on {name}, which is not up, or does not run the role backup")
 
+    def is_starting(self, view: View) -> bool:
+        """Whether it is on a node that is up, and whose controller has not reported yet."""
+        silent = {n.name for n in view.nodes.values() if n.is_up and not n.values}
+        return self.kind == "folder" and self.address.partition(":")[0] in silent
+
 
 def taking_part(view: View) -> list[Node]:
     return [n for n in view.nodes.values() if n.id == view.me.id or (n.is_up and n.values)]
