@@ -18,6 +18,14 @@ const STEP_LIMIT_MS = 900_000
 /** Settings of the user who runs the tests, and of the make that started them. */
 const NOT_INHERITED = /^(?:CLUSTER_OS_|ANSIBLE_|XDG_|MAKE|SSH_|KUBECONFIG$|NODES?$|LAB$|VISUAL$)/
 
+const ERASE_LINE = '\r\u001b[2K'
+
+/** Without colours, and without the progress line that a slow run draws and erases. */
+function onScreen(raw: string): string {
+  const lines = raw.split('\n').map((line) => line.split(ERASE_LINE).at(-1))
+  return stripVTControlCharacters(lines.join('\n')).replaceAll('\r', '')
+}
+
 export class Desk {
   readonly home: string
   /** Typed wherever one is asked for. Steps have it as $password. */
@@ -83,11 +91,10 @@ export class Desk {
     })
     const answers = step.answers.map((text) => (text === '$password' ? this.password : text))
     let [raw, answered, isRunning] = ['', 0, true]
-    const plain = (): string => stripVTControlCharacters(raw).replaceAll('\r', '')
     child.stdin.on('error', () => undefined)
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
       raw += chunk
-      const output = plain()
+      const output = onScreen(raw)
       const prompt = /[^\n]*[:$#] (?:\n ?)?$/.exec(output.slice(answered).slice(-200))?.[0]
       const usual = /password/i.test(prompt ?? '') ? this.password : undefined
       const answer = prompt === undefined ? undefined : (answers.shift() ?? usual)
@@ -100,7 +107,7 @@ export class Desk {
       }
     })
     const [code] = (await once(child, 'close')) as [number | null]
-    return { exitCode: child.killed ? -1 : (code ?? -1), output: plain() }
+    return { exitCode: child.killed ? -1 : (code ?? -1), output: onScreen(raw) }
   }
 
   #argv(step: Step): string[] {

@@ -5,7 +5,7 @@ import { ensurePrograms } from '../../lab/programs.ts'
 import { SMALL_RELEASE, STICK_TOOLS } from '../cli/image/small-release.ts'
 import { suite } from '../harness.ts'
 import { Desk } from './desk.ts'
-import { readStory } from './story.ts'
+import { parseStory, readStory } from './story.ts'
 
 const test = suite('plain/local')
 const desk = new Desk('local')
@@ -18,5 +18,10 @@ test.before(async () => {
 test.after(() => desk.remove())
 
 for (const scene of readStory('local.txt')) test(scene.title, () => desk.play(scene))
+
+const PROGRESS = String.raw`== a step's output lacks the progress lines that the terminal has erased
+$ printf 'first\n1 s\r\033[2K2 s\r\033[2Ksecond\n'
+  ^first\nsecond$`
+for (const scene of parseStory(PROGRESS, 'PROGRESS')) test(scene.title, () => desk.play(scene))
 
 test.run()
