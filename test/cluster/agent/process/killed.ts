@@ -71,6 +71,8 @@ for (const [verb, name] of Object.entries(CALLS)) {
     const path = below(words[0])
     if (path === undefined) return act(...words)
     if (verb === 'open' && words[1] !== 'wx') return read(act, words, path)
+    // The number is used again, also for files outside the folder.
+    if (verb === 'close') paths.delete(words[0])
     if (verb === 'close' && reading.delete(words[0])) return act(...words)
     const isHere = stepOf(verb, path) === wanted
     if (isHere && moment === 'before') die()

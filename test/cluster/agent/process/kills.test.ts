@@ -80,7 +80,9 @@ test.after(async () => {
 
 async function allSteps(lane: Lane): Promise<Record<Life, string[]>> {
   const node = lane.makeNode()
-  return { first: await lane.steps(node), later: await lane.steps(node) }
+  // The agents share a hostname. Only one that learns of that in time stores another name.
+  const steps = async () => (await lane.steps(node)).filter((step) => !step.includes('name.json'))
+  return { first: await steps(), later: await steps() }
 }
 
 /** Kills nodes of a lane, each in its first and in a later life, until none are left to kill. */
