@@ -1,9 +1,13 @@
 // A cluster of one virtual machine, made by the README's commands. Its network has no router and no
 // name server, and one port of this machine leads to its SSH service.
 import assert from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '../../../images/packer.ts'
+import { CACHE } from '../../../images/step.ts'
 import { $ } from '../../../lab/command.ts'
+import { onLabFailure } from '../../harness.ts'
 import { until } from '../agents.ts'
 import { statusOn } from '../cluster.ts'
 import type { Ran } from '../nodes.ts'
@@ -23,6 +27,14 @@ export class Solo {
     this.#shop = shop
     this.#firmware = firmware
     this.port = port
+    onLabFailure(() => this.#saveJournal())
+  }
+
+  async #saveJournal(): Promise<void> {
+    const file = join(CACHE, 'consoles', `solo-${this.#firmware}-journal.log`)
+    const { stdout, stderr } = await this.sh('journalctl --no-pager')
+    writeFileSync(file, stdout + stderr)
+    console.error(`== the journal of the virtual machine is saved in ${file}`)
   }
 
   /** `options`: of `cluster-os usb`. */
