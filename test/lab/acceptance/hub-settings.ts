@@ -73,6 +73,10 @@ async function signInByProxy(lab: ServicesLab): Promise<void> {
     await operator.operated("config set roles.system '{}'")
     await node.read('systemctl stop site-proxy')
   }
+  // No waiting here: --wait has promised that the hub has restarted without the proxy.
+  const settings = "kubectl -n jupyter get secret hub -o 'jsonpath={.data.settings\\.json}'"
+  assert.equal(JSON.parse(await node.read(`${settings} | base64 -d`)).oidc.proxy, '')
+  await node.read(`curl -fsk ${lab.hubUrl}/hub/health`)
 }
 
 export function hubSettingTests(test: Suite, lab: ServicesLab): void {
