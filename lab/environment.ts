@@ -9,15 +9,16 @@ import { ROOT } from './site.ts'
 
 export const LAB_ENVIRONMENT = 'demo'
 const AUTHORITIES = '/etc/ssl/certs/ca-certificates.crt'
+/** update-ca-certificates, which the role system runs, rebuilds the list with this folder. */
+const ADDED_AUTHORITIES = '/usr/local/share/ca-certificates'
 const RESOLVERS = ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf']
 
 /** Nodes reach the internet through this machine, and so through its proxy, if it has one. */
 export async function trustLikeThisMachine(nodes: readonly NodeDescription[]): Promise<void> {
   if (!existsSync(AUTHORITIES)) return
   const input = readFileSync(AUTHORITIES, 'utf8')
-  for (const { container } of nodes) {
-    await $({ input })`docker exec -i ${container} sh -c ${`cat > ${AUTHORITIES}`}`
-  }
+  const script = `mkdir -p ${ADDED_AUTHORITIES} && tee ${ADDED_AUTHORITIES}/lab.crt >${AUTHORITIES}`
+  for (const { container } of nodes) await $({ input })`docker exec -i ${container} sh -c ${script}`
 }
 
 /**
