@@ -140,6 +140,7 @@ export function limitTests(test: Suite, lab: ServicesLab): void {
         'users|00:30:00\nphysics|1-00:00:00',
       )
       await lab.node.read('scancel --name limit')
+      await lab.operator.operated("user add other --groups ''")
     },
   )
 }
