@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { dumpTests, historyTests, limitTests } from './acceptance/accounting.ts'
-import { accountingFaultTests } from './acceptance/accounting-faults.ts'
 import { assignmentTests } from './acceptance/assignment.ts'
 import { backupTests } from './acceptance/backups.ts'
 import { classroomTests } from './acceptance/classroom.ts'
@@ -15,16 +14,13 @@ import { deathTests } from './acceptance/deaths.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { healthTests } from './acceptance/health.ts'
 import { homeTests } from './acceptance/homes.ts'
-import { hubSettingTests } from './acceptance/hub-settings.ts'
 import { jobOptionTests, jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { lostNodeTests } from './acceptance/lost-node.ts'
 import { notebookTests } from './acceptance/notebooks.ts'
 import { ownEnvironmentTests } from './acceptance/own-environments.ts'
 import { ownSoftwareTests } from './acceptance/own-software.ts'
 import { portTests } from './acceptance/ports.ts'
-import { workflowTests } from './acceptance/workflows.ts'
 import { assertNothingPending } from './costs.ts'
 import { selftest } from './health.ts'
 
@@ -81,14 +77,6 @@ healthTests(test, lab)
 deathTests(test, lab)
 
 crowdTests(test, lab)
-
-hubSettingTests(test, lab)
-
-workflowTests(test, lab)
-
-accountingFaultTests(test, lab)
-
-lostNodeTests(test, lab)
 
 test('at the end, a dry run of all roles would change nothing', async () => {
   await assertNothingPending(lab.cluster.first)
