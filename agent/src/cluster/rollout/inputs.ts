@@ -34,7 +34,12 @@ export function versionOf(work: RoleSpec, desired: Desired, program: string): st
   const { group, leaderGroup, failoverAfterMs, secrets, artifacts } = desired.roles.get(role) ?? {}
   const users = service?.hasUsers === true ? desired.users : undefined
   const all = [bundle, vars, group, leaderGroup, failoverAfterMs, secrets, desired.groups, users]
-  const text = JSON.stringify(artifacts === undefined ? all : [...all, artifacts])
+  // A role with receipts plays again when an earlier role changes, and `--wait` has to cover that.
+  const earlier = (service?.hasReceipts === true ? service.after : []).map((name) => {
+    const entry = desired.roles.get(name)
+    return entry?.isOff === false && [entry.bundle, entry.vars, entry.group]
+  })
+  const text = JSON.stringify([...all, ...(artifacts === undefined ? [] : [artifacts]), ...earlier])
   return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
