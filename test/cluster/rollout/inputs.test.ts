@@ -1,0 +1,37 @@
+// A role's version decides whether `status` and `--wait` count it as applied.
+import assert from 'node:assert/strict'
+import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
+import { versionOf } from '../../../agent/src/cluster/rollout/inputs.ts'
+import { suite } from '../../harness.ts'
+
+const test = suite('cluster/rollout/inputs')
+
+const VARIANTS = [
+  'system: {}',
+  'system: {state: off}',
+  'system: {group: rack}',
+  'system: {vars: {system_proxy: "http://proxy.example.edu"}}',
+  `system: {bundle: ${'a'.repeat(64)}}`,
+]
+
+function hubVersion(roles: string, hasReceipts = true): string {
+  const text = `groups: {rack: {count: 1}}\nroles: {jupyterhub: {}, ${roles}}`
+  const service = { after: ['system'], secrets: {}, hasUsers: false, hasReceipts }
+  const work = { role: 'jupyterhub', config: 1, vars: {}, playbook: 'site.yml', service }
+  return versionOf({ ...work, scope: 'node' }, parseDesired(text, 'test'), 'program')
+}
+
+test('each change of a role under `after` gives a role with receipts a new version', () => {
+  assert.equal(new Set(VARIANTS.map((each) => hubVersion(each))).size, VARIANTS.length)
+})
+
+test('other roles, and the settings of one that is off, leave the version alone', () => {
+  assert.equal(hubVersion('system: {}, tools: {vars: {a: 1}}'), hubVersion('system: {}'))
+  assert.equal(hubVersion('system: {state: off, vars: {a: 1}}'), hubVersion('tools: {}'))
+})
+
+test('without receipts, the version ignores earlier roles, as on agents of earlier releases', () => {
+  assert.equal(new Set(VARIANTS.map((each) => hubVersion(each, false))).size, 1)
+})
+
+test.run()
