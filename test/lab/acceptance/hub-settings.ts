@@ -70,12 +70,14 @@ async function signInByProxy(lab: ServicesLab): Promise<void> {
     await node.read(`grep -F 'CONNECT ${host}' /root/proxy.log`)
   } finally {
     provider.stop()
-    await operator.operated("config set roles.system '{}'")
+    // `config apply --wait` waits for all roles, and `config set` only for the one that it changes.
+    await operator.configure(['roles', 'system'], '{}')
     await node.read('systemctl stop site-proxy')
   }
   // No waiting here: --wait has promised that the hub has restarted without the proxy.
   const settings = "kubectl -n jupyter get secret hub -o 'jsonpath={.data.settings\\.json}'"
   assert.equal(JSON.parse(await node.read(`${settings} | base64 -d`)).oidc.proxy, '')
+  await node.read('kubectl -n jupyter rollout status deployment/hub --watch=false | grep success')
   await node.read(`curl -fsk ${lab.hubUrl}/hub/health`)
 }
 
