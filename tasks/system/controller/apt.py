@@ -154,11 +154,16 @@ def clean(kept_kernel: str) -> None:
     shutil.rmtree(CACHE, ignore_errors=True)
 
 
+def has_replaced_code(maps: str) -> bool:
+    """Cluster-OS needs no reboot: its package restarts the agent, and an idle executor exits."""
+    return bool(re.search(r"(?m) r-xp .* /usr/(?!lib/cluster-os/).* \(deleted\)$", maps))
+
+
 def uses_replaced_files() -> bool:
     """Whether a process still runs a program or a library that an update has replaced."""
     for maps in Path("/proc").glob("[0-9]*/maps"):
         try:
-            if re.search(r"(?m) r-xp .* /usr/.* \(deleted\)$", maps.read_text(errors="replace")):
+            if has_replaced_code(maps.read_text(errors="replace")):
                 return True
         except OSError:
             continue

@@ -104,3 +104,16 @@ def test_the_proxy_asks_apt_again_only_for_an_unknown_archive_or_after_a_while(m
     sources.remove("http://a")
     now[0] += HOSTS_S
     assert not proxy.is_archive("http://a")
+
+
+@pytest.mark.parametrize(
+    ("file", "needs_reboot"),
+    [
+        ("/usr/lib/x86_64-linux-gnu/libssl.so.3 (deleted)", True),
+        ("/usr/lib/x86_64-linux-gnu/libssl.so.3", False),
+        ("/usr/lib/cluster-os/node (deleted)", False),
+    ],
+)
+def test_replaced_code_needs_a_reboot_unless_it_is_our_own(file, needs_reboot):
+    maps = f"00400000-05a00000 r-xp 00000000 08:01 1234     {file}\n"
+    assert apt.has_replaced_code(maps) == needs_reboot
