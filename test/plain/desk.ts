@@ -19,10 +19,14 @@ const STEP_LIMIT_MS = 900_000
 const NOT_INHERITED = /^(?:CLUSTER_OS_|ANSIBLE_|XDG_|MAKE|SSH_|KUBECONFIG$|NODES?$|LAB$|VISUAL$)/
 
 const ERASE_LINE = '\r\u001b[2K'
+const NPM_ERASE_LINE = '\u001b[1G\u001b[0K'
 
 /** Without colours, and without the progress line that a slow run draws and erases. */
 function onScreen(raw: string): string {
-  const lines = raw.split('\n').map((line) => line.split(ERASE_LINE).at(-1))
+  const lines = raw
+    .replaceAll(NPM_ERASE_LINE, ERASE_LINE)
+    .split('\n')
+    .map((line) => line.split(ERASE_LINE).at(-1))
   return stripVTControlCharacters(lines.join('\n')).replaceAll('\r', '')
 }
 

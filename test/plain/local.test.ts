@@ -21,7 +21,9 @@ for (const scene of readStory('local.txt')) test(scene.title, () => desk.play(sc
 
 const PROGRESS = String.raw`== a step's output lacks the progress lines that the terminal has erased
 $ printf 'first\n1 s\r\033[2K2 s\r\033[2Ksecond\n'
-  ^first\nsecond$`
+  ^first\nsecond$
+$ printf '/\033[1G\033[0K|\033[1G\033[0Kthird\n'
+  ^third$`
 for (const scene of parseStory(PROGRESS, 'PROGRESS')) test(scene.title, () => desk.play(scene))
 
 test.run()
