@@ -19,10 +19,18 @@ const SPOOL = '/var/lib/cluster-os/state/services/slurm'
 const JOBS = 5
 /** Linux writes after 30 s, which an emulated machine may need for the failover alone. */
 const NO_WRITEBACK = 'sysctl -q vm.dirty_writeback_centisecs=0 vm.dirty_background_ratio=50'
+/**
+ * Resets the machine while a file is only in memory, as a control. Linux may still write it at any
+ * time, since a new cgroup's share of the dirty pages is near zero, so the reset follows at once.
+ */
+const CUT_POWER = `until filefrag -v /root/canary | grep -q delalloc; do
+  rm -f /root/canary; echo unsynced >/root/canary; sync /root
+done; echo b >/proc/sysrq-trigger`
 
 let shop: Workshop
 let room: Room
 let cable: string[]
+let machine: Machine
 let guest: Guest
 
 const untilLedBy = (name: string) =>
@@ -37,7 +45,7 @@ roles: {mesh: {${more('mesh')}}, slurm: {leader_group: leaders, failover_after: 
 }
 
 async function boot(name: string, disks: string[][]): Promise<void> {
-  const machine = new Machine(name, shop.folder, 'bios', [...disks, cable, ['-smp', '2']])
+  machine = new Machine(name, shop.folder, 'bios', [...disks, cable, ['-smp', '2']])
   guest = await joinedGuest(machine, room.member, shop)
 }
 
@@ -80,7 +88,9 @@ test('the queue and its scripts survive a power cut just after a failover', asyn
   await guest.read(`sync; ${NO_WRITEBACK}`)
   await leader.kill()
   await guest.until(`ls ${SPOOL}/*-${guest.id.slice('ed25519:'.length).slice(0, 12)}-*`)
-  await guest.read('echo unsynced >/root/canary; sync /root')
+  // After the logout, which a machine that is reset would never confirm.
+  await guest.read(`(while kill -0 $PPID; do sleep 0.2; done; ${CUT_POWER}) >/dev/null 2>&1 &`)
+  await machine.expect(/sysrq: Resetting/)
   await stopMachines()
   // Bit 2: the drive's reliability is degraded.
   await boot('power-second', [device.nvme(shop.at('disk'), ',smart_critical_warning=4')])
