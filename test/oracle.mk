@@ -5,10 +5,10 @@
 ORACLE := $(CURDIR)/.cache/oracle
 WITH_ORACLE := PATH="$(ORACLE)/bin:$$PATH"
 
-$(ORACLE)/installed: test/oracle-requirements.txt
-	@/usr/bin/python3 -m venv $(ORACLE) && $(ORACLE)/bin/pip install --quiet --no-compile -r $<
+$(CURDIR)/.cache/%/installed: test/%-requirements.txt
+	@/usr/bin/python3 -m venv $(@D) && $(@D)/bin/pip install --quiet --no-compile -r $<
 	@# Compiling the collections too would take longer than all the rest.
-	@$(ORACLE)/bin/python -m compileall -q -x "ansible_(collections|test)" $(ORACLE)/lib && touch $@
+	@$(@D)/bin/python -m compileall -q -x "ansible_(collections|test)" $(@D)/lib && touch $@
 
 # oracle: record ansible-core's results again for the tests to compare with; WORDS='a b' only some playbooks
 oracle: setup $(ORACLE)/installed

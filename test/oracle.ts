@@ -1,17 +1,21 @@
-// The Ansible that tests compare with: test/oracle-requirements.txt, in a virtual environment.
+// The Ansible that tests compare with: test/NAME-requirements.txt, in a virtual environment.
 import { mkdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { $ } from '../lab/command.ts'
 import { ensurePrograms } from '../lab/programs.ts'
 import { ROOT } from '../lab/site.ts'
 
-const FOLDER = join(ROOT, '.cache/oracle')
-
-/** Installs it if it is missing or outdated, and puts it first on this process's PATH. */
-export async function ensureAnsible(): Promise<void> {
+/** Installs it if it is missing or outdated, and returns the folder of its programs. */
+export async function installOracle(name: 'oracle' | 'oracle-2.14'): Promise<string> {
+  const folder = join(ROOT, '.cache', name)
   await ensurePrograms({ '/usr/share/doc/python3-venv': 'python3-venv' })
-  mkdirSync(FOLDER, { recursive: true })
+  mkdirSync(folder, { recursive: true })
   // Several test files may ask at once.
-  await $({ cwd: ROOT })`flock ${FOLDER} make ${join(FOLDER, 'installed')}`
-  process.env['PATH'] = `${join(FOLDER, 'bin')}${delimiter}${process.env['PATH']}`
+  await $({ cwd: ROOT })`flock ${folder} make ${join(folder, 'installed')}`
+  return join(folder, 'bin')
+}
+
+/** Puts the current version first on this process's PATH. */
+export async function ensureAnsible(): Promise<void> {
+  process.env['PATH'] = `${await installOracle('oracle')}${delimiter}${process.env['PATH']}`
 }

@@ -31,8 +31,9 @@ export const TRIALS: readonly Trial[] = [
     suite: 'engine',
     file: 'test/lab/random.test.ts',
     environment: (count) => ({ COUNT: count === 'all' ? '500' : count, SHARE: '0.99' }),
-    row: ({ count, failures = 0 }) =>
-      `${count} plays run by ansible-core and by us, ${(count ?? 0) - failures} of them equal`,
+    row: ({ count = 0, earlier = 0, failures = 0 }) =>
+      `${count} plays run by ansible-core and by us: ${count - earlier - failures} equal to 2.19, ` +
+      `and ${earlier} more to 2.14`,
   },
   {
     name: 'simulated clusters',

@@ -1,12 +1,12 @@
 // Goal: random plays mean what they mean to ansible-core. Method: plays made from the keyword table
 // are run by both, live, on hosts of this machine, and every result is compared. SEED and COUNT
-// choose which and how many; `make campaign` runs 500.
+// choose which and how many; `make campaign` runs 500. A play that differs from 2.19 is compared with
+// 2.14, whose meaning some keep here (docs/reference/playbooks/ansible-differences.md).
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { compareBoth } from '../engine/playbook/random/both.ts'
+import { compareBoth, type Version } from '../engine/playbook/random/both.ts'
 import { type Trial, trials } from '../engine/playbook/random/plays.ts'
 import { isCampaign, labSuite } from '../harness.ts'
-import { ensureAnsible } from '../oracle.ts'
 import { reportCounts } from '../tried.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 
@@ -22,8 +22,8 @@ const test = labSuite('lab/random', {
   timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
 })
 
-async function isEqual(trial: Trial): Promise<boolean> {
-  return compareBoth(trial).then(
+async function isEqual(trial: Trial, version: Version): Promise<boolean> {
+  return compareBoth(trial, version).then(
     () => true,
     (error: unknown) => {
       if (error instanceof assert.AssertionError) return false
@@ -34,27 +34,27 @@ async function isEqual(trial: Trial): Promise<boolean> {
 
 test(`${COUNT} random plays mean the same to ansible-core`, async () => {
   const differing: number[] = []
+  let earlier = 0
   const all = fc.sample(trials, { seed: SEED, numRuns: COUNT })
   for (const [index, trial] of all.entries()) {
-    if (!(await isEqual(trial))) differing.push(index)
+    if (await isEqual(trial, '2.19')) continue
+    if (await isEqual(trial, '2.14')) earlier += 1
+    else differing.push(index)
   }
   const share = (COUNT - differing.length) / COUNT
-  const said = `seed ${SEED}: ${COUNT - differing.length} of ${COUNT} equal`
+  const said = `seed ${SEED}: ${COUNT - differing.length} of ${COUNT} equal (${earlier} only to 2.14)`
   process.stdout.write(`${said}${differing.length === 0 ? '' : `, not ${differing.join(', ')}`}\n`)
-  reportCounts({ count: COUNT, failures: differing.length })
+  reportCounts({ count: COUNT, earlier, failures: differing.length })
   if (share >= MIN_SHARE) return
   // The first that differs is made as small as it can be and still differ.
   const first = differing[0] ?? 0
-  const failure = await fc.check(fc.asyncProperty(trials, compareBoth), {
+  const matches = async (trial: Trial) => (await isEqual(trial, '2.19')) || isEqual(trial, '2.14')
+  const failure = await fc.check(fc.asyncProperty(trials, matches), {
     seed: SEED,
     numRuns: first + 1,
     skipAllAfterTimeLimit: 300_000,
   })
   assert.fail(`${said}; shrunk: ${JSON.stringify(failure.counterexample, null, 1)}`)
-})
-
-test.before(async () => {
-  await ensureAnsible()
 })
 
 test.run()
