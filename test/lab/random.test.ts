@@ -22,24 +22,29 @@ const test = labSuite('lab/random', {
   timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
 })
 
-async function isEqual(trial: Trial, version: Version): Promise<boolean> {
-  return compareBoth(trial, version).then(
-    () => true,
-    (error: unknown) => {
-      if (error instanceof assert.AssertionError) return false
-      throw error
-    },
-  )
+/** The newest version of ansible-core whose results equal ours. */
+async function matchingVersion(trial: Trial): Promise<Version | undefined> {
+  for (const version of ['2.19', '2.14'] as const) {
+    try {
+      await compareBoth(trial, version)
+      return version
+    } catch (error) {
+      if (!(error instanceof assert.AssertionError)) throw error
+    }
+  }
+  return undefined
 }
+
+const matches = async (trial: Trial) => (await matchingVersion(trial)) !== undefined
 
 test(`${COUNT} random plays mean the same to ansible-core`, async () => {
   const differing: number[] = []
   let earlier = 0
   const all = fc.sample(trials, { seed: SEED, numRuns: COUNT })
   for (const [index, trial] of all.entries()) {
-    if (await isEqual(trial, '2.19')) continue
-    if (await isEqual(trial, '2.14')) earlier += 1
-    else differing.push(index)
+    const version = await matchingVersion(trial)
+    if (version === '2.14') earlier += 1
+    if (version === undefined) differing.push(index)
   }
   const share = (COUNT - differing.length) / COUNT
   const said = `seed ${SEED}: ${COUNT - differing.length} of ${COUNT} equal (${earlier} only to 2.14)`
@@ -48,7 +53,6 @@ test(`${COUNT} random plays mean the same to ansible-core`, async () => {
   if (share >= MIN_SHARE) return
   // The first that differs is made as small as it can be and still differ.
   const first = differing[0] ?? 0
-  const matches = async (trial: Trial) => (await isEqual(trial, '2.19')) || isEqual(trial, '2.14')
   const failure = await fc.check(fc.asyncProperty(trials, matches), {
     seed: SEED,
     numRuns: first + 1,
