@@ -4,7 +4,7 @@
 // 2.14, whose meaning some keep here (docs/reference/playbooks/ansible-differences.md).
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { compareBoth, type Version } from '../engine/playbook/random/both.ts'
+import { matchingVersion } from '../engine/playbook/random/both.ts'
 import { type Trial, trials } from '../engine/playbook/random/plays.ts'
 import { isCampaign, labSuite } from '../harness.ts'
 import { reportCounts } from '../tried.ts'
@@ -21,19 +21,6 @@ const test = labSuite('lab/random', {
   covers: ['agent/src/engine'],
   timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
 })
-
-/** The newest version of ansible-core whose results equal ours. */
-async function matchingVersion(trial: Trial): Promise<Version | undefined> {
-  for (const version of ['2.19', '2.14'] as const) {
-    try {
-      await compareBoth(trial, version)
-      return version
-    } catch (error) {
-      if (!(error instanceof assert.AssertionError)) throw error
-    }
-  }
-  return undefined
-}
 
 const matches = async (trial: Trial) => (await matchingVersion(trial)) !== undefined
 

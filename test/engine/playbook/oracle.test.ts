@@ -11,12 +11,12 @@ import { isRoot } from '../../../lab/programs.ts'
 import { suite } from '../../harness.ts'
 import {
   allCases,
+  assertSame,
   type Case,
   keptAnswers,
-  lines,
-  narrowed,
   needsRoot,
   ours,
+  withoutOk,
 } from './oracle/compare.ts'
 import { divergences } from './oracle/divergences.ts'
 
@@ -34,20 +34,7 @@ async function compare(entry: Case, kept = answers): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'oracle-'))
   try {
     const mine = await ours(entry, work)
-    if (theirs.error === true || mine.error === true) {
-      assert.equal(mine.error, theirs.error, 'one of the two refuses it')
-      return
-    }
-    assert.deepEqual(lines(narrowed(mine, theirs, entry), entry), lines(theirs, entry))
-    assert.equal(mine.rc, entry.exitCode ?? theirs.rc)
-    for (const [host, counts] of Object.entries(theirs.stats)) {
-      for (const [name, count] of Object.entries(counts)) {
-        // 2.14 did not count include_role.
-        if (kept === earlier && name === 'ok') continue
-        assert.equal(mine.stats[host]?.[name], count, `${name} of ${host} in the recap`)
-      }
-    }
-    assert.deepEqual(mine.tree, theirs.tree)
+    assertSame(mine, kept === earlier ? withoutOk(theirs) : theirs, entry)
   } finally {
     rmSync(work, { recursive: true, force: true })
   }

@@ -1,4 +1,5 @@
 // The playbooks of books/, with our results and ansible-core's in a common format.
+import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -174,11 +175,33 @@ function describe(path: string, work: string): string {
   return `file ${mode} ${createHash('sha1').update(content, 'latin1').digest('hex')}`
 }
 
+/** Compares the results, the exit code, the counts that their recap has, and the files. */
+export function assertSame(mine: Answer, theirs: Answer, entry: Case): void {
+  if (theirs.error === true || mine.error === true) {
+    assert.equal(mine.error, theirs.error, 'one of the two refuses it')
+    return
+  }
+  assert.deepEqual(lines(narrowed(mine, theirs, entry), entry), lines(theirs, entry))
+  assert.equal(mine.rc, entry.exitCode ?? theirs.rc, 'exit code')
+  for (const [host, counts] of Object.entries(theirs.stats)) {
+    for (const [name, count] of Object.entries(counts)) {
+      assert.equal(mine.stats[host]?.[name], count, `${name} of ${host} in the recap`)
+    }
+  }
+  assert.deepEqual(mine.tree, theirs.tree)
+}
+
+/** Drops `ok` from the recap: ansible-core 2.14 did not count include_role in it. */
+export function withoutOk(answer: Answer): Answer {
+  const hosts = Object.entries(answer.stats).map(([host, { ok: _ok, ...rest }]) => [host, rest])
+  return { ...answer, stats: Object.fromEntries(hosts) }
+}
+
 /**
  * Our answer with only those values that theirs has too: a result may have more fields, as those of
  * check mode do.
  */
-export function narrowed(mine: Answer, theirs: Answer, { isFree }: Case): Answer {
+function narrowed(mine: Answer, theirs: Answer, { isFree }: Case): Answer {
   const others = isFree === true ? byHost(theirs.rows) : theirs.rows
   const rows = (isFree === true ? byHost(mine.rows) : mine.rows).map((row, index) => {
     const other = others[index]
@@ -196,7 +219,7 @@ function narrow(row: Result, other: Result): Result {
 }
 
 /** Rows as a text each; hosts that do not wait for each other are put one after the other. */
-export function lines(answer: Answer, { isFree }: Case): string[] {
+function lines(answer: Answer, { isFree }: Case): string[] {
   const rows = isFree === true ? byHost(answer.rows) : answer.rows
   return rows.map((row) => JSON.stringify(sorted(row)))
 }

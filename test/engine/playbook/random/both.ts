@@ -1,4 +1,4 @@
-// Runs a playbook with ansible-core and with this engine, and returns the differences.
+// Runs a playbook with ansible-core and with this engine, and compares the results.
 import assert from 'node:assert/strict'
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -6,17 +6,17 @@ import { join } from 'node:path'
 import { $ } from '../../../../lab/command.ts'
 import { callCli } from '../../../cli/call.ts'
 import { installOracle } from '../../../oracle.ts'
-import { type Answer, answerOf, lines, narrowed } from '../oracle/compare.ts'
+import { type Answer, answerOf, assertSame, withoutOk } from '../oracle/compare.ts'
 import type { Trial } from './plays.ts'
 
 const BOOKS = join(import.meta.dirname, '../oracle/books')
 
 const INVENTORY = 'all:\n  hosts: { h1, h2, h3 }\n  vars: { ansible_connection: local }\n'
 
-export type Version = '2.19' | '2.14'
+type Version = '2.19' | '2.14'
 
-/** Throws an AssertionError that shows both answers where they differ. */
-export async function compareBoth({ plays, args }: Trial, version: Version): Promise<void> {
+/** The newest version of ansible-core whose results equal ours. */
+export async function matchingVersion({ plays, args }: Trial): Promise<Version | undefined> {
   const folder = mkdtempSync(join(tmpdir(), 'random-'))
   try {
     for (const part of ['parts/said.yml', 'roles/piece', 'roles/bit']) {
@@ -25,21 +25,25 @@ export async function compareBoth({ plays, args }: Trial, version: Version): Pro
     writeFileSync(join(folder, 'inventory.yml'), INVENTORY)
     writeFileSync(join(folder, 'book.yml'), JSON.stringify(plays, null, 1))
     const [theirs, mine] = await Promise.all([
-      askAnsible(folder, args, version),
+      askAnsible(folder, args, '2.19'),
       askUs(folder, args),
     ])
-    const entry = { name: 'random', playbook: 'book.yml' }
-    assert.deepEqual(lines(narrowed(mine, theirs, entry), entry), lines(theirs, entry))
-    assert.equal(mine.rc, theirs.rc, 'exit code')
-    for (const [host, counts] of Object.entries(theirs.stats)) {
-      for (const [name, count] of Object.entries(counts)) {
-        // 2.14 did not count include_role.
-        if (version === '2.14' && name === 'ok') continue
-        assert.equal(mine.stats[host]?.[name], count, `${name} of ${host} in the recap`)
-      }
-    }
+    if (isSame(mine, theirs)) return '2.19'
+    // The comparison with 2.14 would not see a wrong `ok` count.
+    if (isSame(mine, withoutOk(theirs))) return undefined
+    return isSame(mine, withoutOk(await askAnsible(folder, args, '2.14'))) ? '2.14' : undefined
   } finally {
     rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+function isSame(mine: Answer, theirs: Answer): boolean {
+  try {
+    assertSame(mine, theirs, { name: 'random', playbook: 'book.yml' })
+    return true
+  } catch (error) {
+    if (error instanceof assert.AssertionError) return false
+    throw error
   }
 }
 
@@ -58,7 +62,7 @@ async function askAnsible(
   const options = { nothrow: true, cwd: folder, env, input: '' }
   const ran = await $(options)`${programs}/ansible-playbook -i inventory.yml book.yml ${args}`
   const start = ran.stdout.indexOf('{')
-  assert.ok(start >= 0, ran.stdout + ran.stderr)
+  if (start < 0) return { rc: ran.exitCode ?? -1, rows: [], stats: {}, error: true }
   return answerOf(ran.stdout.slice(start), ran.exitCode ?? -1)
 }
 
