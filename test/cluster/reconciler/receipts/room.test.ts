@@ -86,7 +86,20 @@ test('a member with another secret gets a visit, although it is not due', async 
   assert.deepEqual(agreed(), [''])
   Object.assign(room.nodes.get('n2')?.reports['slurm'] ?? {}, { secrets: { '': 'another' } })
   assert.deepEqual(agreed(), [])
-  assert.deepEqual(room.scheduler.takeDue('slurm', ['n2']), ['n2'])
+  room.visits = []
+  room.scheduler.membersChanged()
+  await room.clock.pass(2000)
+  assert.ok(room.visits.includes('n2 slurm'))
+})
+
+test('a round that outlives its lease takes no member away from the next round', async () => {
+  const room = new Room(1)
+  while (room.rounds === 0) await room.after(nothing, 0.5)
+  const plays = await room.after(() => {
+    room.loseLeases()
+    for (const role of ROLES) room.scheduler.takeDue(role, [LEADER])
+  })
+  assert.deepEqual(plays, onAll(room, ...ROLES))
 })
 
 test('a member that has played without a valid secret is due again', async () => {

@@ -282,6 +282,9 @@ export class RoundScheduler {
 
   /** Those of the nodes that the running round is to visit now. */
   takeDue(role: string, nodes: readonly NodeId[]): readonly NodeId[] {
+    // The round of a lost lease may ask before it stops. Only the end of a current round schedules
+    // retries, so the members that it took would never be visited.
+    if (this.#rounds.get(role)?.isRunning !== true) return []
     return this.#due.get(role)?.take(nodes) ?? []
   }
 
