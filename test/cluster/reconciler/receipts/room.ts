@@ -175,7 +175,9 @@ export class Room {
     const term = this.#term
     this.rounds++
     await pause(this.clock, 400)
-    const due = term === this.#term ? this.scheduler.takeDue(role, [...this.nodes.keys()]) : []
+    const due = this.scheduler.takeDue(role, [...this.nodes.keys()])
+    // A round that has lost its lease can still ask, but the members refuse its visits.
+    if (term !== this.#term) return 'failed'
     await Promise.all(due.map((id) => this.#visit(this.nodes.get(id) as Node, role)))
     return due.some((id) => this.failing.has(id)) ? 'failed' : 'done'
   }
