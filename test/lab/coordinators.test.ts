@@ -115,6 +115,11 @@ test('what an operator applies on one member comes about on all', async () => {
   }
 })
 
+const HOLD = '/run/steps.hold'
+/** The last step waits while HOLD exists. Otherwise the play could end before the takeover. */
+const heldPace = (word: string): string =>
+  `0.4; while test -e ${HOLD} && grep -qx '${word} ${LINES - 1}' /var/lib/steps; do sleep 0.2; done`
+
 test('whichever way a coordinator is lost, the next one finishes what it had begun', async () => {
   const prng = new Prng(seed)
   const seconds: number[] = []
@@ -126,7 +131,8 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     await awaitPings(lab.nodes, DEADLINE_MS)
     await beginPings(lab.nodes)
     const sinceS = Date.now() / 1000
-    await begin(word, lab.nodes[round % NODES] as TestNode)
+    await Promise.all(lab.nodes.map((one) => one.read(`touch ${HOLD}`)))
+    await begin(word, lab.nodes[round % NODES] as TestNode, heldPace(word))
     const hasBegun = `grep -qs '^${word} ' /var/lib/steps`
     await Promise.any(lab.nodes.map((one) => untilThere(one, DEADLINE_MS, hasBegun)))
     await pause(systemClock, 2500 * prng.fraction())
@@ -138,13 +144,13 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     const [by] = others
     assert.ok(by !== undefined)
     try {
-      await untilThrough(word, others, DEADLINE_MS)
-      for (const one of others) await assertTold(one, { word, sinceS, by, way })
       await until('the next one acts', DEADLINE_MS, async () => {
         const acted = Math.min(...(await Promise.all(others.map((one) => actedAfter(one, lostS)))))
         if (Number.isFinite(acted)) seconds.push(acted - lostS)
         return Number.isFinite(acted)
-      })
+      }).finally(() => Promise.all(lab.nodes.map((one) => one.sh(`rm ${HOLD}`))))
+      await untilThrough(word, others, DEADLINE_MS)
+      for (const one of others) await assertTold(one, { word, sinceS, by, way })
       const [slowest, middle] = [Math.max(...seconds), quantile(seconds, 0.5)]
       figures.add({ count: seconds.length, slowest, middle })
       await endPings(others)
