@@ -150,7 +150,6 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
         return Number.isFinite(acted)
       }).finally(() => Promise.all(lab.nodes.map((one) => one.sh(`rm ${HOLD}`))))
       await untilThrough(word, others, DEADLINE_MS)
-      for (const one of others) await assertTold(one, { word, sinceS, by, way })
       const [slowest, middle] = [Math.max(...seconds), quantile(seconds, 0.5)]
       figures.add({ count: seconds.length, slowest, middle })
       await endPings(others)
@@ -162,7 +161,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     await loss.mend(lost, lostS)
     // It is a member like others, and comes to its end too.
     await untilThrough(word, [lost], DEADLINE_MS)
-    await assertTold(lost, { word, sinceS, by, way })
+    await assertTold(lab.nodes, { word, sinceS, by, way })
     await clearPings(lost)
     figures.add({ through: round + 1 })
   }

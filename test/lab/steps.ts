@@ -45,17 +45,25 @@ export interface Lost {
 }
 
 /** Also checks that a coordinator has reported any step that ran twice. */
-export async function assertTold(one: TestNode, { word, sinceS, by, way }: Lost): Promise<void> {
-  const what = `${one.name}, when ${way}`
-  const lines = await linesOn(one, word)
-  assertOnce(lines, what)
-  if (lines.length === LINES) return
-  await until(`it is told what may have run twice: ${what}`, DEADLINE_MS, async () => {
-    const told = await reportedSince(by, sinceS)
-    return told.some(({ host, event, command }) => {
-      return host === one.name && event === 'again' && command === true
-    })
-  })
+export async function assertTold(
+  nodes: readonly TestNode[],
+  { word, sinceS, by, way }: Lost,
+): Promise<void> {
+  let unreported: string[] = []
+  for (const one of nodes) {
+    const lines = await linesOn(one, word)
+    assertOnce(lines, `${one.name}, when ${way}`)
+    if (lines.length > LINES) unreported.push(one.name)
+  }
+  if (unreported.length === 0) return
+  const areReported = async (): Promise<boolean> => {
+    const lines = await reportedSince(by, sinceS)
+    const repeats = lines.filter(({ event, command }) => event === 'again' && command === true)
+    unreported = unreported.filter((name) => !repeats.some(({ host }) => host === name))
+    return unreported.length === 0
+  }
+  const state = async (): Promise<string> => `not for ${unreported.join(', ')}`
+  await until(`repeated steps are reported, when ${way}`, DEADLINE_MS, areReported, state)
 }
 
 /** Seconds since 1970 when a coordinator first had a node do something after this. */
