@@ -148,6 +148,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
         const acted = Math.min(...(await Promise.all(others.map((one) => actedAfter(one, lostS)))))
         if (Number.isFinite(acted)) seconds.push(acted - lostS)
         return Number.isFinite(acted)
+        // oxlint-disable-next-line typescript/no-misused-promises -- `finally` awaits the result.
       }).finally(() => Promise.all(lab.nodes.map((one) => one.sh(`rm ${HOLD}`))))
       await untilThrough(word, others, DEADLINE_MS)
       const [slowest, middle] = [Math.max(...seconds), quantile(seconds, 0.5)]
