@@ -151,6 +151,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
         // oxlint-disable-next-line typescript/no-misused-promises -- `finally` awaits the result.
       }).finally(() => Promise.all(lab.nodes.map((one) => one.sh(`rm ${HOLD}`))))
       await untilThrough(word, others, DEADLINE_MS)
+      await assertTold(others, { word, sinceS, by, way })
       const [slowest, middle] = [Math.max(...seconds), quantile(seconds, 0.5)]
       figures.add({ count: seconds.length, slowest, middle })
       await endPings(others)
