@@ -8,7 +8,7 @@ import { ensurePackage, installAgent, nodesWithout, Operator, putSeed } from '..
 import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
 import type { Suite } from '../harness.ts'
-import { DEADLINE_MS, membersOn, until, untilAllList } from './agents.ts'
+import { DEADLINE_MS, membersOn, until, untilAllList, untilThere } from './agents.ts'
 import { nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const DEB = '/root/cluster-os.deb'
@@ -50,6 +50,7 @@ export function packageTests(test: Suite, base: string): void {
   testInstalling(test)
   testUpgrading(test)
   testRemoving(test)
+  testFailingAgent(test)
 }
 
 /** `NAME=value` of each of the names, in the order of the alphabet. */
@@ -187,13 +188,28 @@ find / -xdev -path /var/lib/dpkg -prune -o -path '*/cluster-os*' -print; ls /run
     assert.equal(upgraded, '/usr/sbin/sshd\n')
     assert.match(switchedOn ?? '', /^\/etc\/systemd\/system\/\S+\.wants\/ssh\.service$/m)
   })
+}
 
+function testFailingAgent(test: Suite): void {
   test('a mistake in the settings stops neither installing nor purging', async () => {
     await node().read(`mkdir -p /etc/cluster-os && echo 'port: [' > ${SETTINGS}`)
     await putSeed(node().container, operator.seed('third'))
     await apt(node(), `install ${DEB}`)
     await apt(node(), 'purge cluster-os')
     assert.deepEqual(await filesOf(node()), filesBefore)
+    assert.equal(await failedUnits(node()), '')
+  })
+
+  test('removing the package clears the failed state of its agent', async () => {
+    await apt(node(), `install ${DEB}`)
+    // An agent that fails just as it is stopped stays failed. Restart=no gives that state reliably.
+    const overrides = '/run/systemd/system/cluster-os.service.d'
+    await node().read(`systemctl stop cluster-os.path && echo 'port: [' > ${SETTINGS}
+mkdir ${overrides} && printf '[Service]\\nRestart=no\\n' > ${overrides}/once.conf`)
+    await putSeed(node().container, operator.seed('fourth'))
+    await node().read('systemctl daemon-reload && systemctl start cluster-os')
+    await untilThere(node(), DEADLINE_MS, 'systemctl is-failed cluster-os')
+    await apt(node(), 'remove cluster-os')
     assert.equal(await failedUnits(node()), '')
   })
 }
